@@ -8,7 +8,6 @@ pub(crate) mod availability;
 mod capacity;
 mod cascade;
 pub(crate) mod cast;
-pub(crate) mod color;
 mod differences;
 pub(crate) mod failures;
 mod graph;

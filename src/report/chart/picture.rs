@@ -1,8 +1,8 @@
 //! What a chart shows, independent of how it is painted: a title, a line of explanation, and a body of one of a
 //! few forms. Both painters get the same `Picture`, so that names, colours, units and order agree.
 
-use super::color::Rgb;
 use super::plot::{Axis, Ink, Plot};
+use paint::color::Rgb;
 
 /// A chart.
 #[derive(Clone, PartialEq, Debug)]

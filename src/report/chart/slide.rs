@@ -2,17 +2,13 @@
 //! without the font.
 
 mod bands;
-mod canvas;
 mod column;
 mod curves;
-pub(crate) mod font;
 mod frame;
-mod image;
 mod intervals;
 pub(crate) mod labels;
 mod map;
 mod names;
-mod outline;
 mod panels;
 mod points;
 mod steps;
@@ -21,7 +17,8 @@ mod theme;
 
 use super::picture::{Body, Picture};
 use super::{Chart, Error};
-use canvas::Canvas;
+use paint::canvas::Canvas;
+use paint::image;
 
 /// SVG and PNG of a chart.
 pub(super) fn draw(picture: &Picture) -> Result<Chart, Error> {
@@ -47,6 +44,6 @@ pub(super) fn draw(picture: &Picture) -> Result<Chart, Error> {
         name: picture.name,
         of: picture.of.clone(),
         svg: image::svg(&canvas, &picture.title),
-        png: image::png(&canvas)?,
+        png: image::png(&canvas).map_err(|error| Error::Chart(error.to_string()))?,
     })
 }

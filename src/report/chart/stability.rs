@@ -1,11 +1,11 @@
 //! The map of stability: a row for each trigger and setting, a column for each load, and in each cell the time
 //! to recover.
 
-use super::color::Rgb;
 use super::picture::{Body, Cell, Map, Maps, Picture};
 use crate::capacity_load as load;
 use crate::stability_words::{named, told};
 use crate::units::seconds;
+use paint::color::Rgb;
 use study::stability::{self, Boundary, Outcome, SettingRecord, Stability, TriggerRecord};
 
 /// Colours from an immediate recovery to the slowest one: viridis without its dark end, on which text is hard

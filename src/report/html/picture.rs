@@ -2,9 +2,9 @@
 
 use super::plot::Plots;
 use crate::chart::Picture;
-use crate::chart::color::{Rgb, WHITE};
 use crate::chart::picture::{Body, Cell, Column, Group, Interval, Intervals, Map, Maps};
 use maud::{Markup, html};
+use paint::color::{Rgb, WHITE};
 
 /// The largest number of groups of strips that are shown unfolded.
 const MOST_GROUPS: usize = 12;
@@ -128,7 +128,7 @@ fn interval(column: &Column, cell: &Interval) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chart::color::viridis;
+    use paint::color::viridis;
 
     #[test]
     fn letters_can_be_read_on_every_colour() {

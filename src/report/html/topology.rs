@@ -2,10 +2,10 @@
 //! the positions.
 
 use super::layered::{Spacing, layout};
-use crate::chart::slide::font::width as letters;
 use crate::chart::slide::labels::fit;
 use crate::units::{count, percent};
 use maud::{Markup, html};
+use paint::font::width as letters;
 
 /// The least and the largest width of a box, in the drawing's units, which are those of its text.
 const WIDTHS: (f64, f64) = (138.0, 240.0);

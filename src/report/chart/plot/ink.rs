@@ -1,7 +1,7 @@
 //! The colours of all charts, each declared once for paper and for the light and dark page. `measure` assigns
 //! them to what is measured.
 
-use crate::chart::color::Rgb;
+use paint::color::Rgb;
 
 macro_rules! inks {
     ($($(#[$about:meta])* $ink:ident: $light:literal, $dark:literal;)*) => {

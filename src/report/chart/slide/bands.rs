@@ -1,12 +1,12 @@
 //! Shaded spans of the x axis and vertical lines. Their names are above the frame, and do not overlap.
 
-use super::canvas::{Anchor, Canvas, letters, stroke};
-use super::font::width;
 use super::labels::{fit, free_row};
 use super::theme::{LABEL, LINE, for_letters};
-use crate::chart::color::Rgb;
 use crate::chart::plot::{self, Shade, named};
 use crate::chart::scale::Scale;
+use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::color::Rgb;
+use paint::font::width;
 
 /// The largest number of rows of labels above the frame.
 const ROWS: usize = 3;

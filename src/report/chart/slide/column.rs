@@ -1,12 +1,12 @@
 //! Plots above each other on one x axis, with the names of curves at their right ends.
 
 use super::bands::Bands;
-use super::canvas::{Anchor, Canvas, letters};
 use super::frame::{FOOT, Frame, HEAD, name_below, ticks_width, x_count};
 use super::labels::Area;
 use super::theme::{HEIGHT, LABEL, MARGIN, SOFT, WIDTH};
 use super::{curves, names};
 use crate::chart::plot::{Ink, Kind, Plot};
+use paint::canvas::{Anchor, Canvas, letters};
 
 /// The space between two plots, which has the name of the lower one.
 const BETWEEN: f64 = 58.0;

@@ -1,11 +1,11 @@
 //! The curves of a plot within a frame.
 
-use super::canvas::{Canvas, stroke};
 use super::frame::Frame;
 use super::points::{runs, thin};
 use super::steps;
 use super::theme::SOFT;
 use crate::chart::plot::{Curve, Ink, Kind, Plot, on_top};
+use paint::canvas::{Canvas, stroke};
 
 /// The largest number of points of a line: twice the number of positions for them.
 const MOST_POINTS: usize = 2400;

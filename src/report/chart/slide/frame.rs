@@ -1,11 +1,11 @@
 //! The parts around the data: title, axes and grid.
 
-use super::canvas::{Anchor, Canvas, letters, stroke};
-use super::font::width;
 use super::labels::{Area, squeeze};
 use super::theme::{GRID, HEIGHT, INK, LABEL, MARGIN, SOFT, SUBTITLE, TITLE, WIDTH};
 use crate::chart::plot::Axis;
 use crate::chart::scale::Scale;
+use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::font::width;
 
 /// The height of the titles; the chart begins below.
 pub(super) const HEAD: f64 = 162.0;

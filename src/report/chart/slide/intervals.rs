@@ -1,12 +1,12 @@
 //! Means with their intervals, each metric on its own scale. The metrics are below each other or, if there is
 //! no room for that, in a table with a row for each setting.
 
-use super::canvas::{Anchor, Canvas, letters, stroke};
-use super::font::width;
 use super::labels::{fit, wrap};
 use super::theme::{GRID, HEIGHT, INK, LABEL, LINE, MARGIN, SOFT, WIDTH, for_letters};
-use crate::chart::color::WHITE;
 use crate::chart::picture::{Column, Interval, Intervals};
+use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::color::WHITE;
+use paint::font::width;
 
 /// The height of the titles.
 const TOP: f64 = 142.0;

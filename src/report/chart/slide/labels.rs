@@ -1,6 +1,6 @@
 //! Places labels without overlaps, and shortens them only if there is no room, so that they stay readable.
 
-use super::font::{self, width};
+use paint::font::{self, width};
 
 /// Text is made smaller, down to this factor, before it is shortened.
 const SMALLEST: f64 = 0.78;

@@ -1,13 +1,13 @@
 //! Values over two axes as coloured cells with the values in them; for a third axis, several maps side by side.
 
-use super::canvas::{Anchor, Canvas, letters, stroke};
-use super::font::width;
 use super::labels::{Area, fit};
 use super::panels::split;
 use super::theme::{HEIGHT, INK, LABEL, LINE, MARGIN, SOFT, WIDTH, ink_on};
-use crate::chart::color::{WHITE, viridis};
 use crate::chart::picture::{Cell, Map, Maps};
 use crate::chart::plot::Axis;
+use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::color::{WHITE, viridis};
+use paint::font::width;
 
 /// Text sizes of values; the largest that fits is used.
 const SIZES: [f64; 5] = [22.0, 19.0, 16.0, 14.0, 12.0];

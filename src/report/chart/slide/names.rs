@@ -1,13 +1,13 @@
 //! The names of curves in a column at the right of the frame, each as near as possible to the height where its
 //! curve ends, without overlaps.
 
-use super::canvas::{Anchor, Canvas, letters, stroke};
-use super::font::width;
 use super::frame::Frame;
 use super::labels::{fit, spread, squeeze};
 use super::theme::{INK, LABEL, LINE, SOFT, for_letters};
-use crate::chart::color::Rgb;
 use crate::chart::plot::{Curve, Ink, Kind, Plot};
+use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::color::Rgb;
+use paint::font::width;
 
 /// The largest width of a name.
 const WIDEST: f64 = 420.0;

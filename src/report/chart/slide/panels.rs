@@ -1,12 +1,12 @@
 //! Plots side by side, which have the same curves. The names of the curves are above all plots.
 
-use super::canvas::{Anchor, Canvas, letters, stroke};
 use super::curves;
-use super::font::width;
 use super::frame::{Frame, heading, name_below, ticks_width, x_count};
 use super::labels::{Area, fit};
 use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, WIDTH, for_letters};
 use crate::chart::plot::Plot;
+use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::font::width;
 
 /// The height of the titles and of the names of the curves.
 const TOP: f64 = 150.0;

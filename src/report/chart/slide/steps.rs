@@ -1,8 +1,8 @@
 //! Values over time as filled steps, each one window wide, so that a burst within a single window is visible.
 
-use super::canvas::Canvas;
 use super::frame::Frame;
-use crate::chart::color::Rgb;
+use paint::canvas::Canvas;
+use paint::color::Rgb;
 
 /// The largest number of steps across a frame; if several windows share a step, the highest value is drawn.
 const MOST: usize = 1200;

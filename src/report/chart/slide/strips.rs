@@ -2,14 +2,14 @@
 //! from causes to effects.
 
 use super::bands::Bands;
-use super::canvas::{Anchor, Canvas, letters, stroke};
-use super::font::width;
 use super::frame::{FOOT, Frame, HEAD, heading, name_below, x_count};
 use super::labels::Area;
 use super::steps;
 use super::theme::{GRID, HEIGHT, INK, LABEL, MARGIN, SOFT, WIDTH, for_letters};
 use crate::chart::picture::{Group, Strips};
 use crate::chart::plot::{Plot, Shade};
+use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::font::width;
 
 /// The smallest and largest height of a strip.
 const LOWEST: f64 = 22.0;

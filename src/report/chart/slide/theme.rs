@@ -1,11 +1,8 @@
 //! The common look of all charts: dimensions, colours and text sizes.
 
-use crate::chart::color::{Rgb, WHITE};
+use paint::color::{Rgb, WHITE};
+pub(crate) use paint::{HEIGHT, WIDTH};
 
-/// The width of a chart, in the unit of all dimensions here.
-pub(crate) const WIDTH: f64 = 1600.0;
-/// Height of a chart.
-pub(crate) const HEIGHT: f64 = 900.0;
 /// The space between the edge and the title.
 pub(crate) const MARGIN: f64 = 48.0;
 
@@ -42,7 +39,7 @@ pub(crate) fn ink_on(color: Rgb) -> Rgb {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chart::color::viridis;
+    use paint::color::viridis;
 
     #[test]
     fn every_amount_can_be_read() {

@@ -3,9 +3,9 @@
 
 use super::design::Design;
 use super::{half_width, held, shown};
-use crate::chart::color::{Rgb, viridis};
 use crate::chart::picture::{Body, Cell, Map, Maps, Picture};
 use crate::chart::plot::{Axis, Show};
+use paint::color::{Rgb, viridis};
 
 /// The largest number of values that are drawn of each axis.
 const MOST: [usize; 3] = [48, 30, 6];

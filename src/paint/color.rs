@@ -2,13 +2,14 @@
 
 /// Red, green and blue (sRGB).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct Rgb(pub(crate) u8, pub(crate) u8, pub(crate) u8);
+pub struct Rgb(pub u8, pub u8, pub u8);
 
-pub(crate) const WHITE: Rgb = Rgb(0xFF, 0xFF, 0xFF);
+/// The colour of an empty canvas.
+pub const WHITE: Rgb = Rgb(0xFF, 0xFF, 0xFF);
 
 impl Rgb {
     /// A mixture of this colour (0) and another (1).
-    pub(crate) fn mixed(self, other: Self, share: f64) -> Self {
+    pub fn mixed(self, other: Self, share: f64) -> Self {
         let mix = |a: u8, b: u8| (f64::from(a) + share * (f64::from(b) - f64::from(a))) as u8;
         Self(
             mix(self.0, other.0),
@@ -31,7 +32,7 @@ impl Rgb {
     }
 
     /// The contrast of two colours, from 1 to 21 (WCAG 2).
-    pub(crate) fn contrast(self, other: Self) -> f64 {
+    pub fn contrast(self, other: Self) -> f64 {
         let (a, b) = (self.luminance(), other.luminance());
         (a.max(b) + 0.05) / (a.min(b) + 0.05)
     }
@@ -54,7 +55,7 @@ const VIRIDIS: [Rgb; 11] = [
 ];
 
 /// The colour of a value from 0 (least) to 1 (most).
-pub(crate) fn viridis(share: f64) -> Rgb {
+pub fn viridis(share: f64) -> Rgb {
     let place = share.clamp(0.0, 1.0) * (VIRIDIS.len() - 1) as f64;
     let before = (place as usize).min(VIRIDIS.len() - 2);
     VIRIDIS[before].mixed(VIRIDIS[before + 1], place - before as f64)

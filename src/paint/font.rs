@@ -1,15 +1,15 @@
 //! The font of the charts: widths and outlines of texts. `font/README.md` says where it comes from.
 
-use super::outline::{Outline, Point};
+use crate::outline::{Outline, Point};
 use std::sync::LazyLock;
 use ttf_parser::{Face, GlyphId, OutlineBuilder};
 
 /// For text, and for characters that the semi-bold font lacks.
 static REGULAR: LazyLock<Face<'_>> =
-    LazyLock::new(|| face(include_bytes!("../../font/Inter-Regular.ttf")));
+    LazyLock::new(|| face(include_bytes!("font/Inter-Regular.ttf")));
 /// For titles.
 static SEMI_BOLD: LazyLock<Face<'_>> =
-    LazyLock::new(|| face(include_bytes!("../../font/Inter-SemiBold.ttf")));
+    LazyLock::new(|| face(include_bytes!("font/Inter-SemiBold.ttf")));
 
 /// Replaces characters that the font lacks.
 const UNKNOWN: char = '?';
@@ -19,12 +19,12 @@ fn face(file: &[u8]) -> Face<'_> {
 }
 
 /// The width of a line of text in the regular weight.
-pub(crate) fn width(text: &str, size: f64) -> f64 {
+pub fn width(text: &str, size: f64) -> f64 {
     advance(text, size, false)
 }
 
 /// The width of a line of text: the sum of its characters, without kerning.
-pub(crate) fn advance(text: &str, size: f64, bold: bool) -> f64 {
+pub fn advance(text: &str, size: f64, bold: bool) -> f64 {
     text.chars()
         .map(|letter| Glyph::of(letter, bold).advance(size))
         .sum()
@@ -50,7 +50,7 @@ pub(crate) fn write(text: &str, start: (f64, f64), size: f64, bold: bool) -> Out
 
 /// Shortens a text to the width `room` by replacing its middle by `…`. Control characters, which SVG cannot
 /// contain, become `?`.
-pub(crate) fn fit(text: &str, size: f64, room: f64) -> String {
+pub fn fit(text: &str, size: f64, room: f64) -> String {
     let mut letters: Vec<char> = text
         .chars()
         .map(|c| if c.is_control() { UNKNOWN } else { c })

@@ -1,13 +1,12 @@
 //! Converts a drawing to SVG and PNG.
 
-use super::canvas::{Canvas, FINENESS, Shape};
-use super::theme::{HEIGHT, WIDTH};
-use crate::Error;
+use crate::canvas::{Canvas, FINENESS, Shape};
+use crate::{HEIGHT, WIDTH};
 use std::fmt::Write as _;
 use tiny_skia::{Color, FillRule, LineCap, LineJoin, Paint, Pixmap, Stroke, Transform};
 
 /// The SVG. It has a view box, so that it scales, and a title for screen readers.
-pub(super) fn svg(drawing: &Canvas, title: &str) -> String {
+pub fn svg(drawing: &Canvas, title: &str) -> String {
     let mut escaped = String::new();
     for letter in title.chars().filter(|c| !c.is_control()) {
         match letter {
@@ -52,14 +51,17 @@ fn add(svg: &mut String, shape: &Shape) {
     );
 }
 
-pub(super) fn png(drawing: &Canvas) -> Result<Vec<u8>, Error> {
-    let mut pixels = Pixmap::new(WIDTH as u32, HEIGHT as u32)
-        .ok_or_else(|| Error::Chart("no room for its pixels".into()))?;
+/// The PNG.
+///
+/// # Errors
+/// Those of the encoder.
+pub fn png(drawing: &Canvas) -> Result<Vec<u8>, png::EncodingError> {
+    let mut pixels = Pixmap::new(WIDTH as u32, HEIGHT as u32).expect("a canvas is not empty");
     pixels.fill(Color::WHITE);
     for shape in &drawing.shapes {
         paint(&mut pixels, shape);
     }
-    encode(&pixels).map_err(|error| Error::Chart(error.to_string()))
+    encode(&pixels)
 }
 
 /// Encodes an opaque sheet; its pixels need no conversion for PNG.

@@ -1,16 +1,16 @@
-//! Lines, areas and text on a sheet of [`WIDTH`](super::theme::WIDTH) by [`HEIGHT`](super::theme::HEIGHT), kept
+//! Lines, areas and text on a sheet of [`WIDTH`](crate::WIDTH) by [`HEIGHT`](crate::HEIGHT), kept
 //! as shapes for SVG and PNG.
 
-use super::font;
-use super::outline::{Outline, Point};
-use crate::chart::color::Rgb;
+use crate::color::Rgb;
+use crate::font;
+use crate::outline::{Outline, Point};
 
 /// Coordinates are stored as whole numbers of this fraction of a unit.
 pub(crate) const FINENESS: f64 = 8.0;
 
 /// A white sheet with its shapes, in the order in which they were drawn.
 #[derive(Default)]
-pub(crate) struct Canvas {
+pub struct Canvas {
     pub(crate) shapes: Vec<Shape>,
 }
 
@@ -26,7 +26,7 @@ pub(crate) struct Shape {
 
 /// The style of a line.
 #[derive(Clone, Copy)]
-pub(crate) struct Stroke {
+pub struct Stroke {
     pub(crate) color: Rgb,
     pub(crate) alpha: f64,
     pub(crate) width: f64,
@@ -34,7 +34,7 @@ pub(crate) struct Stroke {
 
 /// The style and position of a text.
 #[derive(Clone, Copy)]
-pub(crate) struct Letters {
+pub struct Letters {
     pub(crate) color: Rgb,
     pub(crate) size: f64,
     pub(crate) bold: bool,
@@ -43,13 +43,17 @@ pub(crate) struct Letters {
 
 /// The end of a text that is at its position. Vertically, the position is the middle of the text.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Anchor {
+pub enum Anchor {
+    /// The left end.
     Start,
+    /// The middle.
     Middle,
+    /// The right end.
     End,
 }
 
-pub(crate) fn stroke(color: Rgb, width: f64) -> Stroke {
+/// An opaque line.
+pub fn stroke(color: Rgb, width: f64) -> Stroke {
     Stroke {
         color,
         alpha: 1.0,
@@ -58,12 +62,14 @@ pub(crate) fn stroke(color: Rgb, width: f64) -> Stroke {
 }
 
 impl Stroke {
-    pub(crate) fn faint(self, alpha: f64) -> Self {
+    /// The same with this opacity, from 0 to 1.
+    pub fn faint(self, alpha: f64) -> Self {
         Self { alpha, ..self }
     }
 }
 
-pub(crate) fn letters(color: Rgb, size: f64, anchor: Anchor) -> Letters {
+/// Text in the regular weight.
+pub fn letters(color: Rgb, size: f64, anchor: Anchor) -> Letters {
     Letters {
         color,
         size,
@@ -73,17 +79,20 @@ pub(crate) fn letters(color: Rgb, size: f64, anchor: Anchor) -> Letters {
 }
 
 impl Letters {
-    pub(crate) fn bold(self) -> Self {
+    /// The same in the weight of titles.
+    pub fn bold(self) -> Self {
         Self { bold: true, ..self }
     }
 }
 
 impl Canvas {
-    pub(crate) fn band(&mut self, from: (f64, f64), to: (f64, f64), color: Rgb, alpha: f64) {
+    /// Draws a filled rectangle between two corners.
+    pub fn band(&mut self, from: (f64, f64), to: (f64, f64), color: Rgb, alpha: f64) {
         self.area(&[from, (to.0, from.1), to, (from.0, to.1)], color, alpha);
     }
 
-    pub(crate) fn line(&mut self, points: &[(f64, f64)], stroke: Stroke) {
+    /// Draws a line through points.
+    pub fn line(&mut self, points: &[(f64, f64)], stroke: Stroke) {
         self.shapes.push(Shape {
             outline: Outline::through(points.iter().copied().map(fine)),
             line: Some((stroke.width * FINENESS).round() as u32),
@@ -93,14 +102,14 @@ impl Canvas {
     }
 
     /// Draws a filled polygon.
-    pub(crate) fn area(&mut self, corners: &[(f64, f64)], color: Rgb, alpha: f64) {
+    pub fn area(&mut self, corners: &[(f64, f64)], color: Rgb, alpha: f64) {
         let mut outline = Outline::through(corners.iter().copied().map(fine));
         outline.close();
         self.fill(outline, color, alpha);
     }
 
     /// Draws a horizontal dashed line.
-    pub(crate) fn dashes(&mut self, x: (f64, f64), y: f64, stroke: Stroke) {
+    pub fn dashes(&mut self, x: (f64, f64), y: f64, stroke: Stroke) {
         const DASH: f64 = 9.0;
         const PERIOD: f64 = 17.0;
         let mut at = x.0;
@@ -110,18 +119,20 @@ impl Canvas {
         }
     }
 
-    pub(crate) fn dot(&mut self, at: (f64, f64), radius: f64, color: Rgb) {
+    /// Draws a filled circle.
+    pub fn dot(&mut self, at: (f64, f64), radius: f64, color: Rgb) {
         let radius = (radius * FINENESS).round() as f32;
         self.fill(Outline::circle(fine(at), radius), color, 1.0);
     }
 
     /// Draws a cross of a horizontal and a vertical line.
-    pub(crate) fn cross(&mut self, (x, y): (f64, f64), arm: f64, stroke: Stroke) {
+    pub fn cross(&mut self, (x, y): (f64, f64), arm: f64, stroke: Stroke) {
         self.line(&[(x - arm, y), (x + arm, y)], stroke);
         self.line(&[(x, y - arm), (x, y + arm)], stroke);
     }
 
-    pub(crate) fn text(&mut self, at: (f64, f64), text: &str, letters: Letters) {
+    /// Writes a line of text.
+    pub fn text(&mut self, at: (f64, f64), text: &str, letters: Letters) {
         let size = letters.size * FINENESS;
         let before = match letters.anchor {
             Anchor::Start => 0.0,
