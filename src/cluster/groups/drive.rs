@@ -36,6 +36,8 @@ impl Member {
                 self.running = true;
                 replica.start(now, dice, out);
             }
+            // Its instance is still running the steps of its start.
+            Input::Message(..) if !self.running => {}
             Input::Message(from, message) => replica.on_message(now, from, message, dice, out),
             Input::Timer(timer) => replica.on_timer(now, timer, dice, out),
             Input::Forced(token) => replica.on_forced(now, token, dice, out),

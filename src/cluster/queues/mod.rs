@@ -127,6 +127,10 @@ impl Queues {
         let (_, Address::Instance(to)) = way else {
             return;
         };
+        // The steps of a start may publish, but broker and consumers start after them.
+        if core.instances[to].prepares && !matches!(packet.body, Body::Confirm { .. }) {
+            return self.unread(&packet);
+        }
         let queue = packet.queue;
         match packet.body {
             Body::Publish(publish) => {

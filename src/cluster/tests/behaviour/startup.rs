@@ -2,6 +2,7 @@
 
 use crate::log::{Log, run_for};
 use policy::Outcome::{Success, Unavailable};
+use stormglass_cluster::MessageFact;
 
 /// `a` restarts after a crash from 10 s to 11 s: it boots for a second, loads data for two, and computes for half of
 /// one.
@@ -86,4 +87,51 @@ faults: [{at: 10050ms, for: 1s, crash: {service: a}}]
 ",
     );
     assert_eq!(log.sent_to_dead("w->a.e").len(), 47);
+}
+
+#[test]
+fn a_broker_takes_no_message_before_its_start_is_over() {
+    let log = run_for(
+        "20s",
+        "
+services:
+  order: {workers: 999, endpoints: {create: [publish: mail]}}
+  post: {endpoints: {send: [compute: 1ms]}}
+  log: {startup: {boot: 1s, steps: [compute: 5s]}, endpoints: {none: []}}
+queues: {mail: {consumer: post.send, broker: log}}
+workloads: {w: {target: order.create, arrivals: {deterministic: {rate: 10/s}}}}
+faults: [{at: 2050ms, for: 1s, crash: {service: log}}]
+",
+    );
+    let published = log.messages("mail", MessageFact::Published);
+    let first = published.into_iter().find(|&at| at > 2_050.0).unwrap();
+    assert!((9_050.0..=9_100.0).contains(&first), "{first}");
+}
+
+#[test]
+fn a_replica_does_not_vote_before_its_start_is_over() {
+    for protocol in ["raft", "paxos"] {
+        let log = run_for(
+            "20s",
+            &format!(
+                "
+network: {{within_zone: {{latency: 1ms}}}}
+services:
+  db:
+    instances: 3
+    replication: {{protocol: {protocol}}}
+    startup: {{boot: 1s, steps: [compute: 5s]}}
+    endpoints: {{e: [compute: 1ms]}}
+workloads: {{w: {{target: db.e, arrivals: {{deterministic: {{rate: 10/s}}}}}}}}
+faults:
+  - {{at: 2050ms, for: 1s, crash: {{instance: db-1}}}}
+  - {{at: 2050ms, for: 1s, crash: {{instance: db-2}}}}
+"
+            ),
+        );
+        let calls = log.calls("w->db.e").into_iter();
+        let mut served = calls.filter(|call| call.0 > 2_050.0 && call.2 == Success);
+        let (_, first, _) = served.next().unwrap();
+        assert!(first >= 9_050.0, "{protocol}: {first}");
+    }
 }
