@@ -9,7 +9,7 @@ use crate::program::program;
 use crate::scenario::{self, Chosen};
 use crate::{compare, work};
 use clap::ValueEnum;
-use model::{Model, Set};
+use model::{Loaded, Model, Set};
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::folder::{RunFolder, RunManifest};
@@ -116,17 +116,23 @@ pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
         return replay(&loaded.model, replication, event, &progress);
     }
     warn_of_effects(&loaded);
-    let text = loaded.sources.text();
+    let Loaded { model, sources } = loaded;
+    let text = sources.text().to_owned();
+    // The syntax tree is larger than the model.
+    drop((input, sources));
     let destination = Destination {
         kind: Kind::Run,
         from: vec![&args.file],
-        model: Some(text),
+        model: Some(&text),
         out: args.output.out.as_deref(),
-        name: loaded.model.name.clone(),
+        name: model.name.clone(),
     };
     let place = destination.place_for(&args.output)?;
-    let simulate = || study::run(&loaded.model, &Options::default(), &progress);
-    let record = work::run(args.threads.threads, &progress, simulate)?;
+    let simulate = || study::run(&model, &Options::default(), &progress);
+    let record = match model.run.replications {
+        1 => work::run_here(&progress, simulate),
+        _ => work::run(args.threads.threads, &progress, simulate),
+    }?;
     let folder = place.as_ref().map(|place| {
         let folder = place.folder().display().to_string();
         shell_line([&*folder])
@@ -135,17 +141,18 @@ pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
         |style| report::text::page_in(&record, folder.as_deref(), style),
         || study::to_json(&record),
     );
+    let ending = verdict(args, &sets, &record, progress.is_stopped());
     if let Some(place) = &place {
         let run = RunFolder {
-            record: record.clone(),
-            manifest: RunManifest::new(&args.file, text, &sets, &loaded.model, program()),
-            model: text.to_owned(),
+            record,
+            manifest: RunManifest::new(&args.file, &text, &sets, &model, program()),
+            model: text,
         };
         let own = study::folder::run_files(&run).into_iter();
         let own = own.map(|(name, text)| (name.to_owned(), text));
-        keep(place, args.output.format, report::files(&record), own)?;
+        keep(place, args.output.format, report::files(&run.record), own)?;
     }
-    Ok(verdict(args, &sets, &record, progress.is_stopped()))
+    Ok(ending)
 }
 
 /// Runs one replication up to an event, and prints what led there.
@@ -156,7 +163,7 @@ fn replay(
     progress: &Arc<Progress>,
 ) -> Result<Ending, Ending> {
     let replay = || Ok::<_, Ending>(study::replay(model, replication, event, progress));
-    let replay = work::run(Some(1), progress, replay)?;
+    let replay = work::run_here(progress, replay)?;
     let page = report::text::replay(&replay, &crate::terminal::style());
     crate::terminal::print(&page);
     Ok(after_result(0, progress.is_stopped(), true))

@@ -21,6 +21,18 @@ pub(crate) fn run<T: Send, E: Into<Ending> + Send>(
     watched(progress, "finished", || pool.install(study)).map_err(Into::into)
 }
 
+/// Runs a study that needs one thread on this one, whose allocator still has the memory in which the model was read.
+///
+/// # Errors
+/// As [`run`].
+pub(crate) fn run_here<T, E: Into<Ending>>(
+    progress: &Arc<Progress>,
+    study: impl FnOnce() -> Result<T, E>,
+) -> Result<T, Ending> {
+    interrupt::stops(progress)?;
+    watched(progress, "finished", study).map_err(Into::into)
+}
+
 pub(crate) fn pool(threads: Option<u16>) -> Result<ThreadPool, Ending> {
     let pool = rayon::ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from));
     pool.build()

@@ -255,11 +255,13 @@ impl Builder<'_> {
     fn close(&mut self, end: Span) -> Option<()> {
         let frame = self.open.pop()?;
         let (kind, first) = match frame.kind {
-            Collection::List(items) => {
+            Collection::List(mut items) => {
+                items.shrink_to_fit();
                 let first = items.first().map(|item| item.span);
                 (Kind::List(items.into()), first)
             }
-            Collection::Map { entries, .. } => {
+            Collection::Map { mut entries, .. } => {
+                entries.shrink_to_fit();
                 let first = entries.first().map(|(key, _)| key.span);
                 (Kind::Map(entries.into()), first)
             }

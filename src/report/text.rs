@@ -31,6 +31,8 @@ pub use replay::replay;
 
 /// If there are more calls than this, the others are only in the files.
 pub(crate) const MOST_CALLS: usize = 12;
+/// The same for services; those with the highest peak of utilisation are shown.
+const MOST_SERVICES: usize = 50;
 /// If there are more broken invariants than this, the others are only counted.
 const MOST_VIOLATIONS: usize = 5;
 
@@ -266,7 +268,13 @@ fn services(services: &BTreeMap<String, Entry>, style: &Style, out: &mut String)
         ],
     );
     let mut table = columns.table("service");
-    for (name, s) in services {
+    let mut shown: Vec<_> = services.iter().collect();
+    if shown.len() > MOST_SERVICES {
+        // The bits of positive numbers are in their order.
+        shown.sort_by_cached_key(|(_, s)| Reverse(s.mean("utilization_peak").map(f64::to_bits)));
+        shown.truncate(MOST_SERVICES);
+    }
+    for (name, s) in shown {
         table.row(columns.row(name, s));
         if s.get("instances.mean").is_some() {
             table.note(format!(
@@ -279,6 +287,7 @@ fn services(services: &BTreeMap<String, Entry>, style: &Style, out: &mut String)
         }
     }
     table.render(style, out);
+    more(services.len(), MOST_SERVICES, style, out);
 }
 
 fn calls(calls: &BTreeMap<String, Entry>, style: &Style, out: &mut String) {
@@ -311,13 +320,13 @@ fn calls(calls: &BTreeMap<String, Entry>, style: &Style, out: &mut String) {
         }
     }
     table.render(style, out);
-    more(troubled.len(), style, out);
+    more(troubled.len(), MOST_CALLS, style, out);
 }
 
-/// Says where to find the calls that are not in the table.
-fn more(calls: usize, style: &Style, out: &mut String) {
-    if calls > MOST_CALLS {
-        let more = format!("… and {} more in summary.csv", calls - MOST_CALLS);
+/// Says where to find the rows that are not in a table.
+fn more(rows: usize, most: usize, style: &Style, out: &mut String) {
+    if rows > most {
+        let more = format!("… and {} more in summary.csv", rows - most);
         let more = style.paint(Ink::Faint, &style.letters(&more));
         out.push_str(&format!("  {more}\n"));
     }

@@ -181,6 +181,7 @@ impl Kind {
 pub(crate) fn list(kind: Kind, from: &[String], files: &mut [(String, Vec<u8>)]) {
     let mut hashes: BTreeMap<String, String> = files
         .iter()
+        .filter(|(name, _)| name != kind.file())
         .map(|(name, bytes)| (name.clone(), sha256(bytes)))
         .collect();
     let Some((name, bytes)) = files.iter_mut().find(|(name, _)| name == kind.file()) else {
@@ -193,21 +194,23 @@ pub(crate) fn list(kind: Kind, from: &[String], files: &mut [(String, Vec<u8>)])
         files: hashes,
     };
     let list = serde_json::to_string(&list).expect("its map has names as keys");
-    let text = String::from_utf8_lossy(bytes);
-    let Some((before, _)) = text.trim_end().rsplit_once('}') else {
+    // In place: the file of a large model has tens of megabytes.
+    let Some(before) = bytes.trim_ascii_end().strip_suffix(b"}") else {
         return;
     };
-    let indented = before.ends_with('\n');
+    let indented = before.ends_with(b"\n");
     let (space, line) = if indented { ("\n  ", "\n") } else { ("", "") };
-    let text = format!("{},{space}\"folder\": {list}{line}}}\n", before.trim_end());
-    *bytes = put_last(&text, BLANK, &sha256(text.as_bytes())).into_bytes();
+    bytes.truncate(before.trim_ascii_end().len());
+    bytes.extend_from_slice(format!(",{space}\"folder\": {list}{line}}}\n").as_bytes());
+    let hash = sha256(bytes);
+    replace_hash(bytes, BLANK, &hash);
 }
 
-/// The text with the last occurrence of a word replaced.
-fn put_last(text: &str, word: &str, other: &str) -> String {
-    match text.rfind(word) {
-        Some(at) => format!("{}{other}{}", &text[..at], &text[at + word.len()..]),
-        None => text.to_owned(),
+/// Replaces the last occurrence of a hash.
+fn replace_hash(bytes: &mut [u8], old: &str, new: &str) {
+    let mut places = bytes.windows(new.len());
+    if let Some(at) = places.rposition(|word| word == old.as_bytes()) {
+        bytes[at..at + new.len()].copy_from_slice(new.as_bytes());
     }
 }
 
@@ -218,18 +221,25 @@ pub(crate) fn left(folder: &Path) -> Vec<Left> {
 }
 
 fn left_of(folder: &Path, kind: Kind) -> Option<Left> {
-    let text = fs::read_to_string(folder.join(kind.file())).ok()?;
-    let value: Value = serde_json::from_str(&text).ok()?;
-    let Some(list) = value.get("folder") else {
-        return before_lists(folder, kind, &value);
+    #[derive(Deserialize)]
+    struct Listing {
+        folder: Option<List>,
+    }
+    let mut bytes = fs::read(folder.join(kind.file())).ok()?;
+    let Some(list) = serde_json::from_slice::<Listing>(&bytes).ok()?.folder else {
+        return before_lists(folder, kind, &serde_json::from_slice(&bytes).ok()?);
     };
-    let list: List = serde_json::from_value(list.clone()).ok()?;
+    if let Some(own) = list.files.get(kind.file()) {
+        replace_hash(&mut bytes, own, BLANK);
+    }
+    let own_hash = sha256(&bytes);
+    drop(bytes);
     // The user may have changed the list.
     let names = list.files.keys().filter(|name| is_plain(name));
     let is_intact = |name: &&String| {
         let known = &list.files[*name];
         if *name == kind.file() {
-            return sha256(put_last(&text, known, BLANK).as_bytes()) == *known;
+            return own_hash == *known;
         }
         let path = folder.join(name);
         let is_file = path.symlink_metadata().is_ok_and(|meta| meta.is_file());

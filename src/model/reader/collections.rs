@@ -68,8 +68,9 @@ pub(crate) struct List<T, const MIN: usize = 0>(pub(crate) Vec<T>);
 
 impl<T: Value, const MIN: usize> Value for List<T, MIN> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let mut read = Vec::new();
-        for item in items(node, MIN, cx)? {
+        let items = items(node, MIN, cx)?;
+        let mut read = Vec::with_capacity(items.len());
+        for item in items {
             if let Some(value) = T::read(item, cx) {
                 read.push(value);
             }
@@ -136,8 +137,9 @@ impl<T, const MIN: usize> Named<T, MIN> {
 
 impl<T: Value, const MIN: usize> Value for Named<T, MIN> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let mut read = Vec::new();
-        for (key, value) in named_entries(node, MIN, cx)? {
+        let entries = named_entries(node, MIN, cx)?;
+        let mut read = Vec::with_capacity(entries.len());
+        for (key, value) in entries {
             let name = At {
                 value: key.text.clone(),
                 span: key.span,

@@ -38,7 +38,7 @@ pub(super) fn write(calls: &BTreeMap<String, Entry>, style: &Style, out: &mut St
         table.row(columns.row(name, call));
     }
     table.render(style, out);
-    more(all.len(), style, out);
+    more(all.len(), MOST_CALLS, style, out);
 }
 
 /// A row for each pool of connections that services hold for some of their steps.
@@ -68,5 +68,5 @@ pub(super) fn write_pools(pools: &BTreeMap<String, Entry>, style: &Style, out: &
         table.row(columns.row(name, pool));
     }
     table.render(style, out);
-    more(all.len(), style, out);
+    more(all.len(), MOST_CALLS, style, out);
 }

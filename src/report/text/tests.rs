@@ -306,3 +306,19 @@ fn load_and_backlog_are_drawn_over_time() {
         "{backlog}"
     );
 }
+
+#[test]
+fn of_many_services_the_busiest_are_shown() {
+    let mut record = checkout();
+    let service = record.services.values().next().unwrap().clone();
+    record.services.clear();
+    for number in 100..180 {
+        let mut service = service.clone();
+        service.set("utilization_peak", within(f64::from(number) / 200.0, 0.0));
+        record.services.insert(format!("s{number}"), service);
+    }
+    let text = page(&record, &Style::default());
+    assert!(text.find("s179").unwrap() < text.find("s130").unwrap());
+    assert!(!text.contains("s129"));
+    assert!(text.contains("and 30 more in summary.csv"));
+}

@@ -119,7 +119,9 @@ impl Entry {
 impl<K: Into<Word>> FromIterator<(K, Value)> for Entry {
     fn from_iter<I: IntoIterator<Item = (K, Value)>>(figures: I) -> Self {
         let figures = figures.into_iter();
-        Self(figures.map(|(key, value)| (key.into(), value)).collect())
+        let mut figures: Vec<_> = figures.map(|(key, value)| (key.into(), value)).collect();
+        figures.shrink_to_fit();
+        Self(figures)
     }
 }
 
