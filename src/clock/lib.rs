@@ -30,7 +30,7 @@ impl Instant {
     }
 
     /// Nanoseconds since the origin.
-    #[inline]
+    #[inline(always)]
     pub const fn as_nanos(self) -> u64 {
         self.0
     }
@@ -42,7 +42,7 @@ impl Instant {
     }
 
     /// The time from `earlier` until `self`; zero when `earlier` is later.
-    #[inline]
+    #[inline(always)]
     pub const fn since(self, earlier: Self) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
     }
@@ -96,7 +96,7 @@ impl Duration {
     }
 
     /// The span in nanoseconds.
-    #[inline]
+    #[inline(always)]
     pub const fn as_nanos(self) -> u64 {
         self.0
     }

@@ -11,6 +11,7 @@
 //! This crate reads no files, computes no statistics, and uses no threads.
 
 mod cause;
+mod cause_counts;
 mod config;
 mod core;
 mod counters;
@@ -35,6 +36,7 @@ pub use crate::core::id::{CallId, TaskId};
 pub use crate::core::order::OrderState;
 pub use crate::core::state::Edge;
 pub use cause::{ChainId, Chains, Link, Why};
+pub use cause_counts::{CauseCounts, Occurrences};
 pub use counters::{CallCounters, Counters, Latencies, PHASES, ServiceCounters};
 pub use facts::{
     BulkheadFact, DeploymentFact, DiscoveryFact, GroupFact, MessageFact, QuotaFact, TransactionFact,

@@ -255,6 +255,11 @@ impl World {
         requests.filter(|(edge, _)| *edge < self.counters.latencies.len())
     }
 
+    /// The requests that wait at an instance for their first work: their service, and since when.
+    pub fn queued_requests(&self) -> Vec<(usize, Instant)> {
+        self.core.queued_requests()
+    }
+
     /// Why requests of workloads have not ended, if an observer wants causes: for those that `is_wanted` accepts by
     /// their workload and the time when they were issued, both of these and the cause.
     pub fn causes_of_waiting(

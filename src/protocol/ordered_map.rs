@@ -178,10 +178,11 @@ impl<K: Key, V> OrderedMap<K, V> {
 
     /// The value of a key, which is inserted first if there is none.
     pub fn get_or_insert_with(&mut self, key: K, value: impl FnOnce() -> V) -> &mut V {
-        if !self.contains_key(&key) {
-            self.insert(key, value());
+        let at = self.index.insert(key.rank(), self.entries.len());
+        if at == self.entries.len() {
+            self.entries.push(None);
         }
-        self.get_mut(&key).expect("it is there, or was inserted")
+        &mut self.entries[at].get_or_insert_with(|| (key, value())).1
     }
 
     /// The value of a key, which is the default one if there is none yet.

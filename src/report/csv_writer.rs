@@ -31,6 +31,15 @@ impl CsvWriter {
         Ok(())
     }
 
+    /// Cells as a part of a row.
+    pub(crate) fn cells<'a>(cells: impl IntoIterator<Item = &'a str>) -> Result<Vec<u8>, Error> {
+        let mut writer = Self::new();
+        writer.write_record(cells)?;
+        let mut row = writer.finish()?;
+        row.pop();
+        Ok(row)
+    }
+
     /// Returns the whole table.
     pub(crate) fn finish(self) -> Result<Vec<u8>, Error> {
         let bytes = self.0.into_inner();

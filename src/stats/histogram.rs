@@ -4,19 +4,19 @@
 //! (the layout of HdrHistogram), so that the error of a quantile is relative, and the same over
 //! the whole range of `u64`.
 
-use std::ops::RangeInclusive;
+/// An octave has 2^`BITS` buckets.
+const BITS: u32 = 9;
+const OCTAVE: usize = 1 << BITS;
+/// Buckets that are looked at together, as most of them are empty.
+const GROUP: usize = 16;
 
-/// Counts in 2⁹ buckets per octave: quantiles within 0.1 % of the value of their rank.
-pub type Histogram = LogHistogram<9>;
-
-/// Counts of `u64` values in 2^`BITS` buckets per octave.
+/// Counts of `u64` values in 512 buckets per octave.
 ///
-/// Values below 2^(`BITS`+1) are kept exactly. Above, a quantile is the middle of its bucket, and
-/// at most 2^-(`BITS`+1) of the value away from it (`BITS` = 9: 0.098 %; 6: 0.78 %). Count, sum,
-/// minimum and maximum are exact. Memory is that of the octaves between the smallest and the
-/// largest value: 2^`BITS` × 8 bytes each.
+/// Values below 1024 are kept exactly. Above, a quantile is the middle of its bucket, and at most 0.098 % of the value
+/// away from it. Count, sum, minimum and maximum are exact. Memory is that of the octaves between the smallest and the
+/// largest value: 4 KiB each.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct LogHistogram<const BITS: u32> {
+pub struct Histogram {
     /// The index of the first bucket in `counts`; a multiple of the buckets of an octave.
     base: usize,
     counts: Vec<u64>,
@@ -26,19 +26,13 @@ pub struct LogHistogram<const BITS: u32> {
     max: u64,
 }
 
-impl<const BITS: u32> Default for LogHistogram<BITS> {
+impl Default for Histogram {
     fn default() -> Self {
         Self::new()
     }
 }
 
-impl<const BITS: u32> LogHistogram<BITS> {
-    /// Buckets per octave.
-    const OCTAVE: usize = {
-        assert!(BITS >= 4 && BITS <= 16, "16 to 65536 buckets per octave");
-        1 << BITS
-    };
-
+impl Histogram {
     /// Without values; allocates nothing yet.
     pub const fn new() -> Self {
         Self {
@@ -52,7 +46,6 @@ impl<const BITS: u32> LogHistogram<BITS> {
     }
 
     /// Counts one value.
-    #[inline]
     pub fn record(&mut self, value: u64) {
         let index = Self::index(value);
         match self.counts.get_mut(index.wrapping_sub(self.base)) {
@@ -96,7 +89,9 @@ impl<const BITS: u32> LogHistogram<BITS> {
         self.cover(last);
         let mine = &mut self.counts[first - self.base..=last - self.base];
         let theirs = &other.counts[first - other.base..=last - other.base];
-        add(mine, theirs);
+        for (mine, theirs) in mine.iter_mut().zip(theirs) {
+            *mine += theirs;
+        }
         self.count += other.count;
         self.sum += other.sum;
         self.min = self.min.min(other.min);
@@ -112,7 +107,7 @@ impl<const BITS: u32> LogHistogram<BITS> {
             Self::index(self.min) - self.base,
             Self::index(self.max) - self.base,
         );
-        empty(&mut self.counts[first..=last]);
+        self.counts[first..=last].fill(0);
         (self.count, self.sum, self.min, self.max) = (0, 0, u64::MAX, 0);
     }
 
@@ -139,12 +134,10 @@ impl<const BITS: u32> LogHistogram<BITS> {
     /// The standard deviation of these values, each taken as the middle of its bucket; `None` without values.
     pub fn standard_deviation(&self) -> Option<f64> {
         let mean = self.mean()?;
-        let mut squares = 0.0;
-        for (first, counts) in self.octaves() {
-            let (_, width) = Self::span(first);
-            let middles = (Self::middle(first), width, self.min..=self.max);
-            squares = add_squares(squares, counts, middles, mean);
-        }
+        let squares = self.filled().fold(0.0, |squares, (index, count)| {
+            let distance = Self::middle(index).clamp(self.min, self.max) as f64 - mean;
+            squares + count as f64 * distance * distance
+        });
         Some(libm::sqrt(squares / self.count as f64))
     }
 
@@ -168,28 +161,31 @@ impl<const BITS: u32> LogHistogram<BITS> {
 
     /// Several quantiles in one pass; `qs` must rise.
     pub fn quantiles<const N: usize>(&self, qs: [f64; N]) -> Option<[u64; N]> {
-        if self.count == 0 {
-            return None;
-        }
         let mut values = [self.max; N];
+        (self.count > 0).then(|| {
+            self.find_quantiles(&qs, &mut values);
+            values
+        })
+    }
+
+    fn find_quantiles(&self, qs: &[f64], values: &mut [u64]) {
         let mut octaves = self.octaves();
         // Values below the octave at hand, and in it: whole octaves are summed, not searched.
         let (mut below, mut inside, mut octave): (u64, u64, &[u64]) = (0, 0, &[]);
         let mut base = self.base;
-        for (q, value) in qs.iter().zip(&mut values) {
+        for (q, value) in qs.iter().zip(values) {
             let rank = self.rank(*q);
             while below + inside < rank {
                 let Some((first, counts)) = octaves.next() else {
                     break;
                 };
                 below += inside;
-                (octave, base, inside) = (counts, first, sum(counts));
+                (octave, base, inside) = (counts, first, counts.iter().sum());
             }
             if let Some(place) = reach(octave, rank - below) {
                 *value = Self::middle(base + place).clamp(self.min, self.max);
             }
         }
-        Some(values)
     }
 
     /// The complementary distribution: `(value, share of values above it)`, values rising, at most
@@ -222,17 +218,18 @@ impl<const BITS: u32> LogHistogram<BITS> {
 
     /// The buckets of each octave, which are equally wide, after the index of the first.
     fn octaves(&self) -> impl Iterator<Item = (usize, &[u64])> {
-        let firsts = (self.base..).step_by(Self::OCTAVE);
-        firsts.zip(self.counts.chunks_exact(Self::OCTAVE))
+        let firsts = (self.base..).step_by(OCTAVE);
+        firsts.zip(self.counts.chunks_exact(OCTAVE))
     }
 
     /// Buckets that hold something, rising: `(index, count)`.
     fn filled(&self) -> impl Iterator<Item = (usize, u64)> + '_ {
-        self.counts
-            .iter()
-            .enumerate()
-            .filter(|(_, count)| **count > 0)
-            .map(|(i, count)| (self.base + i, *count))
+        let (groups, _) = self.counts.as_chunks::<GROUP>();
+        let groups = (self.base..).step_by(GROUP).zip(groups);
+        groups
+            .filter(|(_, group)| group.iter().fold(0, |all, count| all | count) != 0)
+            .flat_map(|(first, group)| (first..).zip(group.iter().copied()))
+            .filter(|(_, count)| *count > 0)
     }
 
     /// ⌈q·n⌉ in 1..=n.
@@ -247,7 +244,7 @@ impl<const BITS: u32> LogHistogram<BITS> {
     /// Which bucket: the value itself below 2^(BITS+1), then its BITS+1 leading bits.
     #[inline]
     const fn index(value: u64) -> usize {
-        let shift = 63 - BITS - (value | Self::OCTAVE as u64).leading_zeros();
+        let shift = 63 - BITS - (value | OCTAVE as u64).leading_zeros();
         ((shift as usize) << BITS) + (value >> shift) as usize
     }
 
@@ -276,7 +273,7 @@ impl<const BITS: u32> LogHistogram<BITS> {
 
     /// Makes room for a bucket, by whole octaves.
     fn cover(&mut self, index: usize) {
-        let octave = index & !(Self::OCTAVE - 1);
+        let octave = index & !(OCTAVE - 1);
         if self.counts.is_empty() {
             self.base = octave;
         }
@@ -285,76 +282,14 @@ impl<const BITS: u32> LogHistogram<BITS> {
             self.counts.splice(0..0, std::iter::repeat_n(0, more));
             self.base = octave;
         }
-        let end = octave + Self::OCTAVE - self.base;
+        let end = octave + OCTAVE - self.base;
         if end > self.counts.len() {
             self.counts.resize(end, 0);
         }
     }
 }
 
-// Loops over many buckets are separate functions, so that they are compiled with the optimisation of this crate.
-
-/// Buckets that are looked at together, as most of them are empty.
-const GROUP: usize = 16;
-
-#[inline(always)]
-fn is_empty(group: &[u64; GROUP]) -> bool {
-    // Without a branch for each.
-    group.iter().fold(0, |all, count| all | count) == 0
-}
-
-#[inline(never)]
-fn add(mine: &mut [u64], theirs: &[u64]) {
-    for (mine, theirs) in mine.iter_mut().zip(theirs) {
-        *mine += theirs;
-    }
-}
-
-#[inline(never)]
-fn empty(counts: &mut [u64]) {
-    let (groups, rest) = counts.as_chunks_mut();
-    for group in groups {
-        if !is_empty(group) {
-            *group = [0; GROUP];
-        }
-    }
-    rest.fill(0);
-}
-
-#[inline(never)]
-fn sum(counts: &[u64]) -> u64 {
-    counts.iter().sum()
-}
-
-/// Adds the squared distances of values from their mean. The buckets are given by the middle of the first, their width,
-/// and the range of the values.
-#[inline(never)]
-fn add_squares(
-    mut squares: f64,
-    counts: &[u64],
-    (mut first, width, values): (u64, u64, RangeInclusive<u64>),
-    mean: f64,
-) -> f64 {
-    // An octave has a whole number of groups.
-    let (groups, _) = counts.as_chunks();
-    for group in groups {
-        if !is_empty(group) {
-            let mut middle = first;
-            for &count in group {
-                if count > 0 {
-                    let distance = middle.clamp(*values.start(), *values.end()) as f64 - mean;
-                    squares += count as f64 * distance * distance;
-                }
-                middle = middle.wrapping_add(width); // after the last bucket of all
-            }
-        }
-        first = first.wrapping_add(width.wrapping_mul(GROUP as u64));
-    }
-    squares
-}
-
 /// The first bucket with which the counts reach a sum.
-#[inline(never)]
 fn reach(counts: &[u64], wanted: u64) -> Option<usize> {
     let mut seen = 0;
     counts.iter().position(|count| {
@@ -368,15 +303,15 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn filled<const BITS: u32>(values: &[u64]) -> LogHistogram<BITS> {
-        let mut histogram = LogHistogram::new();
+    fn filled(values: &[u64]) -> Histogram {
+        let mut histogram = Histogram::new();
         values.iter().for_each(|v| histogram.record(*v));
         histogram
     }
 
     #[test]
     fn small_values_are_exact() {
-        let histogram: Histogram = filled(&(0..1024).collect::<Vec<_>>());
+        let histogram = filled(&(0..1024).collect::<Vec<_>>());
         for k in 1..=1024u64 {
             assert_eq!(histogram.quantile(k as f64 / 1024.0), Some(k - 1));
         }
@@ -387,14 +322,14 @@ mod tests {
     #[test]
     fn the_standard_deviation_is_that_of_all_values() {
         // The mean is 5; the squares of the distances add up to 32.
-        let histogram: Histogram = filled(&[2, 4, 4, 4, 5, 5, 7, 9]);
+        let histogram = filled(&[2, 4, 4, 4, 5, 5, 7, 9]);
         assert_eq!(histogram.standard_deviation(), Some(2.0));
         assert_eq!(Histogram::new().standard_deviation(), None);
     }
 
     #[test]
     fn ranks_are_ceilings_without_binary_noise() {
-        let histogram: Histogram = filled(&(1..=100).collect::<Vec<_>>());
+        let histogram = filled(&(1..=100).collect::<Vec<_>>());
         assert_eq!(histogram.quantile(0.07), Some(7));
         assert_eq!(histogram.quantile(0.071), Some(8));
         assert_eq!(histogram.quantile(0.0), Some(1));
@@ -415,7 +350,7 @@ mod tests {
 
     #[test]
     fn the_whole_range_is_covered() {
-        let histogram: Histogram = filled(&[u64::MAX, 0, 1 << 63, (1 << 63) - 1]);
+        let histogram = filled(&[u64::MAX, 0, 1 << 63, (1 << 63) - 1]);
         assert_eq!(histogram.max(), Some(u64::MAX));
         assert_eq!(
             histogram.quantile(1.0),
@@ -426,15 +361,15 @@ mod tests {
 
     #[test]
     fn only_the_octaves_in_use_are_allocated() {
-        let histogram: Histogram = filled(&[1 << 30, (1 << 31) - 1]);
+        let histogram = filled(&[1 << 30, (1 << 31) - 1]);
         assert_eq!(histogram.counts.len(), 512);
-        let histogram: Histogram = filled(&[1 << 30, 1 << 29]);
+        let histogram = filled(&[1 << 30, 1 << 29]);
         assert_eq!(histogram.counts.len(), 1024);
     }
 
     #[test]
     fn the_ccdf_says_which_share_is_slower() {
-        let histogram: Histogram = filled(&[10, 10, 20, 40]);
+        let histogram = filled(&[10, 10, 20, 40]);
         assert_eq!(histogram.ccdf(200), [(10, 0.5), (20, 0.25)]);
     }
 
@@ -451,8 +386,8 @@ mod tests {
         sorted[(thousandths * sorted.len()).div_ceil(1000).max(1) - 1]
     }
 
-    fn check_bound<const BITS: u32>(mut values: Vec<u64>, thousandths: usize) {
-        let histogram: LogHistogram<BITS> = filled(&values);
+    fn check_bound(mut values: Vec<u64>, thousandths: usize) {
+        let histogram = filled(&values);
         values.sort_unstable();
         let exact = by_sorting(&values, thousandths);
         let estimate = histogram.quantile(thousandths as f64 / 1000.0).unwrap();
@@ -466,8 +401,7 @@ mod tests {
     proptest! {
         #[test]
         fn quantiles_keep_their_bound(values in values(), thousandths in 0..=1000usize) {
-            check_bound::<9>(values.clone(), thousandths);
-            check_bound::<6>(values, thousandths);
+            check_bound(values, thousandths);
         }
 
         #[test]
@@ -478,25 +412,25 @@ mod tests {
 
         #[test]
         fn merging_is_recording_all(a in values(), b in values()) {
-            let mut merged: Histogram = filled(&a);
+            let mut merged = filled(&a);
             merged.merge(&filled(&b));
-            let all: Histogram = filled(&[a, b].concat());
+            let all = filled(&[a, b].concat());
             prop_assert_eq!(merged.filled().collect::<Vec<_>>(), all.filled().collect::<Vec<_>>());
             prop_assert_eq!((merged.count, merged.sum, merged.min, merged.max), (all.count, all.sum, all.min, all.max));
         }
 
         #[test]
         fn cleared_is_empty(a in values(), b in values()) {
-            let mut reused: Histogram = filled(&a);
+            let mut reused = filled(&a);
             reused.clear();
             prop_assert_eq!(reused.filled().count(), 0);
             b.iter().for_each(|v| reused.record(*v));
-            prop_assert_eq!(reused.quantile(0.9), filled::<9>(&b).quantile(0.9));
+            prop_assert_eq!(reused.quantile(0.9), filled(&b).quantile(0.9));
         }
 
         #[test]
         fn ccdf_shares_are_exact(mut values in values(), points in 1..300usize) {
-            let curve = filled::<9>(&values).ccdf(points);
+            let curve = filled(&values).ccdf(points);
             values.sort_unstable();
             prop_assert!(curve.len() <= points);
             prop_assert!(curve.is_sorted_by(|a, b| a.0 < b.0 && a.1 > b.1));

@@ -2,6 +2,7 @@
 //!
 //! Values have no units here.
 
+mod backlog;
 mod batch_means;
 mod buffered;
 mod family;
@@ -14,11 +15,12 @@ mod stopping;
 mod student;
 mod warmup;
 
+pub use backlog::Backlog;
 pub use batch_means::{BATCHES, FINER, WithinRun, batch_means, sections};
 pub use buffered::BufferedHistogram;
 pub use family::{bonferroni, holm};
 pub use gauge::Gauge;
-pub use histogram::{Histogram, LogHistogram};
+pub use histogram::Histogram;
 pub use interval::{Interval, Summary};
 pub use paired::Paired;
 pub use series::{Batch, BoundedSeries};

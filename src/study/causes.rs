@@ -8,7 +8,7 @@ use crate::figures::deployment::changes;
 use crate::record::{Cause, CauseCount, Causes, DueKind, DueTo, FaultSpan, UNANSWERED, What};
 use crate::windows::window_at;
 use clock::{Duration, Instant};
-use cluster::{ChainId, Chains, EdgeId, Link, Why};
+use cluster::{CauseCounts, ChainId, Chains, EdgeId, Link, Occurrences, Why};
 use model::{FaultKind, Model};
 use policy::Outcome;
 use std::collections::BTreeMap;
@@ -36,45 +36,22 @@ impl Fate {
 /// Counts the causes of one replication.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct CauseRecorder {
-    window: BTreeMap<(EdgeId, Fate, ChainId), Occurrences>,
+    window: CauseCounts,
     /// Windows that have ended, with their numbers.
     ended: Vec<(u32, EdgeId, Fate, ChainId, Occurrences)>,
     windows: u32,
 }
 
-/// The number of occurrences, and the time of the first one.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Occurrences {
-    count: u64,
-    first: Instant,
-}
-
-impl Occurrences {
-    const NEVER: Self = Self {
-        count: 0,
-        first: Instant::NEVER,
-    };
-
-    fn add(&mut self, other: Self) {
-        self.count += other.count;
-        self.first = self.first.min(other.first);
-    }
-}
-
 impl CauseRecorder {
     pub(crate) fn count(&mut self, now: Instant, edge: EdgeId, outcome: Outcome, chain: ChainId) {
-        let of = self.window.entry((edge, Fate::Ended(outcome), chain));
-        of.or_insert(Occurrences::NEVER).add(Occurrences {
-            count: 1,
-            first: now,
-        });
+        self.window.count(now, edge, outcome, chain);
     }
 
     pub(crate) fn close_window(&mut self) {
-        let window = core::mem::take(&mut self.window);
-        let rows = window
-            .into_iter()
-            .map(|((edge, fate, chain), n)| (self.windows, edge, fate, chain, n));
+        let rows = self.window.take();
+        let rows = rows.map(|((edge, outcome, chain), n)| {
+            (self.windows, edge, Fate::Ended(outcome), chain, n)
+        });
         self.ended.extend(rows);
         self.windows += 1;
     }
@@ -98,10 +75,7 @@ impl CauseRecorder {
         chain: ChainId,
     ) {
         let at = window_at(issued, window, self.windows as usize) as u32;
-        let one = Occurrences {
-            count: 1,
-            first: issued,
-        };
+        let one = Occurrences::once(issued);
         self.ended.push((at, edge, Fate::Unanswered, chain, one));
     }
 

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 pub(crate) struct Combined<'a> {
     pub(crate) parts: Parts<'a>,
     pub(crate) replications: &'a [Observed],
-    pub(crate) pooled: &'a Pooled,
+    pub(crate) pooled: Pooled,
     /// All replications as if they were one.
     pub(crate) all: Observed,
     pub(crate) window: Duration,
@@ -23,12 +23,12 @@ pub(crate) struct Combined<'a> {
 
 impl Combined<'_> {
     /// The figures of all things of a kind with their names, in the order of the model.
-    pub(crate) fn entries(&self, kind: &Kind) -> impl Iterator<Item = (String, Entry)> {
+    pub(crate) fn entries(&self, kind: &'static Kind) -> impl Iterator<Item = (String, Entry)> {
         let subjects = (kind.subjects)(&self.parts).into_iter();
-        subjects.map(|subject| (subject.name, self.entry(kind, subject.number)))
+        subjects.map(move |subject| (subject.name, self.entry(kind, subject.number)))
     }
 
-    fn entry(&self, kind: &Kind, number: usize) -> Entry {
+    fn entry(&self, kind: &'static Kind, number: usize) -> Entry {
         let rows = kind
             .rows
             .iter()
@@ -44,7 +44,7 @@ impl Combined<'_> {
             };
             let is_empty = matches!(value, Some(Value::Estimate(Estimate { mean: None, .. })));
             let value = value.filter(|_| !is_empty || row.measured.is_none())?;
-            Some((row.key.clone(), value))
+            Some((row.key.as_str(), value))
         });
         figures.collect()
     }

@@ -4,7 +4,6 @@
 //! into a [`record::RunRecord`]. [`figures`] declares what is measured. This crate is the only one that writes
 //! to `output/`.
 
-mod backlog;
 pub mod capacity;
 mod causes;
 mod combine;

@@ -52,6 +52,8 @@ pub(crate) struct Recorder<'a> {
     latencies: Vec<Histogram>,
     /// By workload: the issue times of the requests that are still waiting at the end.
     waiting: Vec<Vec<Instant>>,
+    /// By service: the arrival times of the requests that are still in its queues at the end.
+    queued: Vec<Vec<Instant>>,
     services: Vec<ServiceMarks>,
     /// By step: transactions that began after the warm-up.
     transactions: Vec<TransactionRecorder>,
@@ -135,6 +137,7 @@ impl<'a> Recorder<'a> {
             pools: Vec::new(),
             latencies: vec![Histogram::default(); workloads],
             waiting: vec![Vec::new(); workloads],
+            queued: vec![Vec::new(); services],
             services: vec![ServiceMarks::default(); services],
             transactions: vec![TransactionRecorder::default(); transactions],
             groups: Vec::new(),
@@ -234,6 +237,15 @@ impl<'a> Recorder<'a> {
         }
     }
 
+    /// The run has ended with requests in the queues of services, which arrived at these times.
+    pub(crate) fn left_queued(&mut self, requests: Vec<(usize, Instant)>) {
+        for (service, arrived) in requests {
+            if arrived >= self.plan.warmup_end {
+                self.queued[service].push(arrived);
+            }
+        }
+    }
+
     /// Closes the last window at the end of the run, and returns the measurements.
     pub(crate) fn finish(mut self, end: Instant, counters: &mut Counters) -> Measured {
         self.pass(end, counters);
@@ -253,6 +265,7 @@ impl<'a> Recorder<'a> {
         self.progress
             .advance(self.plan.end.since(self.checks.reported()));
         let unanswered = self.count_unanswered(end, counters);
+        let services = self.finish_services(end, counters);
         let warm = self.warm;
         let edges = counters.calls.iter().zip(&self.calls);
         let edges = edges.map(|(calls, marks)| CallCounts {
@@ -268,27 +281,6 @@ impl<'a> Recorder<'a> {
             .iter()
             .map(|bulkheads| bulkheads.finish(end, warm));
         let pools = self.pools.iter().map(|pool| pool.finish(end, warm));
-        let first = self
-            .plan
-            .warmup_end
-            .as_nanos()
-            .div_ceil(self.plan.window.as_nanos()) as usize;
-        let services = counters.services.iter_mut().zip(&self.services);
-        let services = services.zip(&self.windows.services);
-        let services = services.map(|((service, marks), rows)| {
-            let totals = ServiceTotals::of(service, end);
-            let totals = match warm {
-                true => totals.since(&marks.warmup),
-                false => ServiceTotals::default(),
-            };
-            let extremes = Extremes {
-                queue: if warm { service.queue.max() } else { 0 },
-                instances: if warm { service.instances.max() } else { 0 },
-                wait: Times::of(service.wait.get()),
-                busiest: busiest(rows, &self.windows.covered, first),
-            };
-            (totals, extremes)
-        });
         let seconds = end.since(self.plan.warmup_end).as_secs_f64();
         let discovery = self.discovery.iter();
         let discovery = discovery.map(|service| service.finish(end, seconds));
@@ -300,7 +292,7 @@ impl<'a> Recorder<'a> {
             edges: edges.collect(),
             bulkheads: bulkheads.collect(),
             pools: pools.collect(),
-            services: services.collect(),
+            services,
             transactions: (self.transactions.iter())
                 .map(TransactionRecorder::finish)
                 .collect(),
@@ -315,6 +307,43 @@ impl<'a> Recorder<'a> {
             sections: self.sections.and_then(Sections::finish),
             faults: self.faults.finish(end),
         }
+    }
+
+    /// By service. Requests that are stuck in a queue count with the time that they have waited.
+    fn finish_services(
+        &self,
+        end: Instant,
+        counters: &mut Counters,
+    ) -> Vec<(ServiceTotals, Extremes)> {
+        let Plan {
+            warmup_end, window, ..
+        } = self.plan;
+        let first = warmup_end.as_nanos().div_ceil(window.as_nanos()) as usize;
+        let seconds = end.since(warmup_end).as_secs_f64();
+        let services = counters.services.iter_mut().enumerate();
+        let services = services.map(|(s, service)| {
+            let totals = match self.warm {
+                true => ServiceTotals::of(service, end).since(&self.services[s].warmup),
+                false => ServiceTotals::default(),
+            };
+            let mut waits = std::mem::take(service.wait.get());
+            let waited = self.queued[s].iter().map(|&at| end.since(at)).collect();
+            for waited in unanswered(waited, &waits, totals.arrived, seconds) {
+                waits.record(waited.as_nanos());
+            }
+            let extremes = Extremes {
+                queue: if self.warm { service.queue.max() } else { 0 },
+                instances: if self.warm {
+                    service.instances.max()
+                } else {
+                    0
+                },
+                wait: Times::of(&waits),
+                busiest: busiest(&self.windows.services[s], first),
+            };
+            (totals, extremes)
+        });
+        services.collect()
     }
 
     /// By workload. The latency of such a request is the time that it has waited.
@@ -522,7 +551,7 @@ impl Observer for Recorder<'_> {
     }
 
     fn transaction(&mut self, now: Instant, step: usize, started: Instant, fact: TransactionFact) {
-        if started >= self.plan.warmup_end {
+        if started.as_nanos() >= self.plan.warmup_end.as_nanos() {
             self.transactions[step].count(now, started, fact);
         }
     }

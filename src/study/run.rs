@@ -39,7 +39,7 @@ pub struct Options {
     pub limits: Limits,
 }
 
-/// Runs all replications of a model on the current rayon pool.
+/// Runs all replications of a model on the current rayon pool; a single one on this thread.
 ///
 /// The record is the same to the byte for any number of threads, except for `wall_s`. With `warmup: auto`, the
 /// first replication is simulated once more, before all others, to find the common warm-up. If `progress`
@@ -73,10 +73,13 @@ pub fn run(model: &Model, options: &Options, progress: &Progress) -> Result<RunR
     let plan = Plan::of(model, warmup.length);
     let pooled = Mutex::new(Pooled::default());
     let replicate = |number| study.replicate(number, &plan, &pooled);
-    let all: Vec<_> = (0..replications)
-        .into_par_iter()
-        .filter_map(replicate)
-        .collect();
+    let all: Vec<_> = match replications {
+        1 => replicate(0).into_iter().collect(),
+        _ => (0..replications)
+            .into_par_iter()
+            .filter_map(replicate)
+            .collect(),
+    };
 
     let (finished, cut): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| one.cut.is_none());
     let mut pooled = pooled
@@ -88,7 +91,7 @@ pub fn run(model: &Model, options: &Options, progress: &Progress) -> Result<RunR
         pooled = partial.cut.take().unwrap_or_default();
         kept.push(partial);
     }
-    Ok(study.record(&plan, warmup.warnings, kept, &pooled, replications, watch))
+    Ok(study.record(&plan, warmup.warnings, kept, pooled, replications, watch))
 }
 
 /// A model and the settings of its run.
@@ -236,6 +239,7 @@ impl<'a> Study<'a> {
             recorder.left_in_queue(ended.at, queue, world.messages_in_queue(queue));
         }
         recorder.left_waiting(world.waiting_requests());
+        recorder.left_queued(world.queued_requests());
         let mut measured = recorder.finish(ended.at, &mut world.counters);
         let causes = measured.causes.take();
         let unanswered = measured.unanswered.clone();
@@ -268,7 +272,7 @@ impl<'a> Study<'a> {
         plan: &Plan,
         mut warnings: Vec<String>,
         kept: Vec<Replication>,
-        pooled: &Pooled,
+        pooled: Pooled,
         asked: u32,
         watch: Stopwatch,
     ) -> RunRecord {
@@ -287,14 +291,18 @@ impl<'a> Study<'a> {
             violations.extend(one.violations);
         }
         let parts = self.parts();
-        let combined = Combined {
+        let mut combined = Combined {
             parts,
             replications: &replications,
+            all: Observed::all(&replications, &pooled),
             pooled,
-            all: Observed::all(&replications, pooled),
             window: plan.window,
             warmup: plan.warmup_end.since(Instant::ZERO),
         };
+        let (exhausted, series, causes) =
+            (combined.exhausted(), combined.series(), combined.causes());
+        // With many services the windows are most of the memory, which the figures can use again.
+        combined.pooled = Pooled::default();
         let metrics = Metric::all(&parts);
         let within_run = match &*replications {
             [one] if self.alone => within_run(&metrics, one),
@@ -323,7 +331,7 @@ impl<'a> Study<'a> {
             calls: by_name("calls"),
             transactions: by_name("transactions"),
             metrics,
-            exhausted: combined.exhausted(),
+            exhausted,
             within_run,
             groups: by_name("groups"),
             deployments: in_order("deployments").collect(),
@@ -332,9 +340,9 @@ impl<'a> Study<'a> {
             orders: in_order("orders").next(),
             queues: by_name("queues"),
             violations,
-            series: combined.series(),
+            series,
             topology: topology(self.model),
-            causes: combined.causes(),
+            causes,
             wall_s: watch.seconds(),
         }
     }

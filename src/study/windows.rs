@@ -175,18 +175,15 @@ impl WorkloadWindow {
 /// The number of parts from which the busiest one is taken, like the hours of a day.
 const PARTS: usize = 24;
 
-/// The mean number of busy workers in the busiest part of the time after the warm-up, which begins in the
-/// window `first`: over all instances, or for each if their number is reported.
-pub(crate) fn busiest(rows: &[ServiceTotals], covered: &[u128], first: usize) -> Option<f64> {
+/// The mean number of busy workers of an instance that is up, in the busiest part of the time after the warm-up, which
+/// begins in the window `first`.
+pub(crate) fn busiest(rows: &[ServiceTotals], first: usize) -> Option<f64> {
     let rows = rows.get(first..)?;
-    let covered = covered.get(first..)?;
-    let length = (rows.len() / PARTS).max(1);
-    let parts = rows.windows(length).zip(covered.windows(length));
-    let means = parts.map(|(rows, covered)| {
+    let parts = rows.windows((rows.len() / PARTS).max(1));
+    let means = parts.map(|rows| {
         let busy: u128 = rows.iter().map(|row| row.busy).sum();
-        let instances: u128 = rows.iter().map(|row| row.instances).sum();
-        let time: u128 = covered.iter().sum();
-        busy as f64 / if instances > 0 { instances } else { time } as f64
+        let up: u128 = rows.iter().map(|row| row.up).sum();
+        busy as f64 / up as f64
     });
     means.filter(|mean| mean.is_finite()).reduce(f64::max)
 }
@@ -217,21 +214,17 @@ mod tests {
         let busy = |window: u128| if (20..24).contains(&window) { 2 } else { 1 };
         let row = |window| ServiceTotals {
             busy: 1800 * busy(window),
+            up: 1800,
             ..ServiceTotals::default()
         };
         let mut rows: Vec<ServiceTotals> = (0..48).map(row).collect();
-        let covered = vec![1800; 48];
-        assert_eq!(busiest(&rows, &covered, 0), Some(2.0));
-        assert_eq!(
-            busiest(&rows, &covered, 24),
-            Some(1.0),
-            "all of that was warm-up"
-        );
-        assert_eq!(busiest(&rows, &covered, 48), None);
+        assert_eq!(busiest(&rows, 0), Some(2.0));
+        assert_eq!(busiest(&rows, 24), Some(1.0), "all of that was warm-up");
+        assert_eq!(busiest(&rows, 48), None);
         // Where their number changes, it is the share of each: two of four are as busy as one of two.
         for (window, row) in (0..).zip(&mut rows) {
-            row.instances = 3600 * busy(window);
+            row.up = 3600 * busy(window);
         }
-        assert_eq!(busiest(&rows, &covered, 0), Some(0.5));
+        assert_eq!(busiest(&rows, 0), Some(0.5));
     }
 }

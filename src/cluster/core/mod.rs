@@ -92,7 +92,7 @@ use program::Program;
 use protocol::ordered_map::OrderedMap;
 use shared::Shared;
 use slab::{NONE, Slab};
-use state::{Call, Channel, Edge, Fork, Instance, ServiceState, Site, Task};
+use state::{Call, Channel, Doing, Edge, Fork, Instance, ServiceState, Site, Task};
 use std::collections::{BTreeSet, VecDeque};
 use store::Stores;
 use table::Table;
@@ -329,6 +329,33 @@ impl Core {
             in_flight[self.sites[self.calls[call].site].edge as usize] += 1;
         }
         in_flight
+    }
+
+    /// See [`crate::World::queued_requests`].
+    pub(crate) fn queued_requests(&self) -> Vec<(usize, Instant)> {
+        let mut since = Vec::new();
+        for instance in self.instances.iter().filter(|one| one.waiting > 0) {
+            let mut queue = instance.queue.clone();
+            let live = |&(_, task): &(Instant, u32)| self.tasks[task.into()].doing == Doing::Queued;
+            let tasks = queue.drain().filter(live);
+            since.extend(tasks.map(|(since, task)| (self.tasks[task.into()].root, since)));
+        }
+        for id in self.tasks.ids() {
+            let task = &self.tasks[id];
+            if task.late && matches!(task.doing, Doing::Outside | Doing::AtStation(_)) {
+                since.push((id, task.since));
+            }
+        }
+        // Several branches of a request may be waiting.
+        since.sort_unstable();
+        since.dedup_by_key(|(root, _)| *root);
+        let requests = since
+            .iter()
+            .map(|&(root, since)| (&self.tasks[root], since));
+        requests
+            .filter(|(root, _)| !root.admitted)
+            .map(|(root, since)| (self.instances[root.instance].service as usize, since))
+            .collect()
     }
 
     /// The instances of a service, including those on standby.

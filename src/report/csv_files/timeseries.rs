@@ -16,18 +16,18 @@ use study::record::{RunRecord, Series};
 /// when they occur.
 const KINDS: [&str; 5] = ["timeout", "rejected", "unavailable", "error", "aborted"];
 
-/// The values of a window, by column. Values that a thing does not have are empty.
+/// A thing's values by column, then by window. A column that it does not have is empty.
 #[derive(Default)]
-struct Cells {
+struct Columns<'a> {
     /// `rate`, `goodput`, `degraded`.
-    rates: [String; 3],
+    rates: [&'a [f64]; 3],
     /// By kind.
-    failed: Vec<String>,
-    quantiles: [String; 5],
-    queue_length: String,
-    utilization: String,
-    breakers_open: String,
-    instances: String,
+    failed: Vec<&'a [f64]>,
+    quantiles: [&'a [f64]; 5],
+    queue_length: &'a [f64],
+    utilization: &'a [f64],
+    breakers_open: &'a [f64],
+    instances: &'a [f64],
 }
 
 /// `timeseries.csv`.
@@ -51,65 +51,85 @@ pub fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
     columns.extend(heads(&["queue_length", "utilization", "breakers_open"]));
     columns.extend(has_instances.then(|| "instances".to_owned()));
     writer.write_record(&columns)?;
-    let mut write = |time: &str, scope: &str, name: &str, mut cells: Cells| {
-        cells.failed.resize(kinds.len(), String::new());
-        let words = [time, scope, name].map(str::to_owned).into_iter();
-        let row = words.chain(cells.rates).chain(cells.failed);
-        let row = row.chain(cells.quantiles);
-        let row = row.chain([cells.queue_length, cells.utilization, cells.breakers_open]);
-        writer.write_record(row.chain(has_instances.then_some(cells.instances)))
-    };
-    for window in 0..windows(series) {
+    let mut table = writer.finish()?;
+
+    let zeros = vec![0.0; windows(series)];
+    let mut rows = Vec::new();
+    for (scope, name, mut of) in things(series, &kinds, &zeros) {
+        of.failed.resize(kinds.len(), &[]);
+        let last = [of.queue_length, of.utilization, of.breakers_open];
+        let mut columns = [&of.rates[..], &of.failed, &of.quantiles, &last].concat();
+        columns.extend(has_instances.then_some(of.instances));
+        rows.push((CsvWriter::cells(["", scope, name])?, columns));
+    }
+    // Numbers need no quotes, and are nearly all of the table.
+    for window in 0..zeros.len() {
         // Rounded to nanoseconds: 0.3, not 0.30000000000000004.
-        let time = ((window as f64 * series.window_s * 1e9).round() / 1e9).to_string();
-        let at = |values: &[f64]| values.get(window).copied().map_or(String::new(), number);
-        let refused = |rates: &[f64]| {
-            let kinds = kinds.iter().map(|kind| match *kind {
-                "rejected" => at(rates),
-                _ => String::new(),
-            });
-            kinds.collect()
-        };
-        for (name, w) in &series.workloads {
-            let failed = kinds.iter();
-            let failed = failed.map(|kind| w.failed.get(*kind).map_or("0".to_owned(), |v| at(v)));
-            let cells = Cells {
-                rates: [&w.issued, &w.goodput, &w.degraded].map(|v| at(v)),
-                failed: failed.collect(),
-                quantiles: [&w.p50_ms, &w.p90_ms, &w.p95_ms, &w.p99_ms, &w.p99_9_ms].map(|v| at(v)),
-                ..Cells::default()
-            };
-            write(&time, "workload", name, cells)?;
-        }
-        for (name, s) in &series.services {
-            let cells = Cells {
-                rates: [at(&s.arrivals), at(&s.completed), String::new()],
-                failed: refused(&s.refused),
-                queue_length: at(&s.queue_length),
-                utilization: at(&s.utilization),
-                instances: at(&s.instances),
-                ..Cells::default()
-            };
-            write(&time, "service", name, cells)?;
-        }
-        for (name, q) in &series.queues {
-            let cells = Cells {
-                rates: [at(&q.published), at(&q.acknowledged), String::new()],
-                failed: refused(&q.refused),
-                queue_length: at(&q.depth),
-                ..Cells::default()
-            };
-            write(&time, "queue", name, cells)?;
-        }
-        for (name, open) in &series.breakers {
-            let cells = Cells {
-                breakers_open: at(open),
-                ..Cells::default()
-            };
-            write(&time, "call", name, cells)?;
+        let time = number((window as f64 * series.window_s * 1e9).round() / 1e9);
+        for (names, columns) in &rows {
+            table.extend_from_slice(time.as_bytes());
+            table.extend_from_slice(names);
+            for values in columns {
+                table.push(b',');
+                if window < values.len() {
+                    table.extend_from_slice(number(values[window]).as_bytes());
+                }
+            }
+            table.push(b'\n');
         }
     }
-    writer.finish()
+    Ok(table)
+}
+
+/// Scope, name and values of everything that has a row in each window.
+fn things<'a>(
+    series: &'a Series,
+    kinds: &[&str],
+    zeros: &'a [f64],
+) -> Vec<(&'static str, &'a str, Columns<'a>)> {
+    let refused = |rates: &'a [f64]| {
+        let rates_of = |kind: &&str| if *kind == "rejected" { rates } else { &[] };
+        kinds.iter().map(rates_of).collect()
+    };
+    let mut things = Vec::new();
+    for (name, w) in &series.workloads {
+        let failed = |kind: &&str| w.failed.get(*kind).map_or(zeros, Vec::as_slice);
+        let columns = Columns {
+            rates: [&w.issued, &w.goodput, &w.degraded],
+            failed: kinds.iter().map(failed).collect(),
+            quantiles: [&w.p50_ms, &w.p90_ms, &w.p95_ms, &w.p99_ms, &w.p99_9_ms],
+            ..Columns::default()
+        };
+        things.push(("workload", name.as_str(), columns));
+    }
+    for (name, s) in &series.services {
+        let columns = Columns {
+            rates: [&s.arrivals, &s.completed, &[]],
+            failed: refused(&s.refused),
+            queue_length: &s.queue_length,
+            utilization: &s.utilization,
+            instances: &s.instances,
+            ..Columns::default()
+        };
+        things.push(("service", name, columns));
+    }
+    for (name, q) in &series.queues {
+        let columns = Columns {
+            rates: [&q.published, &q.acknowledged, &[]],
+            failed: refused(&q.refused),
+            queue_length: &q.depth,
+            ..Columns::default()
+        };
+        things.push(("queue", name, columns));
+    }
+    for (name, open) in &series.breakers {
+        let columns = Columns {
+            breakers_open: open,
+            ..Columns::default()
+        };
+        things.push(("call", name, columns));
+    }
+    things
 }
 
 fn kinds(series: &Series) -> Vec<&str> {

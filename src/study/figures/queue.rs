@@ -5,7 +5,6 @@
 
 use super::times::{Part, Times};
 use super::{Kind, Subject, Table};
-use crate::backlog::Backlog;
 use crate::counters::counters;
 use crate::drain::Draining;
 use crate::metrics::Better::{Less, Neither};
@@ -13,7 +12,7 @@ use crate::metrics::Unit::{Count, Milliseconds};
 use crate::observed::per;
 use clock::{Duration, Instant};
 use cluster::MessageFact;
-use stats::{Gauge, Histogram};
+use stats::{Backlog, Gauge, Histogram};
 
 /// Counts the events of one queue.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -105,15 +104,15 @@ impl QueueRecorder {
             _ => {}
         }
         match fact {
-            MessageFact::Published => self.backlog.add(published, self.groups),
-            MessageFact::Replayed => self.backlog.add(published, 1),
+            MessageFact::Published => self.backlog.add(published.as_nanos(), self.groups),
+            MessageFact::Replayed => self.backlog.add(published.as_nanos(), 1),
             MessageFact::Acknowledged
             | MessageFact::DeadLettered
             | MessageFact::Dropped
-            | MessageFact::Expired => self.backlog.remove(published),
+            | MessageFact::Expired => self.backlog.remove(published.as_nanos()),
             _ => {}
         }
-        if published < warmup_end {
+        if published.as_nanos() < warmup_end.as_nanos() {
             return;
         }
         let counts = &mut self.counts;
@@ -159,7 +158,7 @@ impl QueueRecorder {
         };
         let before = core::mem::replace(&mut self.window, totals);
         QueueTotals {
-            oldest: self.backlog.age(end),
+            oldest: self.backlog.age(end.as_nanos()).into(),
             looks: 1,
             ..totals.since(&before)
         }

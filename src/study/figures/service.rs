@@ -91,8 +91,7 @@ pub(crate) struct Extremes {
     pub(crate) instances: u64,
     /// Until the first work of a request began.
     pub(crate) wait: Option<Times>,
-    /// Busy workers in the busiest part of the time: in all instances, or in each of them if an autoscaler
-    /// changes their number.
+    /// Busy workers of an instance that is up, in the busiest part of the time.
     pub(crate) busiest: Option<f64>,
 }
 
@@ -101,6 +100,8 @@ pub(crate) struct Extremes {
 pub(crate) struct Capacity {
     /// Workers, or cores if workers share them.
     busy: Places,
+    /// The same of one instance.
+    each: f64,
     /// Workers in any case.
     workers: Places,
 }
@@ -123,6 +124,7 @@ impl Capacity {
         };
         Self {
             busy: places(service.cores()),
+            each: service.cores(),
             workers: places(service.workers.into()),
         }
     }
@@ -167,11 +169,11 @@ pub(super) fn kind() -> Kind {
          time). With `autoscale`, of the instances that the autoscaler wanted",
     );
     t.mean("utilization_peak", Ratio, Neither, |s| {
-        let busy = s.extremes?.busiest?;
-        let (Places::All(places) | Places::Each(places)) = s.capacity.busy;
-        Some(busy / places)
+        // The steps of a start keep workers busy before their instance counts as up.
+        Some((s.extremes?.busiest? / s.capacity.each).min(1.0))
     })
-    .help("The same over the busiest twenty-fourth of the run, such as the peak hour of a day");
+    .help("The same for the instances that were up, over the busiest twenty-fourth of the run, such as the \
+         peak hour of a day");
     t.mean("workers_held", Ratio, Neither, |s| {
         s.capacity
             .workers
@@ -226,7 +228,8 @@ pub(super) fn kind() -> Kind {
     t.mean("queue_length.max", Count, Less, |s| s.extreme(|e| e.queue))
         .help("The most that waited at once");
     t.times("wait_ms", &[Part::Mean, Part::P99], |s| s.extremes?.wait)
-        .help("Time until the first work of a request began");
+        .help("Time until the first work of a request began. Requests that are stuck in a queue at the end count \
+         with the time until then");
     t.mean("wasted", Ratio, Less, |s| {
         s.extremes?;
         per(s.totals.wasted as f64, s.totals.busy as f64)

@@ -486,3 +486,41 @@ services: {{server: {{endpoints: {{get: [{{compute: 1ms}}]}}}}}}
         assert_eq!((record.within_run, record.warnings), (None, vec![]));
     }
 }
+
+#[test]
+fn requests_that_never_leave_a_queue_count_with_their_wait() {
+    // In the queue, or outside of the instance, where admission control has to see them first.
+    for keys in [
+        "workers: 1",
+        "admission: [concurrency_limit: {fixed: 1000}]",
+    ] {
+        let record = run(&testing::model(&format!(
+            "
+run: {{duration: 10050ms, warmup: 50ms}}
+services: {{server: {{{keys}, endpoints: {{get: [compute: 1ms]}}}}}}
+workloads: {{users: {{target: server.get, arrivals: {{deterministic: {{rate: 10/s}}}}}}}}
+faults: [{{at: 5050ms, pause: {{service: server}}}}]
+"
+        )));
+        // 50 requests are served at once; 50 have waited for 50, 150, … 4,950 ms.
+        let wait = |part| record.services["server"].estimate(part);
+        near(wait("wait_ms.mean"), 1250.0, 1e-9);
+        near(wait("wait_ms.p99"), 4850.0, 1e-3);
+    }
+}
+
+#[test]
+fn the_peak_utilization_is_that_of_the_instances_that_are_up() {
+    let record = run(&testing::model(
+        "
+run: {duration: 24s, warmup: 0s}
+services: {server: {instances: 2, balancer: round_robin, endpoints: {get: [compute: 80ms]}}}
+workloads: {users: {target: server.get, arrivals: {deterministic: {rate: 20/s}}}}
+faults: [{at: 0s, crash: {instance: server-1}}]
+",
+    ));
+    // One instance gets 10 requests a second.
+    let server = &record.services["server"];
+    near(server.estimate("utilization_peak"), 0.8, 1e-9);
+    near(server.estimate("utilization"), 0.4, 0.01);
+}

@@ -1,17 +1,16 @@
 //! The age of the oldest message in a queue.
 
-use clock::Instant;
 use std::collections::BTreeMap;
 
 /// The number of unfinished messages, by the time at which they were published.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Backlog {
-    waiting: BTreeMap<Instant, u64>,
+pub struct Backlog {
+    waiting: BTreeMap<u64, u64>,
 }
 
 impl Backlog {
     /// A message was published, for this number of consumer groups.
-    pub(crate) fn add(&mut self, published: Instant, groups: u64) {
+    pub fn add(&mut self, published: u64, groups: u64) {
         if groups > 0 {
             *self.waiting.entry(published).or_default() += groups;
         }
@@ -19,7 +18,7 @@ impl Backlog {
 
     /// One group has finished a message. A broker that forces its log reports a time from before the write, so
     /// `published` may be a little earlier than the time that was added.
-    pub(crate) fn remove(&mut self, published: Instant) {
+    pub fn remove(&mut self, published: u64) {
         let Some((&when, left)) = self.waiting.range_mut(published..).next() else {
             return;
         };
@@ -30,44 +29,39 @@ impl Backlog {
     }
 
     /// The queue is empty.
-    pub(crate) fn clear(&mut self) {
+    pub fn clear(&mut self) {
         self.waiting.clear();
     }
 
-    /// Nanoseconds since the oldest message was published; 0 for an empty queue.
-    pub(crate) fn age(&self, now: Instant) -> u128 {
+    /// The time since the oldest message was published; 0 for an empty queue.
+    pub fn age(&self, now: u64) -> u64 {
         let oldest = self.waiting.first_key_value();
-        oldest.map_or(0, |(published, _)| now.since(*published).as_nanos().into())
+        oldest.map_or(0, |(published, _)| now.saturating_sub(*published))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use clock::Duration;
     use proptest::prelude::*;
-
-    fn at(ns: u64) -> Instant {
-        Instant::ZERO + Duration::from_nanos(ns)
-    }
 
     #[test]
     fn the_oldest_message_is_the_first_that_a_group_still_has_to_consume() {
         let mut backlog = Backlog::default();
         for published in [10, 20, 30] {
-            backlog.add(at(published), 2);
+            backlog.add(published, 2);
         }
-        assert_eq!(backlog.age(at(50)), 40);
-        backlog.remove(at(10));
-        assert_eq!(backlog.age(at(50)), 40, "one of two groups has it yet");
-        backlog.remove(at(20));
-        backlog.remove(at(20));
-        backlog.remove(at(10));
-        assert_eq!(backlog.age(at(50)), 20);
-        backlog.add(at(15), 1);
-        assert_eq!(backlog.age(at(50)), 35, "a rollback brings it back");
+        assert_eq!(backlog.age(50), 40);
+        backlog.remove(10);
+        assert_eq!(backlog.age(50), 40, "one of two groups has it yet");
+        backlog.remove(20);
+        backlog.remove(20);
+        backlog.remove(10);
+        assert_eq!(backlog.age(50), 20);
+        backlog.add(15, 1);
+        assert_eq!(backlog.age(50), 35, "a rollback brings it back");
         backlog.clear();
-        assert_eq!(backlog.age(at(50)), 0);
+        assert_eq!(backlog.age(50), 0);
     }
 
     proptest! {
@@ -79,14 +73,14 @@ mod tests {
             for (later, which) in steps {
                 now += later;
                 if which % 2 == 0 || list.is_empty() {
-                    backlog.add(at(now), 1);
+                    backlog.add(now, 1);
                     list.push(now);
                 } else {
                     let gone = list.remove(which % list.len());
-                    backlog.remove(at(gone));
+                    backlog.remove(gone);
                 }
-                let oldest = list.iter().min().map_or(0, |oldest| u128::from(now - oldest));
-                prop_assert_eq!(backlog.age(at(now)), oldest);
+                let oldest = list.iter().min().map_or(0, |oldest| now - oldest);
+                prop_assert_eq!(backlog.age(now), oldest);
             }
         }
     }
