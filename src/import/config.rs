@@ -56,7 +56,7 @@ struct Caller {
 }
 
 /// Why a file without any known content is refused.
-pub(crate) const NOTHING_KNOWN: &str = "it is empty, or nothing in it is known";
+pub(crate) const NOTHING_KNOWN: &str = "nothing in it is known";
 
 impl Configuration {
     /// Adds a file; returns its format.

@@ -202,6 +202,9 @@ fn read(
         add_traces(if streamed { content } else { &mut decoded }, spans)?;
         return Ok(format!("{} spans", spans.all.len() - before));
     }
+    if text.trim().is_empty() {
+        return Err(whole("it is empty".into()));
+    }
     configuration.add(name, &text).map(str::to_owned)
 }
 
@@ -224,6 +227,14 @@ fn not_json(error: &serde_json::Error, lines: usize) -> Broken {
     let message = match why {
         "invalid unicode code point" => {
             "it is not UTF-8; it may be in an older code page, such as Windows-1252: save it as UTF-8"
+        }
+        "expected value" => {
+            "this is not JSON: a value is missing, or is one that JSON does not have, such as NaN, \
+             Infinity or a text without double quotes"
+        }
+        "trailing comma" => "this is not JSON: remove the comma before the closing bracket",
+        why if why.starts_with("EOF") => {
+            "the file ends in the middle of the JSON: the export may have been cut off; make it again"
         }
         why => why,
     };

@@ -146,7 +146,7 @@ pub(super) fn note_all(system: &mut System) {
     }
     for (file, keys) in files.iter() {
         let text = format!(
-            "no counterpart in a model, so left out (line): {}",
+            "without a counterpart in a model or without effect, so left out (line): {}",
             keys.join(", ")
         );
         system.note(&**file, text);

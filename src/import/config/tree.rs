@@ -208,10 +208,27 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Node>, Broken> {
             let message = format!("this is not YAML or JSON: {why}");
             Broken { line, message }
         })?;
-        understood = span.byte_range().map_or(understood, |range| range.end);
+        understood = span.byte_range().map_or(understood, |range| range.start);
+        if let Event::Scalar(word, ScalarStyle::Plain, ..) = &event
+            && is_lost_key(&text, understood, word)
+            && let Some((line, message)) = model::syntax_cause(&text, understood, understood)
+        {
+            return Err(Broken { line, message });
+        }
         builder.event(event, span.start.line())?;
     }
     Ok(builder.documents)
+}
+
+/// Whether a text begins its line like a key, but YAML does not take the space behind its colon for one.
+fn is_lost_key(file: &str, start: usize, text: &str) -> bool {
+    let is_odd_space = |sign: char| sign.is_whitespace() && !sign.is_ascii();
+    let is_like_key =
+        |(key, rest): (&str, &str)| !key.contains(' ') && rest.starts_with(is_odd_space);
+    text.split_once(':').is_some_and(is_like_key) && {
+        let before = file[..file.floor_char_boundary(start)].trim_end_matches([' ', '-']);
+        before.is_empty() || before.ends_with('\n')
+    }
 }
 
 /// Replaces the comments of a JSON file, `//` and `/* */` outside of strings, by spaces. YAML is unchanged.

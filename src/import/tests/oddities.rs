@@ -215,3 +215,35 @@ fn templates_of_helm_are_refused_with_what_to_do() {
     let rules = "services: {web: {image: x, environment: {TITLE: '{{ $labels.name }}'}}}";
     imported(&[("compose.yaml", rules)]);
 }
+
+#[test]
+fn a_no_break_space_behind_a_key_is_named() {
+    // The first is no YAML; in the second, the only key of a map would pass for a text.
+    for (rest, line) in [
+        ("    image:\u{a0}web\n    scale: 2\n", 3),
+        ("    image: web\n    deploy:\n      replicas:\u{a0}3\n", 5),
+    ] {
+        let error = refused(&[("compose.yaml", &format!("services:\n  web:\n{rest}"))]);
+        has(
+            &error,
+            &[&format!("compose.yaml:{line}:"), "no-break space"],
+        );
+    }
+    let in_a_text = "services:\n  web:\n    image: web\n    labels:\n      about: Note:\u{a0}new\n";
+    has(&imported(&[("compose.yaml", in_a_text)]).0, &["web:"]);
+}
+
+#[test]
+fn broken_traces_are_refused_with_their_cause() {
+    for (end, cause) in [
+        ("NaN}]", "such as NaN"),
+        ("null}]", "is empty or `null`"),
+        ("\"n/a\"}]", "is `n/a`; it must be a number"),
+        ("5,}]", "remove the comma"),
+        ("5", "cut off"),
+    ] {
+        let text = format!("[{{\"traceId\": \"1\", \"id\": \"1\",\n\"duration\": {end}");
+        has(&refused(&[("t.json", &text)]), &["t.json:2:", cause]);
+    }
+    assert_eq!(refused(&[("t.json", "\n")]), "t.json: it is empty");
+}

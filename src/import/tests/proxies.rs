@@ -227,7 +227,7 @@ static_resources:
 fn settings_without_a_counterpart_are_told() {
     let nginx = "http {\n keepalive_timeout 65;\n server {\n  location / {\n   proxy_connect_timeout 3s;\n   proxy_pass http://a;\n  }\n }\n}";
     let (_, notes) = imported(&[("nginx.conf", nginx)]);
-    let told = "nginx.conf: no counterpart in a model, so left out (line): `keepalive_timeout` (2), `proxy_connect_timeout` (5)";
+    let told = "nginx.conf: without a counterpart in a model or without effect, so left out (line): `keepalive_timeout` (2), `proxy_connect_timeout` (5)";
     assert!(notes.contains(told), "{notes}");
     let compose = "
 services:

@@ -68,7 +68,13 @@ impl<'de> Deserialize<'de> for Whole {
             number.is_finite().then_some(number.max(0.0) as u64)
         });
         number.map(Self).ok_or_else(|| {
-            serde::de::Error::custom(format_args!("`{text}` is no time in whole numbers"))
+            let what = match text.is_empty() {
+                true => "empty or `null`".to_owned(),
+                false => format!("`{text}`"),
+            };
+            serde::de::Error::custom(format_args!(
+                "a time of a span is {what}; it must be a number: correct it, or remove the span"
+            ))
         })
     }
 }
