@@ -8,15 +8,16 @@ use crate::facts::QuotaFact;
 use crate::observer::EdgeId;
 use clock::{Duration, Instant};
 use policy::Outcome;
-use stats::{BoundedSeries, BufferedHistogram, Gauge};
+use stats::{BoundedSeries, Gauge, Histogram};
 
 /// Calls that began before the measured time, and those that began in it.
 pub const PHASES: usize = 2;
 
 /// The totals of a world.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Counters {
-    from: Instant,
+    /// The end of the warm-up.
+    pub(crate) from: Instant,
     /// By edge.
     pub calls: Vec<CallCounters>,
     /// By workload.
@@ -26,7 +27,7 @@ pub struct Counters {
 }
 
 /// The calls of an edge.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[repr(C)] // in this order: a call changes what comes first, in few cache lines
 pub struct CallCounters {
     /// In nanoseconds: the duration of every call that has ended, minus the start times of those in progress.
@@ -46,15 +47,32 @@ pub struct CallCounters {
 }
 
 /// The latencies of the successful requests of a workload.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Latencies {
     /// By phase in which the request began, since they were last cleared.
-    pub recent: [BufferedHistogram; PHASES],
+    pub recent: [Histogram; PHASES],
     /// In the order in which the requests ended; only if that is wanted.
     pub series: Option<BoundedSeries>,
 }
 
 impl ServiceCounters {
+    /// A request gets its first worker; it counts if it arrived from the end of the warm-up on.
+    #[inline(always)]
+    pub(crate) fn served(&mut self, now: Instant, arrived: Instant, from: Instant) {
+        match now.since(arrived).as_nanos() {
+            _ if arrived < from => {}
+            0 => self.served_at_once += 1,
+            wait => self.waits.record(wait),
+        }
+    }
+
+    /// Takes out the times from the arrival at an instance to a worker, of requests that arrived in the measured time.
+    pub fn take_waits(&mut self) -> Histogram {
+        let mut waits = std::mem::take(&mut self.waits);
+        waits.record_times(0, std::mem::take(&mut self.served_at_once));
+        waits
+    }
+
     /// Busy workers or cores × nanoseconds until now.
     pub fn busy_time(&self, now: Instant) -> u128 {
         self.busy.integral(now.as_nanos()) / u128::from(self.core_parts.max(1))
@@ -62,7 +80,7 @@ impl ServiceCounters {
 }
 
 /// The work of a service.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[repr(C)] // as above
 pub struct ServiceCounters {
     /// Requests that reached an instance.
@@ -73,8 +91,9 @@ pub struct ServiceCounters {
     pub queue: Gauge,
     /// Busy workers, or busy cores in parts if work shares them.
     pub busy: Gauge,
-    /// From the arrival at the instance to a worker, for requests that arrived in the measured time.
-    pub wait: BufferedHistogram,
+    /// Of the requests that arrived in the measured time: how many got a worker at once, and how long the others waited.
+    served_at_once: u64,
+    waits: Histogram,
     /// Requests that were refused.
     pub refused: u64,
     /// Requests whose callers gave up while they were at an instance.
@@ -133,14 +152,8 @@ impl Counters {
         failed.map(|(_, n)| n).sum()
     }
 
-    /// The end of the warm-up.
     #[inline]
-    pub(crate) fn from(&self) -> Instant {
-        self.from
-    }
-
-    #[inline]
-    fn phase(&self, started: Instant) -> usize {
+    pub(crate) fn phase(&self, started: Instant) -> usize {
         usize::from(started >= self.from)
     }
 }
@@ -159,20 +172,14 @@ impl Counters {
         self.calls[edge].attempts[phase] += 1;
     }
 
-    #[inline]
+    #[inline(always)]
     pub fn call_ended(&mut self, now: Instant, edge: EdgeId, started: Instant, outcome: Outcome) {
         let phase = self.phase(started);
-        let calls = &mut self.calls[edge];
-        calls.ended[phase][outcome as usize] += 1;
-        calls.taken += i128::from(now.as_nanos());
+        self.calls[edge].ends(now, phase, outcome);
         if outcome.is_success()
             && let Some(latencies) = self.latencies.get_mut(edge)
         {
-            let latency = now.since(started).as_nanos();
-            latencies.recent[phase].record(latency);
-            if let Some(series) = &mut latencies.series {
-                series.push(now.as_nanos(), latency as f64);
-            }
+            latencies.record(now, phase, started);
         }
     }
 
@@ -216,10 +223,7 @@ impl Counters {
 
     #[inline(always)]
     pub fn served(&mut self, now: Instant, service: usize, arrived: Instant) {
-        if arrived >= self.from {
-            let wait = now.since(arrived).as_nanos();
-            self.services[service].wait.record(wait);
-        }
+        self.services[service].served(now, arrived, self.from);
     }
 
     #[inline]
@@ -281,12 +285,32 @@ impl Counters {
     }
 }
 
+impl Latencies {
+    /// A request has succeeded.
+    #[inline(always)]
+    pub(crate) fn record(&mut self, now: Instant, phase: usize, started: Instant) {
+        let latency = now.since(started).as_nanos();
+        self.recent[phase].record(latency);
+        if let Some(series) = &mut self.series {
+            std::hint::cold_path();
+            series.push(now.as_nanos(), latency as f64);
+        }
+    }
+}
+
 impl CallCounters {
     /// A call begins.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn begins(&mut self, now: Instant) {
         self.started += 1;
         self.taken -= i128::from(now.as_nanos());
+    }
+
+    /// A call ends that began in this phase.
+    #[inline(always)]
+    pub(crate) fn ends(&mut self, now: Instant, phase: usize, outcome: Outcome) {
+        self.ended[phase][outcome as usize] += 1;
+        self.taken += i128::from(now.as_nanos());
     }
 
     /// By the number of the outcome, including calls of the warm-up.

@@ -55,6 +55,26 @@ impl Monitor {
         self.untold.push(fact);
     }
 
+    /// So many more requests wait in the queues of a service, or fewer.
+    #[inline(always)]
+    pub(crate) fn add_queued(&mut self, service: u32, more: i32) {
+        let length = self.counters.services[service as usize].queue.level() as u32;
+        self.queue_length(service as usize, length.wrapping_add_signed(more));
+    }
+
+    /// The same for its busy workers or cores.
+    #[inline(always)]
+    pub(crate) fn add_busy(&mut self, service: u32, more: i32) {
+        let busy = self.counters.services[service as usize].busy.level() as u32;
+        self.busy_workers(service as usize, busy.wrapping_add_signed(more));
+    }
+
+    /// The same for its workers that hold a request.
+    pub(crate) fn add_held(&mut self, service: u32, more: i32) {
+        let held = self.counters.services[service as usize].held.level() as u32;
+        self.held_workers(service as usize, held.wrapping_add_signed(more));
+    }
+
     /// Ends the reports, and returns the counters.
     pub(crate) fn end(&mut self) -> Counters {
         self.untold.clear();

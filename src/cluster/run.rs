@@ -1,7 +1,9 @@
 //! The event loop: takes the next event, handles it, and everything that follows from it at the same instant.
 
 use crate::core::Todo;
+use crate::core::compact::Compact;
 use crate::core::event::{Event, SLOT_BITS};
+use crate::core::fast::Exit;
 use crate::limits::{Ended, Limits, Reason};
 use crate::observer::{Observer, Tick};
 use crate::world::World;
@@ -69,9 +71,43 @@ impl World {
             Tick::At(at) => at,
             Tick::Stop => return Reason::Stopped,
         };
-        self.set_time(self.core.engine.now());
-        let mut steps_left = self.core.limits.steps_at_one_instant;
+        self.core.set_time(self.core.engine.now());
+        let mut exit = if let Some(mut compact) = Compact::of(&self.core) {
+            let ended = self.run_compact(&mut compact, observer, until, &mut tick);
+            compact.expand(&mut self.core);
+            match ended {
+                Ok(exit) => exit,
+                Err(reason) => return reason,
+            }
+        } else {
+            self.core.run_fast(until, tick)
+        };
         loop {
+            match exit {
+                Exit::Finished => return Reason::Finished,
+                Exit::Handled => {}
+                Exit::Event(event, stamp) => {
+                    if let Err(reason) = self.pass_time(observer, &mut tick) {
+                        return reason;
+                    }
+                    self.dispatch(event, stamp);
+                    self.core.steps_left = self.core.steps_left.saturating_sub(1);
+                }
+            }
+            self.core.observer.tell(observer);
+            while self.core.steps_left > 0
+                && let Some(todo) = self.next_todo(observer)
+            {
+                self.carry_on(todo);
+                self.core.observer.tell(observer);
+                self.core.steps_left -= 1;
+                if self.core.steps_left.is_multiple_of(1024) && self.core.is_full() {
+                    return self.overflow();
+                }
+            }
+            if self.core.steps_left == 0 {
+                return self.standstill();
+            }
             // Checked before an event is taken, also after the last one, which may have been interrupted.
             if self.core.is_full() {
                 return self.overflow();
@@ -79,62 +115,51 @@ impl World {
             if self.core.engine.events() >= self.core.limits.events {
                 return self.too_long();
             }
-            let timers = &self.core.timers;
-            let live = |event, stamp| match event {
-                Event::Timer(slot) => timers[slot as usize] == stamp,
-                _ => true,
-            };
-            let Some((event, stamp)) = self.core.engine.next(until, live) else {
-                return Reason::Finished;
-            };
-            let now = self.core.engine.now();
-            if now > self.core.now {
-                self.set_time(now);
-                steps_left = self.core.limits.steps_at_one_instant;
-                while now >= tick {
-                    match observer.tick(now, &mut self.core.observer.counters) {
-                        Tick::At(at) => tick = at,
-                        Tick::Stop => return Reason::Stopped,
-                    }
-                    if self.core.engine.exhausted() {
-                        return self.too_long();
-                    }
-                }
-            }
-            self.dispatch(event, stamp);
-            steps_left = steps_left.saturating_sub(1);
-            if steps_left > 0 && self.is_done() {
-                continue;
-            }
-            self.core.observer.tell(observer);
-            while steps_left > 0
-                && let Some(todo) = self.next_todo(observer)
-            {
-                self.carry_on(todo);
-                self.core.observer.tell(observer);
-                steps_left -= 1;
-                if steps_left.is_multiple_of(1024) && self.core.is_full() {
-                    return self.overflow();
-                }
-            }
-            if steps_left == 0 {
-                return self.standstill();
-            }
+            exit = self.core.run_fast(until, tick);
         }
     }
 
-    /// Whether nothing follows from the last event, and nothing is left to report.
-    #[inline(always)]
-    fn is_done(&self) -> bool {
-        let core = &self.core;
-        // Without a branch for each.
-        core.agenda.is_empty() & core.observer.has_told_all() & !core.urgent
+    /// Runs the compact form from one `tick` of the observer to the next, as far as it can.
+    fn run_compact(
+        &mut self,
+        compact: &mut Compact,
+        observer: &mut dyn Observer,
+        until: Instant,
+        tick: &mut Instant,
+    ) -> Result<Exit, Reason> {
+        while *tick <= until && *tick != Instant::NEVER {
+            let before = Instant::from_nanos(tick.as_nanos().saturating_sub(1));
+            match compact.run(&mut self.core, before) {
+                Exit::Finished => {
+                    self.core.engine.advance(*tick);
+                    *tick = self.tick(observer, *tick)?;
+                }
+                exit => return Ok(exit),
+            }
+        }
+        Ok(compact.run(&mut self.core, until))
     }
 
-    #[inline]
-    fn set_time(&mut self, now: Instant) {
-        let core = &mut self.core;
-        (core.now, core.observer.now) = (now, now);
+    /// Calls the observer; returns when it wants that again.
+    fn tick(&mut self, observer: &mut dyn Observer, now: Instant) -> Result<Instant, Reason> {
+        match observer.tick(now, &mut self.core.observer.counters) {
+            Tick::At(_) if self.core.engine.exhausted() => Err(self.too_long()),
+            Tick::At(next) => Ok(next),
+            Tick::Stop => Err(Reason::Stopped),
+        }
+    }
+
+    /// Moves to the time of the event that was taken, and calls the observer if its `tick` has come.
+    #[inline(always)]
+    fn pass_time(&mut self, observer: &mut dyn Observer, tick: &mut Instant) -> Result<(), Reason> {
+        let now = self.core.engine.now();
+        if now > self.core.now {
+            self.core.set_time(now);
+            while now >= *tick {
+                *tick = self.tick(observer, now)?;
+            }
+        }
+        Ok(())
     }
 
     #[inline(always)]

@@ -9,9 +9,9 @@ use clock::{Duration, Instant};
 use crate::event::{Payload, Stamp};
 use crate::fel::FutureEventList;
 use crate::key::{self, RESERVED, SEQ_END, TIME_END};
-use crate::ladder::Ladder;
 use crate::random::mix;
 use crate::timers::{self, Fifo, TimerClass};
+use crate::wheel::Wheel;
 
 /// With fewer sequence numbers left than this, the run must end.
 const SEQ_RESERVE: u64 = 1 << 20;
@@ -21,15 +21,10 @@ const FINGERPRINT_FACTOR: u64 = 0x9E37_79B9_7F4A_7C15;
 /// The same for the payload (the second constant of `SplitMix64`).
 const PAYLOAD_FACTOR: u64 = 0xBF58_476D_1CE4_E5B9;
 
-/// Greater than every key.
-const NOTHING: u128 = u128::MAX;
-
 /// The current time and the scheduled events. Events run in the order of their times, and at the same
 /// time in the order in which they were scheduled or armed.
 pub struct Engine<E: Payload> {
-    list: Ladder,
-    /// The event that is kept outside of the list; `NOTHING` without one.
-    aside: u128,
+    list: Box<Wheel>,
     now: u64,
     seq: u64,
     events: u64,
@@ -42,8 +37,7 @@ impl<E: Payload> Engine<E> {
     /// An engine at time zero in which nothing is scheduled.
     pub fn new() -> Self {
         Self {
-            list: Ladder::default(),
-            aside: NOTHING,
+            list: Box::default(),
             now: 0,
             seq: 0,
             events: 0,
@@ -62,29 +56,42 @@ impl<E: Payload> Engine<E> {
 
     /// Schedules `event` for `at`, which must not be in the past (it would run at once). Events from
     /// 2^60 ns (36.5 years) on, [`Instant::NEVER`] included, never run.
-    #[inline]
+    #[inline(never)]
     pub fn schedule(&mut self, at: Instant, event: E) -> Stamp {
-        debug_assert!(at.as_nanos() >= self.now, "scheduled in the past");
-        let bits = event.pack();
-        debug_assert!(bits < RESERVED, "kind 15 belongs to the engine");
-        let seq = self.take_number();
-        let time = at.as_nanos().max(self.now);
-        if time < TIME_END {
-            self.list.push_newest(key::pack(time, seq, bits));
-        }
-        Stamp(seq)
+        self.add(self.time_of(at), event, Wheel::push)
+    }
+
+    /// The same for a time from now, as a part of its caller: for the few places that schedule most events.
+    #[inline(always)]
+    pub fn schedule_in(&mut self, delay: Duration, event: E) -> Stamp {
+        self.add(
+            self.now.saturating_add(delay.as_nanos()),
+            event,
+            Wheel::push,
+        )
     }
 
     /// Like [`schedule`](Self::schedule), for events of which each schedules the next, such as the arrivals
     /// of a source: one of them is kept outside of the list, which is faster.
     #[inline(always)]
     pub fn schedule_aside(&mut self, at: Instant, event: E) -> Stamp {
-        if self.aside != NOTHING || at.as_nanos() >= TIME_END {
-            return self.schedule(at, event);
-        }
+        self.add(self.time_of(at), event, Wheel::push_aside)
+    }
+
+    #[inline(always)]
+    fn time_of(&self, at: Instant) -> u64 {
         debug_assert!(at.as_nanos() >= self.now, "scheduled in the past");
+        at.as_nanos().max(self.now)
+    }
+
+    #[inline(always)]
+    fn add(&mut self, time: u64, event: E, push: fn(&mut Wheel, u128)) -> Stamp {
+        let bits = event.pack();
+        debug_assert!(bits < RESERVED, "kind 15 belongs to the engine");
         let seq = self.take_number();
-        self.aside = key::pack(at.as_nanos().max(self.now), seq, event.pack());
+        if time < TIME_END {
+            push(&mut self.list, key::pack(time, seq, bits));
+        }
         Stamp(seq)
     }
 
@@ -96,13 +103,13 @@ impl<E: Payload> Engine<E> {
             self.fifos.push(Fifo::new(timeout));
             self.fifos.len() - 1
         });
-        assert!(class < 1 << 28, "more than 2^28 distinct timeouts");
+        assert!(class + 1 < 1 << 28, "more than 2^28 distinct timeouts");
         TimerClass(class as u32)
     }
 
     /// Schedules `event` for `now` plus the timeout of the class, in constant time. To cancel it,
     /// forget the stamp: see `live` in [`next`](Self::next).
-    #[inline]
+    #[inline(always)]
     pub fn arm(&mut self, class: TimerClass, event: E) -> Stamp {
         let bits = event.pack();
         debug_assert!(bits < RESERVED, "kind 15 belongs to the engine");
@@ -111,10 +118,10 @@ impl<E: Payload> Engine<E> {
         let due = self.now.saturating_add(fifo.timeout.as_nanos());
         if due < TIME_END {
             let key = key::pack(due, seq, bits);
-            if fifo.keys.is_empty() {
-                self.list.push_newest(timers::sentinel(key, class.0));
+            if fifo.is_empty() {
+                put(&mut self.list, timers::sentinel(key, class.0));
             }
-            fifo.keys.push_back(key);
+            fifo.push(key);
         }
         Stamp(seq)
     }
@@ -124,40 +131,34 @@ impl<E: Payload> Engine<E> {
     ///
     /// `live(event, stamp)` is called for armed timers only. It returns false for a cancelled one, which is
     /// then dropped. A cancelled timer must stay cancelled, because it may have been dropped early.
-    #[inline]
+    #[inline(always)]
     pub fn next(
         &mut self,
         until: Instant,
-        mut live: impl FnMut(E, Stamp) -> bool,
+        live: impl Fn(E, Stamp) -> bool + Copy,
     ) -> Option<(E, Stamp)> {
-        let last = key::upper_bound(until.as_nanos());
-        loop {
-            let next = self.list.pop_before(self.aside);
-            let key = next.unwrap_or_else(|| core::mem::replace(&mut self.aside, NOTHING));
-            if key::upper(key) > last {
-                self.stop(until, key, next.is_some());
-                return None;
+        while let Some(key) = self.list.pop() {
+            if key::time(key) > until.as_nanos() {
+                std::hint::cold_path();
+                put(&mut self.list, key);
+                break;
             }
-            let bits = key::payload(key);
-            if bits < RESERVED {
+            if key::payload(key) < RESERVED {
                 return Some(self.dispatch(key));
             }
-            if let Some(head) = self.expire(key, &mut live) {
-                return Some(self.dispatch(head));
+            if let Some(timer) = expire(&mut self.list, &mut self.fifos, key, live) {
+                return Some(self.dispatch(timer));
             }
         }
+        self.advance(until);
+        None
     }
 
-    /// There is nothing more before `until`: puts the next event back, and moves the time.
-    #[cold]
-    fn stop(&mut self, until: Instant, next: u128, is_listed: bool) {
-        if is_listed {
-            self.list.push(next);
-        } else {
-            self.aside = next;
-        }
-        if until.as_nanos() < TIME_END {
-            self.now = self.now.max(until.as_nanos());
+    /// Moves the time to an instant before which nothing is scheduled, unless that is never.
+    #[inline]
+    pub fn advance(&mut self, to: Instant) {
+        if to.as_nanos() < TIME_END {
+            self.now = self.now.max(to.as_nanos());
         }
     }
 
@@ -176,8 +177,11 @@ impl<E: Payload> Engine<E> {
     /// Events scheduled and timers armed that have been neither dispatched nor dropped; cancelled
     /// timers count until they are dropped.
     pub fn pending(&self) -> usize {
-        let armed = self.fifos.iter().map(|f| f.keys.len().saturating_sub(1));
-        self.list.len() + usize::from(self.aside != NOTHING) + armed.sum::<usize>()
+        let armed = self
+            .fifos
+            .iter()
+            .map(|f| f.timers().len().saturating_sub(1));
+        self.list.len() + armed.sum::<usize>()
     }
 
     /// Whether fewer than 2^20 of the 2^36 sequence numbers of a run are left. The run should then be
@@ -208,25 +212,37 @@ impl<E: Payload> Engine<E> {
         self.trajectory = h ^ h >> 32;
         (E::unpack(bits), Stamp(key::seq(key)))
     }
+}
 
-    /// Handles a sentinel: takes its timer, unless that was cancelled, and makes a sentinel for the next
-    /// timer that is live.
-    #[inline(never)]
-    fn expire(&mut self, sentinel: u128, live: &mut impl FnMut(E, Stamp) -> bool) -> Option<u128> {
-        let class = timers::class_of(key::payload(sentinel));
-        let keys = &mut self.fifos[class].keys;
-        let mut wanted = |k: u128| live(E::unpack(key::payload(k)), Stamp(key::seq(k)));
-        // The sentinel is that of the first timer, which is removed only here.
-        let head = keys.pop_front().filter(|&head| wanted(head));
-        while let Some(&next) = keys.front() {
-            if wanted(next) {
-                self.list.push(timers::sentinel(next, class as u32));
-                break;
-            }
-            keys.pop_front();
-        }
-        head
+/// Adds a key where that is rare.
+#[cold]
+#[inline(never)]
+fn put(list: &mut Wheel, key: u128) {
+    list.push(key);
+}
+
+/// Handles a sentinel: takes its timer, unless that was cancelled, and makes a sentinel for the next
+/// timer that is live.
+#[cold]
+#[inline(never)]
+fn expire<E: Payload>(
+    list: &mut Wheel,
+    fifos: &mut [Fifo],
+    sentinel: u128,
+    live: impl Fn(E, Stamp) -> bool + Copy,
+) -> Option<u128> {
+    let class = timers::class_of(key::payload(sentinel));
+    let wanted = |k: u128| live(E::unpack(key::payload(k)), Stamp(key::seq(k)));
+    let fifo = &mut fifos[class];
+    // The sentinel is that of the first timer, which is removed only here.
+    let (&first, others) = fifo.timers().split_first()?;
+    let first = wanted(first).then_some(first);
+    let cancelled = others.iter().take_while(|&&timer| !wanted(timer)).count();
+    if let Some(&next) = others.get(cancelled) {
+        put(list, timers::sentinel(next, class as u32));
     }
+    fifo.remove(1 + cancelled);
+    first
 }
 
 impl<E: Payload> Default for Engine<E> {

@@ -29,9 +29,10 @@ const STEP_REST: f64 = 1.192_634_330_794_117_3e-11;
 const ROUND: f64 = 1.5 * (1_u64 << 52) as f64;
 
 /// `e^x`, at most 2^-51 of it away.
-#[inline]
+#[inline(always)]
 pub(crate) fn exp(x: f64) -> f64 {
     if !(-700.0..700.0).contains(&x) {
+        std::hint::cold_path();
         return libm::exp(x);
     }
     // x = k steps + rest, with at most half a step as the rest.

@@ -2,11 +2,11 @@
 
 /// Keys that come out in rising order. No two keys are equal.
 pub(crate) trait FutureEventList: Default {
-    /// Adds a key, which is greater than every key that came out.
+    /// Adds a key. As a rule it is greater than every key that came out.
     fn push(&mut self, key: u128);
 
-    /// Takes the least key out, if it is below `bound`.
-    fn pop_before(&mut self, bound: u128) -> Option<u128>;
+    /// Takes the least key out.
+    fn pop(&mut self) -> Option<u128>;
 
     /// How many keys are in.
     fn len(&self) -> usize;

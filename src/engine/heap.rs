@@ -15,12 +15,8 @@ impl FutureEventList for Heap {
     }
 
     #[inline]
-    fn pop_before(&mut self, bound: u128) -> Option<u128> {
-        if self.0.peek()?.0 < bound {
-            self.0.pop().map(|k| k.0)
-        } else {
-            None
-        }
+    fn pop(&mut self) -> Option<u128> {
+        self.0.pop().map(|key| key.0)
     }
 
     fn len(&self) -> usize {

@@ -41,24 +41,6 @@ pub(crate) fn payload(key: u128) -> u32 {
     key as u32
 }
 
-/// The half of a key that decides, except among events that were scheduled within 2^32 of each other for the same
-/// time.
-#[inline]
-pub(crate) fn upper(key: u128) -> u64 {
-    (key >> 64) as u64
-}
-
-/// The greatest upper half of a key of time `until`. With no end it is below that of `u128::MAX`, which is no key.
-#[inline]
-pub(crate) fn upper_bound(until: u64) -> u64 {
-    let rest = 64 - TIME_BITS;
-    if until >= TIME_END - 1 {
-        u64::MAX - 1
-    } else {
-        ((until + 1) << rest) - 1
-    }
-}
-
 /// The key with another payload at the same place in the order.
 #[inline]
 pub(crate) fn with_payload(key: u128, payload: u32) -> u128 {
@@ -86,14 +68,5 @@ mod tests {
     fn keys_sort_by_time_then_sequence() {
         assert!(pack(1, SEQ_END - 1, u32::MAX) < pack(2, 0, 0));
         assert!(pack(1, 5, u32::MAX) < pack(1, 6, 0));
-    }
-
-    #[test]
-    fn a_bound_is_between_a_time_and_the_next() {
-        for until in [0, 1, TIME_END - 2] {
-            assert!(upper(pack(until, SEQ_END - 1, 0)) <= upper_bound(until));
-            assert!(upper(pack(until + 1, 0, 0)) > upper_bound(until));
-        }
-        assert!(upper(u128::MAX) > upper_bound(u64::MAX));
     }
 }

@@ -64,31 +64,6 @@ impl Default for Ladder {
 impl FutureEventList for Ladder {
     #[inline]
     fn push(&mut self, key: u128) {
-        if key < self.bottom_end {
-            self.insert_into_bottom(key);
-        } else {
-            self.push_later(key);
-        }
-    }
-
-    #[inline]
-    fn pop_before(&mut self, bound: u128) -> Option<u128> {
-        if self.bottom.is_empty() && !self.refill() {
-            return None;
-        }
-        self.bottom.pop_if(|key| *key < bound)
-    }
-
-    fn len(&self) -> usize {
-        self.bottom.len() + self.later
-    }
-}
-
-impl Ladder {
-    /// Adds a key with a greater sequence number than any before, as most have. So it comes after all others of its
-    /// time, and only the upper halves have to be compared.
-    #[inline(always)]
-    pub(crate) fn push_newest(&mut self, key: u128) {
         if key >= self.bottom_end {
             return self.push_later(key);
         }
@@ -101,12 +76,33 @@ impl Ladder {
         // With this slice the loop needs no bounds checks.
         let keys = &mut self.bottom[..=len];
         let mut place = len;
-        while place > 0 && key::upper(keys[place - 1]) <= key::upper(key) {
+        while place > 0 && keys[place - 1] < key {
             keys[place] = keys[place - 1];
             place -= 1;
         }
         keys[place] = key;
         debug_assert!(keys.is_sorted_by(|later, sooner| later > sooner));
+    }
+
+    #[inline]
+    fn pop(&mut self) -> Option<u128> {
+        self.first()?;
+        self.bottom.pop()
+    }
+
+    fn len(&self) -> usize {
+        self.bottom.len() + self.later
+    }
+}
+
+impl Ladder {
+    /// The least key.
+    #[inline]
+    pub(crate) fn first(&mut self) -> Option<u128> {
+        if self.bottom.is_empty() {
+            self.refill();
+        }
+        self.bottom.last().copied()
     }
 
     #[inline(never)]
@@ -140,14 +136,14 @@ impl Ladder {
         self.top.push(key);
     }
 
-    /// Brings the next keys into the empty bottom; false if there are none.
+    /// Brings the next keys into the empty bottom, if there are any.
     #[cold]
     #[inline(never)]
-    fn refill(&mut self) -> bool {
+    fn refill(&mut self) {
         loop {
             if !self.spill.is_empty() {
                 if self.settle_spill() {
-                    return true;
+                    return;
                 }
             } else if self.depth > 0 {
                 let rung = &mut self.rungs[self.depth - 1];
@@ -162,7 +158,7 @@ impl Ladder {
                 std::mem::swap(&mut self.spill, &mut self.top);
             } else {
                 self.bottom_end = u128::MAX;
-                return false;
+                return;
             }
         }
     }
@@ -232,11 +228,13 @@ mod tests {
 
     use super::*;
     use crate::heap::Heap;
+    use crate::wheel::Wheel;
 
-    /// A list and its oracle, fed alike.
+    /// Both lists and their oracle, fed alike.
     #[derive(Default)]
     struct Twins {
         ladder: Ladder,
+        wheel: Box<Wheel>,
         heap: Heap,
         now: u64,
         seq: u64,
@@ -247,29 +245,35 @@ mod tests {
             let time = (self.now + delay).min(TIME_END - 1);
             let key = key::pack(time, self.seq, self.seq as u32);
             self.seq += 1;
-            self.ladder.push_newest(key);
-            self.heap.push(key);
-            assert_eq!(self.ladder.len(), self.heap.len());
+            self.push_key(key);
         }
 
-        fn push_older(&mut self, key: u128) {
+        fn push_key(&mut self, key: u128) {
             self.ladder.push(key);
+            match key % 7 {
+                0 => self.wheel.push_aside(key),
+                _ => self.wheel.push(key),
+            }
             self.heap.push(key);
             assert_eq!(self.ladder.len(), self.heap.len());
         }
 
         fn pop(&mut self, bound: u128) -> Option<u128> {
-            let expected = self.heap.pop_before(bound);
-            assert_eq!(self.ladder.pop_before(bound), expected);
-            if let Some(key) = expected {
-                self.now = key::time(key);
+            let expected = self.heap.pop();
+            assert_eq!([self.ladder.pop(), self.wheel.pop()], [expected; 2]);
+            let key = expected?;
+            if key >= bound {
+                // As the engine does at the end of a run.
+                self.push_key(key);
+                return None;
             }
+            self.now = key::time(key);
             expected
         }
 
         fn drain(&mut self) {
             while self.pop(u128::MAX).is_some() {}
-            assert_eq!(self.ladder.len(), 0);
+            assert_eq!((self.ladder.len(), self.wheel.len()), (0, 0));
         }
     }
 
@@ -323,7 +327,7 @@ mod tests {
                         }
                     }
                     Step::PopUntil(delay) => {
-                        let bound = u128::from(key::upper_bound(twins.now + delay) + 1) << 64;
+                        let bound = key::pack((twins.now + delay).min(TIME_END - 1), 0, 0);
                         while twins.pop(bound).is_some() {}
                     }
                     Step::Hold(n, delay) => {
@@ -384,7 +388,7 @@ mod tests {
         for i in 0..1_000 {
             let key = twins.pop(u128::MAX).expect("there are more");
             if i % 2 == 0 {
-                twins.push_older(key::pack(10, key::seq(key) + 5, 0));
+                twins.push_key(key::pack(10, key::seq(key) + 5, 0));
             }
         }
         twins.drain();
@@ -419,7 +423,7 @@ mod tests {
         };
         let mut warm = 0;
         for i in 0..400_000 {
-            let key = ladder.pop_before(u128::MAX).expect("it holds 5000");
+            let key = ladder.pop().expect("it holds 5000");
             turn(&mut ladder, key::time(key));
             if i == 200_000 {
                 warm = held(&ladder);

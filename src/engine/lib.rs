@@ -21,6 +21,7 @@ pub mod random;
 mod rung;
 mod sampler;
 mod timers;
+mod wheel;
 mod ziggurat;
 
 pub use event::{Payload, Stamp};

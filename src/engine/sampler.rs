@@ -6,8 +6,8 @@
 use clock::{Duration, SECOND};
 
 use crate::exp::exp;
-use crate::random::Bits;
-use crate::ziggurat::{exp1, normal};
+use crate::random::{Bits, Keyed};
+use crate::ziggurat::{exp1, normal, quick_exp1, quick_normal};
 
 /// No draw is longer: ten years of 365 days, in nanoseconds.
 const LONGEST: u64 = 10 * 365 * 86_400 * SECOND;
@@ -26,6 +26,7 @@ const ERLANG_SUM: u32 = 8;
 /// A distribution of durations, with parameters in nanoseconds. Outside of the stated ranges of parameters,
 /// draws are still valid durations, but their distribution is undefined.
 #[derive(Clone, PartialEq, Debug)]
+#[repr(u8)] // quicker to tell apart than by unused values of a field
 pub enum Sampler {
     /// Always the same.
     Constant(u64),
@@ -116,6 +117,25 @@ impl Sampler {
             Self::Lognormal { mu, sigma } => rounded(exp(mu + sigma * normal(bits))),
             _ => rounded(self.other(bits)),
         }
+    }
+
+    /// The first draw of a stream that is needed for nothing else: the same as [`sample`](Self::sample), but quicker.
+    #[inline(always)]
+    pub fn draw(&self, bits: Keyed) -> Duration {
+        let first = bits.clone().next_u64();
+        let ns = match *self {
+            Self::Exponential { mean } if let Some(x) = quick_exp1(first) => x * mean,
+            Self::Lognormal { mu, sigma } if let Some(z) = quick_normal(first) => {
+                exp(mu + sigma * z)
+            }
+            _ => return self.draw_any(bits),
+        };
+        rounded(ns)
+    }
+
+    #[inline(never)]
+    fn draw_any(&self, mut bits: Keyed) -> Duration {
+        self.sample(&mut bits)
     }
 
     /// The mean in nanoseconds, by closed form. Only that of Pareto takes the longest draw into
@@ -216,11 +236,18 @@ impl Mixture {
 }
 
 /// Rounded nanoseconds, limited to 0 and [`LONGEST`]; NaN becomes 0.
-#[inline]
+#[inline(always)]
 fn rounded(ns: f64) -> Duration {
-    // The processor has an instruction for signed numbers. `as` saturates.
-    let ns = (ns + 0.5) as i64;
-    Duration::from_nanos(ns.clamp(0, LONGEST as i64) as u64)
+    // From here on a float has no fraction, so that the sum with it is rounded, and has the result in its lowest bits.
+    const WHOLE: f64 = (1_u64 << 52) as f64;
+    let sum = ns + WHOLE;
+    let nearest = sum.to_bits().wrapping_sub(WHOLE.to_bits());
+    // But that rounds halves to even numbers.
+    if nearest < 1 << 50 && (ns - (sum - WHOLE)).abs() < 0.499 {
+        return Duration::from_nanos(nearest);
+    }
+    std::hint::cold_path();
+    Duration::from_nanos(((ns + 0.5) as u64).min(LONGEST))
 }
 
 /// `x^y` for x >= 0, three times as fast as `libm::pow`, and precise enough for a random draw.
@@ -329,6 +356,51 @@ fn pareto_mean(minimum: f64, shape: f64, maximum: Option<f64>) -> f64 {
             let beyond = libm::pow(ratio, shape);
             // Conditioning takes the survival at the end away from every point.
             minimum + (minimum * tail - beyond * (end - minimum)) / (1.0 - beyond)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn halves_are_rounded_up_and_the_range_is_kept() {
+        let cases = [
+            (0.49, 0),
+            (0.5, 1),
+            (1.5, 2),
+            (2.5, 3),
+            (2.4999, 2),
+            (1e15 + 0.75, 1_000_000_000_000_001),
+        ];
+        let ends = [
+            (-0.3, 0),
+            (-7.0, 0),
+            (f64::NAN, 0),
+            (f64::INFINITY, LONGEST),
+            (1e17, 100_000_000_000_000_000),
+        ];
+        for (ns, whole) in cases.into_iter().chain(ends) {
+            assert_eq!(rounded(ns).as_nanos(), whole, "{ns}");
+        }
+    }
+
+    #[test]
+    fn a_single_draw_is_the_first_of_its_stream() {
+        let samplers = [
+            Sampler::Exponential { mean: 1e6 },
+            Sampler::Lognormal {
+                mu: 12.0,
+                sigma: 1.5,
+            },
+            Sampler::Constant(7),
+        ];
+        for (key, sampler) in (0..30_000).zip(samplers.iter().cycle()) {
+            assert_eq!(
+                sampler.draw(Keyed::new(key)),
+                sampler.sample(&mut Keyed::new(key))
+            );
         }
     }
 }

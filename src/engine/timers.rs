@@ -5,8 +5,6 @@
 //! payload. So the order (time, sequence) is exactly as if every timer were in the list. Whether a timer
 //! was cancelled is known only to the user.
 
-use std::collections::VecDeque;
-
 use clock::Duration;
 
 use crate::key::{self, RESERVED};
@@ -20,14 +18,40 @@ pub(crate) struct Fifo {
     pub(crate) timeout: Duration,
     /// Ascending. The queue has timers exactly while a sentinel of its first one is in the future event
     /// list.
-    pub(crate) keys: VecDeque<u128>,
+    keys: Vec<u128>,
+    /// So many keys were removed. They stay until they are half of all, which is quicker than a ring.
+    removed: usize,
 }
 
 impl Fifo {
     pub(crate) fn new(timeout: Duration) -> Self {
         Self {
             timeout,
-            keys: VecDeque::new(),
+            keys: Vec::new(),
+            removed: 0,
+        }
+    }
+
+    #[inline]
+    pub(crate) fn timers(&self) -> &[u128] {
+        &self.keys[self.removed..]
+    }
+
+    #[inline]
+    pub(crate) fn is_empty(&self) -> bool {
+        self.keys.is_empty()
+    }
+
+    #[inline(always)]
+    pub(crate) fn push(&mut self, key: u128) {
+        self.keys.push(key);
+    }
+
+    /// Removes the first timers.
+    pub(crate) fn remove(&mut self, count: usize) {
+        self.removed += count;
+        if 2 * self.removed >= self.keys.len() {
+            self.keys.drain(..std::mem::take(&mut self.removed));
         }
     }
 }

@@ -27,30 +27,51 @@ struct Layers {
 static EXP: Layers = layers(EXP_R, EXP_V, false);
 static NORMAL: Layers = layers(NORMAL_R, NORMAL_V, true);
 
+impl Layers {
+    /// The layer that a draw chooses, and the place in it.
+    #[inline(always)]
+    fn place(&self, draw: u64) -> (usize, f64) {
+        let layer = usize::from(draw as u8);
+        (layer, fraction(draw) * self.x[layer])
+    }
+
+    /// The place that a draw chooses, if all of the layer is under the density there.
+    #[inline(always)]
+    fn inside(&self, draw: u64) -> Option<f64> {
+        let (layer, x) = self.place(draw);
+        (x < self.x[layer + 1]).then_some(x)
+    }
+}
+
 /// An exponential variate of mean 1.
-#[inline]
+#[inline(always)]
 pub fn exp1(bits: &mut impl Bits) -> f64 {
     let draw = bits.next_u64();
-    let layer = usize::from(draw as u8);
-    let x = fraction(draw) * EXP.x[layer];
-    if x < EXP.x[layer + 1] {
-        return x;
-    }
-    exp1_rare(bits, layer, x)
+    quick_exp1(draw).unwrap_or_else(|| exp1_rare(bits, draw))
+}
+
+/// The same, if its first draw decides it.
+#[inline(always)]
+pub(crate) fn quick_exp1(draw: u64) -> Option<f64> {
+    EXP.inside(draw)
 }
 
 /// A normal variate of mean 0 and standard deviation 1.
 #[inline]
 pub(crate) fn normal(bits: &mut impl Bits) -> f64 {
     let draw = bits.next_u64();
-    let layer = usize::from(draw as u8);
-    let sign = (draw & 0x100) << 55;
-    let x = fraction(draw) * NORMAL.x[layer];
-    if x < NORMAL.x[layer + 1] {
-        return f64::from_bits(x.to_bits() | sign);
-    }
-    let x = normal_rare(bits, layer, x);
-    f64::from_bits(x.to_bits() | sign)
+    quick_normal(draw).unwrap_or_else(|| signed(normal_rare(bits, draw), draw))
+}
+
+/// The same, if its first draw decides it.
+#[inline(always)]
+pub(crate) fn quick_normal(draw: u64) -> Option<f64> {
+    NORMAL.inside(draw).map(|x| signed(x, draw))
+}
+
+#[inline(always)]
+fn signed(x: f64, draw: u64) -> f64 {
+    f64::from_bits(x.to_bits() | (draw & 0x100) << 55)
 }
 
 /// The upper 53 bits as a number in [0, 1).
@@ -62,7 +83,8 @@ fn fraction(draw: u64) -> f64 {
 
 #[cold]
 #[inline(never)]
-fn exp1_rare(bits: &mut impl Bits, mut layer: usize, mut x: f64) -> f64 {
+fn exp1_rare(bits: &mut impl Bits, draw: u64) -> f64 {
+    let (mut layer, mut x) = EXP.place(draw);
     let mut base = 0.0;
     loop {
         if layer == 0 {
@@ -74,9 +96,7 @@ fn exp1_rare(bits: &mut impl Bits, mut layer: usize, mut x: f64) -> f64 {
                 return base + x;
             }
         }
-        let draw = bits.next_u64();
-        layer = usize::from(draw as u8);
-        x = fraction(draw) * EXP.x[layer];
+        (layer, x) = EXP.place(bits.next_u64());
         if x < EXP.x[layer + 1] {
             return base + x;
         }
@@ -85,7 +105,8 @@ fn exp1_rare(bits: &mut impl Bits, mut layer: usize, mut x: f64) -> f64 {
 
 #[cold]
 #[inline(never)]
-fn normal_rare(bits: &mut impl Bits, mut layer: usize, mut x: f64) -> f64 {
+fn normal_rare(bits: &mut impl Bits, draw: u64) -> f64 {
+    let (mut layer, mut x) = NORMAL.place(draw);
     loop {
         if layer == 0 {
             // Marsaglia's tail (1964).
@@ -101,9 +122,7 @@ fn normal_rare(bits: &mut impl Bits, mut layer: usize, mut x: f64) -> f64 {
         if low + (high - low) * bits.unit() < libm::exp(-0.5 * x * x) {
             return x;
         }
-        let draw = bits.next_u64();
-        layer = usize::from(draw as u8);
-        x = fraction(draw) * NORMAL.x[layer];
+        (layer, x) = NORMAL.place(bits.next_u64());
         if x < NORMAL.x[layer + 1] {
             return x;
         }

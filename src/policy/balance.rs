@@ -143,8 +143,23 @@ impl Balancer {
     /// The instance for a request; `None` if none is usable (or none has a weight). `key` is 64 uniform bits
     /// that belong to the request; `random` returns more.
     // The longer ones are functions of their own, to keep the common ones short.
-    #[inline]
+    #[inline(always)]
     pub fn pick(
+        &mut self,
+        now: Instant,
+        usable: Usable<'_>,
+        key: u64,
+        random: &mut impl FnMut() -> u64,
+    ) -> Option<u32> {
+        match self {
+            Self::Random(b) => b.pick(usable, random),
+            Self::RoundRobin(b) => b.pick(usable),
+            _ => self.pick_by_any(now, usable, key, random),
+        }
+    }
+
+    #[inline(never)]
+    fn pick_by_any(
         &mut self,
         now: Instant,
         usable: Usable<'_>,

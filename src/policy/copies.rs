@@ -28,7 +28,7 @@ pub(crate) enum Place {
 #[allow(clippy::too_many_arguments)] // the context of a walk: see there
 impl Pipeline {
     /// The layers outside of the hedge; all where there is none.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn outside<'a>(&'a mut self, call: &'a mut [Frame]) -> Path<'a> {
         let (root, frames) = call.split_first_mut().expect("a call has frames");
         Path {

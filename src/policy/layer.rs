@@ -24,6 +24,7 @@ use clock::Instant;
     clippy::large_enum_variant,
     reason = "a pipeline has a handful of them"
 )]
+#[repr(u8)] // quicker to tell apart than by unused values of a field
 pub(crate) enum Layer {
     Fallback(FallbackLayer),
     Retry(RetryLayer),

@@ -123,19 +123,19 @@ impl Pipeline {
     /// half-open with the first call after its open time, not before. Costs one addition per layer.
     #[inline]
     pub fn breaker_state(&self) -> Option<(u32, u32)> {
-        self.layers.iter().fold(None, |sum, layer| {
+        let mut sum = None;
+        for layer in &self.layers {
             let counts = match layer {
                 Layer::CircuitBreaker(breaker) => Some(breaker.counts()),
                 Layer::Custom(custom) => custom.counts(),
                 _ => None,
             };
-            match (sum, counts) {
-                (Some((open, half_open)), Some((more_open, more_half_open))) => {
-                    Some((open + more_open, half_open + more_half_open))
-                }
-                (sum, counts) => sum.or(counts),
+            if let Some((open, half_open)) = counts {
+                let (before, half_before) = sum.unwrap_or((0, 0));
+                sum = Some((before + open, half_before + half_open));
             }
-        })
+        }
+        sum
     }
 
     /// The calls in its bulkheads, and how often calls have waited or were refused there; `None` without a
@@ -170,7 +170,7 @@ impl Pipeline {
     }
 
     /// Starts a call, whose frames must all be `Frame::default()`.
-    #[inline]
+    #[inline(always)]
     pub fn start(
         &mut self,
         now: Instant,
@@ -179,7 +179,11 @@ impl Pipeline {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) {
-        self.walk(now, token, call, Step::Down(0), env, out);
+        if self.hedge.is_some() {
+            self.walk(now, token, call, Step::Down(0), env, out);
+        } else {
+            self.down(now, token, call, 0, env, out);
+        }
     }
 
     /// An attempt has ended: its answer has arrived, or the driver knows that there will be none.
@@ -273,7 +277,7 @@ impl Pipeline {
     }
 
     /// Continues the call outside of the hedge, if there is one, and then as far as that leads.
-    #[inline(always)]
+    #[inline(never)]
     fn walk(
         &mut self,
         now: Instant,
@@ -293,7 +297,7 @@ impl Pipeline {
     }
 
     /// Inwards where there is no hedge, from the layer `at`.
-    #[inline(never)]
+    #[inline(always)]
     fn down(
         &mut self,
         now: Instant,
@@ -311,7 +315,7 @@ impl Pipeline {
     }
 
     /// Outwards where there is no hedge, from just inside of the layer below `at`.
-    #[inline(never)]
+    #[inline(always)]
     fn up(
         &mut self,
         now: Instant,
@@ -323,7 +327,7 @@ impl Pipeline {
         out: &mut impl Sink,
     ) {
         match self.outside(call).ascend(now, at, outcome, env, out) {
-            Ok(next) => self.down(now, token, call, next, env, out),
+            Ok(next) => self.walk(now, token, call, Step::Down(next), env, out),
             Err(Reached::Top(outcome)) => out.push(Action::Finish(outcome)),
             Err(_) => {}
         }

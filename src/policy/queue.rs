@@ -152,6 +152,15 @@ impl Queue {
         }
     }
 
+    /// The items with their times, if they are simply served in their order.
+    #[inline(always)]
+    pub fn as_fifo(&mut self) -> Option<&mut VecDeque<(Instant, u32)>> {
+        match &mut self.0 {
+            Kind::Fifo(queue) => Some(queue),
+            _ => None,
+        }
+    }
+
     /// How many items there are.
     #[inline]
     pub fn len(&self) -> usize {

@@ -46,7 +46,7 @@ impl RetryLayer {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn admit(
         &mut self,
         id: TimerId,
@@ -74,7 +74,7 @@ impl RetryLayer {
     }
 
     #[allow(clippy::too_many_arguments)]
-    #[inline]
+    #[inline(always)]
     pub(crate) fn record(
         &mut self,
         id: TimerId,
@@ -97,6 +97,7 @@ impl RetryLayer {
     }
 
     #[allow(clippy::too_many_arguments)]
+    #[inline(never)]
     fn failed(
         &mut self,
         id: TimerId,
@@ -253,7 +254,7 @@ impl RetryLayer {
         false
     }
 
-    #[inline]
+    #[inline(always)]
     fn end(&mut self, now: Instant, outcome: Outcome, frame: &mut Frame) -> Ascend {
         if let Some(budget) = &mut self.budget {
             budget.call_ended_at(now, outcome, CallMut(frame).drawn());

@@ -49,6 +49,7 @@ use tokens::Tokens;
 pub struct RetryBudget(Kind);
 
 #[derive(Clone, Debug)]
+#[repr(u8)] // quicker to tell apart than by unused values of a field
 enum Kind {
     Ratio(Ratio),
     Tokens(Tokens),
@@ -200,7 +201,7 @@ impl RetryBudget {
     }
 
     /// The same at a time of its own: the deposit of a success counts from `now` on.
-    #[inline]
+    #[inline(always)]
     pub fn call_ended_at(&mut self, now: Instant, outcome: Outcome, drawn: Drawn) {
         match &mut self.0 {
             Kind::Ratio(budget) if outcome.is_success() => budget.deposit(now, Payers::Successes),

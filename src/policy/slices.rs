@@ -62,6 +62,7 @@ impl<T: Copy + Default + AddAssign + SubAssign> Slices<T> {
         }
     }
 
+    #[cold]
     fn forget(&mut self, now: u64) {
         let steps = (now - self.end) / self.width + 1;
         if steps >= self.slots.len() as u64 {

@@ -26,7 +26,7 @@ impl TimeoutLayer {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn admit(
         &self,
         id: TimerId,

@@ -7,9 +7,8 @@
 pub struct Gauge {
     level: u64,
     max: u64,
-    changed: u64,
-    /// Up to `changed`, since time 0.
-    integral: u128,
+    /// The sum of the times of all steps down, less that of all steps up: the integral less level × now. It wraps.
+    steps: u128,
 }
 
 impl Gauge {
@@ -18,23 +17,38 @@ impl Gauge {
         Self {
             level: 0,
             max: 0,
-            changed: 0,
-            integral: 0,
+            steps: 0,
         }
     }
 
     /// The level is `level` from `now` on.
     #[inline]
     pub fn set(&mut self, now: u64, level: u64) {
-        debug_assert!(
-            now >= self.changed,
-            "time fell from {} to {now}",
-            self.changed
-        );
-        self.integral += u128::from(self.level) * u128::from(now.wrapping_sub(self.changed));
-        self.changed = now;
+        let [before, after] = [
+            self.level as u128 * now as u128,
+            level as u128 * now as u128,
+        ];
+        self.steps = self.steps.wrapping_add(before).wrapping_sub(after);
         self.level = level;
         self.max = self.max.max(level);
+    }
+
+    /// The level is one higher from `now` on.
+    #[inline]
+    pub fn rise(&mut self, now: u64) {
+        self.steps = self.steps.wrapping_sub(now.into());
+        self.level += 1;
+        if self.level > self.max {
+            std::hint::cold_path();
+            self.max = self.level;
+        }
+    }
+
+    /// The level is one lower from `now` on.
+    #[inline]
+    pub fn fall(&mut self, now: u64) {
+        self.steps = self.steps.wrapping_add(now.into());
+        self.level -= 1;
     }
 
     /// The level now.
@@ -55,12 +69,8 @@ impl Gauge {
     /// Level × time from time 0 to `now` (not before the last change). The mean over a span is the
     /// difference of two of these, divided by the span.
     pub fn integral(&self, now: u64) -> u128 {
-        debug_assert!(
-            now >= self.changed,
-            "time fell from {} to {now}",
-            self.changed
-        );
-        self.integral + u128::from(self.level) * u128::from(now.wrapping_sub(self.changed))
+        self.steps
+            .wrapping_add(u128::from(self.level) * u128::from(now))
     }
 }
 

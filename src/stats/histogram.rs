@@ -46,37 +46,29 @@ impl Histogram {
     }
 
     /// Counts one value.
+    #[inline(always)]
     pub fn record(&mut self, value: u64) {
-        let index = Self::index(value);
-        match self.counts.get_mut(index.wrapping_sub(self.base)) {
-            Some(count) => *count += 1,
-            None => self.cover_and_count(index),
+        if value < self.min || value > self.max {
+            return self.record_times(value, 1);
         }
+        self.counts[Self::index(value) - self.base] += 1;
         self.count += 1;
-        self.sum += u128::from(value);
-        self.min = self.min.min(value);
-        self.max = self.max.max(value);
+        self.sum += value as u128;
     }
 
-    /// Counts several values: the same as [`record`](Self::record) for each, in less time.
-    pub fn record_all(&mut self, values: &[u64]) {
-        if values.is_empty() {
+    /// Counts a value so many times.
+    #[cold]
+    pub fn record_times(&mut self, value: u64, times: u64) {
+        if times == 0 {
             return;
         }
-        let (mut sum, mut min, mut max) = (0, self.min, self.max);
-        for &value in values {
-            sum += u128::from(value);
-            min = min.min(value);
-            max = max.max(value);
-        }
-        self.cover(Self::index(min));
-        self.cover(Self::index(max));
-        let counts = &mut self.counts[..];
-        for &value in values {
-            counts[Self::index(value) - self.base] += 1;
-        }
-        self.count += values.len() as u64;
-        (self.sum, self.min, self.max) = (self.sum + sum, min, max);
+        let index = Self::index(value);
+        self.cover(index);
+        self.counts[index - self.base] += times;
+        self.count += times;
+        self.sum += u128::from(value) * u128::from(times);
+        self.min = self.min.min(value);
+        self.max = self.max.max(value);
     }
 
     /// Adds the values of `other`.
@@ -262,13 +254,6 @@ impl Histogram {
     const fn upper(index: usize) -> u64 {
         let (low, width) = Self::span(index);
         low + (width - 1)
-    }
-
-    #[cold]
-    #[inline(never)]
-    fn cover_and_count(&mut self, index: usize) {
-        self.cover(index);
-        self.counts[index - self.base] += 1;
     }
 
     /// Makes room for a bucket, by whole octaves.

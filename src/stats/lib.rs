@@ -4,7 +4,6 @@
 
 mod backlog;
 mod batch_means;
-mod buffered;
 mod family;
 mod gauge;
 mod histogram;
@@ -17,7 +16,6 @@ mod warmup;
 
 pub use backlog::Backlog;
 pub use batch_means::{BATCHES, FINER, WithinRun, batch_means, sections};
-pub use buffered::BufferedHistogram;
 pub use family::{bonferroni, holm};
 pub use gauge::Gauge;
 pub use histogram::Histogram;

@@ -35,7 +35,7 @@ use cluster::{
 };
 use marks::{CallMarks, ServiceMarks, Starts};
 use policy::Outcome;
-use stats::{BufferedHistogram, Histogram};
+use stats::Histogram;
 
 /// Counts the events of one replication.
 pub(crate) struct Recorder<'a> {
@@ -326,7 +326,7 @@ impl<'a> Recorder<'a> {
                 true => ServiceTotals::of(service, end).since(&self.services[s].warmup),
                 false => ServiceTotals::default(),
             };
-            let mut waits = std::mem::take(service.wait.get());
+            let mut waits = service.take_waits();
             let waited = self.queued[s].iter().map(|&at| end.since(at)).collect();
             for waited in unanswered(waited, &waits, totals.arrived, seconds) {
                 waits.record(waited.as_nanos());
@@ -410,7 +410,7 @@ impl<'a> Recorder<'a> {
     }
 
     /// Must be called before the latencies of the window are cleared.
-    fn pass_sections(&mut self, end: Instant, counters: &mut Counters) {
+    fn pass_sections(&mut self, end: Instant, counters: &Counters) {
         let Some(sections) = &mut self.sections else {
             return;
         };
@@ -419,8 +419,8 @@ impl<'a> Recorder<'a> {
             edges: counters.calls.iter().map(CallCounts::of).collect(),
             services: services.map(|s| ServiceTotals::of(s, end)).collect(),
         };
-        let latencies = counters.latencies.iter_mut();
-        let latencies = latencies.map(|latency| &*latency.recent[1].get());
+        let latencies = counters.latencies.iter();
+        let latencies = latencies.map(|latency| &latency.recent[1]);
         sections.pass(end, totals, latencies);
     }
 
@@ -512,7 +512,7 @@ impl Observer for Recorder<'_> {
         if !self.warm {
             next = next.min(self.plan.warmup_end);
         }
-        Tick::At(next)
+        Tick::At(next.min(self.plan.end))
     }
 
     fn wants_details(&self) -> bool {
@@ -604,7 +604,7 @@ fn close_latencies(
     latencies: &mut Latencies,
     measured: &mut Histogram,
 ) -> Option<[u64; QUANTILES.len()]> {
-    let [early, late] = latencies.recent.each_mut().map(BufferedHistogram::get);
+    let [early, late] = &mut latencies.recent;
     measured.merge(late);
     if !early.is_empty() {
         late.merge(early);

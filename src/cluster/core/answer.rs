@@ -64,11 +64,7 @@ impl Core {
         let task = &self.tasks[root];
         let heard_at_once = task.call != CallId::NONE && self.network.is_instant();
         if heard_at_once && self.paused == 0 && self.may_go_deeper() {
-            if outcome == Outcome::Success && task.family == 0 && !self.observer.details {
-                self.answer_directly(root);
-            } else {
-                self.attempt_answered(root, outcome);
-            }
+            self.attempt_answered(root, outcome);
         } else {
             self.send_answer(root, outcome);
             if self.observer.details {

@@ -14,12 +14,6 @@ impl Core {
     /// A request reaches its instance.
     #[inline(never)]
     pub(crate) fn deliver(&mut self, root: TaskId) {
-        self.deliver_at_once(root);
-    }
-
-    /// The same, as a part of the function that sends the request.
-    #[inline(always)]
-    pub(crate) fn deliver_at_once(&mut self, root: TaskId) {
         let task = &self.tasks[root];
         let instance = &self.instances[task.instance];
         if !instance.open {
@@ -31,12 +25,7 @@ impl Core {
             return;
         }
         let blocking = instance.blocking;
-        if !self.observer.details {
-            self.enter(root, 0);
-            return;
-        }
-        self.observer.arrived(instance.service as usize);
-        self.trace_arrival(root);
+        self.report_arrival(root);
         if blocking {
             self.acquire(root);
         } else {

@@ -4,9 +4,10 @@
 use crate::core::decision::PolicyEvent;
 use crate::core::event::Event;
 use crate::core::id::{CallId, InstanceId, TaskId};
+use crate::core::network::{BY_ZONES, PathId, path_by_zones};
 use crate::core::place::Location;
 use crate::core::slab::{NONE, Slab};
-use crate::core::state::{CallMode, Doing, Instance, ONLY, Task};
+use crate::core::state::{CallMode, Doing, Instance, ONLY, Site, Task};
 use crate::core::{Core, Todo};
 use crate::span::SpanFact;
 use clock::Duration;
@@ -15,17 +16,15 @@ use model::Abandoned;
 use policy::Outcome;
 
 /// Separates the draws that are made from one key.
-mod purpose {
-    pub(super) const REQUEST: u64 = 0x7265_7175_6573_7400;
-    pub(super) const ANSWER: u64 = 0x616e_7377_6572_0000;
+pub(super) mod purpose {
+    pub(crate) const REQUEST: u64 = 0x7265_7175_6573_7400;
+    pub(crate) const ANSWER: u64 = 0x616e_7377_6572_0000;
 }
 
 impl Core {
     /// Sends an attempt to the instance that the balancer picks, or that the policy asked for. With `at_once`
     /// the request is delivered directly; this requires that the functions on the stack have nothing left to
     /// do.
-    #[inline(always)]
-    #[allow(clippy::too_many_arguments)] // as above
     pub(crate) fn send_attempt(&mut self, call: CallId, attempt: u8, picked: u32, at_once: bool) {
         let record = &mut self.calls[call];
         let site = &self.sites[record.site];
@@ -96,13 +95,13 @@ impl Core {
         if self.network.is_instant() {
             if at_once && self.may_go_deeper() {
                 self.depth += 1;
-                self.deliver_at_once(slot);
+                self.deliver(slot);
                 self.depth -= 1;
             } else {
                 self.agenda.push(Todo::Deliver(slot));
             }
         } else {
-            self.carry_request(call, slot);
+            self.carry(slot, self.request_time(slot), Event::Deliver(slot));
             if self.observer.details {
                 self.trace_loss(slot);
             }
@@ -111,7 +110,7 @@ impl Core {
 
     /// The caller knows of no instance: the attempt fails at once.
     #[cold]
-    pub(super) fn find_no_instance(&mut self, call: CallId, slot: TaskId) {
+    fn find_no_instance(&mut self, call: CallId, slot: TaskId) {
         let task = &mut self.tasks[slot];
         task.instance = InstanceId::NONE;
         task.doing = Doing::Answering;
@@ -123,7 +122,7 @@ impl Core {
     }
 
     /// Reports it if an attempt is sent to an instance that is down, as its caller does not know that.
-    pub(super) fn count_if_down(&mut self, slot: TaskId) {
+    fn count_if_down(&mut self, slot: TaskId) {
         let task = &self.tasks[slot];
         if !self.instances[task.instance].is_up() {
             let site = self.calls[task.call].site;
@@ -138,23 +137,61 @@ impl Core {
         }
     }
 
-    /// The network takes a request to its instance, or loses it.
+    /// How long a request takes to its instance; `None` if it is lost.
+    pub(super) fn request_time(&self, root: TaskId) -> Option<Duration> {
+        let task = &self.tasks[root];
+        let key = task.key ^ purpose::REQUEST;
+        match self.paths_of(task) {
+            Some([there, _]) => self.network.carry_on(there, key),
+            None => self.network.carry(
+                self.caller_location(task.call),
+                self.instances[task.instance].location,
+                key,
+            ),
+        }
+    }
+
+    /// The same for its answer.
+    fn answer_time(&self, root: TaskId) -> Option<Duration> {
+        let task = &self.tasks[root];
+        let key = task.key ^ purpose::ANSWER;
+        match self.paths_of(task) {
+            Some([_, back]) => self.network.carry_on(back, key),
+            None => self.network.carry(
+                self.instances[task.instance].location,
+                self.caller_location(task.call),
+                key,
+            ),
+        }
+    }
+
+    /// The paths of a request and of its answer, if they are known without a search, and not disturbed.
     #[inline(always)]
-    fn carry_request(&mut self, call: CallId, slot: TaskId) {
-        let task = &self.tasks[slot];
-        let ends = || {
-            let to = self.instances[task.instance].location;
-            [self.caller_location(call), to]
-        };
-        let path = self.sites[self.calls[call].site].there;
-        let time = (self.network).carry_between(path, ends, task.key ^ purpose::REQUEST);
-        match time {
-            Some(Duration::ZERO) => self.agenda.push(Todo::Deliver(slot)),
-            Some(time) => {
-                self.tasks[slot].stamp =
-                    self.engine.schedule(self.now + time, Event::Deliver(slot));
+    pub(super) fn paths_of(&self, root: &Task) -> Option<[PathId; 2]> {
+        let Site { there, back, .. } = self.sites[self.calls[root.call].site];
+        if there == NONE || back == NONE || self.network.is_disturbed() {
+            return None;
+        }
+        if there != BY_ZONES && back != BY_ZONES {
+            return Some([there, back]);
+        }
+        let by_zones = path_by_zones(
+            self.caller_location(root.call),
+            self.instances[root.instance].location,
+        );
+        let known = |path| if path == BY_ZONES { by_zones } else { path };
+        Some([known(there), known(back)])
+    }
+
+    /// A request or its answer arrives after this time, or never.
+    pub(super) fn carry(&mut self, root: TaskId, time: Option<Duration>, arrival: Event) {
+        match (time, arrival) {
+            (Some(Duration::ZERO), Event::Deliver(_)) => self.agenda.push(Todo::Deliver(root)),
+            (Some(Duration::ZERO), _) => self.agenda.push(Todo::Answer(root)),
+            (Some(time), _) => {
+                self.tasks[root].stamp = self.engine.schedule(self.now + time, arrival)
             }
-            None => self.lose_on_the_way(slot),
+            (None, _) => self.lose_on_the_way(root),
         }
     }
 
@@ -167,6 +204,7 @@ impl Core {
     }
 
     /// The location of a call's caller.
+    #[inline(always)]
     pub(crate) fn caller_location(&self, call: CallId) -> Location {
         let record = &self.calls[call];
         match record.parent {
@@ -192,26 +230,7 @@ impl Core {
             self.agenda.push(Todo::Answer(root));
             return;
         }
-        self.carry_answer(root);
-    }
-
-    /// The network takes an answer to the caller, or loses it.
-    #[inline(always)]
-    fn carry_answer(&mut self, root: TaskId) {
-        let task = &self.tasks[root];
-        let ends = || {
-            let from = self.instances[task.instance].location;
-            [from, self.caller_location(task.call)]
-        };
-        let path = self.sites[self.calls[task.call].site].back;
-        let time = (self.network).carry_between(path, ends, task.key ^ purpose::ANSWER);
-        match time {
-            Some(Duration::ZERO) => self.agenda.push(Todo::Answer(root)),
-            Some(time) => {
-                self.tasks[root].stamp = self.engine.schedule(self.now + time, Event::Answer(root));
-            }
-            None => self.lose_on_the_way(root),
-        }
+        self.carry(root, self.answer_time(root), Event::Answer(root));
     }
 
     /// The message that a root task stands for is lost. Its caller does not know, and keeps waiting.
@@ -241,23 +260,11 @@ impl Core {
         if self.paused != 0 && self.defer_for_caller(call, Event::Answer(root), stamp) {
             return;
         }
-        // The policy decides in the same function.
-        if let Some((call, attempt)) = self.hear(root, outcome) {
-            self.decide_about(call, PolicyEvent::Ended(attempt, outcome));
-        }
+        self.attempt_answered(root, outcome);
     }
 
     /// The caller of an attempt, which still waits for it, gets its outcome.
-    #[inline(always)]
     pub(crate) fn attempt_answered(&mut self, root: TaskId, outcome: Outcome) {
-        if let Some((call, attempt)) = self.hear(root, outcome) {
-            self.decide_end(call, attempt, outcome);
-        }
-    }
-
-    /// The same, except that it returns the call and the number of the attempt where a policy has to decide.
-    #[inline(always)]
-    fn hear(&mut self, root: TaskId, outcome: Outcome) -> Option<(CallId, u8)> {
         if self.observer.details {
             let task = root;
             self.observer.span(SpanFact::Heard { task, outcome });
@@ -275,11 +282,10 @@ impl Core {
                 if outcome == Outcome::Rejected {
                     self.pushback = self.pushback_of(root);
                 }
-                return Some((call, attempt));
+                return self.decide(call, PolicyEvent::Ended(attempt, outcome));
             }
         }
         self.end_call(call, outcome);
-        None
     }
 
     /// An attempt has ended for its caller: the balancer is informed, and the call drops the attempt. With

@@ -350,14 +350,13 @@ impl Books<'_> {
             let what = count.compare(instance);
             expect!(self, what.is_none(), "instance {id}: {what:?}");
         }
-        for (id, (service, sum)) in core.services.iter().zip(sums).enumerate() {
+        for (id, (service, sum)) in core.observer.counters.services.iter().zip(sums).enumerate() {
+            let counted =
+                [service.queue, service.busy, service.held].map(|gauge| gauge.level() as u32);
             expect!(
                 self,
-                (service.queued, service.busy, service.held) == sum,
-                "service {id} has {} in its queues, {} at work and {} held, its instances {sum:?}",
-                service.queued,
-                service.busy,
-                service.held
+                sum == counted.into(),
+                "service {id} has {counted:?} in its queues, at work and held, its instances {sum:?}"
             );
         }
         let paused = core.instances.iter().filter(|i| i.pauses > 0).count() as u32;

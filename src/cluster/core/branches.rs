@@ -60,7 +60,10 @@ impl Core {
     fn branch(&mut self, parent: TaskId, pc: u32, number: u64) -> TaskId {
         let id = self.tasks.take(Task::blank);
         let above = &self.tasks[parent];
-        let (key, root) = (Keyed::child(step_key(above, above.pc), number), above.root);
+        let (key, root) = (
+            Keyed::child(step_key(above.key, above.pc), number),
+            above.root,
+        );
         let (instance, origin) = (above.instance, above.origin);
         let first = std::mem::replace(&mut self.forks[above.fork()].branches, id);
         let task = &mut self.tasks[id];
@@ -77,7 +80,6 @@ impl Core {
     }
 
     /// A task has reached its end, or failed.
-    #[inline(always)]
     pub(crate) fn task_ended(&mut self, id: TaskId, outcome: Outcome) {
         let task = &self.tasks[id];
         if task.root == id {
@@ -124,7 +126,10 @@ impl Core {
         if fork.rounds == 0 || outcome != Outcome::Success {
             return false;
         }
-        let key = Keyed::child(step_key(above, above.pc), u64::from(times - fork.rounds));
+        let key = Keyed::child(
+            step_key(above.key, above.pc),
+            u64::from(times - fork.rounds),
+        );
         let task = &mut self.tasks[id];
         task.key = key;
         task.pc = body;

@@ -7,7 +7,7 @@
 use crate::core::attempt::GiveUpReason;
 use crate::core::decision::PolicyEvent;
 use crate::core::event::Event;
-use crate::core::id::{CallId, ChannelId, SiteId, TaskId};
+use crate::core::id::{CallId, PeersId, SiteId, TaskId};
 use crate::core::program::Op;
 use crate::core::slab::NONE;
 use crate::core::state::{Call, CallMode, Channel, Doing, NO_ORDER, ONLY, Origin};
@@ -15,6 +15,18 @@ use crate::core::{Core, Todo};
 use crate::span::SpanFact;
 use engine::Stamp;
 use policy::{Frame, Outcome};
+
+/// A call that is about to begin.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct NewCall {
+    pub(crate) site: SiteId,
+    /// The calling instance, by its number in its service.
+    pub(crate) local: u32,
+    pub(crate) key: u64,
+    /// The task that waits for it; none for a workload's request.
+    pub(crate) parent: TaskId,
+    pub(crate) origin: Origin,
+}
 
 /// A workload's request that has ended.
 #[derive(Clone, Copy, Debug)]
@@ -24,45 +36,21 @@ pub(crate) struct EndedRequest {
 }
 
 impl Core {
-    /// Begins a call from `site` by the caller's instance number `local`.
-    #[inline(always)]
-    #[allow(clippy::too_many_arguments)] // the parts of a call, each used once
-    pub(crate) fn start_call(
-        &mut self,
-        site: SiteId,
-        local: u32,
-        key: u64,
-        parent: TaskId,
-        origin: Origin,
-    ) {
-        if self.is_quiet()
-            && self.network.is_instant()
-            && self.call_directly(site, local, key, parent, origin)
-        {
-            return;
-        }
-        let place = &self.sites[site];
-        self.observer.call_started(place.edge as usize);
-        let channel = place.channels + local;
-        let Channel {
-            mode, peers, only, ..
-        } = self.channels[channel];
+    /// Begins a call.
+    pub(crate) fn start_call(&mut self, new: NewCall) {
+        let NewCall {
+            site, key, parent, ..
+        } = new;
+        self.observer.call_started(self.sites[site].edge as usize);
         let call = self.calls.take(Call::blank);
-        // Written field by field: copying a value that was just built would stall the processor.
-        let record = &mut self.calls[call];
-        record.key = key;
-        record.started = self.now;
-        record.parent = parent;
-        record.site = site;
-        record.channel = channel;
-        record.peers = if only { ONLY } else { peers };
-        record.mode = mode;
-        record.attempts = TaskId::NONE;
-        record.draws = 0;
-        record.origin = origin;
-        if parent != TaskId::NONE {
-            self.tasks[parent].doing = Doing::Calling(call);
+        let end = (call.index() + 1) * self.stride;
+        if self.timers.len() < end {
+            self.timers.resize(end, Stamp::NONE);
+            if self.has_pipelines {
+                self.frames.resize(end, Frame::default());
+            }
         }
+        let (mode, _) = self.open_call(call, new);
         if self.observer.details {
             let by = (parent != TaskId::NONE).then_some(parent);
             let edge = self.sites[site].edge;
@@ -75,19 +63,46 @@ impl Core {
             self.observer.span(fact);
         }
         match mode {
-            CallMode::NoPolicy => {}
-            CallMode::TimeoutOnly(class) => {
-                fit_timers(&mut self.timers, self.stride, call);
-                let slot = u32::from(call) * self.stride as u32;
-                self.timers[slot as usize] = self.engine.arm(class, Event::Timer(slot));
-            }
-            CallMode::Pipeline => {
-                self.clean_frames(call, channel);
-                self.decide_start(call);
-                return;
-            }
+            CallMode::Pipeline => self.decide(call, PolicyEvent::Start),
+            _ => self.send_attempt(call, 0, NONE, true),
         }
-        self.send_attempt(call, 0, NONE, true);
+    }
+
+    /// Fills the slot of a new call, and sets its timer if a timeout is all of its policy.
+    #[inline(always)]
+    pub(super) fn open_call(&mut self, call: CallId, new: NewCall) -> (CallMode, PeersId) {
+        let (mode, peers) = self.fill_call(call, new);
+        if let CallMode::TimeoutOnly(class) = mode {
+            let slot = u32::from(call) * self.stride as u32;
+            self.timers[slot as usize] = self.engine.arm(class, Event::Timer(slot));
+        }
+        (mode, peers)
+    }
+
+    /// The same without the timer.
+    #[inline(always)]
+    pub(super) fn fill_call(&mut self, call: CallId, new: NewCall) -> (CallMode, PeersId) {
+        let channel = self.sites[new.site].channels + new.local;
+        let Channel {
+            mode, peers, only, ..
+        } = self.channels[channel];
+        let peers = if only { ONLY } else { peers };
+        // Written field by field: copying a value that was just built would stall the processor.
+        let record = &mut self.calls[call];
+        record.key = new.key;
+        record.started = self.now;
+        record.parent = new.parent;
+        record.site = new.site;
+        record.channel = channel;
+        record.peers = peers;
+        record.mode = mode;
+        record.attempts = TaskId::NONE;
+        record.draws = 0;
+        record.origin = new.origin;
+        if new.parent != TaskId::NONE {
+            self.tasks[new.parent].doing = Doing::Calling(call);
+        }
+        (mode, peers)
     }
 
     /// A timer of a call's policy has come due.
@@ -103,7 +118,7 @@ impl Core {
         self.timers[slot as usize] = Stamp::NONE;
         if let CallMode::TimeoutOnly(_) = self.calls[call].mode {
             self.give_up(call, 0, GiveUpReason::TooSlow);
-            self.policy_ends(call, Outcome::Timeout);
+            self.end_call(call, Outcome::Timeout);
             return;
         }
         let timer = (slot % self.stride as u32) as u8;
@@ -137,7 +152,7 @@ impl Core {
         }
     }
 
-    #[inline(always)]
+    /// A call ends: its handler continues, or its request is over.
     pub(crate) fn end_call(&mut self, call: CallId, outcome: Outcome) {
         if outcome != Outcome::Success && self.blame.is_some() {
             self.blame_end(call, outcome);
@@ -196,27 +211,6 @@ impl Core {
     #[inline]
     pub(crate) fn may_go_deeper(&self) -> bool {
         self.depth < DEPTH_MOST && !self.urgent
-    }
-
-    /// Resets the frames of a call, whose slot may have been used before.
-    #[inline(always)]
-    fn clean_frames(&mut self, call: CallId, channel: ChannelId) {
-        fit_timers(&mut self.timers, self.stride, call);
-        let first = call.index() * self.stride;
-        if self.frames.len() < first + self.stride {
-            self.frames.resize(first + self.stride, Frame::default());
-        }
-        let frames = self.channels[channel].pipeline.frames();
-        self.frames[first..first + frames].fill(Frame::default());
-    }
-}
-
-/// Room for the timers of a call.
-#[inline(always)]
-pub(super) fn fit_timers(timers: &mut Vec<Stamp>, stride: usize, call: CallId) {
-    let end = (call.index() + 1) * stride;
-    if timers.len() < end {
-        timers.resize(end, Stamp::NONE);
     }
 }
 

@@ -37,11 +37,9 @@ impl Core {
         if let Some(guard) = &mut instance.guard {
             guard.forget();
         }
-        let service = &mut self.services[instance.service as usize];
-        service.queued -= std::mem::take(&mut instance.waiting);
+        let waiting = std::mem::take(&mut instance.waiting) as i32;
         instance.load_changed(self.now);
-        self.observer
-            .queue_length(instance.service as usize, service.queued);
+        self.observer.add_queued(instance.service, -waiting);
         self.close_pools(id);
         self.misses.forget(id);
         for id in queued {

@@ -74,7 +74,7 @@ impl Core {
     #[inline(never)]
     pub(super) fn look_up(&mut self, id: TaskId, cache: u32, hit: Pc) {
         let task = &mut self.tasks[id];
-        let bits = step_key(task, task.pc);
+        let bits = step_key(task.key, task.pc);
         let (instance, origin) = (task.instance, task.origin);
         let look = task.pc;
         let found = self.caches.look(self.now, cache, instance, bits, origin);
@@ -97,7 +97,7 @@ impl Core {
     /// Stores what was fetched after a miss.
     pub(super) fn keep(&mut self, id: TaskId, cache: u32, look: Pc) {
         let task = &mut self.tasks[id];
-        let bits = step_key(task, look);
+        let bits = step_key(task.key, look);
         task.pc += 1;
         let (instance, origin) = (task.instance, task.origin);
         self.caches.keep(self.now, cache, instance, bits, origin);

@@ -15,7 +15,7 @@ use crate::observer::Monitor;
 use crate::span::SpanFact;
 use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp, TimerClass};
-use policy::{Action, Env, Outcome, Pushback, Sink, TimerId};
+use policy::{Action, Env, Frame, Outcome, Pushback, Sink, TimerId};
 
 /// Separates the draws of a policy from the other draws of its call.
 const POLICY: u64 = 0x706f_6c69_6379;
@@ -28,6 +28,17 @@ pub(crate) enum PolicyEvent {
     Timer(u8),
     Wake,
     Abandon,
+}
+
+/// What a policy has decided; less frequent actions are in [`Core::rest`].
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Decision {
+    /// An attempt to send, and its instance if the policy has asked for one.
+    pub(super) send: Option<u8>,
+    pub(super) picked: u32,
+    pub(super) finish: Option<Outcome>,
+    /// The layer that has refused the call last.
+    pub(super) turned_back: Option<TimerId>,
 }
 
 /// What a policy can ask while it decides about a call. Most decisions ask nothing, so this only refers to the answers.
@@ -202,27 +213,15 @@ fn report_bulkheads(observer: &mut Monitor, channel: &mut Channel) {
 }
 
 impl Core {
-    /// A call begins: asks its policy.
-    #[inline(never)]
-    pub(crate) fn decide_start(&mut self, call: CallId) {
-        self.decide_about(call, PolicyEvent::Start);
-    }
-
-    /// An attempt of a call has ended: asks its policy.
-    #[inline(never)]
-    pub(crate) fn decide_end(&mut self, call: CallId, attempt: u8, outcome: Outcome) {
-        self.decide_about(call, PolicyEvent::Ended(attempt, outcome));
-    }
-
-    /// The same for any event; the two above are the most frequent.
-    #[inline(never)]
-    pub(crate) fn decide(&mut self, call: CallId, event: PolicyEvent) {
-        self.decide_about(call, event);
-    }
-
     /// Reports an event of a call to its policy, and carries out what the policy decides.
+    pub(crate) fn decide(&mut self, call: CallId, event: PolicyEvent) {
+        let decision = self.ask_policy(call, event);
+        self.carry_out(call, event, decision);
+    }
+
+    /// The first half of that. Timers are set and cancelled at once.
     #[inline(always)]
-    pub(crate) fn decide_about(&mut self, call: CallId, event: PolicyEvent) {
+    pub(super) fn ask_policy(&mut self, call: CallId, event: PolicyEvent) -> Decision {
         let record = &mut self.calls[call];
         let channel = &mut self.channels[record.channel];
         let taken = if channel.hedged {
@@ -261,7 +260,10 @@ impl Core {
         let pipeline = &mut channel.pipeline;
         let id = call.into();
         match event {
-            PolicyEvent::Start => pipeline.start(self.now, id, frames, &mut env, &mut sink),
+            PolicyEvent::Start => {
+                frames.fill(Frame::default());
+                pipeline.start(self.now, id, frames, &mut env, &mut sink);
+            }
             PolicyEvent::Ended(attempt, outcome) => {
                 pipeline
                     .on_attempt_end(self.now, id, frames, attempt, outcome, &mut env, &mut sink);
@@ -288,6 +290,22 @@ impl Core {
         if channel.bulkheads {
             report_bulkheads(&mut self.observer, channel);
         }
+        Decision {
+            send,
+            picked: picked.unwrap_or(NONE),
+            finish,
+            turned_back,
+        }
+    }
+
+    /// The second half.
+    pub(super) fn carry_out(&mut self, call: CallId, event: PolicyEvent, decision: Decision) {
+        let Decision {
+            send,
+            picked,
+            finish,
+            turned_back,
+        } = decision;
         let fails = finish.is_some_and(|outcome| !outcome.is_success());
         if (fails || turned_back.is_some()) && self.blame.is_some() {
             self.blame_decision(call, event, turned_back, fails);
@@ -302,11 +320,7 @@ impl Core {
         }
         let first = self.agenda.len();
         if let Some(attempt) = send {
-            let picked = picked.unwrap_or(NONE);
-            match event {
-                PolicyEvent::Start => self.send_attempt(call, attempt, picked, !rare),
-                _ => self.policy_sends(call, attempt, picked, !rare),
-            }
+            self.send_attempt(call, attempt, picked, !rare);
         }
         if rare {
             self.send_more(call);
@@ -314,27 +328,11 @@ impl Core {
             self.agenda[first..].reverse();
         }
         if let Some(outcome) = finish {
-            match event {
-                PolicyEvent::Ended(..) => self.end_call(call, outcome),
-                _ => self.policy_ends(call, outcome),
-            }
+            self.end_call(call, outcome);
         }
         if rare {
             self.wake_others();
         }
-    }
-
-    // Two less frequent results of a policy, separate to keep the common path small.
-
-    #[inline(never)]
-    #[allow(clippy::too_many_arguments)] // as above
-    pub(crate) fn policy_sends(&mut self, call: CallId, attempt: u8, picked: u32, at_once: bool) {
-        self.send_attempt(call, attempt, picked, at_once);
-    }
-
-    #[inline(never)]
-    pub(crate) fn policy_ends(&mut self, call: CallId, outcome: Outcome) {
-        self.end_call(call, outcome);
     }
 
     /// Gives up the attempts that the policy no longer wants.
@@ -360,7 +358,7 @@ impl Core {
                 let channel = &self.channels[self.calls[call].channel];
                 let frames = &self.frames[call.index() * self.stride..];
                 let picked = channel.pipeline.target(frames, attempt).unwrap_or(NONE);
-                self.policy_sends(call, attempt, picked, false);
+                self.send_attempt(call, attempt, picked, false);
                 false
             }
             _ => true,

@@ -187,7 +187,7 @@ impl Core {
         let task = &self.tasks[id];
         let instance = &self.instances[task.instance];
         let corrupt = self.editions.corrupt(instance.edition);
-        let mut bits = Keyed::new(step_key(task, pc) ^ WRONG);
+        let mut bits = Keyed::new(step_key(task.key, pc) ^ WRONG);
         let wrong = corrupt > 0.0 && bits.unit() < corrupt;
         self.stores.note(self.now, record, wrong, effect);
         if wrong {

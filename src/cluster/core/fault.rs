@@ -234,6 +234,7 @@ impl Core {
             }
             let instance = &mut self.instances[id];
             instance.errors = 1.0 - good;
+            instance.settle();
             if slow != instance.slow {
                 changed.push((id, slow / instance.slow));
                 instance.slow = slow;

@@ -4,6 +4,7 @@
 //! once is put on the agenda rather than called, so that a chain of empty handlers does not exhaust the stack.
 
 use crate::core::Core;
+use crate::core::client::NewCall;
 use crate::core::event::Event;
 use crate::core::id::{ShareId, SiteId, TaskId};
 use crate::core::instance::slowed;
@@ -59,12 +60,7 @@ impl Core {
                     if optional && self.skips_optional(id) {
                         continue;
                     }
-                    let task = &mut self.tasks[id];
-                    let key = step_key(task, task.pc);
-                    let local = self.instances[task.instance].local;
-                    let origin = task.origin;
-                    let site = SiteId::from(site) + self.workloads.len() as u32;
-                    self.start_call(site, local, key, id, origin);
+                    self.start_call(self.call_of(id, site));
                     return;
                 }
                 Op::Fork { table, require } => {
@@ -81,10 +77,7 @@ impl Core {
                     return;
                 }
                 Op::Choose { table } => {
-                    let drawn = step_bits(task).unit();
-                    let choices = &self.program.choices[table as usize];
-                    let chosen = choices.partition_point(|(reached, _)| *reached <= drawn);
-                    task.pc = choices[chosen].1;
+                    task.pc = self.program.alternative(table, step_bits(task).unit());
                 }
                 Op::Jump { to } => task.pc = to,
                 Op::Fail { ratio } => {
@@ -130,6 +123,19 @@ impl Core {
         }
     }
 
+    /// The call that a task makes at a site of the program.
+    #[inline(always)]
+    pub(super) fn call_of(&self, id: TaskId, site: u32) -> NewCall {
+        let task = &self.tasks[id];
+        NewCall {
+            site: SiteId::from(site) + self.workloads.len() as u32,
+            local: self.instances[task.instance].local,
+            key: step_key(task.key, task.pc),
+            parent: id,
+            origin: task.origin,
+        }
+    }
+
     /// The agenda continues a task: what it waited for has happened, or it is new.
     #[inline(never)]
     pub(crate) fn resume(&mut self, id: TaskId) {
@@ -159,9 +165,6 @@ impl Core {
             task.stamp = Stamp::NONE;
             task.pc += 1;
             self.walk(id);
-            return;
-        }
-        if self.is_quiet() && self.finish_directly(id) {
             return;
         }
         self.computed(id);
@@ -254,12 +257,12 @@ impl Core {
 /// step, also along nested calls (a plain sum would not depend on the order of two steps); the generator made
 /// from it mixes the bits.
 #[inline]
-pub(crate) fn step_key(task: &Task, pc: u32) -> u64 {
+pub(crate) fn step_key(key: u64, pc: u32) -> u64 {
     let step = (u64::from(pc) + 1).wrapping_mul(STEP);
-    task.key.wrapping_add(step).rotate_left(23)
+    key.wrapping_add(step).rotate_left(23)
 }
 
 #[inline]
 pub(crate) fn step_bits(task: &Task) -> Keyed {
-    Keyed::new(step_key(task, task.pc))
+    Keyed::new(step_key(task.key, task.pc))
 }

@@ -2,20 +2,19 @@
 
 use crate::cause::Link;
 use crate::core::event::Event;
-use crate::core::handler::step_bits;
-use crate::core::id::{InstanceId, ShareId, TaskId};
+use crate::core::id::{InstanceId, TaskId};
 use crate::core::notice::Notice;
-use crate::core::program::{Op, Program};
+use crate::core::program::Op;
 use crate::core::shared;
 use crate::core::slab::Slab;
-use crate::core::state::{Doing, Instance, ServiceState, Task};
+use crate::core::state::{Doing, Instance, Task};
 use crate::core::steps::StepId;
 use crate::core::{Core, Todo};
 use crate::facts::QuotaFact;
 use crate::observer::Monitor;
 use crate::span::{Refusal, SpanFact};
 use clock::{Duration, Instant};
-use engine::{Engine, Stamp};
+use engine::Stamp;
 use model::Abandoned;
 use policy::{Outcome, Popped, Verdict};
 
@@ -36,12 +35,10 @@ impl Core {
         let instance = &mut self.instances[task.instance];
         if instance.busy < instance.workers {
             instance.queue.passed(self.now);
-            let service = &mut self.services[instance.service as usize];
-            hold_worker(&mut self.observer, instance, service, true);
+            hold_worker(&mut self.observer, instance, 1);
             self.begin(id, since);
         } else if instance.waiting < instance.queue_capacity {
-            let service = &mut self.services[instance.service as usize];
-            enqueue(&mut self.observer, (id, task), instance, service, since);
+            enqueue(&mut self.observer, (id, task), instance, since);
         } else {
             self.meet_full_queue(id, since);
         }
@@ -71,8 +68,7 @@ impl Core {
     pub(crate) fn enqueue(&mut self, id: TaskId, since: Instant) {
         let task = &mut self.tasks[id];
         let instance = &mut self.instances[task.instance];
-        let service = &mut self.services[instance.service as usize];
-        enqueue(&mut self.observer, (id, task), instance, service, since);
+        enqueue(&mut self.observer, (id, task), instance, since);
     }
 
     /// The task has got its worker, for which it asked at `arrived`.
@@ -95,18 +91,7 @@ impl Core {
             }
             self.observer.served(instance.service as usize, arrived);
         }
-        if begin_work(&mut self.engine, &self.program, (id, task), instance) {
-            self.observer
-                .begins(id, task, Doing::Computing(ShareId::NONE));
-        } else {
-            self.begin_other_work(id);
-        }
-    }
-
-    /// The first work of a task with a worker is on shared cores, or no work at all.
-    #[inline(never)]
-    pub(super) fn begin_other_work(&mut self, id: TaskId) {
-        let task = &mut self.tasks[id];
+        task.takes_worker(self.now, instance.blocking);
         if let Op::Compute { .. } = self.program.ops[task.pc as usize] {
             self.compute(id);
             return;
@@ -170,8 +155,7 @@ impl Core {
             return;
         }
         let instance = &mut self.instances[id];
-        let service = &mut self.services[instance.service as usize];
-        hold_worker(&mut self.observer, instance, service, false);
+        hold_worker(&mut self.observer, instance, -1);
     }
 
     /// Gives a worker to the next task in the queue that still has to be served; returns whether there is one.
@@ -195,8 +179,7 @@ impl Core {
                 return;
             };
             let instance = &mut self.instances[id];
-            let service = &mut self.services[instance.service as usize];
-            hold_worker(&mut self.observer, instance, service, true);
+            hold_worker(&mut self.observer, instance, 1);
             self.begin(next.item.into(), next.since);
         }
     }
@@ -212,26 +195,13 @@ impl Core {
             let popped = instance.queue.pop(self.now)?;
             instance.waiting -= 1;
             instance.queue_changed(self.now, self.now.since(popped.since));
-            let service = &mut self.services[instance.service as usize];
-            service.queued -= 1;
-            self.observer
-                .queue_length(instance.service as usize, service.queued);
+            self.observer.add_queued(instance.service, -1);
             let next = TaskId::from(popped.item);
             let task = &self.tasks[next];
             let waits_itself = task.root == next && task.gave_up == Instant::NEVER;
             if waits_itself && popped.verdict == Verdict::Serve || !self.drops(popped) {
                 return Some(popped);
             }
-        }
-    }
-
-    /// A worker is free, and this task has just left the queue: it gets the worker, or else the next one does.
-    #[inline(never)]
-    pub(super) fn pass_on_popped(&mut self, id: InstanceId, popped: Popped) {
-        if self.drops(popped) {
-            self.release(id);
-        } else {
-            self.begin(popped.item.into(), popped.since);
         }
     }
 
@@ -358,10 +328,9 @@ impl Core {
         if instance.cores().is_none() {
             return;
         }
-        let service = &mut self.services[number];
-        service.busy = service.busy + now.busy - before.busy;
         instance.load_changed(self.now);
-        self.observer.busy_workers(number, service.busy);
+        self.observer
+            .add_busy(instance.service, now.busy.wrapping_sub(before.busy) as i32);
     }
 
     /// Stops a request whose caller has given up.
@@ -444,10 +413,7 @@ impl Core {
                 let instance = &mut self.instances[instance_id];
                 instance.waiting -= 1;
                 instance.queue_changed(self.now, Duration::ZERO);
-                let service = &mut self.services[instance.service as usize];
-                service.queued -= 1;
-                self.observer
-                    .queue_length(instance.service as usize, service.queued);
+                self.observer.add_queued(instance.service, -1);
             }
             Doing::Calling(call) => self.abandon_call(call),
             Doing::Outside => {
@@ -502,43 +468,17 @@ impl Core {
     }
 }
 
-/// Begins the work of a task that has just got its worker. Returns `false`, with no work begun, if the task shares
-/// cores, or begins with something else.
-#[inline(always)]
-pub(super) fn begin_work(
-    engine: &mut Engine<Event>,
-    program: &Program,
-    (id, task): (TaskId, &mut Task),
-    instance: &Instance,
-) -> bool {
-    let now = engine.now();
-    task.since = now;
-    if instance.blocking {
-        task.has_worker = true;
-        task.computing = true;
-    }
-    let (Op::Compute { sampler }, None) = (program.ops[task.pc as usize], &instance.shared) else {
-        return false;
-    };
-    let demand = program.samplers[sampler as usize].sample(&mut step_bits(task));
-    task.due = now + slowed(demand, instance.slow);
-    task.stamp = engine.schedule(task.due, Event::Finish(id));
-    true
-}
-
 /// A task waits in the queue, where its wait counts from `since`.
 #[inline(always)]
-pub(super) fn enqueue(
+fn enqueue(
     observer: &mut Monitor,
     (id, task): (TaskId, &mut Task),
     instance: &mut Instance,
-    service: &mut ServiceState,
     since: Instant,
 ) {
     instance.queue.push(since, id.into(), task.origin.priority);
     instance.waiting += 1;
-    service.queued += 1;
-    observer.queue_length(instance.service as usize, service.queued);
+    observer.add_queued(instance.service, 1);
     observer.begins(id, task, Doing::Queued);
     instance.queue_changed(observer.now, Duration::ZERO);
 }
@@ -563,36 +503,24 @@ fn remove_dead_tasks(tasks: &mut Slab<TaskId, Task>, instance: &mut Instance) {
     }
 }
 
-/// A worker is busy from now on, or free again.
+/// One more worker is busy from now on, or one fewer.
 #[inline(always)]
-pub(super) fn hold_worker(
-    observer: &mut Monitor,
-    instance: &mut Instance,
-    service: &mut ServiceState,
-    is_held: bool,
-) {
-    let change = |count: &mut u32| match is_held {
-        true => *count += 1,
-        false => *count -= 1,
-    };
-    change(&mut instance.busy);
+fn hold_worker(observer: &mut Monitor, instance: &mut Instance, more: i32) {
+    instance.busy = instance.busy.wrapping_add_signed(more);
     instance.load_changed(observer.now);
-    let number = instance.service as usize;
-    if instance.cores().is_none() {
-        change(&mut service.busy);
-        observer.busy_workers(number, service.busy);
-    } else {
-        change(&mut service.held);
-        observer.held_workers(number, service.held);
+    match instance.cores() {
+        None => observer.add_busy(instance.service, more),
+        Some(_) => observer.add_held(instance.service, more),
     }
 }
 
 /// The duration of work at an instance that is slower by a factor.
 #[inline]
 pub(crate) fn slowed(demand: Duration, slow: f64) -> Duration {
-    if slow == 1.0 {
+    if slow.to_bits() == 1.0_f64.to_bits() {
         demand
     } else {
+        std::hint::cold_path();
         demand.mul_f64(slow)
     }
 }

@@ -67,6 +67,10 @@ impl Core {
             peers.salt = stream_key(seed, replication, &number.to_string(), "balancer");
             peers.begin(&self.choices[peers.service as usize], &self.instances);
         }
+        self.has_pipelines = self
+            .channels
+            .iter()
+            .any(|channel| channel.mode == CallMode::Pipeline);
         self.stride = self
             .channels
             .iter()

@@ -49,7 +49,9 @@ impl Core {
         let Op::Join { cache, look, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only misses that wait for each other ask");
         };
-        let key = self.caches.key(cache, step_key(task, look), task.origin);
+        let key = self
+            .caches
+            .key(cache, step_key(task.key, look), task.origin);
         (task.instance, cache, key)
     }
 
@@ -76,7 +78,7 @@ impl Core {
     pub(super) fn refresh(&mut self, id: TaskId, cache: u32, look: Pc) {
         let task = &self.tasks[id];
         let (instance, origin) = (task.instance, task.origin);
-        let looked_up = self.caches.key(cache, step_key(task, look), origin);
+        let looked_up = self.caches.key(cache, step_key(task.key, look), origin);
         // With the random numbers of the task, the job draws the same entry.
         let key = task.key;
         self.run_job(NewJob {

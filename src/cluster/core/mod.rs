@@ -13,14 +13,15 @@ mod blame;
 mod branches;
 mod cache;
 mod client;
+pub(crate) mod compact;
 mod copies;
 mod crash;
 mod data;
 mod decision;
 pub(crate) mod detectors;
-mod direct;
 mod edition;
 pub(crate) mod event;
+pub(crate) mod fast;
 mod fault;
 mod forward;
 mod guard;
@@ -119,6 +120,10 @@ pub(crate) struct Core {
     pub(crate) agenda: Vec<Todo>,
     /// The nesting depth of what follows from the current event.
     pub(crate) depth: u32,
+    /// How many more events and entries of the agenda this instant may have.
+    pub(crate) steps_left: u64,
+    /// Whether any policy is more than a constant timeout.
+    pub(crate) has_pipelines: bool,
     /// Whether less frequent work comes first: one of the four lists below is not empty.
     pub(crate) urgent: bool,
     /// Notices that the stations have not got yet.
@@ -235,6 +240,8 @@ impl Core {
             agenda: Vec::new(),
             urgent: false,
             depth: 0,
+            steps_left: 0,
+            has_pipelines: false,
             notices: VecDeque::new(),
             abandoning: Vec::new(),
             woken: VecDeque::new(),
@@ -397,9 +404,6 @@ fn services(model: &Model) -> Vec<ServiceState> {
             || model.deployments.iter().any(|d| d.service == number),
         leader: None,
         is_changing: false,
-        queued: 0,
-        busy: 0,
-        held: 0,
     });
     services.collect()
 }
@@ -467,6 +471,7 @@ fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 guard: Guard::new(service),
                 meter: service.autoscale.is_some().then(|| Box::new(Meter::new())),
                 open: false,
+                plain: false,
             });
             instances[id].settle();
         }

@@ -10,6 +10,7 @@ use crate::core::slab::NONE;
 use clock::Duration;
 use engine::{Bits, Keyed, Sampler};
 use model::{Model, Place};
+use std::hint::select_unpredictable;
 
 /// The delay and the loss of messages.
 #[derive(Debug)]
@@ -52,7 +53,7 @@ pub(crate) enum DisturbanceKind {
 pub(crate) type PathId = u32;
 
 /// Stands for one of the two paths without a rule.
-const BY_ZONES: PathId = NONE - 1;
+pub(crate) const BY_ZONES: PathId = NONE - 1;
 
 /// The numbers of the paths without a rule; those of the rules follow.
 const WITHIN_ZONE: PathId = 0;
@@ -69,6 +70,8 @@ pub(crate) struct Network {
     disturbances: Vec<Disturbance>,
     /// There is no delay, loss, rule or disturbance: every message arrives at once.
     ideal: bool,
+    /// Whether any path loses messages.
+    loses: bool,
 }
 
 impl Network {
@@ -94,7 +97,9 @@ impl Network {
             rules: rules.collect(),
             disturbances: Vec::new(),
             ideal: false,
+            loses: false,
         };
+        network.loses = network.paths.iter().any(|path| path.loss > 0.0);
         network.ideal = network.is_ideal();
         network
     }
@@ -124,47 +129,40 @@ impl Network {
         {
             return Some(Duration::ZERO);
         }
-        let (time, bits) = self.carry_on(self.path(from, to), key)?;
+        let (latency, mut bits) = self.pass(self.path(from, to), key)?;
+        let time = latency.sample(&mut bits);
         if self.disturbances.is_empty() {
             return Some(time);
         }
         self.carry_disturbed(from, to, time, bits)
     }
 
-    /// The same where the path of all messages between these ends is known, or `NONE`.
-    #[inline(always)]
-    pub(crate) fn carry_between(
-        &self,
-        path: PathId,
-        ends: impl Fn() -> [Location; 2],
-        key: u64,
-    ) -> Option<Duration> {
-        let path = match path {
-            _ if !self.disturbances.is_empty() => NONE,
-            BY_ZONES => {
-                let [from, to] = ends();
-                let apart = zone(from) != zone(to) || zone(from) == NONE;
-                if apart { BETWEEN_ZONES } else { WITHIN_ZONE }
-            }
-            path => path,
-        };
-        if path == NONE {
-            let [from, to] = ends();
-            return self.carry(from, to, key);
-        }
-        self.carry_on(path, key).map(|(time, _)| time)
+    /// Whether a fault delays or loses messages.
+    #[inline]
+    pub(crate) fn is_disturbed(&self) -> bool {
+        !self.disturbances.is_empty()
     }
 
-    /// How long a message takes on a path, and the bits for more draws; `None` if it is lost.
+    /// As [`Self::carry`] where the path is known, and not disturbed.
     #[inline(always)]
-    fn carry_on(&self, path: PathId, key: u64) -> Option<(Duration, Keyed)> {
+    pub(crate) fn carry_on(&self, path: PathId, key: u64) -> Option<Duration> {
+        let (latency, bits) = self.pass(path, key)?;
+        Some(latency.draw(bits))
+    }
+
+    /// The latency of a path, and the bits to draw it with; `None` if the message is lost.
+    #[inline(always)]
+    fn pass(&self, path: PathId, key: u64) -> Option<(&Sampler, Keyed)> {
         let mut bits = Keyed::new(key);
         let path = &self.paths[path as usize];
-        if path.loss > 0.0 && bits.unit() < path.loss {
-            return None;
+        if self.loses {
+            if bits.unit() < path.loss {
+                return None;
+            }
+            // A path without loss uses up no draw.
+            bits = select_unpredictable(path.loss > 0.0, bits, Keyed::new(key));
         }
-        let time = path.latency.sample(&mut bits);
-        Some((time, bits))
+        Some((&path.latency, bits))
     }
 
     /// The rest of [`Self::carry`] while faults disturb the network. Separate, to keep the common path short.
@@ -276,6 +274,13 @@ impl Network {
             .retain(|disturbance| disturbance.fault != fault);
         self.ideal = self.is_ideal();
     }
+}
+
+/// The path between two instances that [`BY_ZONES`] stands for.
+#[inline(always)]
+pub(crate) fn path_by_zones(one: Location, other: Location) -> PathId {
+    let apart = (zone(one) != zone(other)) | (zone(one) == NONE);
+    select_unpredictable(apart, BETWEEN_ZONES, WITHIN_ZONE)
 }
 
 fn zone(location: Location) -> u32 {

@@ -165,10 +165,7 @@ impl Core {
         let instance = &mut self.instances[task.instance];
         instance.outside += 1;
         instance.load_changed(self.now);
-        let service = &mut self.services[instance.service as usize];
-        service.queued += 1;
-        self.observer
-            .queue_length(instance.service as usize, service.queued);
+        self.observer.add_queued(instance.service, 1);
     }
 
     /// One request fewer waits outside an instance.
@@ -176,10 +173,7 @@ impl Core {
         let instance = &mut self.instances[id];
         instance.outside -= 1;
         instance.load_changed(self.now);
-        let service = &mut self.services[instance.service as usize];
-        service.queued -= 1;
-        self.observer
-            .queue_length(instance.service as usize, service.queued);
+        self.observer.add_queued(instance.service, -1);
     }
 
     /// A request that has waited outside is accepted: its wait counts from its arrival.

@@ -249,8 +249,28 @@ impl Peers {
 
     /// The instance that the balancer picks, by its number within the service; [`NONE`] if the caller knows of
     /// none. `key` is that of the attempt.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn pick(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
+        if !self.is_simple() {
+            return self.pick_with_care(now, key, origin);
+        }
+        balance(
+            &mut self.balancer,
+            now,
+            Usable::All,
+            Hashed(None, key, origin),
+        )
+    }
+
+    /// Whether it picks among all instances, at random or in turn.
+    #[inline(always)]
+    pub(crate) fn is_simple(&self) -> bool {
+        !self.choosy && matches!(self.balancer, Balancer::Random(_) | Balancer::RoundRobin(_))
+    }
+
+    /// The same with any balancer, and where not all instances can be picked.
+    #[inline(never)]
+    fn pick_with_care(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
         let usable = if self.choosy {
             if self.connections.is_some() {
                 return self.pick_connection(now, &[], key);
@@ -470,7 +490,7 @@ fn without(usable: Usable<'_>, instances: u32, some: &[u32]) -> Vec<u32> {
 #[derive(Clone, Copy)]
 struct Hashed(Option<u64>, u64, Origin);
 
-#[inline]
+#[inline(always)]
 fn balance(balancer: &mut Balancer, now: Instant, usable: Usable<'_>, by: Hashed) -> u32 {
     let Hashed(hashed, bits, origin) = by;
     let key = match hashed {

@@ -133,6 +133,12 @@ pub(crate) struct Program {
 }
 
 impl Program {
+    /// The first operation of the alternative that a number from 0 to 1 chooses.
+    pub(crate) fn alternative(&self, table: u32, drawn: f64) -> Pc {
+        let choices = &self.choices[table as usize];
+        choices[choices.partition_point(|(reached, _)| *reached <= drawn)].1
+    }
+
     pub(crate) fn compile(model: &Model) -> Self {
         let mut program = Self::default();
         let mut tables = 0;

@@ -33,6 +33,12 @@ impl<K: Copy + From<u32> + Into<u32>, V> Slab<K, V> {
         }
     }
 
+    /// The same where the caller knows that there is one.
+    #[inline(always)]
+    pub(crate) fn take_free(&mut self) -> K {
+        self.free.pop().expect("a slot is free")
+    }
+
     /// Puts `value` into a free slot: the one freed last, as it is still in the processor's cache.
     #[inline]
     pub(crate) fn insert(&mut self, value: V) -> K {
@@ -46,12 +52,17 @@ impl<K: Copy + From<u32> + Into<u32>, V> Slab<K, V> {
     #[cold]
     #[inline(never)]
     fn grow(&mut self, value: V) -> K {
+        self.free.reserve(self.slots.len() + 1);
         self.slots.push(value)
     }
 
     /// Frees a slot; its contents stay until it is reused.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn remove(&mut self, slot: K) {
+        assert!(
+            self.free.len() < self.free.capacity(),
+            "there is room for all slots"
+        );
         self.free.push(slot);
     }
 

@@ -11,6 +11,7 @@ use std::collections::VecDeque;
 
 /// Determines when the next request is made.
 #[derive(Debug)]
+#[repr(u8)] // quicker to tell apart than by unused values of a field
 pub(crate) enum Source {
     Rate(RateProcess),
     Renewal(Renewal),
@@ -36,6 +37,14 @@ impl Source {
         surge: f64,
         stream: &mut Stream,
     ) -> Option<Instant> {
+        match self {
+            Self::Rate(process) => process.next(now, surge, stream),
+            _ => self.next_of_any(now, surge, stream),
+        }
+    }
+
+    #[inline(never)]
+    fn next_of_any(&mut self, now: Instant, surge: f64, stream: &mut Stream) -> Option<Instant> {
         match self {
             Self::Rate(process) => process.next(now, surge, stream),
             Self::Renewal(process) => process.next(now, surge, stream),
@@ -162,7 +171,12 @@ impl RateProcess {
             let gap = (self.left * gap + 0.5) as i64;
             return Some(now + Duration::from_nanos(gap as u64));
         }
-        self.segment = self.segment_at(self.segment, now);
+        self.next_in_profile(surge)
+    }
+
+    #[inline(never)]
+    fn next_in_profile(&mut self, surge: f64) -> Option<Instant> {
+        self.segment = self.segment_at(self.segment, self.since);
         self.due(surge)
     }
 

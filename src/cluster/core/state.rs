@@ -221,6 +221,10 @@ pub(crate) struct Task {
     pub(crate) moved: bool,
     /// For a root that no instance has accepted yet: it has been waiting for that since `since`.
     pub(crate) late: bool,
+    /// Of a root: what the fast path has drawn ahead, together with the time of the request in the network. That is the
+    /// demand of its first step, and the time of its answer; zero if they were not drawn.
+    pub(crate) first_demand: Duration,
+    pub(crate) way_back: Duration,
     pub(crate) origin: Origin,
 }
 
@@ -237,6 +241,7 @@ impl Task {
         (self.computing, self.degraded) = (false, false);
         (self.is_job, self.moved) = (false, false);
         self.late = false;
+        (self.first_demand, self.way_back) = (Duration::ZERO, Duration::ZERO);
     }
 
     /// The contents of a new slot.
@@ -266,12 +271,21 @@ impl Task {
             is_job: false,
             moved: false,
             late: false,
+            first_demand: Duration::ZERO,
+            way_back: Duration::ZERO,
             origin: Origin::new(0),
         }
     }
 }
 
 impl Task {
+    /// It gets a worker, which a blocking request keeps until it ends.
+    #[inline(always)]
+    pub(crate) fn takes_worker(&mut self, now: Instant, blocking: bool) {
+        self.since = now;
+        (self.has_worker, self.computing) = (blocking, blocking);
+    }
+
     /// The fork whose branches it waits for.
     pub(crate) fn fork(&self) -> ForkId {
         match self.doing {
@@ -326,6 +340,8 @@ pub(crate) struct Fork {
 pub(crate) struct Instance {
     /// Whether it is up, not paused, and has nothing that checks requests first: see [`Self::settle`].
     pub(crate) open: bool,
+    /// Whether it is open, and has nothing but workers and a queue that is served in order: see [`super::fast`].
+    pub(crate) plain: bool,
     /// As its service.
     pub(crate) blocking: bool,
     pub(crate) abandoned: Abandoned,
@@ -392,9 +408,13 @@ pub(crate) struct Instance {
 }
 
 impl Instance {
-    /// Updates `open`, after any change that may affect it.
+    /// Updates `open` and `plain`, after any change that may affect them.
     pub(crate) fn settle(&mut self) {
         self.open = self.is_open();
+        self.plain = self.open
+            && self.errors == 0.0
+            && self.shared.is_none()
+            && self.queue.as_fifo().is_some();
     }
 
     pub(crate) fn is_open(&self) -> bool {
@@ -432,7 +452,7 @@ impl Instance {
     }
 }
 
-/// What the instances of a service have in common, and their sums.
+/// What the instances of a service have in common.
 #[derive(Debug)]
 pub(crate) struct ServiceState {
     pub(crate) instances: u32,
@@ -443,12 +463,6 @@ pub(crate) struct ServiceState {
     pub(crate) leader: Option<InstanceId>,
     /// Whether a version is being rolled out or back, so that autoscaling is suspended.
     pub(crate) is_changing: bool,
-    /// Over all instances: waiting requests, those outside included, and busy workers (cores, where
-    /// they are shared).
-    pub(crate) queued: u32,
-    pub(crate) busy: u32,
-    /// Workers that hold a request, where cores are shared; else 0, as `busy` says it.
-    pub(crate) held: u32,
 }
 
 /// A place in the model that calls: a workload, or a call step of a handler.

@@ -50,7 +50,7 @@ impl Core {
     /// The instance at which a step waits, the key of its draws, and its origin.
     pub(crate) fn step_context(&self, step: StepId) -> (InstanceId, u64, Origin) {
         let task = &self.tasks[step.task];
-        (task.instance, step_key(task, task.pc), task.origin)
+        (task.instance, step_key(task.key, task.pc), task.origin)
     }
 
     /// A step has ended: its task continues after it, or fails.

@@ -1,7 +1,7 @@
 //! A workload: draws arrivals and starts requests; the users of a closed workload think in between.
 
 use crate::core::Core;
-use crate::core::client::EndedRequest;
+use crate::core::client::{EndedRequest, NewCall};
 use crate::core::event::Event;
 use crate::core::id::TaskId;
 use crate::core::keys::Keys;
@@ -9,7 +9,7 @@ use crate::core::sampler;
 use crate::core::source::{Mmpp, RateProcess, Renewal, Source};
 use crate::core::state::Origin;
 use clock::{Duration, Instant};
-use engine::{Keyed, Stamp, Stream, stream_key};
+use engine::{Engine, Keyed, Stamp, Stream, stream_key};
 
 /// A workload while it runs. Its call site has the same number.
 #[derive(Debug)]
@@ -70,6 +70,74 @@ impl Workload {
             keys: workload.keys.map(|keys| Box::new(Keys::new(keys))),
         }
     }
+
+    /// Whether the event with this stamp is the arrival of one request.
+    #[inline(always)]
+    pub(super) fn has_one_request(&self, stamp: Stamp) -> bool {
+        self.stamp == stamp && self.batch == 1 && !self.source.only_asks_again()
+    }
+
+    /// Whether its requests follow its answers.
+    #[inline(always)]
+    pub(super) fn is_closed(&self) -> bool {
+        matches!(self.source, Source::Closed { .. })
+    }
+
+    /// Whether each of its events is one request without a key or a priority.
+    pub(super) fn is_simple(&self) -> bool {
+        self.keys.is_none()
+            && self.origin.priority == 0
+            && matches!(
+                self.source,
+                Source::Rate(_) | Source::Renewal(_) | Source::Times { .. }
+            )
+    }
+
+    /// Schedules its next arrival; `w` is its own number.
+    #[inline(always)]
+    pub(super) fn schedule_arrival(&mut self, w: u32, engine: &mut Engine<Event>) {
+        let at = self.draw_arrival(engine.now());
+        self.schedule(w, at, engine);
+    }
+
+    /// The first half of that.
+    #[inline(always)]
+    pub(super) fn draw_arrival(&mut self, now: Instant) -> Option<Instant> {
+        self.source.next(now, self.surge, &mut self.stream)
+    }
+
+    /// The second half.
+    #[inline(always)]
+    pub(super) fn schedule(&mut self, w: u32, at: Option<Instant>, engine: &mut Engine<Event>) {
+        self.stamp = match at {
+            Some(at) => engine.schedule_aside(at, Event::Arrival(w)),
+            None => Stamp::NONE,
+        };
+    }
+
+    /// The key from which everything of its next request is drawn.
+    #[inline(always)]
+    pub(super) fn next_key(&mut self) -> u64 {
+        self.issued += 1;
+        Keyed::child(self.key, self.issued - 1)
+    }
+
+    /// The call that its next request is; `w` is its own number.
+    #[inline(always)]
+    pub(super) fn next_request(&mut self, w: u32) -> NewCall {
+        let key = self.next_key();
+        let mut origin = self.origin;
+        if let Some(keys) = &self.keys {
+            origin.key = keys.draw(&mut Keyed::new(key ^ KEY));
+        }
+        NewCall {
+            site: w.into(),
+            local: 0,
+            key,
+            parent: TaskId::NONE,
+            origin,
+        }
+    }
 }
 
 impl Core {
@@ -86,21 +154,9 @@ impl Core {
                 Start::At(at) => {
                     self.workloads[w].stamp = self.engine.schedule(at, Event::Arrival(w as u32));
                 }
-                Start::Drawn => self.schedule_arrival(w as u32),
+                Start::Drawn => self.workloads[w].schedule_arrival(w as u32, &mut self.engine),
             }
         }
-    }
-
-    #[inline(always)]
-    fn schedule_arrival(&mut self, w: u32) {
-        let workload = &mut self.workloads[w as usize];
-        workload.stamp = match workload
-            .source
-            .next(self.now, workload.surge, &mut workload.stream)
-        {
-            Some(at) => self.engine.schedule_aside(at, Event::Arrival(w)),
-            None => Stamp::NONE,
-        };
     }
 
     /// The event of an open workload: its next request, and the one after that.
@@ -121,40 +177,24 @@ impl Core {
             if number > 0 && self.is_full() {
                 return;
             }
-            self.request_now(w);
+            self.request(w);
         }
-        self.schedule_arrival(w);
+        self.workloads[w as usize].schedule_arrival(w, &mut self.engine);
     }
 
     /// One request of a workload.
-    #[inline(never)]
     pub(crate) fn request(&mut self, w: u32) {
-        self.request_now(w);
-    }
-
-    /// The same, as a part of the function that asks for it.
-    #[inline(always)]
-    fn request_now(&mut self, w: u32) {
-        let workload = &mut self.workloads[w as usize];
-        let key = Keyed::child(workload.key, workload.issued);
-        workload.issued += 1;
-        let mut origin = workload.origin;
-        if let Some(keys) = &workload.keys {
-            origin.key = keys.draw(&mut Keyed::new(key ^ KEY));
-        }
+        let mut new = self.workloads[w as usize].next_request(w);
         if self.orders.are_of(w) {
-            origin.order = self.orders.begin();
+            new.origin.order = self.orders.begin();
         }
-        self.start_call(w.into(), 0, key, TaskId::NONE, origin);
+        self.start_call(new);
     }
 
     /// A request of a workload has ended.
     #[inline(always)]
     pub(crate) fn request_ended(&mut self, done: EndedRequest) {
-        if matches!(
-            self.workloads[done.workload as usize].source,
-            Source::Closed { .. }
-        ) {
+        if self.workloads[done.workload as usize].is_closed() {
             self.think(done.workload, Keyed::child(done.key, THINK));
         }
     }

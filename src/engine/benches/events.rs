@@ -8,7 +8,7 @@ use std::hint::black_box;
 use clock::{Duration, Instant};
 use divan::{Bencher, counter::ItemsCount};
 use stormglass_engine::random::{Bits, Stream};
-use stormglass_engine::{Engine, Payload, Sampler, Stamp};
+use stormglass_engine::{Engine, Payload, Sampler, Stamp, standard_exponential};
 
 #[path = "../buckets.rs"]
 mod buckets;
@@ -22,10 +22,13 @@ mod key;
 mod ladder;
 #[path = "../rung.rs"]
 mod rung;
+#[path = "../wheel.rs"]
+mod wheel;
 
 use fel::FutureEventList;
 use heap::Heap;
 use ladder::Ladder;
+use wheel::Wheel;
 
 /// Operations per sample.
 const TURNS: usize = 100_000;
@@ -45,7 +48,7 @@ fn increments(pending: usize) -> Vec<u64> {
 }
 
 /// The hold model: take the next out, put one in a random time later.
-#[divan::bench(types = [Heap, Ladder], args = [3, 10, 100, 1_000, 10_000, 100_000, 1_000_000])]
+#[divan::bench(types = [Heap, Ladder, Wheel], args = [3, 10, 100, 1_000, 10_000, 100_000, 1_000_000])]
 fn hold<L: FutureEventList>(bencher: Bencher<'_, '_>, pending: usize) {
     let later = increments(pending);
     let mut list = L::default();
@@ -59,7 +62,7 @@ fn hold<L: FutureEventList>(bencher: Bencher<'_, '_>, pending: usize) {
         push(&mut list, 0);
     }
     let mut turn = move || {
-        if let Some(key) = list.pop_before(u128::MAX) {
+        if let Some(key) = list.pop() {
             push(&mut list, key::time(key));
         }
     };
@@ -76,7 +79,7 @@ fn few<L: FutureEventList>(bencher: Bencher<'_, '_>) {
     let mut list = L::default();
     let (mut turns, mut seq, mut now) = (0, 0, 0);
     let mut turn = move || {
-        if let Some(key) = list.pop_before(u128::MAX) {
+        if let Some(key) = list.pop() {
             now = key::time(key);
         }
         let successors = match list.len() {

@@ -94,7 +94,7 @@ impl BreakerLayer {
     }
 
     /// Does something with a breaker and keeps the counts.
-    #[inline]
+    #[inline(always)]
     fn watch<R>(&mut self, index: u32, f: impl FnOnce(&mut CircuitBreaker) -> R) -> R {
         let breaker = self.breakers.get(index);
         let before = breaker.last_state();

@@ -4,10 +4,10 @@
 use super::generator::{TRACE, TRACE_FILE};
 use super::ledger::Ledger;
 use super::ways::Ways;
-use clock::Instant;
+use clock::{Duration, Instant};
 use model::{Files, Loaded, Model};
 use std::io;
-use stormglass_cluster::{Ended, Limits, Link, Reason, World};
+use stormglass_cluster::{Counters, Ended, Limits, Link, Observer, Reason, Tick, World};
 
 /// The files that generated models refer to.
 pub(crate) struct Trace;
@@ -54,18 +54,60 @@ pub(crate) fn check(model: &Model, limits: &Limits) -> Result<Reason, String> {
             "another run in {pieces} pieces: {at_once:?}, {ended:?}"
         ));
     }
-    // Without an observer, the run must be the same.
-    let unheard = World::new(model, seed, 0).run(&mut (), end, limits);
-    if unheard.fingerprint != at_once.fingerprint || unheard.events != at_once.events {
-        return Err(format!(
-            "another run without an observer: {at_once:?}, {unheard:?}"
-        ));
-    }
+    fast(model, limits, (&world, &at_once))?;
     let (_, again) = in_pieces(model, seed, limits)?;
     if again != ended {
         return Err(format!("the same run differs: {ended:?}, then {again:?}"));
     }
     Ok(ended.reason)
+}
+
+/// Wants what `stormglass run` wants: causes, and the counters from time to time.
+struct Ticks(Duration);
+
+impl Observer for Ticks {
+    fn tick(&mut self, now: Instant, _: &mut Counters) -> Tick {
+        Tick::At(now + self.0)
+    }
+
+    fn wants_details(&self) -> bool {
+        false
+    }
+
+    fn wants_causes(&self) -> bool {
+        true
+    }
+}
+
+/// Without an observer of single requests, a run takes the fast path or the compact form. It must end in the same way,
+/// with the same counters and causes.
+fn fast(model: &Model, limits: &Limits, (slow, expected): (&World, &Ended)) -> Result<(), String> {
+    let mut world = World::new(model, model.run.seed, 0);
+    let mut ticks = Ticks(Duration::from_nanos(
+        model.run.duration.as_nanos() / PIECES + 1,
+    ));
+    let ended = world.run(&mut ticks, Instant::ZERO + model.run.duration, limits);
+    if ended != *expected {
+        return Err(format!(
+            "another run on the fast path: {expected:?}, {ended:?}"
+        ));
+    }
+    let waiting = |world: &World| {
+        (
+            world.waiting_requests().collect::<Vec<_>>(),
+            world.queued_requests(),
+        )
+    };
+    let causes = |world: &World| format!("{:?}", world.chains());
+    let differences = [
+        (world.counters != slow.counters, "counters"),
+        (waiting(&world) != waiting(slow), "waiting requests"),
+        (causes(&world) != causes(slow), "causes"),
+    ];
+    match differences.into_iter().find(|(differs, _)| *differs) {
+        Some((_, what)) => Err(format!("other {what} on the fast path")),
+        None => Ok(()),
+    }
 }
 
 /// Follows every request in the same run: the run must not change, and the facts must be possible.

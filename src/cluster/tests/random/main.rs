@@ -5,6 +5,7 @@ mod found;
 mod generator;
 mod inert;
 mod ledger;
+mod simple;
 mod ways;
 
 use check::{check, read};
@@ -20,8 +21,11 @@ const LIMITS: Limits = Limits {
 };
 
 fn holds(bytes: &[u8], limits: &Limits) -> Result<(), TestCaseError> {
-    let text = generator::model(bytes);
-    let loaded = read(&text).map_err(TestCaseError::fail)?;
+    holds_for(&generator::model(bytes), limits)
+}
+
+fn holds_for(text: &str, limits: &Limits) -> Result<(), TestCaseError> {
+    let loaded = read(text).map_err(TestCaseError::fail)?;
     // A panic is reported with its model, too.
     let checked = std::panic::catch_unwind(|| check(&loaded.model, limits));
     let wrong = match checked {

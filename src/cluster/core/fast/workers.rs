@@ -1,0 +1,147 @@
+//! The fast path at an instance: a request gets a worker or waits for one, computes, and ends.
+
+use super::Next;
+use crate::core::Core;
+use crate::core::event::Event;
+use crate::core::handler::step_bits;
+use crate::core::id::{CallId, InstanceId, ShareId, TaskId};
+use crate::core::instance::slowed;
+use crate::core::program::Op;
+use crate::core::state::{Doing, Instance, Task};
+use clock::{Duration, Instant};
+use engine::{Engine, Stamp};
+use policy::Outcome;
+
+impl Core {
+    /// As [`Self::deliver`].
+    #[inline(always)]
+    pub(super) fn fast_deliver<const NETWORK: bool>(&mut self, root: TaskId) -> Next {
+        let now = self.now;
+        let task = &mut self.tasks[root];
+        let instance = &mut self.instances[task.instance];
+        let is_usual = instance.plain && (!NETWORK || task.gave_up == Instant::NEVER);
+        let service = instance.service as usize;
+        let counters = &mut self.observer.counters.services[service];
+        match self.program.ops[task.pc as usize] {
+            Op::Compute { sampler } if is_usual && instance.busy < instance.workers => {
+                let demand = match NETWORK && !task.first_demand.is_zero() {
+                    true => task.first_demand,
+                    false => self.program.samplers[sampler as usize].draw(step_bits(task)),
+                };
+                compute(&mut self.engine, (root, task), instance, demand);
+                counters.arrived += 1;
+                counters.busy.rise(now.as_nanos());
+                instance.busy += 1;
+                task.admitted = true;
+                counters.served(now, now, self.observer.counters.from);
+            }
+            Op::Compute { .. } if is_usual && instance.waiting < instance.queue_capacity => {
+                counters.arrived += 1;
+                counters.queue.rise(now.as_nanos());
+                instance.waiting += 1;
+                task.doing = Doing::Queued;
+                instance.queue.push(now, root.into(), 0);
+            }
+            _ => return self.general(|core| core.deliver(root)),
+        }
+        instance.load_changed(now);
+        Next::Wait
+    }
+
+    /// As [`Self::finish`].
+    #[inline(always)]
+    pub(super) fn fast_finish(&mut self, id: TaskId, stamp: Stamp) -> Next {
+        let task = &self.tasks[id];
+        let is_usual = task.stamp == stamp
+            && matches!(task.doing, Doing::Computing(_))
+            && task.root == id
+            && task.family == 0
+            && task.gave_up == Instant::NEVER;
+        // A blocking request keeps its worker.
+        if !(is_usual && (task.has_worker || self.fast_release(task.instance))) {
+            return self.general(|core| core.finish(id, stamp));
+        }
+        let task = &mut self.tasks[id];
+        task.stamp = Stamp::NONE;
+        task.pc += 1;
+        task.computing = false;
+        task.doing = Doing::Pending;
+        Next::Walk(id)
+    }
+
+    /// As [`Self::release`]. Returns `false`, with nothing done, if the instance or the next request is not a usual one.
+    #[inline(always)]
+    fn fast_release(&mut self, on: InstanceId) -> bool {
+        let now = self.now;
+        let instance = &mut self.instances[on];
+        let counters = &mut self.observer.counters.services[instance.service as usize];
+        if !instance.plain {
+            return false;
+        }
+        if instance.waiting == 0 {
+            instance.busy -= 1;
+            counters.busy.fall(now.as_nanos());
+        } else if let Some(queue) = instance.queue.as_fifo()
+            && queue.len() == instance.waiting as usize
+            && instance.busy <= instance.workers
+            && let Some(&(since, next)) = queue.front()
+            && let task = &mut self.tasks[next.into()]
+            && task.root == next.into()
+            && task.gave_up == Instant::NEVER
+            && let Op::Compute { sampler } = self.program.ops[task.pc as usize]
+        {
+            queue.pop_front();
+            instance.waiting -= 1;
+            let is_first = !std::mem::replace(&mut task.admitted, true);
+            let demand = self.program.samplers[sampler as usize].draw(step_bits(task));
+            compute(&mut self.engine, (next.into(), task), instance, demand);
+            counters.queue.fall(now.as_nanos());
+            if is_first {
+                counters.served(now, since, self.observer.counters.from);
+            }
+        } else {
+            return false;
+        }
+        instance.load_changed(now);
+        true
+    }
+
+    /// As [`Self::task_ended`] with success.
+    #[inline(always)]
+    pub(super) fn fast_end<const NETWORK: bool>(&mut self, id: TaskId) -> Next {
+        let task = &self.tasks[id];
+        let instance = &self.instances[task.instance];
+        let service = instance.service as usize;
+        let is_usual = task.root == id
+            && task.family == 0
+            && task.call != CallId::NONE
+            && !task.degraded
+            && instance.plain
+            && (NETWORK || self.may_go_deeper());
+        if !(is_usual && (!task.has_worker || self.fast_release(task.instance))) {
+            return self.general(|core| core.task_ended(id, Outcome::Success));
+        }
+        self.tasks[id].has_worker = false;
+        self.observer.counters.completed(self.now, service);
+        match NETWORK {
+            true => self.fast_answer(id),
+            false => self.fast_answered(id),
+        }
+    }
+}
+
+/// A request has got its worker, and computes.
+#[inline(always)]
+fn compute(
+    engine: &mut Engine<Event>,
+    (root, task): (TaskId, &mut Task),
+    instance: &Instance,
+    demand: Duration,
+) {
+    let time = slowed(demand, instance.slow);
+    let now = engine.now();
+    task.stamp = engine.schedule_in(time, Event::Finish(root));
+    task.due = now + time;
+    task.takes_worker(now, instance.blocking);
+    task.doing = Doing::Computing(ShareId::NONE);
+}

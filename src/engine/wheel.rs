@@ -1,0 +1,228 @@
+//! A timing wheel for the next events, in front of a [ladder](crate::ladder) for all others.
+//!
+//! The wheel has a slot for each short span of the near future, and a slot holds one key. Bits say which slots are
+//! taken. So most events are added and found without a comparison whose result the processor has to guess. A key goes
+//! into the ladder if its slot is taken, or if it is too late for the wheel. The span of a slot follows the rate of
+//! events; it changes the speed, never the order.
+
+use crate::fel::FutureEventList;
+use crate::key;
+use crate::ladder::Ladder;
+use std::hint::select_unpredictable;
+
+/// The slots of a group, and the groups: as many as a word has bits.
+const GROUP: usize = 64;
+const SLOTS: usize = GROUP * GROUP;
+/// So many slots are meant to pass for each sequence number: few keys meet in one, and few are too late.
+const SLOTS_PER_KEY: u64 = 8;
+/// The span of slots is checked when this many keys have gone into the ladder.
+const MISSES: u32 = 128;
+/// Greater than every key.
+const NOTHING: u128 = u128::MAX;
+
+/// By its payload, which no event has. A comparison of all bits would wait for both halves to reach the cache.
+#[inline(always)]
+fn is_nothing(key: u128) -> bool {
+    key::payload(key) == u32::MAX
+}
+
+pub(crate) struct Wheel {
+    /// The least key of the wheel, which is in no slot: it is at hand when the next event is wanted.
+    first: u128,
+    /// A slot spans 2^`shift` nanoseconds.
+    shift: u32,
+    /// The latest time that came out. The wheel begins with its group.
+    now: u64,
+    /// A bit for each group with a key, and in `taken` for each of its slots.
+    groups: u64,
+    taken: [u64; GROUP],
+    slots: [u128; SLOTS],
+    ladder: Ladder,
+    /// The least key of the ladder.
+    ladder_first: u128,
+    /// One key that is in neither, and the lesser of it and `ladder_first`.
+    aside: u128,
+    others_first: u128,
+    misses: u32,
+    /// Time and sequence number when the span was last checked.
+    checked: (u64, u64),
+}
+
+impl Default for Wheel {
+    fn default() -> Self {
+        Self {
+            first: NOTHING,
+            shift: 0,
+            now: 0,
+            groups: 0,
+            taken: [0; GROUP],
+            slots: [0; SLOTS],
+            ladder: Ladder::default(),
+            ladder_first: NOTHING,
+            aside: NOTHING,
+            others_first: NOTHING,
+            misses: 0,
+            checked: (0, 0),
+        }
+    }
+}
+
+impl FutureEventList for Wheel {
+    #[inline(always)]
+    fn push(&mut self, key: u128) {
+        if is_nothing(self.first) {
+            self.first = key;
+            return;
+        }
+        let is_first = key < self.first;
+        let later = select_unpredictable(is_first, self.first, key);
+        self.first = select_unpredictable(is_first, key, self.first);
+        self.put_into_slot(later);
+    }
+
+    #[inline(always)]
+    fn pop(&mut self) -> Option<u128> {
+        if self.first < self.others_first {
+            let key = self.first;
+            self.first = self.take_from_slots();
+            self.now = self.now.max(key::time(key));
+            return Some(key);
+        }
+        let key = self.others_first;
+        if self.aside < self.ladder_first {
+            (self.aside, self.others_first) = (NOTHING, self.ladder_first);
+        } else if is_nothing(key) {
+            return None;
+        } else {
+            self.remove_from_ladder();
+        }
+        self.now = self.now.max(key::time(key));
+        Some(key)
+    }
+
+    fn len(&self) -> usize {
+        let taken = self.taken.iter().map(|bits| bits.count_ones() as usize);
+        taken.sum::<usize>()
+            + self.ladder.len()
+            + usize::from(!is_nothing(self.first))
+            + usize::from(!is_nothing(self.aside))
+    }
+}
+
+impl Wheel {
+    #[inline(always)]
+    fn put_into_slot(&mut self, key: u128) {
+        let time = key::time(key);
+        let slot = (time >> self.shift) as usize % SLOTS;
+        let (group, bit) = (slot / GROUP, 1 << (slot % GROUP));
+        // A whole turn ahead, a key could be in the group with which the wheel begins.
+        let ahead = time.wrapping_sub(self.now) >> self.shift;
+        if ahead >= (SLOTS - 2 * GROUP) as u64 || self.taken[group] & bit != 0 {
+            return self.push_into_ladder(key);
+        }
+        self.slots[slot] = key;
+        self.taken[group] |= bit;
+        self.groups |= 1 << group;
+    }
+
+    /// Takes the least key out of its slot.
+    #[inline(always)]
+    fn take_from_slots(&mut self) -> u128 {
+        if self.groups == 0 {
+            return NOTHING;
+        }
+        let start = ((self.now >> self.shift) / GROUP as u64) as u32;
+        let ahead = self.groups.rotate_right(start).trailing_zeros();
+        let group = start.wrapping_add(ahead) as usize % GROUP;
+        let taken = self.taken[group];
+        self.taken[group] &= taken - 1;
+        self.groups ^= u64::from(self.taken[group] == 0) << group;
+        self.slots[(group * GROUP + taken.trailing_zeros() as usize) % SLOTS]
+    }
+
+    /// Adds a key outside of wheel and ladder, if no other one is there.
+    #[inline(always)]
+    pub(crate) fn push_aside(&mut self, key: u128) {
+        if !is_nothing(self.aside) {
+            return self.push(key);
+        }
+        (self.aside, self.others_first) = (key, self.ladder_first.min(key));
+    }
+
+    fn ladder_changed(&mut self) {
+        self.ladder_first = self.ladder.first().unwrap_or(NOTHING);
+        self.others_first = self.ladder_first.min(self.aside);
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn push_into_ladder(&mut self, key: u128) {
+        self.ladder.push(key);
+        self.ladder_first = self.ladder_first.min(key);
+        self.others_first = self.others_first.min(key);
+        self.misses += 1;
+        if self.misses >= MISSES {
+            self.fit_span(key::seq(key));
+        }
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn remove_from_ladder(&mut self) {
+        self.ladder.pop();
+        self.ladder_changed();
+    }
+
+    /// Fits the span of slots to the recent rate of events. If it changes, the ladder takes over the keys.
+    #[inline(never)]
+    fn fit_span(&mut self, seq: u64) {
+        self.misses = 0;
+        let (time, keys) = (
+            self.now - self.checked.0,
+            seq.saturating_sub(self.checked.1),
+        );
+        self.checked = (self.now, self.checked.1 + keys);
+        let span = time.checked_div(keys * SLOTS_PER_KEY).unwrap_or(0);
+        // With some slack, so that a steady rate keeps its span.
+        if span == 0 || (3..10).contains(&((span * 4) >> self.shift)) {
+            return;
+        }
+        self.shift = span.ilog2();
+        self.groups = 0;
+        for (taken, slots) in self.taken.iter_mut().zip(self.slots.chunks(GROUP)) {
+            while *taken != 0 {
+                self.ladder.push(slots[taken.trailing_zeros() as usize]);
+                *taken &= *taken - 1;
+            }
+        }
+        self.ladder_changed();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Stream, standard_exponential};
+
+    /// Its order is tested together with that of the ladder.
+    #[test]
+    fn most_keys_stay_out_of_the_ladder_at_any_rate() {
+        let (mut wheel, mut bits) = (Wheel::default(), Stream::new(1));
+        let (mut now, mut seq) = (0, 0);
+        for mean in [1e4, 1e9, 1e6] {
+            let mut missed = 0;
+            for _ in 0..20_000 {
+                let before = wheel.ladder.len();
+                let delay = (mean * standard_exponential(&mut bits)) as u64;
+                seq += 1;
+                wheel.push(key::pack(now + delay, seq, 0));
+                missed += wheel.ladder.len() - before;
+                if wheel.len() > 20 {
+                    now = key::time(wheel.pop().unwrap());
+                }
+            }
+            // At most one slot in `SLOTS_PER_KEY` is taken.
+            assert!(missed < 20_000 / SLOTS_PER_KEY as usize, "{mean}: {missed}");
+        }
+    }
+}
