@@ -3,6 +3,7 @@
 mod args;
 mod capacity;
 mod check;
+mod commands;
 mod compare;
 mod ending;
 mod explain;
@@ -30,9 +31,9 @@ mod validate;
 mod variant;
 mod work;
 
-use args::{Args, Command, SchemaOf};
 use clap::Parser;
 use clap::error::{ContextKind, ContextValue};
+use commands::{Args, Command, SchemaOf};
 use ending::Ending;
 use std::path::Path;
 use std::process::ExitCode;

@@ -1,7 +1,7 @@
 //! `stormglass completions` and `stormglass man`: the command line described for shells and for `man`. Both are made
 //! from the declarations of the arguments.
 
-use crate::args::Args;
+use crate::commands::Args;
 use crate::ending::Ending;
 use crate::terminal;
 use clap::CommandFactory;

@@ -3,7 +3,7 @@
 //! A chain is stored as its first link and the number of the rest. So equal chains have the same number, and a
 //! run has only as many as it has ways to fail. The folder `core/blame` finds the causes.
 
-use crate::observer::EdgeId;
+use crate::facts::EdgeId;
 use policy::Outcome;
 
 /// A chain of causes in [`Chains`].

@@ -1,7 +1,7 @@
 //! How often requests failed, by their cause. In a retry storm this is done for nearly every request.
 
 use crate::cause::ChainId;
-use crate::observer::EdgeId;
+use crate::facts::EdgeId;
 use clock::Instant;
 use policy::Outcome;
 use std::collections::BTreeMap;

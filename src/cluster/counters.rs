@@ -4,8 +4,8 @@
 //! search for a window. Totals only rise, as those of real systems do: the value for a span of time is the
 //! difference between its ends.
 
+use crate::facts::EdgeId;
 use crate::facts::QuotaFact;
-use crate::observer::EdgeId;
 use clock::{Duration, Instant};
 use policy::Outcome;
 use stats::{BoundedSeries, Gauge, Histogram};

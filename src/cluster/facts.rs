@@ -2,6 +2,10 @@
 
 use clock::Duration;
 
+/// The index of an edge in [`crate::World::edges`]: one caller (a service or a workload) and one
+/// endpoint that it calls. Edges of workloads come first, in the workloads' order.
+pub type EdgeId = usize;
+
 /// What has changed at the bulkheads of one caller instance, or at a pool of connections.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct BulkheadFact {

@@ -17,6 +17,7 @@ mod core;
 mod counters;
 mod deployments;
 mod discovery;
+mod events;
 mod facts;
 mod groups;
 mod limits;
@@ -39,10 +40,11 @@ pub use cause::{ChainId, Chains, Link, Why};
 pub use cause_counts::{CauseCounts, Occurrences};
 pub use counters::{CallCounters, Counters, Latencies, PHASES, ServiceCounters};
 pub use facts::{
-    BulkheadFact, DeploymentFact, DiscoveryFact, GroupFact, MessageFact, QuotaFact, TransactionFact,
+    BulkheadFact, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, MessageFact, QuotaFact,
+    TransactionFact,
 };
 pub use limits::{Ended, Limits, Reason, Violation};
-pub use observer::{EdgeId, Observer, Tick};
+pub use observer::{Observer, Tick};
 pub use span::{At, Below, Cause, Doing, Note, Refusal, SpanFact};
 pub use transactions::TransactionStep;
 pub use world::World;

@@ -3,17 +3,15 @@
 //! The most frequent ones are counted immediately, in the [`Counters`]. An observer cannot change what happens.
 
 use crate::cause::ChainId;
+use crate::core::id::TaskId;
 use crate::counters::Counters;
 use crate::facts::{
-    BulkheadFact, DeploymentFact, DiscoveryFact, GroupFact, MessageFact, QuotaFact, TransactionFact,
+    BulkheadFact, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, MessageFact, QuotaFact,
+    TransactionFact,
 };
-use crate::span::SpanFact;
+use crate::span::{Doing, SpanFact};
 use clock::{Duration, Instant};
 use policy::Outcome;
-
-/// The index of an edge in [`crate::World::edges`]: one caller (a service or a workload) and one
-/// endpoint that it calls. Edges of workloads come first, in the workloads' order.
-pub type EdgeId = usize;
 
 /// Counts the most frequent facts, and keeps the others until the observer of the run is informed: at the same
 /// instant, before anything else happens.
@@ -73,6 +71,11 @@ impl Monitor {
     pub(crate) fn add_held(&mut self, service: u32, more: i32) {
         let held = self.counters.services[service as usize].held.level() as u32;
         self.held_workers(service as usize, held.wrapping_add_signed(more));
+    }
+
+    /// Reports what a task is doing from now on.
+    pub(crate) fn does(&mut self, task: TaskId, what: Doing) {
+        self.span(SpanFact::Does { task, what });
     }
 
     /// Ends the reports, and returns the counters.

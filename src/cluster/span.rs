@@ -4,7 +4,6 @@
 //! [`SpanFact::Arrives`] with a cause. Facts about a number after its owner has ended have no meaning.
 
 use crate::core::id::{CallId, TaskId};
-use crate::observer::Monitor;
 use policy::Outcome;
 
 /// An instance of a service.
@@ -259,12 +258,5 @@ impl Cause {
             Self::Probe | Self::Startup | Self::Refresh => {}
         }
         self
-    }
-}
-
-impl Monitor {
-    /// Reports what a task is doing from now on.
-    pub(crate) fn does(&mut self, task: TaskId, what: Doing) {
-        self.span(SpanFact::Does { task, what });
     }
 }

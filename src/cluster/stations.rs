@@ -1,51 +1,11 @@
 //! The stations: features that only some models use, in addition to the path of a request.
 //!
 //! Each has a folder of its own. It gets the core and what has arrived, and knows neither the world nor other
-//! stations. To add one: a folder, a field in [`crate::World`], and a line in the lists here and in `world.rs`
+//! stations. To add one: a folder, a field in [`crate::World`], and a line in the lists of `events.rs` and `world.rs`
 //! for what it uses.
 
-use crate::core::id::InstanceId;
-use crate::core::steps::StepId;
-use crate::core::{Core, miss};
-use crate::{
-    config, deployments, discovery, groups, probes, queues, scaling, startup, transactions, warm_up,
-};
-
-/// The messages of stations.
-#[derive(Debug)]
-pub(crate) enum Message {
-    Transaction(transactions::Message),
-    Group(groups::Message),
-    Discovery(discovery::Message),
-    Queue(queues::Packet),
-}
-
-/// What the timers of stations are for.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Timer {
-    Transaction(transactions::Timer),
-    Group(groups::Timer),
-    Discovery(discovery::Timer),
-    Config(config::Timer),
-    Deployment(deployments::Timer),
-    Queue(queues::Timer),
-    Scaling(scaling::Timer),
-    Probe(probes::Timer),
-    WarmUp(warm_up::Timer),
-    Startup(startup::Attempt),
-}
-
-/// The jobs that stations run at instances.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Job {
-    Transaction(transactions::Job),
-    Message(queues::Job),
-    Probe(deployments::Job),
-    Health(probes::Job),
-    Startup(startup::Attempt),
-    /// Of the core itself: an entry of a cache is refreshed.
-    Refresh(miss::Key),
-}
+use crate::core::Core;
+use crate::core::id::{InstanceId, StepId};
 
 /// Events that concern all stations. By default they are ignored.
 #[allow(unused_variables)]

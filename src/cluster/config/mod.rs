@@ -3,26 +3,18 @@
 //!
 //! It never fails. A configuration is only a number here.
 
+pub(crate) mod events;
+
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::messages::{Address, TimerHandle};
 use crate::core::notice::Notice;
 use crate::core::sampler;
-use crate::stations::{self, Station};
+use crate::stations::Station;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, stream_key};
+use events::Timer;
 use model::Model;
-
-/// What a timer is for.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Timer {
-    /// The push with this number is due.
-    Push(u32),
-    /// An instance learns of a push: the configuration, and the number of pushes before it.
-    Learn { config: u32, pushes: u32 },
-    /// An instance polls.
-    Poll,
-}
 
 /// The configuration centre, and what instances know.
 #[derive(Debug)]
@@ -85,7 +77,7 @@ impl Config {
         if let Some(old) = self.polls[id.index()].take() {
             core.cancel_timer(old);
         }
-        let timer = stations::Timer::Config(Timer::Poll);
+        let timer = crate::events::Timer::Config(Timer::Poll);
         let handle = core.set_timer(at, Address::Instance(id), timer);
         self.polls[id.index()] = Some(handle);
     }
@@ -107,7 +99,7 @@ impl Config {
             if core.editions.concerns(core.instances[id].service) {
                 let mut bits = Keyed::new(Keyed::child(key, id.into()));
                 let at = core.now + latency.sample(&mut bits);
-                let timer = stations::Timer::Config(Timer::Learn { config, pushes });
+                let timer = crate::events::Timer::Config(Timer::Learn { config, pushes });
                 core.set_timer(at, Address::Instance(id), timer);
             }
         }
@@ -144,7 +136,7 @@ impl Station for Config {
     fn start(&mut self, core: &mut Core) {
         for (number, (at, _)) in (0..).zip(&self.pushes) {
             if let Some(at) = at {
-                let timer = stations::Timer::Config(Timer::Push(number));
+                let timer = crate::events::Timer::Config(Timer::Push(number));
                 core.set_timer(*at, Address::Nowhere, timer);
             }
         }

@@ -5,10 +5,9 @@
 
 use crate::core::Core;
 use crate::core::event::Event;
-use crate::core::id::{CallId, ForkId, InstanceId, TaskId};
+use crate::core::id::{CallId, ForkId, InstanceId, StepId, TaskId};
 use crate::core::slab::Slab;
 use crate::core::state::{Doing, Instance};
-use crate::core::steps::StepId;
 use engine::Stamp;
 
 impl Core {

@@ -103,3 +103,19 @@ ids! {
     /// A timer of a station.
     pub(crate) TimerId;
 }
+
+/// One wait of a task for a station. Its number is unique within a run.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct StepId {
+    pub(super) number: u32,
+    pub(crate) task: TaskId,
+}
+
+impl Key for StepId {
+    fn append_to(&self, number: u128) -> u128 {
+        (self.number, self.task).append_to(number)
+    }
+}
+
+/// An instance, a cache step, and the key that was looked up.
+pub(crate) type CacheKey = (InstanceId, u32, u32);

@@ -2,13 +2,12 @@
 
 use crate::cause::Link;
 use crate::core::event::Event;
-use crate::core::id::{InstanceId, TaskId};
+use crate::core::id::{InstanceId, StepId, TaskId};
 use crate::core::notice::Notice;
 use crate::core::program::Op;
 use crate::core::shared;
 use crate::core::slab::Slab;
 use crate::core::state::{Doing, Instance, Task};
-use crate::core::steps::StepId;
 use crate::core::{Core, Todo};
 use crate::facts::QuotaFact;
 use crate::observer::Monitor;

@@ -6,8 +6,8 @@ use super::id::{CallId, InstanceId, JobId, TaskId};
 use super::notice::Notice;
 use super::state::{Doing, Origin, Task};
 use super::{Core, Todo};
+use crate::events::Job;
 use crate::span::Cause;
-use crate::stations::Job;
 use policy::Outcome;
 use protocol::transaction::Txn;
 

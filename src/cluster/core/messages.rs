@@ -8,7 +8,7 @@ use super::event::Event;
 use super::id::{InstanceId, MessageId, TimerId};
 use super::place::Location;
 use super::slab::Slab;
-use crate::stations::{Message, Timer};
+use crate::events::{Message, Timer};
 use clock::{Duration, Instant};
 use engine::{Keyed, Stamp};
 

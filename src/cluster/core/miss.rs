@@ -5,27 +5,24 @@
 //! To refresh an entry that has expired but is still delivered, a job of its own does what a request does at a miss.
 
 use super::handler::step_key;
-use super::id::{InstanceId, TaskId};
+use super::id::{CacheKey, InstanceId, TaskId};
 use super::job::{NewJob, Writes};
 use super::program::{Op, Pc, REFRESH};
 use super::state::Doing;
 use super::wait_queue::WaitQueue;
 use super::{Core, Todo};
+use crate::events::Job;
 use crate::span::{Below, Cause};
-use crate::stations::Job;
 use engine::Stamp;
 use policy::Outcome;
 use std::collections::BTreeMap;
 
-/// An instance, a cache step, and the key that was looked up.
-pub(crate) type Key = (InstanceId, u32, u32);
-
 /// All misses under way for which others wait, or may.
 #[derive(Debug, Default)]
 pub(crate) struct Misses {
-    under_way: BTreeMap<Key, Miss>,
+    under_way: BTreeMap<CacheKey, Miss>,
     /// Those whose requests are being stopped.
-    dropped: Vec<Key>,
+    dropped: Vec<CacheKey>,
 }
 
 #[derive(Debug)]
@@ -44,7 +41,7 @@ impl Misses {
 
 impl Core {
     /// What a task at the miss of a cache has looked up.
-    fn missed_key(&self, id: TaskId) -> Key {
+    fn missed_key(&self, id: TaskId) -> CacheKey {
         let task = &self.tasks[id];
         let Op::Join { cache, look, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only misses that wait for each other ask");
@@ -93,7 +90,7 @@ impl Core {
     }
 
     /// The job that was to refresh an entry has ended.
-    pub(crate) fn refreshed(&mut self, (instance, cache, key): Key) {
+    pub(crate) fn refreshed(&mut self, (instance, cache, key): CacheKey) {
         self.caches.refreshed(cache, instance, key);
     }
 
@@ -156,7 +153,7 @@ impl Core {
         }
     }
 
-    fn pass_on(&mut self, key: Key) {
+    fn pass_on(&mut self, key: CacheKey) {
         let Some(miss) = self.misses.under_way.get_mut(&key) else {
             return;
         };
@@ -175,7 +172,7 @@ impl Core {
         let own = (instance, 0, 0)..(instance + 1, 0, 0);
         let left = self.misses.under_way.range(own);
         let left = left.filter(|(_, miss)| miss.first == TaskId::NONE);
-        let left: Vec<Key> = left.map(|(key, _)| *key).collect();
+        let left: Vec<CacheKey> = left.map(|(key, _)| *key).collect();
         left.into_iter().for_each(|key| self.pass_on(key));
     }
 

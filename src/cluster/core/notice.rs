@@ -3,8 +3,7 @@
 //! The world delivers notices, the oldest first, before anything else happens at the instant.
 
 use super::Core;
-use super::id::{InstanceId, JobId, TaskId};
-use super::steps::StepId;
+use super::id::{InstanceId, JobId, StepId, TaskId};
 
 /// One notice. Instances, roots and jobs are named by their numbers in the core.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

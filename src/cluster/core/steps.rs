@@ -5,23 +5,9 @@ use super::notice::Notice;
 use super::state::{Doing, Origin};
 use super::{Core, Todo};
 use crate::core::handler::step_key;
-use crate::core::id::{InstanceId, TaskId};
+use crate::core::id::{InstanceId, StepId, TaskId};
 use crate::limits::Violation;
 use policy::Outcome;
-use protocol::ordered_map::Key;
-
-/// One wait of a task for a station. Its number is unique within a run.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct StepId {
-    pub(super) number: u32,
-    pub(crate) task: TaskId,
-}
-
-impl Key for StepId {
-    fn append_to(&self, number: u128) -> u128 {
-        (self.number, self.task).append_to(number)
-    }
-}
 
 /// The maximum number of violations that are kept.
 const MOST_FOUND: usize = 20;

@@ -6,6 +6,7 @@
 //! balancers and pipelines involved never fail.
 
 mod back;
+pub(crate) mod events;
 mod forward;
 mod number;
 mod probe;
@@ -20,9 +21,10 @@ use crate::core::messages::Address;
 use crate::core::sampler;
 use crate::core::slab::NONE;
 use crate::facts::DeploymentFact;
-use crate::stations::{self, Station};
+use crate::stations::Station;
 use clock::{Duration, Instant};
 use engine::{Keyed, Sampler, stream_key};
+use events::{Job, Timer};
 use model::{Detector, Discovery, Model, RollbackMode, Service, Shutdown, Strategy, Verify};
 use probe::Probes;
 use protocol::deploy::{Delay, Roll, Rollback, Signal};
@@ -30,38 +32,6 @@ use std::collections::BTreeMap;
 use surge::Update;
 use swap::Fate;
 use unhealthy::Restarts;
-
-/// What a timer is for. Those of an earlier `round` of a change are ignored.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Timer {
-    /// A deployment begins.
-    Begin(u32),
-    /// Checks whether an instance that is to stop has no more requests.
-    Drain(InstanceId),
-    /// The pause before the next batch is over.
-    Batch { change: u32, round: u32 },
-    /// A detector is evaluated.
-    Look { change: u32, watch: u32 },
-    /// A person is ready for the next step.
-    Wake { change: u32 },
-    /// A store is restored.
-    Restored { change: u32 },
-    /// Probes are due.
-    Probe { change: u32, round: u32 },
-    /// Checks whether all instances have a restored configuration.
-    Spread { change: u32, round: u32 },
-    /// Checks whether callers know the instances to which they are to switch.
-    Turn { change: u32, round: u32 },
-    /// A new instance may now have been ready for the required time.
-    Available { change: u32, round: u32 },
-}
-
-/// A probe in progress.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Job {
-    change: u32,
-    round: u32,
-}
 
 /// All deployments, and all configuration pushes with a rollback.
 #[derive(Debug, Default)]
@@ -321,7 +291,11 @@ impl Deployments {
     }
 
     fn set_timer(&self, core: &mut Core, at: Instant, timer: Timer) {
-        core.set_timer(at, Address::Nowhere, stations::Timer::Deployment(timer));
+        core.set_timer(
+            at,
+            Address::Nowhere,
+            crate::events::Timer::Deployment(timer),
+        );
     }
 
     /// Sets the phase of a change.

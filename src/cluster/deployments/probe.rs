@@ -9,7 +9,6 @@ use crate::core::id::InstanceId;
 use crate::core::job::{NewJob, Writes};
 use crate::core::state::Origin;
 use crate::span::Cause;
-use crate::stations;
 use clock::Instant;
 use model::Verify;
 use policy::Outcome;
@@ -60,7 +59,7 @@ impl Deployments {
             let entries = &core.program.entries[service];
             let entry = entries[(probes.sent % entries.len() as u64) as usize];
             core.run_job(NewJob {
-                job: stations::Job::Probe(Job {
+                job: crate::events::Job::Probe(Job {
                     change: number,
                     round,
                 }),

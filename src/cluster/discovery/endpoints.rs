@@ -2,6 +2,7 @@
 //! caller learns of a change after its own delay. The control plane never fails, and is reachable from
 //! everywhere.
 
+use super::events::State;
 use super::view::Source;
 use super::{Directory, Reason, purpose};
 use crate::core::id::InstanceId;
@@ -11,15 +12,6 @@ use crate::facts::DiscoveryFact;
 use clock::Duration;
 use engine::{Keyed, Sampler};
 use model::{CrashMode, Kubernetes};
-
-/// The state of an instance, as callers are told.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum State {
-    Ready,
-    /// It serves, but has begun to stop.
-    Leaving,
-    Unready,
-}
 
 /// The endpoints of one service.
 #[derive(Debug)]

@@ -8,6 +8,7 @@
 mod cache;
 mod checks;
 mod endpoints;
+pub(crate) mod events;
 mod gossip;
 mod layout;
 mod leases;
@@ -18,108 +19,14 @@ use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::messages::Address;
 use crate::facts::DiscoveryFact;
-use crate::stations::{self, Station};
+use crate::stations::Station;
 use clock::{Duration, Instant};
-use endpoints::{Endpoints, State};
+use endpoints::Endpoints;
 use engine::{Bits, Keyed};
+use events::{Message, Reason, Timer};
 use gossip::Member;
 use leases::{Book, Holder};
-use protocol::discovery::{GossipTimer, HealthTimer, SubscriberTimer};
 use view::Watch;
-
-/// Messages about the state of instances. `watch` is the number of the caller's view.
-#[derive(Debug)]
-pub(crate) enum Message {
-    Probe {
-        watch: u32,
-        number: u64,
-    },
-    Probed {
-        watch: u32,
-        number: u64,
-        is_good: bool,
-    },
-    Register {
-        holder: u32,
-    },
-    Renew {
-        holder: u32,
-    },
-    Unknown {
-        holder: u32,
-    },
-    Deregister {
-        holder: u32,
-    },
-    Fetch {
-        watch: u32,
-        number: u64,
-    },
-    List {
-        watch: u32,
-        number: u64,
-        instances: Box<[u32]>,
-    },
-    NoList {
-        watch: u32,
-        number: u64,
-    },
-    Gossip {
-        member: u32,
-        bytes: Box<[u8]>,
-    },
-}
-
-/// What a timer is for. One from before a crash of its owner is ignored.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Timer {
-    life: u32,
-    reason: Reason,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Reason {
-    /// A caller checks an instance, by its number in the service.
-    Check {
-        watch: u32,
-        local: u32,
-        timer: HealthTimer,
-    },
-    Fetch {
-        watch: u32,
-        timer: SubscriberTimer,
-    },
-    Beat {
-        holder: u32,
-    },
-    Evict {
-        book: u32,
-    },
-    UpdateCache {
-        book: u32,
-    },
-    /// A member joins at the start of the run.
-    Begin {
-        member: u32,
-    },
-    Gossip {
-        member: u32,
-        timer: GossipTimer,
-    },
-    /// A caller reacts to the change of an endpoint, by the instance's number in the service.
-    Endpoint {
-        watch: u32,
-        local: u32,
-        change: u32,
-        state: State,
-    },
-    /// The machine of an instance has been silent for too long, since the end of the given life of the
-    /// instance.
-    NodeLost {
-        instance: InstanceId,
-        life: u32,
-    },
-}
 
 /// What all callers know.
 #[derive(Debug, Default)]
@@ -183,12 +90,12 @@ impl Directory {
     ) {
         let fact = DiscoveryFact::Message;
         core.observer.discovery(service as usize, fact);
-        core.send(from, to, stations::Message::Discovery(message));
+        core.send(from, to, crate::events::Message::Discovery(message));
     }
 
     fn set_timer(&self, core: &mut Core, at: Instant, owner: Address, reason: Reason) {
         let life = self.life(owner);
-        let timer = stations::Timer::Discovery(Timer { life, reason });
+        let timer = crate::events::Timer::Discovery(Timer { life, reason });
         core.set_timer(at, owner, timer);
     }
 

@@ -1,7 +1,7 @@
 //! What one caller knows of one service, and what is reported when this changes.
 
 use super::Directory;
-use super::endpoints::State;
+use super::events::State;
 use crate::core::Core;
 use crate::core::id::{InstanceId, PeersId};
 use crate::core::messages::Address;

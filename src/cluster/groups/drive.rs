@@ -5,10 +5,9 @@ use super::log::{Change, Fate, Placed};
 use super::member::Member;
 use super::{Groups, Timer};
 use crate::core::Core;
+use crate::core::id::StepId;
 use crate::core::messages::{Address, TimerHandle};
-use crate::core::steps::StepId;
 use crate::facts::GroupFact;
-use crate::stations;
 use clock::{Duration, Instant};
 use policy::Outcome;
 use protocol::replication::{self, Action, Entry, Message, Node, NotLeader, Role, Token};
@@ -36,8 +35,6 @@ impl Member {
                 self.running = true;
                 replica.start(now, dice, out);
             }
-            // Its instance is still running the steps of its start.
-            Input::Message(..) if !self.running => {}
             Input::Message(from, message) => replica.on_message(now, from, message, dice, out),
             Input::Timer(timer) => replica.on_timer(now, timer, dice, out),
             Input::Forced(token) => replica.on_forced(now, token, dice, out),
@@ -117,7 +114,7 @@ impl Groups {
 
     fn set_timer(&self, core: &mut Core, at: Instant, member: u32, timer: Timer) -> TimerHandle {
         let owner = Address::Instance(self.instance(member));
-        core.set_timer(at, owner, stations::Timer::Group(timer))
+        core.set_timer(at, owner, crate::events::Timer::Group(timer))
     }
 
     // The disk.
@@ -133,7 +130,7 @@ impl Groups {
         core.observer.group(service, GroupFact::Forced);
         let tokens = std::mem::take(&mut replica.disk.next);
         let owner = Address::Instance(self.instance(member));
-        let timer = core.force(time, owner, stations::Timer::Group(Timer::Disk));
+        let timer = core.force(time, owner, crate::events::Timer::Group(Timer::Disk));
         let replica = &mut self.members[member as usize];
         replica.disk.timer = timer;
         if timer.is_some() {
@@ -211,7 +208,11 @@ impl Groups {
         let group = self.group(member);
         let from = Address::Instance(self.instance(member));
         let to = Address::Instance(group.first_instance + to.0);
-        core.send(from, to, stations::Message::Group(super::Message(message)));
+        core.send(
+            from,
+            to,
+            crate::events::Message::Group(super::Message(message)),
+        );
     }
 
     // The log.

@@ -6,6 +6,7 @@
 //! and `lead` determines the leader from outside.
 
 mod drive;
+pub(crate) mod events;
 mod lead;
 mod log;
 mod member;
@@ -13,42 +14,21 @@ mod routing;
 mod steps;
 
 use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::id::{InstanceId, StepId};
 use crate::core::messages::{Address, TimerHandle};
 use crate::core::sampler;
 use crate::core::slab::NONE;
-use crate::core::steps::StepId;
-use crate::stations::{self, Station};
+use crate::stations::Station;
 use clock::{Duration, Instant};
 use drive::Input;
 use engine::{Sampler, Stream, stream_key};
+use events::{Message, Timer};
 use lead::Leadership;
 use log::Log;
 use member::{Member, Setting};
 use model::{FailoverBuffer, Model};
 use protocol::ordered_map::OrderedMap;
-use protocol::replication::{self, Action, Checker, GroupConfig, Node, Replica};
-
-/// What replicas send to each other.
-#[derive(Debug)]
-pub(crate) struct Message(replication::Message);
-
-/// What a timer is for.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Timer {
-    /// The start of the run.
-    Start,
-    /// A timer of its protocol.
-    Protocol(replication::Timer),
-    /// The current write to stable storage has ended.
-    Disk,
-    /// The message on the link has left.
-    Link,
-    /// The replica has caught up on an entry.
-    CaughtUp,
-    /// A request has waited for a leader for the maximum time.
-    BufferTimeout(StepId),
-}
+use protocol::replication::{Action, Checker, GroupConfig, Node, Replica};
 
 /// All groups.
 #[derive(Debug, Default)]
@@ -216,7 +196,7 @@ impl Station for Groups {
     fn start(&mut self, core: &mut Core) {
         for member in 0..self.members.len() as u32 {
             let instance = Address::Instance(self.instance(member));
-            let timer = stations::Timer::Group(Timer::Start);
+            let timer = crate::events::Timer::Group(Timer::Start);
             core.set_timer(Instant::ZERO, instance, timer);
         }
     }

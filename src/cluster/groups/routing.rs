@@ -2,13 +2,11 @@
 
 use super::{Groups, On, Timer, Wait};
 use crate::core::Core;
-use crate::core::id::TaskId;
+use crate::core::id::{StepId, TaskId};
 use crate::core::messages::Address;
 use crate::core::slab::NONE;
-use crate::core::steps::StepId;
 use crate::facts::GroupFact;
 use crate::span;
-use crate::stations;
 use protocol::replication::Node;
 
 /// Where a request has to go.
@@ -80,7 +78,7 @@ impl Groups {
         }
         let step = core.keep_outside(root);
         let owner = Address::Instance(core.tasks[root].instance);
-        let timer = stations::Timer::Group(Timer::BufferTimeout(step));
+        let timer = crate::events::Timer::Group(Timer::BufferTimeout(step));
         let timer = core.set_timer(core.now + buffer.wait, owner, timer);
         let wait = Wait {
             member,

@@ -3,9 +3,8 @@
 use super::log::Change;
 use super::{Groups, On, Wait};
 use crate::core::Core;
-use crate::core::id::TaskId;
+use crate::core::id::{StepId, TaskId};
 use crate::core::program::Op;
-use crate::core::steps::StepId;
 use crate::facts::GroupFact;
 use crate::span;
 use clock::Instant;

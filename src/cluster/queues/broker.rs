@@ -1,12 +1,11 @@
 //! Runs the brokers: calls their state machines, and carries out their actions.
 
-use super::poll::Poller;
+use super::events::Poller;
 use super::{Body, Delivery, Queues, Timer};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::facts::MessageFact;
 use crate::span::SpanFact;
-use crate::stations;
 use clock::Instant;
 use engine::Keyed;
 use protocol::broker::{Action, Broker, End, Group, Message, Origin, Publish, Receipt};
@@ -81,7 +80,7 @@ impl Queues {
             if let Some((_, due_timer)) = before {
                 core.cancel_timer(due_timer);
             }
-            let timer = stations::Timer::Queue(Timer::Due { queue, broker });
+            let timer = crate::events::Timer::Queue(Timer::Due { queue, broker });
             let due_timer = core.set_timer(due.max(core.now), whose, timer);
             let host = &mut self.hosted[queue as usize].brokers[broker as usize];
             host.due_timer = Some((due, due_timer));
@@ -193,7 +192,7 @@ impl Queues {
         let hosted = &mut self.hosted[queue as usize];
         let time = hosted.force();
         let host = &mut hosted.brokers[broker as usize];
-        let timer = stations::Timer::Queue(Timer::Forced { queue, broker });
+        let timer = crate::events::Timer::Queue(Timer::Forced { queue, broker });
         host.disk_timer = core.force(time, host.address(), timer);
         if host.disk_timer.is_none() {
             let now = core.now;

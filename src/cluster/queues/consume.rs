@@ -1,23 +1,14 @@
 //! Consumers: an instance gets a message, runs the handler, and answers.
 
-use super::poll::Poller;
+use super::events::{Job, Poller};
 use super::{Body, Delivery, Queues};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::job::{NewJob, Writes};
 use crate::facts::MessageFact;
 use crate::span::Cause;
-use crate::stations;
 use engine::Keyed;
 use policy::Outcome;
-
-/// A message that a consumer is processing.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Job {
-    queue: u32,
-    instance: InstanceId,
-    delivery: Delivery,
-}
 
 impl Queues {
     /// A message has reached a consumer, which keeps it from now on.
@@ -67,7 +58,7 @@ impl Queues {
         let which = u64::from(delivery.deliveries) << 32 | u64::from(group.0);
         let key = Keyed::child(held.key, which);
         core.run_job(NewJob {
-            job: stations::Job::Message(job),
+            job: crate::events::Job::Message(job),
             instance,
             entry,
             key,

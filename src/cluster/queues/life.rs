@@ -3,8 +3,7 @@
 
 use super::Queues;
 use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::steps::StepId;
+use crate::core::id::{InstanceId, StepId};
 use crate::stations::Station;
 use protocol::broker::{Action, Broker, Consumer, Group};
 

@@ -7,6 +7,7 @@
 
 mod broker;
 mod consume;
+pub(crate) mod events;
 mod ledger;
 mod life;
 mod plan;
@@ -15,65 +16,18 @@ mod produce;
 mod rollback;
 
 use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::id::{InstanceId, StepId};
 use crate::core::messages::Address;
-use crate::core::steps::StepId;
-use crate::stations;
 use clock::Instant;
-pub(crate) use consume::Job;
+use events::{Body, Delivery, Packet, Poller, Timer};
 use ledger::Ledger;
 use model::Model;
 use plan::Hosted;
-use poll::{Answer, Poll, Poller};
+use poll::Poll;
 use produce::{Producing, Sending};
-use protocol::broker::{Action, Message, Publish, Receipt};
+use protocol::broker::{Action, Message, Publish};
 use protocol::ordered_map::OrderedMap;
 use std::collections::{BTreeSet, VecDeque};
-
-/// What brokers, producers and consumers send to each other.
-#[derive(Clone, Debug)]
-pub(crate) struct Packet {
-    queue: u32,
-    body: Body,
-}
-
-#[derive(Clone, Debug)]
-enum Body {
-    /// To a broker: store this message.
-    Publish(Publish),
-    /// To a producer: the message with this number is stored, or there is no room for it.
-    Confirm { sequence: u64, accepted: bool },
-    /// To a consumer: process this message.
-    Deliver(Delivery),
-    /// To a broker: a message was processed, or could not be.
-    Settle { receipt: Receipt, done: bool },
-    /// To a polling consumer: process these messages.
-    Polled(Box<[Delivery]>),
-    /// To a broker: the results of the last poll, and the next poll.
-    PollAgain(Poller, Box<[(Receipt, Answer)]>),
-}
-
-/// A message in transit to a consumer, with the broker's information about it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Delivery {
-    broker: u32,
-    message: Message,
-    receipt: Receipt,
-    /// The number of deliveries, including this one.
-    deliveries: u32,
-    published: Instant,
-}
-
-/// What a timer is for.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Timer {
-    /// A broker of a queue is due.
-    Due { queue: u32, broker: u32 },
-    /// Its forced write has completed.
-    Forced { queue: u32, broker: u32 },
-    /// A producer has waited for the confirmation of its message for the maximum time.
-    Confirmation(StepId),
-}
 
 /// All queues.
 #[derive(Debug)]
@@ -173,7 +127,7 @@ impl Queues {
     fn send(&mut self, core: &mut Core, from: InstanceId, to: InstanceId, queue: u32, body: Body) {
         let packet = Packet { queue, body };
         let (from, to) = (Address::Instance(from), Address::Instance(to));
-        if !core.send(from, to, stations::Message::Queue(packet.clone())) {
+        if !core.send(from, to, crate::events::Message::Queue(packet.clone())) {
             self.unread(&packet);
         }
     }
@@ -228,7 +182,7 @@ impl Queues {
             .messages
             .in_flight()
             .filter_map(|message| match message {
-                stations::Message::Queue(packet) => match &packet.body {
+                crate::events::Message::Queue(packet) => match &packet.body {
                     Body::Publish(Publish { message, .. })
                     | Body::Deliver(Delivery { message, .. }) => Some(*message),
                     // The broker still has those that were polled.

@@ -1,12 +1,13 @@
 //! Consumers that poll, as Kafka's do: an instance gets several messages at once, processes those of a partition one
 //! after the other, and acknowledges all of them with its next poll.
 
+use super::events::{Answer, Poller};
 use super::{Body, Delivery, Queues};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use clock::Instant;
 use protocol::broker::{Consumer, Group, Receipt};
-use protocol::ordered_map::{Key, OrderedMap};
+use protocol::ordered_map::OrderedMap;
 use std::collections::VecDeque;
 
 /// The messages of a poll that is not complete.
@@ -15,31 +16,6 @@ pub(super) struct Poll {
     /// By partition: the messages that follow the one that is being handled.
     waiting: OrderedMap<u32, VecDeque<Delivery>>,
     answers: Vec<(Receipt, Answer)>,
-}
-
-/// A polling consumer: an instance, for one group, at one broker of a queue.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Poller {
-    pub(super) instance: InstanceId,
-    pub(super) queue: u32,
-    pub(super) broker: u32,
-    pub(super) group: u32,
-}
-
-impl Key for Poller {
-    fn append_to(&self, number: u128) -> u128 {
-        let host = (self.instance, self.queue, self.broker);
-        (host, self.group).append_to(number)
-    }
-}
-
-/// The result of a polled message.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Answer {
-    Handled,
-    Failed,
-    /// An earlier message of its partition has failed.
-    NotTried,
 }
 
 impl Queues {

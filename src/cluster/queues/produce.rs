@@ -3,11 +3,9 @@
 
 use super::{Body, Queues, Timer};
 use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::id::{InstanceId, StepId};
 use crate::core::messages::{Address, TimerHandle};
-use crate::core::steps::StepId;
 use crate::span;
-use crate::stations;
 use policy::Outcome;
 use protocol::broker::{self, Message, Publish};
 use protocol::ordered_map::OrderedMap;
@@ -104,7 +102,7 @@ impl Queues {
         if producer.wait
             && let Some(sending) = self.sendings.get_mut(&step)
         {
-            let timer = stations::Timer::Queue(Timer::Confirmation(step));
+            let timer = crate::events::Timer::Queue(Timer::Confirmation(step));
             let owner = Address::Instance(instance);
             sending.timer = Some(core.set_timer(now + producer.timeout, owner, timer));
         }

@@ -3,21 +3,20 @@
 //! The rules are in [`protocol::deploy`]; `deployments` starts and stops the instances. While a version of the
 //! service is rolled out or back, nothing changes.
 
+pub(crate) mod events;
+
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::messages::Address;
 use crate::core::notice::Notice;
-use crate::stations::{self, Station};
+use crate::stations::Station;
 use clock::{Duration, Instant};
+use events::Timer;
 use model::{Autoscale, Model, ScaleChange, ScaleMetric, ScaleRules, ScaleSelect, Sharing};
 use protocol::deploy::{
     Load, ScalingBehavior, ScalingChange, ScalingPolicy, ScalingRules, SelectPolicy, Stabilizer,
     Tolerance,
 };
-
-/// The autoscaler of this number is due.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Timer(u32);
 
 /// All autoscalers.
 #[derive(Debug)]
@@ -60,7 +59,7 @@ impl Scaling {
 
     fn set_timer(&self, core: &mut Core, number: u32) {
         let at = core.now + self.list[number as usize].interval;
-        let timer = stations::Timer::Scaling(Timer(number));
+        let timer = crate::events::Timer::Scaling(Timer(number));
         core.set_timer(at, Address::Nowhere, timer);
     }
 

@@ -6,7 +6,6 @@ use super::transaction::{Agreement, Stage};
 use crate::core::Core;
 use crate::core::messages::Address;
 use crate::limits::Violation;
-use crate::stations;
 use clock::Duration;
 use protocol::ordered_map::OrderedMap;
 use protocol::transaction::Txn;
@@ -118,7 +117,7 @@ impl Transactions {
         let mut wrong = Vec::new();
         let mut messages: OrderedMap<Txn, u32> = OrderedMap::new();
         for message in core.messages.in_flight() {
-            if let stations::Message::Transaction(message) = message {
+            if let crate::events::Message::Transaction(message) = message {
                 *messages.get_or_default(message.txn) += 1;
             }
         }

@@ -1,6 +1,7 @@
 //! The coordinator of a transaction and the handler that waits for it, which may be at different instances.
 
-use super::transaction::{Agreement, Reason};
+use super::events::Reason;
+use super::transaction::Agreement;
 use super::{Body, Transactions, Txn};
 use crate::core::Core;
 use crate::facts::TransactionFact;

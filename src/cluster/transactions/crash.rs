@@ -3,8 +3,7 @@
 //! participants that have voted.
 
 use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::steps::StepId;
+use crate::core::id::{InstanceId, StepId};
 use crate::facts::TransactionFact;
 use crate::stations::Station;
 use crate::transactions::disk::Record;

@@ -8,6 +8,7 @@ mod audit;
 mod coordinator;
 mod crash;
 mod disk;
+pub(crate) mod events;
 mod locks;
 mod plan;
 mod saga;
@@ -17,16 +18,15 @@ mod two_phase;
 mod work;
 
 use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::id::{InstanceId, StepId};
 use crate::core::messages::Address;
-use crate::core::steps::StepId;
 use crate::facts::TransactionFact;
 use crate::span::{self, Note, SpanFact};
-use crate::stations;
 use audit::Watch;
 use clock::Instant;
 use disk::{Disk, Forced};
 use engine::Keyed;
+use events::{Body, Job, JobKind, Message, Reason, Timer};
 use locks::Locks;
 use model::{Model, TransactionProtocol};
 use plan::Plan;
@@ -38,29 +38,8 @@ use protocol::two_phase_commit::{self, Action};
 use saga::Saga;
 use std::collections::VecDeque;
 use tcc::Tcc;
-use transaction::{Agreement, Ongoing, Reason, SiteTimer, Transaction};
+use transaction::{Agreement, Ongoing, SiteTimer, Transaction};
 use two_phase::{Machines, Role, TwoPhase};
-
-/// A message between the sites of a transaction.
-#[derive(Debug)]
-pub(crate) struct Message {
-    txn: Txn,
-    body: Body,
-}
-
-#[derive(Debug)]
-enum Body {
-    /// To a coordinator at another instance: begin.
-    Begin,
-    /// From that coordinator: the outcome.
-    Outcome(Agreed),
-    /// Between its state machines, with the stamp of its checker.
-    TwoPhase(two_phase_commit::Message, two_phase_commit::Stamp),
-    /// Between those of a saga.
-    Saga(protocol::saga::Message),
-    /// Between those of TCC.
-    Tcc(protocol::tcc::Message),
-}
 
 /// An action that the state machine of a site requests.
 #[derive(Debug)]
@@ -76,34 +55,7 @@ enum MachineAction {
     Tcc(protocol::tcc::Action),
 }
 
-/// What a timer is for.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Timer {
-    /// The end of the current forced write.
-    Disk,
-    /// A timer of a transaction.
-    Transaction(Txn, Reason),
-}
-
-const WRITTEN: stations::Timer = stations::Timer::Transaction(Timer::Disk);
-
-/// The work of a participant.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Job {
-    txn: Txn,
-    /// The number of the participant in the transaction.
-    part: u32,
-    kind: JobKind,
-}
-
-/// Why a participant runs a handler.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum JobKind {
-    Work,
-    /// A compensation or a cancellation.
-    Undo,
-    Confirm,
-}
+const WRITTEN: crate::events::Timer = crate::events::Timer::Transaction(Timer::Disk);
 
 /// All transactions.
 #[derive(Debug)]
@@ -260,7 +212,7 @@ impl Transactions {
 
     /// A site sends a message to another one.
     fn send(&mut self, core: &mut Core, txn: Txn, from: InstanceId, to: InstanceId, body: Body) {
-        let message = stations::Message::Transaction(Message { txn, body });
+        let message = crate::events::Message::Transaction(Message { txn, body });
         let (from, to) = (Address::Instance(from), Address::Instance(to));
         let on_its_way = core.send(from, to, message);
         if let Some(transaction) = self.ongoing.get_mut(txn) {
@@ -307,7 +259,7 @@ impl Transactions {
     ) {
         self.cancel_timer(core, txn, site, reason);
         if let Some(transaction) = self.ongoing.get_mut(txn) {
-            let timer = stations::Timer::Transaction(Timer::Transaction(txn, reason));
+            let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, reason));
             transaction.timers.push(SiteTimer {
                 site,
                 reason,

@@ -3,13 +3,14 @@
 //! Each participant is a step. It holds its keys only while it runs. Once it is done, they are marked as
 //! changed until the saga commits, or the step is undone.
 
+use super::events::Reason;
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::marks::Mark;
 use crate::facts::TransactionFact;
 use crate::transactions::disk::{Forced, Record};
 use crate::transactions::plan::{Plan, purpose};
-use crate::transactions::transaction::{Agreement, Lead, Reason, Stage};
+use crate::transactions::transaction::{Agreement, Lead, Stage};
 use crate::transactions::{Body, JobKind, MachineAction, Request, Transactions, Txn};
 use clock::Instant;
 use engine::Keyed;

@@ -3,12 +3,13 @@
 //! A participant is an instance, with all its parts of the transaction. It holds their keys from the try until
 //! it is released, so that other transactions cannot use what is reserved.
 
+use super::events::Reason;
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::facts::TransactionFact;
 use crate::transactions::disk::{Forced, Record};
 use crate::transactions::plan::{Plan, purpose};
-use crate::transactions::transaction::{Agreement, Lead, Reason};
+use crate::transactions::transaction::{Agreement, Lead};
 use crate::transactions::{Body, JobKind, MachineAction, Request, Transactions, Txn};
 use clock::{Duration, Instant};
 use engine::Keyed;

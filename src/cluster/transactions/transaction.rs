@@ -1,17 +1,16 @@
 //! A transaction in progress: the handler that began it, its participants, and what is in transit. How the
 //! participants agree is in [`Agreement`].
 
-use crate::core::id::{InstanceId, PeersId};
+use super::events::Reason;
+use crate::core::id::{InstanceId, PeersId, StepId};
 use crate::core::messages::TimerHandle;
 use crate::core::slab::Slab;
 use crate::core::state::Origin;
-use crate::core::steps::StepId;
 use crate::transactions::saga::Saga;
 use crate::transactions::tcc::Tcc;
 use crate::transactions::two_phase::TwoPhase;
 use clock::Instant;
 use protocol::transaction::{Outcome, Txn};
-use protocol::{saga, tcc, two_phase_commit};
 
 /// A transaction in progress.
 #[derive(Debug)]
@@ -113,21 +112,6 @@ pub(crate) struct SiteTimer {
     pub(crate) site: InstanceId,
     pub(crate) reason: Reason,
     pub(crate) handle: TimerHandle,
-}
-
-/// What a timer of a transaction is for.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Reason {
-    /// A timer of a state machine of two-phase commit.
-    TwoPhase(two_phase_commit::Wait),
-    /// One of an orchestrator of sagas.
-    Saga(saga::Wait),
-    /// One of a state machine of TCC.
-    Tcc(tcc::Wait),
-    /// The work at a site has taken too long.
-    Work,
-    /// The handler asks the coordinator again.
-    Ask,
 }
 
 /// All transactions in progress. The number of a transaction contains its slot.

@@ -4,12 +4,13 @@
 //! If the coordinator is at another instance and the handler's own instance takes part, that works first, and
 //! its unsolicited vote starts the protocol.
 
+use super::events::Reason;
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::facts::TransactionFact;
 use crate::transactions::disk::{Forced, Record};
 use crate::transactions::plan::{Plan, purpose};
-use crate::transactions::transaction::{Agreement, Lead, Reason, Transaction};
+use crate::transactions::transaction::{Agreement, Lead, Transaction};
 use crate::transactions::{Body, Transactions, Txn};
 use clock::Instant;
 use engine::Keyed;

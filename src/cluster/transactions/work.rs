@@ -1,16 +1,16 @@
 //! The work of participants: locking the keys, running a handler at their instance, and releasing the keys once
 //! the outcome is known.
 
+use super::events::Reason;
 use super::locks::Claim;
 use super::plan::purpose;
-use super::transaction::{Agreement, Reason, Stage};
+use super::transaction::{Agreement, Stage};
 use super::{Job, JobKind, Transactions, Txn};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::job::{NewJob, Writes};
 use crate::facts::TransactionFact;
 use crate::span::Cause;
-use crate::stations;
 use engine::Keyed;
 use model::OnConflict;
 use policy::Outcome;
@@ -117,7 +117,7 @@ impl Transactions {
         };
         let undoes = kind == JobKind::Undo;
         core.run_job(NewJob {
-            job: stations::Job::Transaction(Job { txn, part, kind }),
+            job: crate::events::Job::Transaction(Job { txn, part, kind }),
             instance: transaction.parts[part as usize].instance,
             entry,
             key,

@@ -4,7 +4,7 @@ use super::Blame;
 use crate::cause::{ChainId, Link};
 use crate::core::Core;
 use crate::core::id::CallId;
-use crate::observer::EdgeId;
+use crate::facts::EdgeId;
 use clock::Instant;
 
 impl Core {

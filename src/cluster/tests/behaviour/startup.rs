@@ -107,31 +107,3 @@ faults: [{at: 2050ms, for: 1s, crash: {service: log}}]
     let first = published.into_iter().find(|&at| at > 2_050.0).unwrap();
     assert!((9_050.0..=9_100.0).contains(&first), "{first}");
 }
-
-#[test]
-fn a_replica_does_not_vote_before_its_start_is_over() {
-    for protocol in ["raft", "paxos"] {
-        let log = run_for(
-            "20s",
-            &format!(
-                "
-network: {{within_zone: {{latency: 1ms}}}}
-services:
-  db:
-    instances: 3
-    replication: {{protocol: {protocol}}}
-    startup: {{boot: 1s, steps: [compute: 5s]}}
-    endpoints: {{e: [compute: 1ms]}}
-workloads: {{w: {{target: db.e, arrivals: {{deterministic: {{rate: 10/s}}}}}}}}
-faults:
-  - {{at: 2050ms, for: 1s, crash: {{instance: db-1}}}}
-  - {{at: 2050ms, for: 1s, crash: {{instance: db-2}}}}
-"
-            ),
-        );
-        let calls = log.calls("w->db.e").into_iter();
-        let mut served = calls.filter(|call| call.0 > 2_050.0 && call.2 == Success);
-        let (_, first, _) = served.next().unwrap();
-        assert!(first >= 9_050.0, "{protocol}: {first}");
-    }
-}

@@ -4,22 +4,17 @@
 //! The factor falls in steps, each of which also applies to work in progress. Instances that are up at the
 //! start of a run are warm.
 
+pub(crate) mod events;
+
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::messages::Address;
-use crate::stations::{self, Station};
+use crate::stations::Station;
+use events::Timer;
 use model::{Model, WarmUp};
 
 /// The number of steps from the first factor to 1. The middle of each is on a straight line.
 const STEPS: u32 = 50;
-
-/// The next step of an instance is due. It is ignored if the instance has restarted since, as `life` shows.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Timer {
-    instance: InstanceId,
-    life: u32,
-    step: u32,
-}
 
 /// The warm-ups of all instances.
 #[derive(Debug)]
@@ -64,7 +59,7 @@ impl WarmUps {
                 life,
                 step: step + 1,
             };
-            core.set_timer(at, Address::Nowhere, stations::Timer::WarmUp(next));
+            core.set_timer(at, Address::Nowhere, crate::events::Timer::WarmUp(next));
         }
     }
 }

@@ -2,6 +2,8 @@
 //!
 //! Discovery is informed which instances are ready. Deployments restart those that fail their liveness probe.
 
+pub(crate) mod events;
+
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::job::{NewJob, Writes};
@@ -9,27 +11,12 @@ use crate::core::messages::Address;
 use crate::core::notice::Notice;
 use crate::core::state::Origin;
 use crate::span::Cause;
-use crate::stations::{self, Station};
+use crate::stations::Station;
 use clock::Duration;
 use engine::{Bits, Keyed, stream_key};
+use events::{Job, Timer};
 use model::{Discovery, Model, Probe};
 use policy::Outcome;
-
-/// One probe in progress, by the numbers of the prober and of the probe.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Job {
-    prober: u32,
-    number: u32,
-}
-
-/// What a timer is for. One from an earlier `life` of the instance is ignored.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Timer {
-    /// The next probe is due.
-    Next { prober: u32, life: u32 },
-    /// The time to answer a probe is over.
-    Timeout(Job),
-}
 
 /// All probers.
 #[derive(Debug)]
@@ -108,7 +95,7 @@ impl Probes {
     }
 
     fn set_timer(core: &mut Core, after: Duration, timer: Timer) {
-        let timer = stations::Timer::Probe(timer);
+        let timer = crate::events::Timer::Probe(timer);
         core.set_timer(core.now + after, Address::Nowhere, timer);
     }
 
@@ -149,7 +136,7 @@ impl Probes {
         }
         match entry {
             Some(entry) => core.run_job(NewJob {
-                job: stations::Job::Health(job),
+                job: crate::events::Job::Health(job),
                 instance,
                 entry,
                 key: Keyed::child(Keyed::child(self.key, number.into()), job.number.into()),

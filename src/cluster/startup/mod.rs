@@ -1,23 +1,19 @@
 //! A start that needs others: an instance that is up runs steps of its own, and serves when they have succeeded.
 
+pub(crate) mod events;
+
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::job::{NewJob, Writes};
 use crate::core::messages::Address;
 use crate::core::state::Origin;
 use crate::span::Cause;
-use crate::stations::{self, Station};
+use crate::stations::Station;
 use clock::Duration;
 use engine::{Keyed, stream_key};
+use events::Attempt;
 use model::Model;
 use policy::Outcome;
-
-/// An attempt to start, or the time for the next one. Those of an earlier `life` of the instance are void.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Attempt {
-    instance: InstanceId,
-    life: u32,
-}
 
 /// What instances do before they are ready.
 #[derive(Debug)]
@@ -62,7 +58,7 @@ impl Startups {
         }
         self.attempts += 1;
         core.run_job(NewJob {
-            job: stations::Job::Startup(attempt),
+            job: crate::events::Job::Startup(attempt),
             instance,
             entry,
             key: Keyed::child(self.key, self.attempts),
@@ -83,7 +79,7 @@ impl Startups {
         }
         let service = core.instances[instance].service as usize;
         let at = core.now + self.retries[service];
-        core.set_timer(at, Address::Nowhere, stations::Timer::Startup(attempt));
+        core.set_timer(at, Address::Nowhere, crate::events::Timer::Startup(attempt));
     }
 }
 

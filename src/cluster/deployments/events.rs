@@ -1,0 +1,35 @@
+//! The timers and jobs of this station: plain data, which the core keeps until it is due.
+
+use crate::core::id::InstanceId;
+
+/// What a timer is for. Those of an earlier `round` of a change are ignored.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Timer {
+    /// A deployment begins.
+    Begin(u32),
+    /// Checks whether an instance that is to stop has no more requests.
+    Drain(InstanceId),
+    /// The pause before the next batch is over.
+    Batch { change: u32, round: u32 },
+    /// A detector is evaluated.
+    Look { change: u32, watch: u32 },
+    /// A person is ready for the next step.
+    Wake { change: u32 },
+    /// A store is restored.
+    Restored { change: u32 },
+    /// Probes are due.
+    Probe { change: u32, round: u32 },
+    /// Checks whether all instances have a restored configuration.
+    Spread { change: u32, round: u32 },
+    /// Checks whether callers know the instances to which they are to switch.
+    Turn { change: u32, round: u32 },
+    /// A new instance may now have been ready for the required time.
+    Available { change: u32, round: u32 },
+}
+
+/// A probe in progress.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Job {
+    pub(super) change: u32,
+    pub(super) round: u32,
+}

@@ -1,0 +1,49 @@
+//! What stations hand to the core, to get it back when it is due. The core does not look into it.
+
+use crate::config::events as config;
+use crate::core::id::CacheKey;
+use crate::deployments::events as deployments;
+use crate::discovery::events as discovery;
+use crate::groups::events as groups;
+use crate::probes::events as probes;
+use crate::queues::events as queues;
+use crate::scaling::events as scaling;
+use crate::startup::events as startup;
+use crate::transactions::events as transactions;
+use crate::warm_up::events as warm_up;
+
+/// The messages of stations.
+#[derive(Debug)]
+pub(crate) enum Message {
+    Transaction(transactions::Message),
+    Group(groups::Message),
+    Discovery(discovery::Message),
+    Queue(queues::Packet),
+}
+
+/// What the timers of stations are for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Timer {
+    Transaction(transactions::Timer),
+    Group(groups::Timer),
+    Discovery(discovery::Timer),
+    Config(config::Timer),
+    Deployment(deployments::Timer),
+    Queue(queues::Timer),
+    Scaling(scaling::Timer),
+    Probe(probes::Timer),
+    WarmUp(warm_up::Timer),
+    Startup(startup::Attempt),
+}
+
+/// The jobs that stations run at instances.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Job {
+    Transaction(transactions::Job),
+    Message(queues::Job),
+    Probe(deployments::Job),
+    Health(probes::Job),
+    Startup(startup::Attempt),
+    /// Of the core itself: an entry of a cache is refreshed.
+    Refresh(CacheKey),
+}

@@ -1,0 +1,10 @@
+//! The timers and jobs of this station: plain data, which the core keeps until it is due.
+
+use crate::core::id::InstanceId;
+
+/// An attempt to start, or the time for the next one. Those of an earlier `life` of the instance are void.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Attempt {
+    pub(super) instance: InstanceId,
+    pub(super) life: u32,
+}

@@ -1,0 +1,67 @@
+//! The messages, timers and jobs of this station: plain data, which the core keeps until it is due.
+
+use protocol::transaction::{Outcome as Agreed, Txn};
+use protocol::{saga, tcc, two_phase_commit};
+
+/// A message between the sites of a transaction.
+#[derive(Debug)]
+pub(crate) struct Message {
+    pub(super) txn: Txn,
+    pub(super) body: Body,
+}
+
+#[derive(Debug)]
+pub(super) enum Body {
+    /// To a coordinator at another instance: begin.
+    Begin,
+    /// From that coordinator: the outcome.
+    Outcome(Agreed),
+    /// Between its state machines, with the stamp of its checker.
+    TwoPhase(two_phase_commit::Message, two_phase_commit::Stamp),
+    /// Between those of a saga.
+    Saga(protocol::saga::Message),
+    /// Between those of TCC.
+    Tcc(protocol::tcc::Message),
+}
+
+/// What a timer is for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Timer {
+    /// The end of the current forced write.
+    Disk,
+    /// A timer of a transaction.
+    Transaction(Txn, Reason),
+}
+
+/// What a timer of a transaction is for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Reason {
+    /// A timer of a state machine of two-phase commit.
+    TwoPhase(two_phase_commit::Wait),
+    /// One of an orchestrator of sagas.
+    Saga(saga::Wait),
+    /// One of a state machine of TCC.
+    Tcc(tcc::Wait),
+    /// The work at a site has taken too long.
+    Work,
+    /// The handler asks the coordinator again.
+    Ask,
+}
+
+/// The work of a participant.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Job {
+    pub(super) txn: Txn,
+    /// The number of the participant in the transaction.
+    pub(super) part: u32,
+    pub(super) kind: JobKind,
+}
+
+/// Why a participant runs a handler.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum JobKind {
+    Work,
+    /// A compensation or a cancellation.
+    Undo,
+    Confirm,
+}
