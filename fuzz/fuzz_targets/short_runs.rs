@@ -1,4 +1,4 @@
-//! Whatever the model: no panic, every call ends once, the world's books balance, and the same seed
+//! Whatever the model: no panic, every call ends once, all counts add up, and the same seed
 //! gives the same run. The bytes are choices of the generator that the property tests use, too.
 #![no_main]
 

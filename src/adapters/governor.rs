@@ -52,7 +52,7 @@ pub(crate) fn make(config: &CustomConfig) -> Result<Box<dyn Custom>, String> {
     Ok(Box::new(Limiter::new(
         quota,
         limit.max_wait,
-        Kept::default(),
+        ArrivalState::default(),
     )))
 }
 
@@ -67,17 +67,17 @@ const LONGEST_WAIT: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 
 #[derive(Debug)]
 struct Limiter {
-    cells: RateLimiter<NotKeyed, Kept, Now, NoOpMiddleware<At>>,
+    cells: RateLimiter<NotKeyed, ArrivalState, GivenClock, NoOpMiddleware<At>>,
     /// The state of the limiter, which has no way to read it.
-    kept: Kept,
+    kept: ArrivalState,
     quota: Quota,
     max_wait: Duration,
 }
 
 impl Limiter {
-    fn new(quota: Quota, max_wait: Duration, kept: Kept) -> Self {
+    fn new(quota: Quota, max_wait: Duration, kept: ArrivalState) -> Self {
         Self {
-            cells: RateLimiter::new(quota, kept.clone(), Now::default()),
+            cells: RateLimiter::new(quota, kept.clone(), GivenClock::default()),
             kept,
             quota,
             max_wait,
@@ -115,7 +115,7 @@ impl Custom for Limiter {
     }
 
     fn boxed_clone(&self) -> Box<dyn Custom> {
-        let kept = Kept(Arc::new(AtomicU64::new(self.kept.0.load(Relaxed))));
+        let kept = ArrivalState(Arc::new(AtomicU64::new(self.kept.0.load(Relaxed))));
         Box::new(Self::new(self.quota, self.max_wait, kept))
     }
 }
@@ -144,9 +144,9 @@ impl Reference for At {
 
 /// The clock that governor reads.
 #[derive(Debug, Default)]
-struct Now(Cell<At>);
+struct GivenClock(Cell<At>);
 
-impl Clock for Now {
+impl Clock for GivenClock {
     type Instant = At;
 
     fn now(&self) -> At {
@@ -156,15 +156,15 @@ impl Clock for Now {
 
 /// The theoretical arrival time, in nanoseconds; `u64::MAX` before the first call.
 #[derive(Clone, Debug)]
-struct Kept(Arc<AtomicU64>);
+struct ArrivalState(Arc<AtomicU64>);
 
-impl Default for Kept {
+impl Default for ArrivalState {
     fn default() -> Self {
         Self(Arc::new(AtomicU64::new(u64::MAX)))
     }
 }
 
-impl StateStore for Kept {
+impl StateStore for ArrivalState {
     type Key = NotKeyed;
 
     fn measure_and_replace<T, F, E>(&self, _: &NotKeyed, decide: F) -> Result<T, E>

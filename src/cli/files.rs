@@ -6,7 +6,7 @@ use crate::ending::Ending;
 use crate::terminal;
 use report::File;
 use std::path::{Path, PathBuf};
-use study::{Kind, Leaving, Place};
+use study::{Kind, Place, PlannedOutput};
 
 /// What a command will write, and where the user wants it.
 pub(crate) struct Destination<'a> {
@@ -65,9 +65,9 @@ impl Destination<'_> {
         }
     }
 
-    fn leaving(&self) -> Leaving {
+    fn leaving(&self) -> PlannedOutput {
         let from = self.from.iter().map(|file| file.display().to_string());
-        Leaving {
+        PlannedOutput {
             kind: self.kind,
             from: from.collect(),
             model: self.model.map(str::to_owned),

@@ -9,7 +9,7 @@ use model::{Model, Set};
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::Progress;
-use study::fit::{FitPlan, Found, MOST_UNKNOWN, Target, Unknown};
+use study::fit::{FitPlan, FittedValue, MOST_UNKNOWN, Target, Unknown};
 use study::sweep::shell_line;
 
 /// Options of `fit`.
@@ -87,10 +87,10 @@ pub(crate) fn fit(args: &FitArgs) -> Result<Ending, Ending> {
 }
 
 /// The command that runs the model with the values that were found. Those of which the data tell nothing stay as they are.
-fn next(args: &FitArgs, found: &[Found]) -> String {
+fn next(args: &FitArgs, found: &[FittedValue]) -> String {
     let mut line = vec!["stormglass".to_owned(), "run".to_owned()];
     line.push(args.model.display().to_string());
-    let is_told = |found: &&Found| found.low.is_some() || found.high.is_some();
+    let is_told = |found: &&FittedValue| found.low.is_some() || found.high.is_some();
     if !found.iter().any(|found| is_told(&found)) {
         return "the figures tell none of these values: leave them, or measure under more load"
             .into();

@@ -9,7 +9,7 @@ use clap_complete::Shell;
 use clap_mangen::Man;
 use std::io;
 use std::path::Path;
-use study::Remark;
+use study::CommentSyntax;
 
 /// Prints the script for a shell.
 pub(crate) fn completions(shell: Shell) -> Result<Ending, Ending> {
@@ -30,7 +30,7 @@ pub(crate) fn man(out: Option<&Path>) -> Result<Ending, Ending> {
         terminal::print_data(&String::from_utf8_lossy(first));
         return Ok(Ending::Done);
     };
-    for path in study::write_signed(folder, &pages, Remark::Roff)? {
+    for path in study::write_signed(folder, &pages, CommentSyntax::Roff)? {
         terminal::print(&format!("wrote {}\n", path.display()));
     }
     Ok(Ending::Done)
@@ -48,7 +48,7 @@ fn pages() -> io::Result<Vec<(String, Vec<u8>)>> {
         let mut page = Vec::new();
         man.render(&mut page)?;
         let page = portable(&String::from_utf8_lossy(&page));
-        Ok((man.get_filename(), Remark::Roff.sign(page)))
+        Ok((man.get_filename(), CommentSyntax::Roff.sign(page)))
     })
     .collect()
 }

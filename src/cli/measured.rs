@@ -6,7 +6,7 @@ use model::{Model, Set};
 use std::fs;
 use std::path::{Path, PathBuf};
 use study::fit::Target;
-use study::validation::Known;
+use study::validation::KnownAnswer;
 
 /// How far a simulated figure may be off.
 pub(crate) const TOLERANCE: f64 = 0.1;
@@ -55,7 +55,7 @@ pub(crate) fn traced(
 
 /// A quantile of measured latencies, and its 95 % interval.
 pub(crate) struct Quantile {
-    pub(crate) known: Known,
+    pub(crate) known: KnownAnswer,
     pub(crate) low: f64,
     /// `None` if there are too few requests: even the slowest one may well be below the true quantile.
     pub(crate) high: Option<f64>,
@@ -77,7 +77,7 @@ impl Traced {
             let (low, high) = ranks(sorted.len(), share);
             let low = low.map_or(0.0, |rank| sorted[rank - 1]);
             let high = high.map(|rank| sorted[rank - 1]);
-            let known = Known {
+            let known = KnownAnswer {
                 group: "trace".into(),
                 what: format!("{} {name}", self.workload),
                 metric: format!("{}.latency.{name}", self.workload),
@@ -177,7 +177,7 @@ pub(crate) fn table(file: &Path) -> Result<Option<Vec<Target>>, Ending> {
             }
         };
         targets.push(Target {
-            known: Known {
+            known: KnownAnswer {
                 group: "figures".into(),
                 what: match &during {
                     Some((from, to)) => format!("{metric} from {from} to {to}"),
@@ -242,7 +242,7 @@ mod tests {
         };
         let figure = |target: Target| {
             let line = target.known.source.rsplit(':').next().map(str::to_owned);
-            let Known {
+            let KnownAnswer {
                 metric,
                 expected,
                 spread,

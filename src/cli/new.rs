@@ -28,7 +28,7 @@ pub(crate) struct NewArgs {
 
     /// Create a synthetic model instead, with a call graph like that of a real system.
     #[arg(long, value_enum, value_name = "SYSTEM")]
-    like: Option<Like>,
+    like: Option<KnownSystem>,
 
     /// Number of services of the synthetic model, from 1 to 10000.
     #[arg(long, value_name = "N", requires = "like", default_value_t = 100,
@@ -42,7 +42,7 @@ pub(crate) struct NewArgs {
 
 /// A real system with published statistics.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-enum Like {
+enum KnownSystem {
     /// Alibaba's microservices, from the traces of 2021 and 2022.
     Alibaba,
 }
@@ -56,7 +56,7 @@ const FILES: [(&str, &str); 2] = [
 /// Writes the files of a new model.
 pub(crate) fn new(args: &NewArgs) -> Result<Ending, Ending> {
     match (args.like, &args.dir) {
-        (Some(Like::Alibaba), dir) => {
+        (Some(KnownSystem::Alibaba), dir) => {
             let usual = || PathBuf::from(format!("alibaba-{}", args.services));
             synthetic(&dir.clone().unwrap_or_else(usual), args)
         }

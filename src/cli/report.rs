@@ -4,7 +4,7 @@ use crate::ending::Ending;
 use crate::terminal;
 use report::About;
 use std::path::{Path, PathBuf};
-use study::Remark;
+use study::CommentSyntax;
 use study::folder::{read, results};
 
 /// The name of the page, unless the user gives another.
@@ -48,8 +48,8 @@ pub(crate) fn report(args: &ReportArgs) -> Result<Ending, Ending> {
     };
     let out = args.out.clone().unwrap_or_else(|| args.dir.join(FILE));
     let (folder, name) = split(&out)?;
-    let page = Remark::Html.sign(report::html(&found, &about).into());
-    study::write_signed(&folder, &[(name, page)], Remark::Html)?;
+    let page = CommentSyntax::Html.sign(report::html(&found, &about).into());
+    study::write_signed(&folder, &[(name, page)], CommentSyntax::Html)?;
     terminal::print(&format!("{}\n", out.display()));
     Ok(Ending::Done)
 }

@@ -150,7 +150,7 @@ fn run_cells(
     plan: &SweepPlan,
     store: &CellStore,
     is_wanted: impl Fn(&Cell) -> bool + Send + Sync,
-) -> Result<study::sweep::Swept, Ending> {
+) -> Result<study::sweep::SweepResults, Ending> {
     let progress = Arc::new(Progress::new());
     work::run(args.threads.threads, &progress, || {
         let swept = study::sweep::sweep(plan, is_wanted, store, &Options::default(), &progress);

@@ -8,7 +8,7 @@ use model::{Model, Set};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use study::record::RunRecord;
-use study::validation::{Comparison, Known};
+use study::validation::{Comparison, KnownAnswer};
 use study::{Options, Progress, StudyError};
 
 /// The models of the suite, by name.
@@ -133,7 +133,7 @@ pub(crate) fn validate(args: &ValidateArgs) -> Result<Ending, Ending> {
 struct Case {
     model: String,
     changes: String,
-    known: Known,
+    known: KnownAnswer,
 }
 
 fn cases() -> Vec<Case> {
@@ -147,7 +147,7 @@ fn cases() -> Vec<Case> {
         Case {
             model: text(2),
             changes: text(3),
-            known: Known {
+            known: KnownAnswer {
                 group: text(0),
                 what: text(1),
                 metric: text(4),

@@ -17,7 +17,7 @@ impl ChainId {
 
 /// What was in effect where something went wrong.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Why {
+pub enum RootCause {
     /// Nothing that is known: the load, or chance.
     Nothing,
     /// A fault, by its index in the model.
@@ -74,29 +74,29 @@ pub enum Link {
     Changed {
         /// The caller.
         service: u32,
-        /// Never [`Why::Nothing`].
-        why: Why,
+        /// Never [`RootCause::Nothing`].
+        why: RootCause,
     },
     /// A request waited for a worker. Next: what one of the workers was doing.
     Queued {
         /// The service.
         service: u32,
         /// What has taken workers away.
-        why: Why,
+        why: RootCause,
     },
     /// A queue was full. Next: what one of the workers was doing.
     QueueFull {
         /// The service that has the queue.
         service: u32,
         /// What has taken workers away.
-        why: Why,
+        why: RootCause,
     },
     /// A queue dropped a request that had waited too long. Next: what one of the workers was doing.
     WaitedTooLong {
         /// The service that has the queue.
         service: u32,
         /// What has taken workers away.
-        why: Why,
+        why: RootCause,
     },
     /// A request waited for a connection of a pool, or had waited too long. Next: what one did that held one.
     Connection {
@@ -126,21 +126,21 @@ pub enum Link {
         /// The service.
         service: u32,
         /// What made it slow.
-        why: Why,
+        why: RootCause,
     },
     /// A `wait` step.
     Sleeping {
         /// The service.
         service: u32,
         /// What it was due to.
-        why: Why,
+        why: RootCause,
     },
     /// A handler failed by itself.
     Failing {
         /// The service.
         service: u32,
         /// What made it fail.
-        why: Why,
+        why: RootCause,
     },
     /// A conditional write lost against another one.
     Conflict {
@@ -152,14 +152,14 @@ pub enum Link {
         /// The service.
         service: u32,
         /// What took it down.
-        why: Why,
+        why: RootCause,
     },
     /// The instance was paused.
     Paused {
         /// The service.
         service: u32,
         /// By what.
-        why: Why,
+        why: RootCause,
     },
     /// The caller knew of no instance to send the request to. Next: the last failure before, if failures made
     /// the caller exclude instances.
@@ -167,35 +167,35 @@ pub enum Link {
         /// The edge of the call.
         edge: EdgeId,
         /// What took the instances down.
-        why: Why,
+        why: RootCause,
     },
     /// A message was lost.
     Lost {
         /// The edge of the call.
         edge: EdgeId,
         /// What caused the loss.
-        why: Why,
+        why: RootCause,
     },
     /// A message was being transferred.
     Travelling {
         /// The edge of the call.
         edge: EdgeId,
         /// What delayed it.
-        why: Why,
+        why: RootCause,
     },
     /// A group of replicas had no leader, or the instance with the request knew of none.
     Leaderless {
         /// The replicated service.
         service: u32,
         /// What took a replica away.
-        why: Why,
+        why: RootCause,
     },
     /// An entry was being replicated.
     Replicating {
         /// The replicated service.
         service: u32,
         /// What took a replica away.
-        why: Why,
+        why: RootCause,
     },
     /// A transaction was in progress, or was aborted.
     Transaction {
@@ -204,7 +204,7 @@ pub enum Link {
         /// Whether it was aborted.
         aborted: bool,
         /// Why the participant is missing.
-        why: Why,
+        why: RootCause,
     },
     /// A message was being published, or was refused.
     Publishing {
@@ -213,7 +213,7 @@ pub enum Link {
         /// Whether the queue had refused it.
         full: bool,
         /// Why the broker is missing.
-        why: Why,
+        why: RootCause,
     },
     /// No cause is known.
     Unknown,
@@ -221,7 +221,7 @@ pub enum Link {
 
 impl Link {
     /// What was in effect there.
-    pub(crate) fn why(self) -> Why {
+    pub(crate) fn why(self) -> RootCause {
         match self {
             Self::Changed { why, .. }
             | Self::Queued { why, .. }
@@ -239,7 +239,7 @@ impl Link {
             | Self::Replicating { why, .. }
             | Self::Transaction { why, .. }
             | Self::Publishing { why, .. } => why,
-            _ => Why::Nothing,
+            _ => RootCause::Nothing,
         }
     }
 }
@@ -324,14 +324,14 @@ impl Chains {
 /// The hash of a chain. Only the speed depends on its quality.
 fn hash(link: Link, rest: ChainId) -> u64 {
     let why = |why| match why {
-        Why::Nothing => 0,
-        Why::Fault(number) => 1 + 4 * u64::from(number),
-        Why::Version(number) => 2 + 4 * u64::from(number),
-        Why::Config(number) => 3 + 4 * u64::from(number),
-        Why::Deployment(number) => 4 + 4 * u64::from(number),
-        Why::Quota => u64::from(u32::MAX),
-        Why::Cold => u64::MAX,
-        Why::Unhealthy => u64::MAX - 1,
+        RootCause::Nothing => 0,
+        RootCause::Fault(number) => 1 + 4 * u64::from(number),
+        RootCause::Version(number) => 2 + 4 * u64::from(number),
+        RootCause::Config(number) => 3 + 4 * u64::from(number),
+        RootCause::Deployment(number) => 4 + 4 * u64::from(number),
+        RootCause::Quota => u64::from(u32::MAX),
+        RootCause::Cold => u64::MAX,
+        RootCause::Unhealthy => u64::MAX - 1,
     };
     let of = |service: u32| u64::from(service);
     let (kind, place, more) = match link {
@@ -384,7 +384,7 @@ mod tests {
         let mut chains = Chains::default();
         let slow = Link::Computing {
             service: 1,
-            why: Why::Fault(0),
+            why: RootCause::Fault(0),
         };
         let end = chains.push(slow, ChainId::EMPTY);
         let one = chains.push(Link::Waiting { edge: 3 }, end);

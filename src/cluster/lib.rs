@@ -36,7 +36,7 @@ mod world;
 pub use crate::core::id::{CallId, TaskId};
 pub use crate::core::order::OrderState;
 pub use crate::core::state::Edge;
-pub use cause::{ChainId, Chains, Link, Why};
+pub use cause::{ChainId, Chains, Link, RootCause};
 pub use cause_counts::{CauseCounts, Occurrences};
 pub use counters::{CallCounters, Counters, Latencies, PHASES, ServiceCounters};
 pub use facts::{
@@ -45,6 +45,6 @@ pub use facts::{
 };
 pub use limits::{Ended, Limits, Reason, Violation};
 pub use observer::{Observer, Tick};
-pub use span::{At, Below, Cause, Doing, Note, Refusal, SpanFact};
+pub use span::{At, BranchKind, Cause, Doing, Note, Refusal, SpanFact};
 pub use transactions::TransactionStep;
 pub use world::World;

@@ -101,7 +101,7 @@ pub enum SpanFact {
         /// The task above it.
         by: TaskId,
         /// What it runs.
-        what: Below,
+        what: BranchKind,
     },
     /// A task begins something that takes time, and ends what it did before.
     Does {
@@ -147,7 +147,7 @@ pub enum SpanFact {
 
 /// What a task below another one runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Below {
+pub enum BranchKind {
     /// A branch of a `parallel`, counted from 0.
     Branch(u32),
     /// The rounds of a `repeat`.

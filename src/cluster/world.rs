@@ -93,14 +93,14 @@ impl World {
     }
 
     /// The stations whose records are checked.
-    pub(crate) fn bookkeepers(&self) -> [&dyn Station; 3] {
+    pub(crate) fn audited(&self) -> [&dyn Station; 3] {
         [&self.transactions, &self.groups, &self.queues]
     }
 
     /// Errors in the records of the core and of the stations, and transactions that will never be decided.
     #[cold]
     pub(crate) fn audit(&self) -> Vec<Violation> {
-        let stations = self.bookkeepers();
+        let stations = self.audited();
         let knows = |step| stations.iter().any(|station| station.knows(step));
         let Some(mut wrong) = self.core.audit(&knows) else {
             return Vec::new();
@@ -295,7 +295,7 @@ impl World {
     /// The number of orders in each state, in the order of [`OrderState::ALL`]; `None` if the model follows
     /// none. Includes the orders of the warm-up.
     pub fn orders(&self) -> Option<[u64; OrderState::ALL.len()]> {
-        let stations = self.bookkeepers().into_iter();
+        let stations = self.audited().into_iter();
         self.core
             .orders(stations.flat_map(|station| station.orders(&self.core)))
     }

@@ -3,7 +3,7 @@
 
 use crate::distribution::{Distribution, digits};
 use crate::endless;
-use crate::names::{self, Taken};
+use crate::names::{self, UsedNames};
 use crate::system::{Endpoint, Known, Origin, Queue, Rate, Service, Step, System, Workload};
 use crate::table::Table;
 
@@ -237,7 +237,7 @@ fn workloads(system: &mut System) {
     });
     let idle: Vec<String> = idle.iter().map(|service| service.name.clone()).collect();
     let mut workloads = Vec::new();
-    let mut taken = Taken::default();
+    let mut taken = UsedNames::default();
     let nothing_calls = called.is_empty() && asked.len() > 1;
     for service in asked {
         for endpoint in &service.endpoints {

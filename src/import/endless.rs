@@ -57,12 +57,12 @@ fn add_certain(steps: &[Step], calls: &mut Vec<Place>) {
 /// The calls that lead back to an endpoint on the way to them, found depth first.
 fn closing(calls: &[Vec<Place>], places: &Table<Place, usize>) -> Vec<(usize, Place)> {
     #[derive(Clone, Copy, PartialEq)]
-    enum Seen {
+    enum CycleSearch {
         Not,
         OnTheWay,
         Done,
     }
-    let mut seen = vec![Seen::Not; calls.len()];
+    let mut seen = vec![CycleSearch::Not; calls.len()];
     let mut found = Vec::new();
     for start in 0..calls.len() {
         // Each with the number of its calls that have been followed.
@@ -70,21 +70,21 @@ fn closing(calls: &[Vec<Place>], places: &Table<Place, usize>) -> Vec<(usize, Pl
         while let Some((at, followed)) = way.last_mut() {
             let at = *at;
             if *followed == 0 {
-                if seen[at] == Seen::Done {
+                if seen[at] == CycleSearch::Done {
                     way.pop();
                     continue;
                 }
-                seen[at] = Seen::OnTheWay;
+                seen[at] = CycleSearch::OnTheWay;
             }
             let Some(to) = calls[at].get(*followed) else {
-                seen[at] = Seen::Done;
+                seen[at] = CycleSearch::Done;
                 way.pop();
                 continue;
             };
             *followed += 1;
             match places.get(to).map(|next| (*next, seen[*next])) {
-                Some((_, Seen::OnTheWay)) => found.push((at, to.clone())),
-                Some((next, Seen::Not)) => way.push((next, 0)),
+                Some((_, CycleSearch::OnTheWay)) => found.push((at, to.clone())),
+                Some((next, CycleSearch::Not)) => way.push((next, 0)),
                 _ => {}
             }
         }

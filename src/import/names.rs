@@ -14,7 +14,7 @@ pub(crate) fn services<'a>(texts: &[&'a str]) -> Table<&'a str, String> {
             names.entry(text);
         }
     }
-    let mut taken = Taken::default();
+    let mut taken = UsedNames::default();
     for (text, called) in names.values_mut() {
         let name = plain(host(text), '-');
         let name = if short[&name] > 1 {
@@ -60,10 +60,10 @@ pub(crate) fn endpoint(operation: &str) -> String {
 }
 
 /// Names in use, with the number of names derived from each.
-pub(crate) type Taken = Table<String, u32>;
+pub(crate) type UsedNames = Table<String, u32>;
 
 /// The name, or if it is in use, the name with a number.
-pub(crate) fn unused(name: &str, taken: &mut Taken) -> String {
+pub(crate) fn unused(name: &str, taken: &mut UsedNames) -> String {
     let name = if name.is_empty() { "unnamed" } else { name };
     let mut free = name.to_owned();
     while taken.has(&free) {

@@ -34,7 +34,7 @@ pub struct Stroke {
 
 /// The style and position of a text.
 #[derive(Clone, Copy)]
-pub struct Letters {
+pub struct TextStyle {
     pub(crate) color: Rgb,
     pub(crate) size: f64,
     pub(crate) bold: bool,
@@ -69,8 +69,8 @@ impl Stroke {
 }
 
 /// Text in the regular weight.
-pub fn letters(color: Rgb, size: f64, anchor: Anchor) -> Letters {
-    Letters {
+pub fn letters(color: Rgb, size: f64, anchor: Anchor) -> TextStyle {
+    TextStyle {
         color,
         size,
         bold: false,
@@ -78,7 +78,7 @@ pub fn letters(color: Rgb, size: f64, anchor: Anchor) -> Letters {
     }
 }
 
-impl Letters {
+impl TextStyle {
     /// The same in the weight of titles.
     pub fn bold(self) -> Self {
         Self { bold: true, ..self }
@@ -132,7 +132,7 @@ impl Canvas {
     }
 
     /// Writes a line of text.
-    pub fn text(&mut self, at: (f64, f64), text: &str, letters: Letters) {
+    pub fn text(&mut self, at: (f64, f64), text: &str, letters: TextStyle) {
         let size = letters.size * FINENESS;
         let before = match letters.anchor {
             Anchor::Start => 0.0,

@@ -15,9 +15,9 @@ use strategies::{is_hedge, layers};
 const INSTANCES: u32 = 3;
 
 /// A small generator, so that a failing case can be repeated from its numbers.
-struct Dice(u64);
+struct Generator(u64);
 
-impl Dice {
+impl Generator {
     fn roll(&mut self) -> u64 {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
@@ -26,7 +26,7 @@ impl Dice {
     }
 }
 
-impl Env for Dice {
+impl Env for Generator {
     fn random(&mut self) -> u64 {
         self.roll()
     }
@@ -66,7 +66,7 @@ struct Driver {
     pipeline: Pipeline,
     config: PolicyConfig,
     now: Instant,
-    dice: Dice,
+    random: Generator,
     calls: Vec<Call>,
     wakes: VecDeque<Token>,
 }
@@ -77,7 +77,7 @@ impl Driver {
             pipeline: Pipeline::new(&config, INSTANCES),
             config,
             now: Instant::ZERO,
-            dice: Dice(seed | 1),
+            random: Generator(seed | 1),
             calls: Vec::new(),
             wakes: VecDeque::new(),
         }
@@ -144,7 +144,7 @@ impl Driver {
             if !self.live(token) {
                 continue;
             }
-            match self.dice.roll() % 8 {
+            match self.random.roll() % 8 {
                 0 => self.abandon(token),
                 // Its timer is due at the moment of its wake-up.
                 1 => {
@@ -152,7 +152,7 @@ impl Driver {
                         self.calls[token as usize].timers.remove(&id);
                         self.say(token, |d, frames, out| {
                             d.pipeline
-                                .on_timer(d.now, token, frames, id, &mut d.dice, out);
+                                .on_timer(d.now, token, frames, id, &mut d.random, out);
                         });
                     }
                     if self.live(token) {
@@ -208,7 +208,7 @@ impl Driver {
 
     fn wake(&mut self, token: Token) {
         self.say(token, |d, frames, out| {
-            d.pipeline.on_wake(d.now, token, frames, &mut d.dice, out);
+            d.pipeline.on_wake(d.now, token, frames, &mut d.random, out);
         });
     }
 
@@ -220,7 +220,7 @@ impl Driver {
             ..Call::default()
         });
         self.say(token, |d, frames, out| {
-            d.pipeline.start(d.now, token, frames, &mut d.dice, out);
+            d.pipeline.start(d.now, token, frames, &mut d.random, out);
         });
     }
 
@@ -245,10 +245,10 @@ impl Driver {
             let Driver {
                 pipeline,
                 now,
-                dice,
+                random,
                 ..
             } = d;
-            pipeline.on_attempt_end(*now, token, frames, attempt, outcome, dice, out);
+            pipeline.on_attempt_end(*now, token, frames, attempt, outcome, random, out);
         });
     }
 
@@ -265,7 +265,7 @@ impl Driver {
         self.calls[token as usize].timers.remove(&id);
         self.say(token, |d, frames, out| {
             d.pipeline
-                .on_timer(d.now, token, frames, id, &mut d.dice, out);
+                .on_timer(d.now, token, frames, id, &mut d.random, out);
         });
         true
     }

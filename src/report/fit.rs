@@ -3,7 +3,7 @@
 use crate::style::{Ink, Style};
 use crate::table::Table;
 use crate::validation;
-use study::fit::{Fit, Found};
+use study::fit::{Fit, FittedValue};
 
 /// The whole page.
 pub fn page(fit: &Fit, style: &Style) -> String {
@@ -32,7 +32,7 @@ pub fn page(fit: &Fit, style: &Style) -> String {
     text + "\n" + &validation::page(&fit.comparisons, style)
 }
 
-fn interval(found: &Found) -> String {
+fn interval(found: &FittedValue) -> String {
     let [lowest, highest] = &found.range;
     match (&found.low, &found.high) {
         (Some(low), Some(high)) if low == high => format!("only {low}"),

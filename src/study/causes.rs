@@ -5,10 +5,10 @@
 
 use crate::combine::Combined;
 use crate::figures::deployment::changes;
-use crate::record::{Cause, CauseCount, Causes, DueKind, DueTo, FaultSpan, UNANSWERED, What};
+use crate::record::{Cause, CauseCount, CauseKind, Causes, DueKind, DueTo, FaultSpan, UNANSWERED};
 use crate::windows::window_at;
 use clock::{Duration, Instant};
-use cluster::{CauseCounts, ChainId, Chains, EdgeId, Link, Occurrences, Why};
+use cluster::{CauseCounts, ChainId, Chains, EdgeId, Link, Occurrences, RootCause};
 use model::{FaultKind, Model};
 use policy::Outcome;
 use std::collections::BTreeMap;
@@ -18,13 +18,13 @@ const MOST_CHAINS: usize = 500;
 
 /// What became of a request that did not get a full answer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Fate {
+enum RequestEnd {
     Ended(Outcome),
     /// It had waited for too long at the end of the run. It counts in the window in which it was issued.
     Unanswered,
 }
 
-impl Fate {
+impl RequestEnd {
     const fn name(self) -> &'static str {
         match self {
             Self::Ended(outcome) => outcome.name(),
@@ -38,7 +38,7 @@ impl Fate {
 pub(crate) struct CauseRecorder {
     window: CauseCounts,
     /// Windows that have ended, with their numbers.
-    ended: Vec<(u32, EdgeId, Fate, ChainId, Occurrences)>,
+    ended: Vec<(u32, EdgeId, RequestEnd, ChainId, Occurrences)>,
     windows: u32,
 }
 
@@ -50,7 +50,7 @@ impl CauseRecorder {
     pub(crate) fn close_window(&mut self) {
         let rows = self.window.take();
         let rows = rows.map(|((edge, outcome, chain), n)| {
-            (self.windows, edge, Fate::Ended(outcome), chain, n)
+            (self.windows, edge, RequestEnd::Ended(outcome), chain, n)
         });
         self.ended.extend(rows);
         self.windows += 1;
@@ -76,7 +76,8 @@ impl CauseRecorder {
     ) {
         let at = window_at(issued, window, self.windows as usize) as u32;
         let one = Occurrences::once(issued);
-        self.ended.push((at, edge, Fate::Unanswered, chain, one));
+        self.ended
+            .push((at, edge, RequestEnd::Unanswered, chain, one));
     }
 
     /// By links, which are the same in all replications.
@@ -86,12 +87,12 @@ impl CauseRecorder {
             return pooled;
         };
         let mut known: BTreeMap<ChainId, Vec<Link>> = BTreeMap::new();
-        for &(window, edge, fate, chain, n) in &self.ended {
+        for &(window, edge, end, chain, n) in &self.ended {
             let links = known
                 .entry(chain)
                 .or_insert_with(|| chains.links(chain).collect());
             let of = pooled.chains.entry(links.clone()).or_default();
-            of.entry((window, edge, fate))
+            of.entry((window, edge, end))
                 .or_insert(Occurrences::NEVER)
                 .add(n);
         }
@@ -99,8 +100,8 @@ impl CauseRecorder {
     }
 }
 
-/// By window, workload and fate.
-type Counts = BTreeMap<(u32, EdgeId, Fate), Occurrences>;
+/// By window, workload and end.
+type Counts = BTreeMap<(u32, EdgeId, RequestEnd), Occurrences>;
 
 /// Counts by chain.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -138,21 +139,21 @@ impl Combined<'_> {
         if told_apart < order.len() {
             chains.push(Vec::new());
         }
-        let mut counts: BTreeMap<(u32, EdgeId, Fate, u32), Occurrences> = BTreeMap::new();
+        let mut counts: BTreeMap<(u32, EdgeId, RequestEnd, u32), Occurrences> = BTreeMap::new();
         for (chain, (_, of)) in order.into_iter().enumerate() {
             let chain = chain.min(told_apart) as u32;
-            for (&(window, edge, fate), n) in of {
-                let of = counts.entry((window, edge, fate, chain));
+            for (&(window, edge, end), n) in of {
+                let of = counts.entry((window, edge, end, chain));
                 of.or_insert(Occurrences::NEVER).add(*n);
             }
         }
         let workload = |w: usize| self.parts.model.workloads[w].name.clone();
         let counts = counts
             .into_iter()
-            .map(|((window, edge, fate, chain), heard)| CauseCount {
+            .map(|((window, edge, end, chain), heard)| CauseCount {
                 window,
                 workload: workload(edge),
-                outcome: fate.name().to_owned(),
+                outcome: end.name().to_owned(),
                 chain,
                 count: heard.count,
                 first_s: heard.first.as_secs_f64(),
@@ -202,7 +203,7 @@ impl Combined<'_> {
             .clone()
             .filter(|push| push.fault.is_none() && push.config != 0);
         for push in own {
-            let Some(due) = names.due_to(0, Why::Config(push.config)) else {
+            let Some(due) = names.due_to(0, RootCause::Config(push.config)) else {
                 continue;
             };
             // A later push that restores the previous configuration ends the effect of this one.
@@ -249,66 +250,68 @@ impl Names<'_> {
         match link {
             Link::Failed { edge: at, outcome } => Cause {
                 how: Some(outcome.name().to_owned()),
-                ..edge(What::Failed, at)
+                ..edge(CauseKind::Failed, at)
             },
-            Link::Waiting { edge: at } => edge(What::Waiting, at),
-            Link::BackingOff { edge: at } => edge(What::BackingOff, at),
+            Link::Waiting { edge: at } => edge(CauseKind::Waiting, at),
+            Link::BackingOff { edge: at } => edge(CauseKind::BackingOff, at),
             Link::Refused { edge: at, layer } => Cause {
                 how: Some(layer.to_owned()),
-                ..edge(What::Refused, at)
+                ..edge(CauseKind::Refused, at)
             },
-            Link::Limited { edge: at } => edge(What::Held, at),
-            Link::Changed { service: at, why } => service(What::Changed, at, why),
-            Link::Queued { service: at, why } => service(What::Queued, at, why),
-            Link::QueueFull { service: at, why } => service(What::Full, at, why),
-            Link::WaitedTooLong { service: at, why } => service(What::Overdue, at, why),
+            Link::Limited { edge: at } => edge(CauseKind::Held, at),
+            Link::Changed { service: at, why } => service(CauseKind::Changed, at, why),
+            Link::Queued { service: at, why } => service(CauseKind::Queued, at, why),
+            Link::QueueFull { service: at, why } => service(CauseKind::Full, at, why),
+            Link::WaitedTooLong { service: at, why } => service(CauseKind::Overdue, at, why),
             Link::Connection { pool, refused } => Cause {
                 what: match refused {
-                    true => What::NoConnection,
-                    false => What::Connection,
+                    true => CauseKind::NoConnection,
+                    false => CauseKind::Connection,
                 },
                 at: self.pool(pool as usize),
                 how: None,
                 due_to: None,
             },
-            Link::Admission { service: at } => service(What::Admission, at, Why::Nothing),
-            Link::Abandoned { service: at } => service(What::InVain, at, Why::Nothing),
-            Link::CacheMiss { service: at } => service(What::Missed, at, Why::Nothing),
-            Link::Computing { service: at, why } => service(What::Computing, at, why),
-            Link::Sleeping { service: at, why } => service(What::Sleeping, at, why),
-            Link::Failing { service: at, why } => service(What::Failing, at, why),
-            Link::Conflict { service: at } => service(What::Conflict, at, Why::Nothing),
-            Link::Down { service: at, why } => service(What::Down, at, why),
-            Link::Paused { service: at, why } => service(What::Paused, at, why),
-            Link::NoInstance { edge: at, why } => because(What::NoInstance, at, why),
-            Link::Lost { edge: at, why } => because(What::Lost, at, why),
-            Link::Travelling { edge: at, why } => because(What::Travelling, at, why),
-            Link::Leaderless { service: at, why } => service(What::Leaderless, at, why),
-            Link::Replicating { service: at, why } => service(What::Replicating, at, why),
+            Link::Admission { service: at } => {
+                service(CauseKind::Admission, at, RootCause::Nothing)
+            }
+            Link::Abandoned { service: at } => service(CauseKind::InVain, at, RootCause::Nothing),
+            Link::CacheMiss { service: at } => service(CauseKind::Missed, at, RootCause::Nothing),
+            Link::Computing { service: at, why } => service(CauseKind::Computing, at, why),
+            Link::Sleeping { service: at, why } => service(CauseKind::Sleeping, at, why),
+            Link::Failing { service: at, why } => service(CauseKind::Failing, at, why),
+            Link::Conflict { service: at } => service(CauseKind::Conflict, at, RootCause::Nothing),
+            Link::Down { service: at, why } => service(CauseKind::Down, at, why),
+            Link::Paused { service: at, why } => service(CauseKind::Paused, at, why),
+            Link::NoInstance { edge: at, why } => because(CauseKind::NoInstance, at, why),
+            Link::Lost { edge: at, why } => because(CauseKind::Lost, at, why),
+            Link::Travelling { edge: at, why } => because(CauseKind::Travelling, at, why),
+            Link::Leaderless { service: at, why } => service(CauseKind::Leaderless, at, why),
+            Link::Replicating { service: at, why } => service(CauseKind::Replicating, at, why),
             Link::Transaction {
                 service: at,
                 aborted,
                 why,
             } => {
                 let what = if aborted {
-                    What::Aborted
+                    CauseKind::Aborted
                 } else {
-                    What::Transaction
+                    CauseKind::Transaction
                 };
                 service(what, at, why)
             }
             Link::Publishing { queue, full, why } => Cause {
                 what: if full {
-                    What::QueueFull
+                    CauseKind::QueueFull
                 } else {
-                    What::Publishing
+                    CauseKind::Publishing
                 },
                 at: self.model.queues[queue as usize].name.clone(),
                 how: None,
                 due_to: self.due_to(0, why),
             },
             Link::Unknown => Cause {
-                what: What::Unknown,
+                what: CauseKind::Unknown,
                 at: String::new(),
                 how: None,
                 due_to: None,
@@ -333,47 +336,47 @@ impl Names<'_> {
     }
 
     /// `service` is the one that runs the version, if it is due to a version.
-    fn due_to(&self, service: u32, why: Why) -> Option<DueTo> {
+    fn due_to(&self, service: u32, why: RootCause) -> Option<DueTo> {
         let fault = |number: usize| DueTo {
             kind: DueKind::Fault,
             label: self.model.faults[number].kind.label(self.model),
         };
         match why {
-            Why::Nothing => None,
-            Why::Fault(number) => Some(fault(number as usize)),
-            Why::Quota => Some(DueTo {
+            RootCause::Nothing => None,
+            RootCause::Fault(number) => Some(fault(number as usize)),
+            RootCause::Quota => Some(DueTo {
                 kind: DueKind::Quota,
                 label: format!(
                     "CPU quota of {}",
                     self.model.services[service as usize].name
                 ),
             }),
-            Why::Cold => Some(DueTo {
+            RootCause::Cold => Some(DueTo {
                 kind: DueKind::ColdCode,
                 label: format!(
                     "cold code of {}",
                     self.model.services[service as usize].name
                 ),
             }),
-            Why::Unhealthy => Some(DueTo {
+            RootCause::Unhealthy => Some(DueTo {
                 kind: DueKind::Liveness,
                 label: format!(
                     "liveness probe of {}",
                     self.model.services[service as usize].name
                 ),
             }),
-            Why::Version(version) => Some(DueTo {
+            RootCause::Version(version) => Some(DueTo {
                 kind: DueKind::Deployment,
                 label: format!(
                     "{} version {version}",
                     self.model.services[service as usize].name
                 ),
             }),
-            Why::Deployment(number) => Some(DueTo {
+            RootCause::Deployment(number) => Some(DueTo {
                 kind: DueKind::Deployment,
                 label: changes(self.model).swap_remove(number as usize).label(),
             }),
-            Why::Config(config) => {
+            RootCause::Config(config) => {
                 let pushes = self.model.config.iter().flat_map(|centre| &centre.pushes);
                 let push = pushes.into_iter().find(|push| push.config == config)?;
                 Some(match push.fault {

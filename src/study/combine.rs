@@ -3,7 +3,7 @@
 //! Replications are added in their order, whichever thread ran them, so that floating-point sums have the same
 //! bytes.
 
-use crate::figures::{Kind, Over, Parts, Row};
+use crate::figures::{Aggregation, Kind, Parts, Row};
 use crate::observed::{Observed, Pooled};
 use crate::record::{Entry, Estimate, Value};
 use clock::Duration;
@@ -35,12 +35,12 @@ impl Combined<'_> {
             .filter(|row| row.is_of(&self.parts, number));
         let figures = rows.filter_map(|row| {
             let value = match row.over {
-                Over::Given(_, given) => given(&self.parts, number),
-                Over::Sum => self.sum(row, number).map(Value::Count),
-                Over::Mean => Some(Value::Estimate(self.mean(row, number))),
-                Over::All => Some(Value::Number(row.value(&self.all, number))),
-                Over::Kinds => Some(Value::Kinds(self.kinds(kind, row, number))),
-                Over::OfKinds => None,
+                Aggregation::Given(_, given) => given(&self.parts, number),
+                Aggregation::Sum => self.sum(row, number).map(Value::Count),
+                Aggregation::Mean => Some(Value::Estimate(self.mean(row, number))),
+                Aggregation::All => Some(Value::Number(row.value(&self.all, number))),
+                Aggregation::Kinds => Some(Value::Kinds(self.kinds(kind, row, number))),
+                Aggregation::OfKinds => None,
             };
             let is_empty = matches!(value, Some(Value::Estimate(Estimate { mean: None, .. })));
             let value = value.filter(|_| !is_empty || row.measured.is_none())?;

@@ -16,7 +16,7 @@ const WORK: &str = ".stormglass";
 const PLAN: &str = "plan.json";
 
 /// A folder that is locked against other processes.
-pub(crate) struct Held {
+pub(crate) struct FolderLock {
     folder: PathBuf,
     /// Released when it is closed.
     _lock: File,
@@ -29,7 +29,7 @@ struct Plan {
     new: Vec<String>,
 }
 
-impl Held {
+impl FolderLock {
     /// Waits for the lock of the folder, which must exist, and completes the exchange of a killed process.
     pub(crate) fn take(folder: &Path) -> io::Result<Self> {
         let work = folder.join(WORK);
@@ -170,7 +170,7 @@ impl Held {
     }
 }
 
-impl Drop for Held {
+impl Drop for FolderLock {
     /// What cannot be removed now is removed by the next exchange.
     fn drop(&mut self) {
         if self.work(PLAN).exists() || self.clear().is_err() {
@@ -247,7 +247,7 @@ mod tests {
     fn first() -> tempfile::TempDir {
         let dir = tempfile::tempdir().unwrap();
         fs::write(dir.path().join("notes"), "mine").unwrap();
-        let held = Held::take(dir.path()).unwrap();
+        let held = FolderLock::take(dir.path()).unwrap();
         held.exchange(vec![], &set("1", &["a", "b", "c"])).unwrap();
         dir
     }
@@ -265,7 +265,7 @@ mod tests {
         // Four files are written, the plan is renamed, three files go and three come.
         for steps in 0..=11 {
             let dir = first();
-            let held = Held::take(dir.path()).unwrap();
+            let held = FolderLock::take(dir.path()).unwrap();
             let work = |name: &str| dir.path().join(WORK).join(name);
             fs::create_dir_all(work("new")).unwrap();
             fs::create_dir_all(work("old")).unwrap();
@@ -307,7 +307,7 @@ mod tests {
             // Beside the file of the user.
             let seen = files(dir.path());
             assert!(runs(&seen).len() <= 2, "{steps}: {seen:?}");
-            drop(Held::take(dir.path()).unwrap());
+            drop(FolderLock::take(dir.path()).unwrap());
             let settled = files(dir.path());
             let mut expected: Files = if steps >= 5 {
                 decided += 1;
@@ -326,7 +326,7 @@ mod tests {
     fn what_can_not_be_done_whole_is_not_done() {
         let dir = first();
         let before = files(dir.path());
-        let held = Held::take(dir.path()).unwrap();
+        let held = FolderLock::take(dir.path()).unwrap();
         // A file that must stay.
         let error = held.exchange(gone(), &set("2", &["a", "notes"]));
         assert_eq!(error.unwrap_err().kind(), ErrorKind::AlreadyExists);
@@ -348,7 +348,7 @@ mod tests {
         fs::create_dir_all(folder.join(WORK)).unwrap();
         let plan = r#"{"gone": ["../notes"], "new": []}"#;
         fs::write(folder.join(WORK).join(PLAN), plan).unwrap();
-        let error = Held::take(&folder).err().expect("it is refused");
+        let error = FolderLock::take(&folder).err().expect("it is refused");
         assert_eq!(error.kind(), ErrorKind::InvalidData);
         assert!(dir.path().join("notes").exists());
     }
@@ -366,7 +366,7 @@ mod tests {
                 let dir = dir.path();
                 scope.spawn(move || {
                     for _ in 0..30 {
-                        let held = Held::take(dir).unwrap();
+                        let held = FolderLock::take(dir).unwrap();
                         let there = files(dir);
                         let mut runs: Vec<&String> = there.values().collect();
                         runs.dedup();

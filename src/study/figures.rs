@@ -19,8 +19,8 @@ pub(crate) mod times;
 pub(crate) mod transaction;
 pub(crate) mod workload;
 
+pub(crate) use table::{Aggregation, Parts};
 pub use table::{Kind, Row};
-pub(crate) use table::{Over, Parts};
 use table::{Subject, Table};
 
 use std::sync::LazyLock;

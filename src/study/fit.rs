@@ -16,7 +16,7 @@ use crate::metrics::{Metric, Unit, find_metric};
 use crate::progress::Progress;
 use crate::run::Options;
 use crate::trial::Trials;
-use crate::validation::{Comparison, Known};
+use crate::validation::{Comparison, KnownAnswer};
 use clock::Duration;
 use model::{Model, Set};
 use schemars::JsonSchema;
@@ -34,7 +34,7 @@ const USUAL_TRIES: u64 = 60;
 #[derive(Clone, PartialEq, Debug)]
 pub struct Target {
     /// The figure.
-    pub known: Known,
+    pub known: KnownAnswer,
     /// The part of the run that it is about, such as an outage, as `run.warmup` and `run.duration`; otherwise those of
     /// the model.
     pub during: Option<(String, String)>,
@@ -55,7 +55,7 @@ pub struct FitPlan {
 
 /// A value that was found.
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
-pub struct Found {
+pub struct FittedValue {
     /// Where it stands in the model.
     pub path: String,
     /// The value with the best agreement.
@@ -79,7 +79,7 @@ pub struct Fit {
     /// The replications of each run.
     pub replications: u32,
     /// The values, in the order of the plan.
-    pub found: Vec<Found>,
+    pub found: Vec<FittedValue>,
     /// The figures of the best model beside the measured ones: those that were fitted, then those held back.
     pub comparisons: Vec<Comparison>,
     /// The number of models that were tried.

@@ -7,7 +7,7 @@
 use crate::StudyError;
 use crate::capacity::Capacity;
 use crate::compare::Comparison;
-use crate::exchange::Held;
+use crate::exchange::FolderLock;
 use crate::hash::sha256;
 use crate::ours::Kind;
 use crate::record::{Causes, RunRecord, Series, Topology};
@@ -201,9 +201,9 @@ fn steadily<T>(folder: &Path, read: impl Fn() -> Result<T, StudyError>) -> Resul
     const TRIES: u32 = 5;
     let changed = || fs::metadata(folder).and_then(|meta| meta.modified()).ok();
     for _ in 1..TRIES {
-        if Held::is_wanted(folder)
-            && let Err(error) = Held::take(folder)
-            && Held::is_half_done(folder)
+        if FolderLock::is_wanted(folder)
+            && let Err(error) = FolderLock::take(folder)
+            && FolderLock::is_half_done(folder)
         {
             return Err(StudyError::Folder {
                 path: folder.to_owned(),

@@ -39,7 +39,7 @@ pub enum Kind {
 
 /// The result of a command in a folder.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Left {
+pub(crate) struct ResultFiles {
     pub(crate) kind: Kind,
     /// The model files, or the experiment, by the given paths; empty if they were not recorded.
     pub(crate) from: Vec<String>,
@@ -215,12 +215,12 @@ fn replace_hash(bytes: &mut [u8], old: &str, new: &str) {
 }
 
 /// The results in a folder, each kind once.
-pub(crate) fn left(folder: &Path) -> Vec<Left> {
+pub(crate) fn left(folder: &Path) -> Vec<ResultFiles> {
     let kinds = Kind::ALL.into_iter();
     kinds.filter_map(|kind| left_of(folder, kind)).collect()
 }
 
-fn left_of(folder: &Path, kind: Kind) -> Option<Left> {
+fn left_of(folder: &Path, kind: Kind) -> Option<ResultFiles> {
     #[derive(Deserialize)]
     struct Listing {
         folder: Option<List>,
@@ -246,7 +246,7 @@ fn left_of(folder: &Path, kind: Kind) -> Option<Left> {
         is_file && fs::read(path).is_ok_and(|bytes| sha256(&bytes) == *known)
     };
     let names: Vec<&String> = names.collect();
-    Some(Left {
+    Some(ResultFiles {
         kind,
         from: list.from.clone(),
         intact: names.iter().copied().filter(is_intact).cloned().collect(),
@@ -255,7 +255,7 @@ fn left_of(folder: &Path, kind: Kind) -> Option<Left> {
 }
 
 /// A result of format 1. Files that were changed after its last file belong to the user.
-fn before_lists(folder: &Path, kind: Kind, value: &Value) -> Option<Left> {
+fn before_lists(folder: &Path, kind: Kind, value: &Value) -> Option<ResultFiles> {
     let from: Vec<String> = match kind {
         Kind::Run => {
             value.get("fingerprint")?;
@@ -293,7 +293,7 @@ fn before_lists(folder: &Path, kind: Kind, value: &Value) -> Option<Left> {
         let copy = *name != "model.yaml" || is_copy(folder, &from);
         later.is_some_and(|later| later < MOMENTS) && copy
     };
-    Some(Left {
+    Some(ResultFiles {
         kind,
         intact: names.iter().filter(is_intact).cloned().collect(),
         names,
@@ -327,7 +327,7 @@ fn json(path: &Path) -> Option<Value> {
 /// The first of these files that exists, was not written by stormglass, and differs from the new content.
 pub(crate) fn in_the_way<'n>(
     folder: &Path,
-    ours: &[Left],
+    ours: &[ResultFiles],
     coming: impl IntoIterator<Item = (&'n str, Option<&'n [u8]>)>,
 ) -> Option<String> {
     let is_ours = |name: &str| {

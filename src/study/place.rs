@@ -5,9 +5,9 @@
 //! free one (`NAME-2`, …) if the default one has the results of another model.
 
 use crate::StudyError;
-use crate::exchange::{Held, is_there};
-use crate::ours::{Kind, Left, in_the_way, left, list};
-use crate::signed::Remark;
+use crate::exchange::{FolderLock, is_there};
+use crate::ours::{Kind, ResultFiles, in_the_way, left, list};
+use crate::signed::CommentSyntax;
 use crate::sweep::file_of_shard;
 use std::fs;
 use std::io::ErrorKind;
@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 /// What a command will write into a folder.
 #[derive(Clone, Debug)]
-pub struct Leaving {
+pub struct PlannedOutput {
     /// The kind of result.
     pub kind: Kind,
     /// The model files, or the experiment, by the paths that the user gave.
@@ -28,7 +28,7 @@ pub struct Leaving {
 #[derive(Clone, Debug)]
 pub struct Place {
     folder: PathBuf,
-    leaving: Leaving,
+    leaving: PlannedOutput,
     /// Whether the user has named this folder.
     pub is_named: bool,
     /// A message for the user before the command runs.
@@ -37,7 +37,7 @@ pub struct Place {
 
 /// What was written, and where.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Kept {
+pub struct WrittenFiles {
     /// The folder.
     pub folder: PathBuf,
     /// The names of the files.
@@ -52,7 +52,7 @@ impl Place {
     /// # Errors
     /// [`StudyError::NotOurs`] where a file of the user would be replaced, [`StudyError::Output`] where
     /// nothing can be written.
-    pub fn named(folder: &Path, leaving: Leaving) -> Result<Self, StudyError> {
+    pub fn named(folder: &Path, leaving: PlannedOutput) -> Result<Self, StudyError> {
         let there = left(folder);
         if let Some(name) = blocked(folder, &there, &leaving) {
             let path = folder.join(name);
@@ -80,14 +80,14 @@ impl Place {
     ///
     /// # Errors
     /// [`StudyError::Output`] where nothing can be written.
-    pub fn usual(folder: &Path, leaving: Leaving) -> Result<Self, StudyError> {
+    pub fn usual(folder: &Path, leaving: PlannedOutput) -> Result<Self, StudyError> {
         let place = Self::found(folder, leaving);
         try_to_write(&place.folder)?;
         Ok(place)
     }
 
     /// [`usual`](Self::usual), without checking whether it can be written.
-    pub fn found(folder: &Path, leaving: Leaving) -> Self {
+    pub fn found(folder: &Path, leaving: PlannedOutput) -> Self {
         let mut why = None;
         let mut number = 1;
         loop {
@@ -116,14 +116,14 @@ impl Place {
     ///
     /// # Errors
     /// [`StudyError::Output`] where they cannot be written. The folder is then unchanged.
-    pub fn keep(&self, mut files: Vec<(String, Vec<u8>)>) -> Result<Kept, StudyError> {
+    pub fn keep(&self, mut files: Vec<(String, Vec<u8>)>) -> Result<WrittenFiles, StudyError> {
         let names = files.iter().map(|(name, _)| name.clone()).collect();
         let mut moved = None;
         let mut number = 1;
         loop {
             let folder = numbered(&self.folder, number);
             let Some(name) = self.keep_in(&folder, &mut files)? else {
-                return Ok(Kept {
+                return Ok(WrittenFiles {
                     folder,
                     names,
                     moved,
@@ -147,22 +147,23 @@ impl Place {
     ) -> Result<Option<String>, StudyError> {
         let failed = |error| StudyError::output(folder, error);
         fs::create_dir_all(folder).map_err(failed)?;
-        let held = Held::take(folder).map_err(failed)?;
+        let held = FolderLock::take(folder).map_err(failed)?;
         let there = left(folder);
         let coming = files.iter().map(|(name, bytes)| (&**name, Some(&**bytes)));
         if let Some(name) = in_the_way(folder, &there, coming) {
             return Ok(Some(name));
         }
         let is_coming = |name: &String| files.iter().any(|(new, _)| new == name);
-        let goes =
-            |left: &&Left| left.kind == self.leaving.kind || left.names.iter().any(is_coming);
+        let goes = |left: &&ResultFiles| {
+            left.kind == self.leaving.kind || left.names.iter().any(is_coming)
+        };
         let mut gone: Vec<String> = there
             .iter()
             .filter(goes)
             .flat_map(|left| left.intact.iter().cloned())
             .collect();
         let report = fs::read(folder.join("report.html"));
-        if report.is_ok_and(|text| Remark::Html.is_on(&text)) {
+        if report.is_ok_and(|text| CommentSyntax::Html.is_on(&text)) {
             gone.push("report.html".to_owned());
         }
         // A model that is run into its own folder is not a copy, and stays.
@@ -201,7 +202,7 @@ fn numbered(folder: &Path, number: u32) -> PathBuf {
 }
 
 /// A file of the user that would be replaced by one that is always written.
-fn blocked(folder: &Path, there: &[Left], leaving: &Leaving) -> Option<String> {
+fn blocked(folder: &Path, there: &[ResultFiles], leaving: &PlannedOutput) -> Option<String> {
     let coming = leaving.kind.always().iter().map(|name| {
         let model = leaving.model.as_ref().filter(|_| *name == "model.yaml");
         (*name, model.map(|text| text.as_bytes()))
@@ -210,13 +211,13 @@ fn blocked(folder: &Path, there: &[Left], leaving: &Leaving) -> Option<String> {
 }
 
 /// Whether a result of another kind must be removed because both have files of the same name.
-fn is_displaced(left: &Left, by: Kind) -> bool {
+fn is_displaced(left: &ResultFiles, by: Kind) -> bool {
     let mut always = by.always().iter();
     left.kind != by && always.any(|name| left.names.iter().any(|own| own == name))
 }
 
 /// Why the default folder is not used.
-fn taken(folder: &Path, leaving: &Leaving) -> Option<String> {
+fn taken(folder: &Path, leaving: &PlannedOutput) -> Option<String> {
     let there = left(folder);
     let shown = folder.display();
     if let Some(name) = blocked(folder, &there, leaving) {
@@ -252,7 +253,7 @@ fn try_to_write(folder: &Path) -> Result<(), StudyError> {
             .ancestors()
             .take_while(|path| !path.as_os_str().is_empty() && path.symlink_metadata().is_err());
         let missing: Vec<&Path> = missing.collect();
-        let written = fs::create_dir_all(folder).and_then(|()| Held::take(folder).map(drop));
+        let written = fs::create_dir_all(folder).and_then(|()| FolderLock::take(folder).map(drop));
         for made in missing {
             // It stays if another process has written into it.
             let _ = fs::remove_dir(made);

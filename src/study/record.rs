@@ -10,7 +10,7 @@ mod series;
 mod topology;
 mod usage;
 
-pub use causes::{Cause, CauseCount, Causes, DueKind, DueTo, What};
+pub use causes::{Cause, CauseCount, CauseKind, Causes, DueKind, DueTo};
 pub use entry::{Entry, Value};
 pub use objectives::{Budget, Objective};
 pub use series::{
@@ -28,7 +28,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 /// A word in results, such as `timeout`.
-pub type Word = Cow<'static, str>;
+pub type Keyword = Cow<'static, str>;
 
 /// A figure over replications: its mean and 95 % interval (absent with one replication).
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
@@ -204,7 +204,7 @@ impl RunRecord {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct WithinRunRecord {
     /// `batch_means`: from the variation of the figure between parts of the run.
-    pub method: Word,
+    pub method: Keyword,
     /// The number of parts.
     pub batches: u32,
     /// Simulated seconds of each part.

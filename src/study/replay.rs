@@ -47,7 +47,7 @@ pub fn replay(model: &Model, replication: u32, until: u64, progress: &Progress) 
     progress.expect(model.run.duration);
     let names = world.edges().iter();
     let names = names.map(|edge| format!("{}->{}", edge.caller, edge.target));
-    let mut last = Last {
+    let mut last = RecentFacts {
         model,
         edges: names.collect(),
         transactions: world
@@ -85,7 +85,7 @@ pub fn replay(model: &Model, replication: u32, until: u64, progress: &Progress) 
 }
 
 /// Keeps the last facts.
-struct Last<'a> {
+struct RecentFacts<'a> {
     model: &'a Model,
     edges: Vec<String>,
     transactions: Vec<String>,
@@ -94,7 +94,7 @@ struct Last<'a> {
     told: Instant,
 }
 
-impl Last<'_> {
+impl RecentFacts<'_> {
     fn note(&mut self, now: Instant, what: String) {
         if self.facts.len() == MOST_FACTS {
             self.facts.pop_front();
@@ -113,7 +113,7 @@ impl Last<'_> {
     }
 }
 
-impl Observer for Last<'_> {
+impl Observer for RecentFacts<'_> {
     fn tick(&mut self, now: Instant, _: &mut Counters) -> Tick {
         self.progress.advance(now.since(self.told));
         self.told = now;

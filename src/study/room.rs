@@ -15,11 +15,11 @@ static ROOM: Condvar = Condvar::new();
 
 /// The share of one replication. Must be dropped after its world.
 #[derive(Debug, Default)]
-pub(crate) struct Room {
+pub(crate) struct InFlightShare {
     is_large: Arc<AtomicBool>,
 }
 
-impl Room {
+impl InFlightShare {
     /// Makes a world wait before it exceeds its share.
     pub(crate) fn bound(&self, world: &mut World, limits: &Limits) {
         let threads = rayon::current_num_threads();
@@ -41,7 +41,7 @@ fn wait_for_room() {
     *large = true;
 }
 
-impl Drop for Room {
+impl Drop for InFlightShare {
     fn drop(&mut self) {
         if self.is_large.load(Relaxed) {
             *LARGE.lock().unwrap_or_else(PoisonError::into_inner) = false;

@@ -15,7 +15,7 @@ use crate::plan::Plan;
 use crate::progress::Progress;
 use crate::record::{Estimate, MetricRecord, RunRecord, Violation};
 use crate::recorder::Recorder;
-use crate::room::Room;
+use crate::room::InFlightShare;
 use crate::stopwatch::Stopwatch;
 use crate::topology::topology;
 use crate::within_run::{is_steady, warnings as too_short, within_run};
@@ -208,7 +208,7 @@ impl<'a> Study<'a> {
         if self.progress.is_stopped() {
             return None;
         }
-        let room = Room::default();
+        let room = InFlightShare::default();
         let mut world = World::new(self.model, self.seed, number);
         room.bound(&mut world, &self.options.limits);
         self.layout.get_or_init(|| Layout::of(self.model, &world));

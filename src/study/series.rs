@@ -6,7 +6,7 @@ use crate::figures::queue::QueueTotals;
 use crate::figures::service::{Capacity, Places, ServiceTotals};
 use crate::figures::times::millis;
 use crate::record::{
-    EdgeSeries, FaultSpan, QueueSeries, Series, ServiceSeries, UNANSWERED, Word, WorkloadSeries,
+    EdgeSeries, FaultSpan, Keyword, QueueSeries, Series, ServiceSeries, UNANSWERED, WorkloadSeries,
 };
 use crate::windows::{EdgeWindow, P99, WorkloadWindow};
 use clock::Instant;
@@ -131,7 +131,7 @@ fn workload_series(rows: &[WorkloadWindow], seconds: &[f64]) -> WorkloadSeries {
     });
     let kinds = Outcome::FAILURES.into_iter();
     let occurred = kinds.filter(|kind| rows.iter().any(|row| row.ended[*kind as usize] > 0));
-    let mut failed: BTreeMap<Word, Vec<f64>> = occurred
+    let mut failed: BTreeMap<Keyword, Vec<f64>> = occurred
         .map(|kind| (kind.name().into(), rates(&|row| row.ended[kind as usize])))
         .collect();
     if rows.iter().any(|row| row.unanswered > 0) {

@@ -13,14 +13,14 @@ const WORDS: &str = "written by stormglass, sha256 of all above:";
 
 /// The syntax of the signature in a file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Remark {
+pub enum CommentSyntax {
     /// `<!-- … -->`
     Html,
     /// `.\" …`
     Roff,
 }
 
-impl Remark {
+impl CommentSyntax {
     fn ends(self) -> (&'static str, &'static str) {
         match self {
             Self::Html => ("<!-- ", " -->\n"),
@@ -71,7 +71,7 @@ impl Remark {
 pub fn write_signed(
     folder: &Path,
     files: &[(String, Vec<u8>)],
-    remark: Remark,
+    remark: CommentSyntax,
 ) -> Result<Vec<PathBuf>, StudyError> {
     for (name, _) in files {
         let path = folder.join(name);
@@ -98,8 +98,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("a.html");
         let write = |text: &str| {
-            let files = [("a.html".to_owned(), Remark::Html.sign(text.into()))];
-            write_signed(dir.path(), &files, Remark::Html)
+            let files = [("a.html".to_owned(), CommentSyntax::Html.sign(text.into()))];
+            write_signed(dir.path(), &files, CommentSyntax::Html)
         };
         write("one").unwrap();
         write("two").unwrap();
@@ -123,8 +123,8 @@ mod tests {
     #[test]
     fn files_from_before_there_were_signatures_are_known() {
         let old = "<!DOCTYPE html><head><meta name=\"generator\" content=\"stormglass 0.1.0\">";
-        assert!(Remark::Html.is_on(old.as_bytes()));
-        assert!(Remark::Roff.is_on(b".ie 1\n.TH stormglass-run 1\n"));
-        assert!(!Remark::Roff.is_on(b".TH ls 1\n"));
+        assert!(CommentSyntax::Html.is_on(old.as_bytes()));
+        assert!(CommentSyntax::Roff.is_on(b".ie 1\n.TH stormglass-run 1\n"));
+        assert!(!CommentSyntax::Roff.is_on(b".TH ls 1\n"));
     }
 }

@@ -24,7 +24,7 @@ mod words;
 pub(crate) use store::file_of_shard;
 
 pub use cell::{CellResult, Figure, Method};
-pub use engine::{Swept, sweep};
+pub use engine::{SweepResults, sweep};
 pub use forecast::{Forecast, forecast};
 pub use manifest::{manifest, manifest_schema};
 pub use merge::{MergeError, merge};

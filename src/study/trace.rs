@@ -16,7 +16,7 @@ use crate::progress::Progress;
 use crate::run::{Options, Study};
 use clock::{Duration, Instant};
 use cluster::{Counters, Ended, Observer, Reason, SpanFact, Tick, World};
-use follow::Follow;
+use follow::Tracer;
 use model::{Model, Warmup};
 use pick::{Pick, Request};
 use record::Traces;
@@ -73,7 +73,7 @@ pub fn trace(
         limits: usual.limits,
         progress,
     };
-    let first = First {
+    let first = RequestEnds {
         pick: Pick::new(options.slowest, options.failed),
         workloads: model.workloads.len(),
         only,
@@ -86,7 +86,7 @@ pub fn trace(
         unreachable!("it is handed back as it was given");
     };
     let chosen = first.pick.chosen();
-    let follow = |world: &World| Pass::Second(Follow::new(model, world.edges(), &chosen));
+    let follow = |world: &World| Pass::Second(Tracer::new(model, world.edges(), &chosen));
     let (again, pass) = replication.run(follow)?;
     let Pass::Second(follow) = pass else {
         unreachable!("as above");
@@ -163,12 +163,12 @@ struct Listener<'a> {
 // Only one exists at a time.
 #[allow(clippy::large_enum_variant)]
 enum Pass<'a> {
-    First(First),
-    Second(Follow<'a>),
+    First(RequestEnds),
+    Second(Tracer<'a>),
 }
 
 /// Records the ends of requests.
-struct First {
+struct RequestEnds {
     pick: Pick,
     /// The number of workloads, whose edges come first.
     workloads: usize,
@@ -181,7 +181,7 @@ struct First {
     calls: Vec<Option<Request>>,
 }
 
-impl First {
+impl RequestEnds {
     fn hear(&mut self, now: Instant, fact: SpanFact) {
         match fact {
             SpanFact::CallBegins { call, by, edge, .. } => {

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 /// A figure whose correct value is known.
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
-pub struct Known {
+pub struct KnownAnswer {
     /// The source's kind: `closed form`, `server`, ….
     pub group: String,
     /// A description of the figure.
@@ -29,7 +29,7 @@ pub struct Known {
 pub struct Comparison {
     /// The correct value.
     #[serde(flatten)]
-    pub known: Known,
+    pub known: KnownAnswer,
     /// The mean over replications; `None` if nothing was measured.
     pub simulated: Option<f64>,
     /// Half of its 95 % interval.
@@ -38,7 +38,7 @@ pub struct Comparison {
     pub unit: Unit,
 }
 
-impl Known {
+impl KnownAnswer {
     /// Compares it with the figure of a run; `None` if the run has no such metric.
     pub fn beside(self, record: &RunRecord) -> Option<Comparison> {
         let metric = record.metrics.get(&self.metric)?;
@@ -86,7 +86,7 @@ mod tests {
 
     fn comparison(expected: f64, spread: f64, simulated: Option<f64>) -> Comparison {
         Comparison {
-            known: Known {
+            known: KnownAnswer {
                 group: "server".into(),
                 what: "a figure".into(),
                 metric: "users.latency.mean".into(),

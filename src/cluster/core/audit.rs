@@ -23,7 +23,7 @@ impl Core {
         if !is_at_rest {
             return None;
         }
-        let mut books = Books {
+        let mut audit = Audit {
             core: self,
             knows,
             tasks: live(&self.tasks),
@@ -31,17 +31,17 @@ impl Core {
             forks: live(&self.forks),
             wrong: Vec::new(),
         };
-        books.check_slabs();
-        books.check_calls();
-        books.check_tasks();
-        books.check_families();
-        books.check_instances();
-        books.check_guards();
-        let tasks = books.live_tasks();
-        books.wrong.extend(self.audit_pools(&tasks));
-        books.wrong.extend(self.audit_misses(&tasks));
-        books.wrong.extend(self.audit_orders());
-        Some(books.wrong)
+        audit.check_slabs();
+        audit.check_calls();
+        audit.check_tasks();
+        audit.check_families();
+        audit.check_instances();
+        audit.check_guards();
+        let tasks = audit.live_tasks();
+        audit.wrong.extend(self.audit_pools(&tasks));
+        audit.wrong.extend(self.audit_misses(&tasks));
+        audit.wrong.extend(self.audit_orders());
+        Some(audit.wrong)
     }
 }
 
@@ -56,7 +56,7 @@ fn live<K: Copy + From<u32> + Into<u32>, V>(slab: &Slab<K, V>) -> Option<Vec<boo
     Some(live)
 }
 
-struct Books<'a> {
+struct Audit<'a> {
     core: &'a Core,
     knows: &'a dyn Fn(StepId) -> bool,
     tasks: Option<Vec<bool>>,
@@ -67,14 +67,14 @@ struct Books<'a> {
 
 /// Records an error if a condition does not hold.
 macro_rules! expect {
-    ($books:ident, $holds:expr, $($what:tt)*) => {
+    ($audit:ident, $holds:expr, $($what:tt)*) => {
         if !$holds {
-            $books.wrong.push(format!($($what)*));
+            $audit.wrong.push(format!($($what)*));
         }
     };
 }
 
-impl Books<'_> {
+impl Audit<'_> {
     fn check_slabs(&mut self) {
         expect!(self, self.tasks.is_some(), "a task was freed twice");
         expect!(self, self.calls.is_some(), "a call was freed twice");

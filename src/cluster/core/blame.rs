@@ -11,7 +11,7 @@ mod unanswered;
 mod waits;
 mod why;
 
-use crate::cause::{ChainId, Chains, Link, Why};
+use crate::cause::{ChainId, Chains, Link, RootCause};
 use crate::core::Core;
 use crate::core::decision::PolicyEvent;
 use crate::core::id::{CallId, ChannelId, InstanceId, TaskId};
@@ -25,17 +25,17 @@ use samples::Samples;
 pub(crate) struct Blame {
     pub(crate) chains: Chains,
     /// By slot of a task: why it has failed.
-    tasks: Vec<Noted>,
+    tasks: Vec<SlotRecord>,
     /// By slot of a root task: why its answer will be degraded.
-    degraded: Vec<Noted>,
+    degraded: Vec<SlotRecord>,
     /// By slot of a call: why its last attempt has failed, or was given up.
-    calls: Vec<Noted>,
+    calls: Vec<SlotRecord>,
     /// By channel: why the last attempt has failed.
     channels: Vec<ChainId>,
     /// By instance: the last fault that took it down.
     crashed_by: Vec<u32>,
     /// By instance that is up: the cause and the end of its last downtime.
-    was_down_by: Vec<(Why, Instant)>,
+    was_down_by: Vec<(RootCause, Instant)>,
     samples: Samples,
     /// The nesting depth of the tasks that are being inspected.
     depth: u32,
@@ -44,12 +44,12 @@ pub(crate) struct Blame {
 /// A record about a slot. The key tells whether it belongs to the slot's current owner, so that nothing has to
 /// be cleared.
 #[derive(Clone, Copy, Debug)]
-struct Noted {
+struct SlotRecord {
     key: u64,
     chain: ChainId,
 }
 
-impl Default for Noted {
+impl Default for SlotRecord {
     fn default() -> Self {
         Self {
             key: 0,
@@ -68,7 +68,7 @@ fn set<T: Clone>(list: &mut Vec<T>, slot: impl Into<u32>, value: T, none: T) {
 }
 
 /// The record of a slot, if its owner has this key.
-fn noted(list: &[Noted], slot: usize, key: u64) -> ChainId {
+fn noted(list: &[SlotRecord], slot: usize, key: u64) -> ChainId {
     match list.get(slot) {
         Some(noted) if noted.key == key => noted.chain,
         _ => ChainId::EMPTY,
@@ -95,7 +95,12 @@ impl Blame {
 
     fn note_task(&mut self, core: &Core, id: TaskId, chain: ChainId) {
         let key = core.tasks[id].key;
-        set(&mut self.tasks, id, Noted { key, chain }, Noted::default());
+        set(
+            &mut self.tasks,
+            id,
+            SlotRecord { key, chain },
+            SlotRecord::default(),
+        );
     }
 
     fn note_call(&mut self, core: &Core, call: CallId, chain: ChainId) {
@@ -103,8 +108,8 @@ impl Blame {
         set(
             &mut self.calls,
             call,
-            Noted { key, chain },
-            Noted::default(),
+            SlotRecord { key, chain },
+            SlotRecord::default(),
         );
     }
 }
@@ -151,7 +156,11 @@ impl Core {
 
     /// An instance refuses a request: its queue is full, the request has waited too long, or admission control
     /// refuses it.
-    pub(crate) fn blame_refusal(&mut self, id: TaskId, reason: impl FnOnce(u32, Why) -> Link) {
+    pub(crate) fn blame_refusal(
+        &mut self,
+        id: TaskId,
+        reason: impl FnOnce(u32, RootCause) -> Link,
+    ) {
         self.note(|blame, core| {
             let instance = core.tasks[id].instance;
             let service = core.instances[instance].service;
@@ -235,10 +244,10 @@ impl Core {
             let detector = peers.detector.as_ref();
             // Only failures make a caller exclude instances that are up.
             let (why, before) = match blame.why_down_at(core, peers.service) {
-                Why::Nothing if detector.is_some_and(|detector| detector.ejected() > 0) => {
-                    (Why::Nothing, blame.of_channel(record.channel))
+                RootCause::Nothing if detector.is_some_and(|detector| detector.ejected() > 0) => {
+                    (RootCause::Nothing, blame.of_channel(record.channel))
                 }
-                Why::Nothing => (blame.why_unknown(core, peers.service), ChainId::EMPTY),
+                RootCause::Nothing => (blame.why_unknown(core, peers.service), ChainId::EMPTY),
                 why => (why, ChainId::EMPTY),
             };
             let chain = blame.chains.push(Link::NoInstance { edge, why }, before);
@@ -270,7 +279,7 @@ impl Core {
             let chain = blame.of_task(core, root);
             let links = blame.chains.links(chain);
             let fault = links.filter_map(|link| match link.why() {
-                Why::Fault(fault) => Some(fault),
+                RootCause::Fault(fault) => Some(fault),
                 _ => None,
             });
             if let Some(fault) = fault.last() {
@@ -284,7 +293,7 @@ impl Core {
     pub(crate) fn blame_ready(&mut self, instance: InstanceId) {
         self.note(|blame, core| {
             let why = blame.why_down(core, instance);
-            let none = (Why::Nothing, Instant::ZERO);
+            let none = (RootCause::Nothing, Instant::ZERO);
             set(&mut blame.was_down_by, instance, (why, core.now), none);
             set(&mut blame.crashed_by, instance, NONE, NONE);
         });
@@ -387,7 +396,7 @@ impl Core {
             }
             let instance = core.tasks[record.parent].instance;
             let why = core.worse_edition(instance);
-            if why != Why::Nothing {
+            if why != RootCause::Nothing {
                 let service = core.instances[instance].service;
                 chain = blame.chains.push(Link::Changed { service, why }, chain);
             }

@@ -5,7 +5,7 @@ use super::id::TaskId;
 use super::program::{Op, Pc};
 use super::state::{Doing, Fork, Task};
 use super::{Core, Todo};
-use crate::span::{Below, SpanFact};
+use crate::span::{BranchKind, SpanFact};
 use engine::Keyed;
 use policy::Outcome;
 
@@ -21,7 +21,7 @@ impl Core {
                 let fact = SpanFact::Branches {
                     task: branch,
                     by: id,
-                    what: Below::Branch(number as u32),
+                    what: BranchKind::Branch(number as u32),
                 };
                 self.observer.span(fact);
             }
@@ -31,11 +31,11 @@ impl Core {
 
     /// Runs the rounds of a body one after the other, each as a task of its own.
     pub(super) fn repeat(&mut self, id: TaskId, times: u32, body: Pc) {
-        self.run_below(id, times, body, Below::Repeat);
+        self.run_below(id, times, body, BranchKind::Repeat);
     }
 
     /// Runs a body so many times by a task below `id`, which waits for it.
-    pub(super) fn run_below(&mut self, id: TaskId, times: u32, body: Pc, what: Below) {
+    pub(super) fn run_below(&mut self, id: TaskId, times: u32, body: Pc, what: BranchKind) {
         self.wait_for_branches(id, 1, 1, times);
         let task = self.branch(id, body, 0);
         if self.observer.details {

@@ -19,7 +19,7 @@ const LOOKUP: u64 = 0x6c6f_6f6b_7570_0000;
 pub(crate) struct Caches {
     steps: Vec<Kind>,
     /// By step × instances + instance.
-    held: Vec<Held>,
+    held: Vec<Contents>,
     instances: usize,
 }
 
@@ -33,7 +33,7 @@ struct Kind {
 
 /// The result of a lookup.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Found {
+pub(super) enum Lookup {
     Hit,
     /// A hit, the first since the entry has expired: it is to be refreshed.
     Expired,
@@ -54,7 +54,7 @@ enum Content {
 
 /// What one cache holds.
 #[derive(Debug, Default)]
-struct Held {
+struct Contents {
     /// Lookups since the start.
     lookups: u32,
     entries: BTreeMap<u32, Entry>,
@@ -91,7 +91,7 @@ impl Caches {
         });
         let steps: Vec<_> = steps.collect();
         let mut held = Vec::new();
-        held.resize_with(steps.len() * instances, Held::default);
+        held.resize_with(steps.len() * instances, Contents::default);
         Self {
             steps,
             held,
@@ -117,7 +117,7 @@ impl Caches {
         instance: InstanceId,
         bits: u64,
         origin: Origin,
-    ) -> Found {
+    ) -> Lookup {
         let key = self.key(step, bits, origin);
         let held = &mut self.held[step as usize * self.instances + instance.index()];
         if let Content::HitRatio { ratio, warm_after } = self.steps[step as usize].content {
@@ -127,7 +127,7 @@ impl Caches {
                 after => (f64::from(held.lookups - 1) / f64::from(after)).min(1.0),
             };
             let is_hit = Keyed::new(bits).unit() < ratio * warm;
-            return if is_hit { Found::Hit } else { Found::Miss };
+            return if is_hit { Lookup::Hit } else { Lookup::Miss };
         }
         held.find(now, key, self.steps[step as usize].grace)
     }
@@ -170,28 +170,28 @@ impl Caches {
     /// Empties the caches of an instance.
     pub(crate) fn forget(&mut self, instance: InstanceId) {
         for step in 0..self.steps.len() {
-            self.held[step * self.instances + instance.index()] = Held::default();
+            self.held[step * self.instances + instance.index()] = Contents::default();
         }
     }
 }
 
-impl Held {
-    fn find(&mut self, now: Instant, key: u32, grace: Duration) -> Found {
+impl Contents {
+    fn find(&mut self, now: Instant, key: u32, grace: Duration) -> Lookup {
         let Some(entry) = self.entries.get_mut(&key) else {
-            return Found::Miss;
+            return Lookup::Miss;
         };
         self.used.remove(&entry.used);
         if now >= entry.until + grace {
             self.entries.remove(&key);
-            return Found::Miss;
+            return Lookup::Miss;
         }
         self.uses += 1;
         entry.used = self.uses;
         self.used.insert(self.uses, key);
         if now >= entry.until && !std::mem::replace(&mut entry.is_refreshed, true) {
-            return Found::Expired;
+            return Lookup::Expired;
         }
-        Found::Hit
+        Lookup::Hit
     }
 
     fn put(&mut self, key: u32, until: Instant, capacity: usize) {
@@ -221,15 +221,15 @@ mod tests {
         Instant::ZERO + Duration::from_secs(seconds)
     }
 
-    impl Held {
+    impl Contents {
         fn has(&mut self, now: Instant, key: u32) -> bool {
-            self.find(now, key, Duration::ZERO) != Found::Miss
+            self.find(now, key, Duration::ZERO) != Lookup::Miss
         }
     }
 
     #[test]
     fn the_least_recently_used_leaves_first() {
-        let mut held = Held::default();
+        let mut held = Contents::default();
         for key in [1, 2] {
             held.put(key, Instant::NEVER, 2);
         }
@@ -241,7 +241,7 @@ mod tests {
 
     #[test]
     fn an_entry_lives_for_its_time_and_is_there_once() {
-        let mut held = Held::default();
+        let mut held = Contents::default();
         held.put(1, at(10), 2);
         assert!(held.has(at(9), 1));
         assert!(!held.has(at(10), 1));
@@ -254,7 +254,7 @@ mod tests {
 
     #[test]
     fn a_cache_of_nothing_keeps_nothing() {
-        let mut held = Held::default();
+        let mut held = Contents::default();
         held.put(1, Instant::NEVER, 0);
         assert!(!held.has(at(0), 1));
     }

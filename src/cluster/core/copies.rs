@@ -36,18 +36,18 @@ struct Copied {
 struct Copy {
     /// When it has all writes so far.
     level_at: Instant,
-    records: OrderedMap<Record, Known>,
+    records: OrderedMap<Record, CopiedRecord>,
 }
 
 /// A record as a copy knows it.
 #[derive(Clone, Debug, Default)]
-struct Known {
+struct CopiedRecord {
     version: u64,
     /// Writes in transit: the version that each makes, when it was made, and when it arrives.
     coming: VecDeque<(u64, Instant, Instant)>,
 }
 
-impl Known {
+impl CopiedRecord {
     fn catch_up(&mut self, now: Instant) {
         while let Some(&(version, _, there)) = self.coming.front()
             && there <= now

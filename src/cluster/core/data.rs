@@ -2,7 +2,7 @@
 //! up entries of caches. None of this takes time; the model adds a `compute` step for its cost.
 
 use super::Core;
-use super::cache::Found;
+use super::cache::Lookup;
 use super::handler::step_key;
 use super::id::TaskId;
 use super::program::Pc;
@@ -78,9 +78,9 @@ impl Core {
         let (instance, origin) = (task.instance, task.origin);
         let look = task.pc;
         let found = self.caches.look(self.now, cache, instance, bits, origin);
-        let is_hit = found != Found::Miss;
+        let is_hit = found != Lookup::Miss;
         task.pc = if is_hit { hit } else { look + 1 };
-        if found == Found::Expired {
+        if found == Lookup::Expired {
             self.refresh(id, cache, look);
         }
         let service = self.instances[instance].service;

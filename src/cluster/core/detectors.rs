@@ -18,11 +18,11 @@ pub(crate) enum Changed {
 /// The detectors of all changes that are being watched.
 #[derive(Debug, Default)]
 pub(crate) struct Detectors {
-    changes: Vec<Watched>,
+    changes: Vec<WatchedChange>,
 }
 
 #[derive(Debug)]
-struct Watched {
+struct WatchedChange {
     change: u32,
     what: Changed,
     watches: Vec<Watch>,
@@ -43,7 +43,7 @@ impl Detectors {
         let watches = signals.iter().map(|&signal| Watch::new(now, signal));
         let watches: Vec<Watch> = watches.collect();
         let intervals = watches.iter().map(Watch::interval).collect();
-        self.changes.push(Watched {
+        self.changes.push(WatchedChange {
             change,
             what,
             watches,

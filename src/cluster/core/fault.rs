@@ -18,7 +18,7 @@ use model::{CrashMode, FaultKind, Model, Occurrence, Place};
 /// A fault while the world runs.
 #[derive(Debug)]
 pub(crate) struct Fault {
-    when: When,
+    when: Schedule,
     pub(crate) kind: FaultKind,
     /// The affected instances, for the kinds that act on instances; for the crash of a leader, the last one
     /// that crashed.
@@ -28,7 +28,7 @@ pub(crate) struct Fault {
 }
 
 #[derive(Debug)]
-enum When {
+enum Schedule {
     Once { at: Instant, until: Instant },
     Renewal { mtbf: Sampler, mttr: Sampler },
 }
@@ -76,7 +76,7 @@ pub(crate) fn faults(
                 "times",
             )),
         });
-    use When::{Once, Renewal};
+    use Schedule::{Once, Renewal};
     faults.collect()
 }
 
@@ -95,8 +95,8 @@ impl Core {
         for number in 0..self.faults.len() {
             let fault = &mut self.faults[number];
             let at = match &fault.when {
-                When::Once { at, .. } => *at,
-                When::Renewal { mtbf, .. } => Instant::ZERO + mtbf.sample(&mut fault.stream),
+                Schedule::Once { at, .. } => *at,
+                Schedule::Renewal { mtbf, .. } => Instant::ZERO + mtbf.sample(&mut fault.stream),
             };
             self.engine.schedule(at, Event::Fault(number as u32));
         }
@@ -109,8 +109,8 @@ impl Core {
         fault.active = !fault.active;
         let active = fault.active;
         let next = match &fault.when {
-            When::Once { until, .. } => active.then_some(*until),
-            When::Renewal { mtbf, mttr } => {
+            Schedule::Once { until, .. } => active.then_some(*until),
+            Schedule::Renewal { mtbf, mttr } => {
                 let time = if active { mttr } else { mtbf }.sample(&mut fault.stream);
                 Some(self.now + time)
             }

@@ -78,7 +78,7 @@ impl Instance {
 
 /// What is stored with requests, by slot, if there are guards.
 #[derive(Debug, Default)]
-pub(crate) struct Held {
+pub(crate) struct HeldRequests {
     /// The permit of an admitted request.
     tokens: Vec<Option<Admitted>>,
     /// The key of the last request that was refused there, and how long its caller should wait. The key tells
@@ -86,7 +86,7 @@ pub(crate) struct Held {
     pushbacks: Vec<(u64, Duration)>,
 }
 
-impl Held {
+impl HeldRequests {
     pub(crate) fn has(&self, root: TaskId) -> bool {
         matches!(self.tokens.get(root.index()), Some(Some(_)))
     }

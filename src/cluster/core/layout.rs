@@ -121,7 +121,7 @@ impl Core {
                     self.channels.push(channel);
                 }
                 if let Caller::Service(s) = caller {
-                    self.memories[s].channels.push(first);
+                    self.callers[s].channels.push(first);
                 }
                 layout.channels.insert(key, first);
                 let places = self.channels[first].pipeline.bulkhead_places();
@@ -184,7 +184,7 @@ impl Core {
                     .push(Peers::new(service as u32, instances, caller));
             }
             if let Caller::Service(s) = caller {
-                self.memories[s].peers.push(first);
+                self.callers[s].peers.push(first);
                 let between = (s as u32, service as u32);
                 self.peers_between.insert(between, first);
             }
@@ -253,7 +253,7 @@ impl Core {
     /// An instance has lost its memory: resets its policies and balancers.
     pub(crate) fn forget(&mut self, id: InstanceId) {
         let instance = &self.instances[id];
-        let memory = &self.memories[instance.service as usize];
+        let memory = &self.callers[instance.service as usize];
         for &first in &memory.channels {
             let channel = &mut self.channels[first + instance.local];
             let service = self.peers[channel.peers].service as usize;

@@ -12,7 +12,7 @@ use super::state::Doing;
 use super::wait_queue::WaitQueue;
 use super::{Core, Todo};
 use crate::events::Job;
-use crate::span::{Below, Cause};
+use crate::span::{BranchKind, Cause};
 use engine::Stamp;
 use policy::Outcome;
 use std::collections::BTreeMap;
@@ -98,7 +98,7 @@ impl Core {
         let Op::Join { body, .. } = self.program.ops[self.tasks[id].pc as usize] else {
             unreachable!("only misses that wait for each other run apart");
         };
-        self.run_below(id, 1, body, Below::Miss);
+        self.run_below(id, 1, body, BranchKind::Miss);
     }
 
     /// The steps of a miss have ended, run by `below` for `first`: all others get the same answer.

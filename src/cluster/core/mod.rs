@@ -73,7 +73,7 @@ use engine::{Engine, Sampler, Stamp, stream_key};
 use event::Event;
 use fault::Fault;
 use forward::Forwarded;
-use guard::{Guard, Held as HeldRequests};
+use guard::{Guard, HeldRequests};
 use in_flight::InFlightAlarm;
 use job::Running;
 use marks::Marks;
@@ -204,7 +204,7 @@ pub(crate) struct Core {
     /// By calling and called service: the peers of the caller's first instance; those of the others follow.
     peers_between: OrderedMap<(u32, u32), PeersId>,
     /// By service: the channels and the peers of its first instance; those of the others follow.
-    memories: Vec<Memory>,
+    callers: Vec<CallerState>,
     pub(crate) edges: Vec<Edge>,
     /// By service: its instance 0.
     pub(crate) first_instances: Vec<InstanceId>,
@@ -212,7 +212,7 @@ pub(crate) struct Core {
 
 /// What the instances of a service use to call others: the numbers of the first instance's.
 #[derive(Clone, Debug, Default)]
-struct Memory {
+struct CallerState {
     channels: Vec<ChannelId>,
     peers: Vec<PeersId>,
 }
@@ -299,7 +299,7 @@ impl Core {
             policies,
             choices: Choice::of(model),
             peers_between: OrderedMap::new(),
-            memories: vec![Memory::default(); model.services.len()],
+            callers: vec![CallerState::default(); model.services.len()],
             edges: Vec::new(),
             first_instances: first_instances(model),
         };

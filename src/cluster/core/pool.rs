@@ -11,7 +11,7 @@ use super::state::{Doing, Instance};
 use super::table::Table;
 use super::wait_queue::WaitQueue;
 use crate::facts::BulkheadFact;
-use crate::span::Below;
+use crate::span::BranchKind;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Stamp, stream_key};
 use model::{Model, PoolOrder};
@@ -140,7 +140,7 @@ impl Core {
         let Op::Hold { body, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only a `hold` takes connections");
         };
-        self.run_below(id, 1, body, Below::Hold);
+        self.run_below(id, 1, body, BranchKind::Hold);
     }
 
     /// Tells what has changed at a pool: connections that are held and tasks that wait, then how many tasks began to

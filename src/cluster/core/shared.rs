@@ -25,7 +25,7 @@ pub(crate) struct Shared {
     /// Whether busy cores are counted, or busy workers as where nothing is shared.
     counts_cores: bool,
     /// As last reported.
-    reported: Use,
+    reported: CoreUsage,
     /// The number of parts in which a core is counted.
     parts: f64,
     /// 1 at the normal speed, 0 while paused.
@@ -43,7 +43,7 @@ pub(crate) struct Shared {
 
 /// How an instance uses its cores, for observers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Use {
+pub(crate) struct CoreUsage {
     /// The cores at work, in the unit of [`Service::core_parts`].
     pub(crate) busy: u32,
     /// Whether there is work, but it is stopped because the quota is used up.
@@ -127,7 +127,7 @@ impl Shared {
             quota: None,
             contention: Contention::default(),
             counts_cores: true,
-            reported: Use::default(),
+            reported: CoreUsage::default(),
             parts: 1.0,
             speed: 1.0,
             attained: 0.0,
@@ -162,9 +162,9 @@ impl Shared {
     }
 
     /// Its current state, and the one that was reported last.
-    pub(crate) fn state(&mut self) -> (Use, Use) {
+    pub(crate) fn state(&mut self) -> (CoreUsage, CoreUsage) {
         let is_used_up = self.quota.as_ref().is_some_and(|quota| quota.is_used_up());
-        let now = Use {
+        let now = CoreUsage {
             busy: self.busy(),
             throttled: is_used_up && self.len() > 0 && self.speed > 0.0,
         };

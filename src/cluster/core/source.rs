@@ -222,7 +222,7 @@ impl RateProcess {
     }
 
     /// The straight piece of the profile that begins at `at`, in the segment of this index.
-    fn piece(&self, index: usize, at: Instant) -> Piece {
+    fn piece(&self, index: usize, at: Instant) -> Ramp {
         let current = self.profile.0[index];
         let next = self
             .profile
@@ -238,13 +238,13 @@ impl RateProcess {
             };
             let slope = (current.rate - before) / current.ramp.as_secs_f64();
             let rate = before + slope * at.since(current.at).as_secs_f64();
-            return Piece {
+            return Ramp {
                 rate,
                 slope,
                 end: ramp_end.min(next),
             };
         }
-        Piece {
+        Ramp {
             rate: current.rate,
             slope: 0.0,
             end: next,
@@ -253,13 +253,13 @@ impl RateProcess {
 }
 
 /// A rate that moves in a straight line; seconds and requests per second.
-struct Piece {
+struct Ramp {
     rate: f64,
     slope: f64,
     end: Instant,
 }
 
-impl Piece {
+impl Ramp {
     /// Requests in the first `time` seconds.
     fn work(&self, time: f64) -> f64 {
         (self.rate + 0.5 * self.slope * time) * time

@@ -25,7 +25,7 @@ pub(crate) struct Stores {
     /// Records that were never written have version 0, and no entry.
     versions: OrderedMap<Record, u64>,
     /// By slot of the handler.
-    seen: Vec<Seen>,
+    seen: Vec<ReadSet>,
     /// What may have to be undone, or may be wrong.
     log: Log,
 }
@@ -90,7 +90,7 @@ struct Entry {
 /// What one handler has read. The next handler in the same slot has another key, and starts anew, so that
 /// nothing has to be cleared.
 #[derive(Debug, Default)]
-struct Seen {
+struct ReadSet {
     by: u64,
     /// By table: a handler has only one key, so a table identifies the record.
     tables: Vec<(u32, u64)>,
@@ -236,7 +236,7 @@ impl Stores {
     fn seen(&mut self, handler: Handler) -> &mut Vec<(u32, u64)> {
         let slot = handler.slot.index();
         if self.seen.len() <= slot {
-            self.seen.resize_with(slot + 1, Seen::default);
+            self.seen.resize_with(slot + 1, ReadSet::default);
         }
         let seen = &mut self.seen[slot];
         if seen.by != handler.key {

@@ -30,7 +30,7 @@ use probe::Probes;
 use protocol::deploy::{Delay, Roll, Rollback, Signal};
 use std::collections::BTreeMap;
 use surge::Update;
-use swap::Fate;
+use swap::InstanceAction;
 use unhealthy::Restarts;
 
 /// All deployments, and all configuration pushes with a rollback.
@@ -39,7 +39,7 @@ pub(crate) struct Deployments {
     /// Deployments in their order, then the pushes of configuration that have a rollback.
     list: Vec<Change>,
     /// By instance: what will happen to it.
-    fates: Vec<Option<Fate>>,
+    actions: Vec<Option<InstanceAction>>,
     /// By instance: whether its readiness probe succeeds; always true without a probe.
     works: Vec<bool>,
     /// By service: whether it has a readiness probe.
@@ -173,7 +173,7 @@ impl Deployments {
                 .collect()
         });
         Self {
-            fates: vec![None; core.instances.len()],
+            actions: vec![None; core.instances.len()],
             restarts: BTreeMap::new(),
             works: vec![true; core.instances.len()],
             probed: model.services.iter().map(is_probed).collect(),
@@ -375,7 +375,7 @@ impl Station for Deployments {
     }
 
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
-        if !self.fates.is_empty() {
+        if !self.actions.is_empty() {
             self.works[id.index()] = !self.is_probed(core, id);
             self.readiness_changed(core, id);
         }
@@ -383,7 +383,7 @@ impl Station for Deployments {
 
     fn started(&mut self, core: &mut Core, id: InstanceId) {
         core.instances[id].is_unhealthy = false;
-        if !self.fates.is_empty() && !self.is_probed(core, id) {
+        if !self.actions.is_empty() && !self.is_probed(core, id) {
             self.readiness(core, id, true);
         }
     }
@@ -396,12 +396,12 @@ impl Deployments {
 
     /// An instance has become ready, or not ready.
     pub(crate) fn readiness(&mut self, core: &mut Core, id: InstanceId, works: bool) {
-        if self.fates.is_empty() {
+        if self.actions.is_empty() {
             return;
         }
         self.works[id.index()] = works;
-        if works && self.fates[id.index()] == Some(Fate::Starts) {
-            self.fates[id.index()] = None;
+        if works && self.actions[id.index()] == Some(InstanceAction::Starts) {
+            self.actions[id.index()] = None;
             self.has_version(core, id);
         }
         self.readiness_changed(core, id);

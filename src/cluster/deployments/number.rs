@@ -3,7 +3,7 @@
 //! An added instance was on standby, and starts with the version of the others. A removed one stops as in a
 //! deployment.
 
-use super::swap::Fate;
+use super::swap::InstanceAction;
 use super::{Deployments, current, others};
 use crate::core::Core;
 use crate::core::id::InstanceId;
@@ -25,7 +25,7 @@ impl Deployments {
     /// stopped.
     pub(super) fn next_beside(&self, core: &Core, service: u32) -> Option<InstanceId> {
         let beside = others(core, service).into_iter();
-        beside.min_by_key(|&id| (self.fate(core, id) != Some(Fate::Down), id))
+        beside.min_by_key(|&id| (self.action(core, id) != Some(InstanceAction::Down), id))
     }
 
     /// Starts an instance beside the others.

@@ -119,7 +119,7 @@ impl Deployments {
 
     fn is_ready(&self, core: &Core, id: InstanceId) -> bool {
         let has_started = core.instances[id].has_started();
-        has_started && self.fates[id.index()].is_none() && self.works[id.index()]
+        has_started && self.actions[id.index()].is_none() && self.works[id.index()]
     }
 
     /// Whether an instance is available: it is ready, and has been for long enough if it is new.

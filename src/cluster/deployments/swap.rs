@@ -18,7 +18,7 @@ const LOOK: Duration = Duration::from_millis(10);
 
 /// What will happen to an instance.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Fate {
+pub(super) enum InstanceAction {
     /// It finishes its requests and stops. Then it starts with the version, or stays down (`None`).
     Leaves {
         version: Option<u32>,
@@ -41,20 +41,20 @@ impl Deployments {
         if !self.discovered[service] {
             self.set_serving(core, id, false);
         }
-        match (self.fate(core, id), version) {
-            (Some(Fate::Down), None) => {}
-            (Some(Fate::Down), Some(version)) => self.start(core, id, version),
-            (Some(Fate::Leaves { refuses, by, .. }), _) => {
-                let leaves = Fate::Leaves {
+        match (self.action(core, id), version) {
+            (Some(InstanceAction::Down), None) => {}
+            (Some(InstanceAction::Down), Some(version)) => self.start(core, id, version),
+            (Some(InstanceAction::Leaves { refuses, by, .. }), _) => {
+                let leaves = InstanceAction::Leaves {
                     version,
                     refuses,
                     by,
                 };
                 self.set_fate(core, id, leaves);
             }
-            (Some(Fate::Starts) | None, _) => {
+            (Some(InstanceAction::Starts) | None, _) => {
                 let shutdown = self.shutdown[service];
-                let leaves = Fate::Leaves {
+                let leaves = InstanceAction::Leaves {
                     version,
                     refuses: core.now + shutdown.pre_stop,
                     by: core.now + shutdown.grace,
@@ -68,34 +68,36 @@ impl Deployments {
         }
     }
 
-    fn set_fate(&mut self, core: &mut Core, id: InstanceId, fate: Fate) {
-        core.instances[id].leaving = matches!(fate, Fate::Leaves { .. });
-        self.fates[id.index()] = Some(fate);
+    fn set_fate(&mut self, core: &mut Core, id: InstanceId, action: InstanceAction) {
+        core.instances[id].leaving = matches!(action, InstanceAction::Leaves { .. });
+        self.actions[id.index()] = Some(action);
     }
 
     /// What will happen to an instance. One that the model created on standby has no entry.
-    pub(super) fn fate(&self, core: &Core, id: InstanceId) -> Option<Fate> {
+    pub(super) fn action(&self, core: &Core, id: InstanceId) -> Option<InstanceAction> {
         let stands_by = core.instances[id].stands_by;
-        stands_by.then_some(Fate::Down).or(self.fates[id.index()])
+        stands_by
+            .then_some(InstanceAction::Down)
+            .or(self.actions[id.index()])
     }
 
     /// Whether an instance runs a version, or will.
     pub(super) fn has_or_gets(&self, core: &Core, id: InstanceId, wanted: u32) -> bool {
-        match self.fate(core, id) {
-            Some(Fate::Leaves { version, .. }) => version == Some(wanted),
-            Some(Fate::Down) => false,
-            Some(Fate::Starts) | None => core.editions.version(id) == wanted,
+        match self.action(core, id) {
+            Some(InstanceAction::Leaves { version, .. }) => version == Some(wanted),
+            Some(InstanceAction::Down) => false,
+            Some(InstanceAction::Starts) | None => core.editions.version(id) == wanted,
         }
     }
 
     /// Continues to stop an instance: it refuses new requests after `pre_stop`, and stops once it has finished
     /// its requests, or its time is over.
     pub(super) fn drain(&mut self, core: &mut Core, id: InstanceId) {
-        let Some(Fate::Leaves {
+        let Some(InstanceAction::Leaves {
             version,
             refuses,
             by,
-        }) = self.fates[id.index()]
+        }) = self.actions[id.index()]
         else {
             return;
         };
@@ -114,7 +116,7 @@ impl Deployments {
         self.take_down(core, id);
         match version {
             Some(version) => self.start(core, id, version),
-            None => self.set_fate(core, id, Fate::Down),
+            None => self.set_fate(core, id, InstanceAction::Down),
         }
     }
 
@@ -140,7 +142,7 @@ impl Deployments {
     fn start(&mut self, core: &mut Core, id: InstanceId, version: u32) {
         core.set_version(id, version);
         core.instances[id].stands_by = false;
-        self.set_fate(core, id, Fate::Starts);
+        self.set_fate(core, id, InstanceAction::Starts);
         let delay = self.back_off(core, id);
         core.restart_after(id, delay);
     }

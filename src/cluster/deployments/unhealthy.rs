@@ -4,7 +4,7 @@
 //! that doubles.
 
 use super::Deployments;
-use super::swap::Fate;
+use super::swap::InstanceAction;
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use clock::{Duration, Instant};
@@ -25,14 +25,14 @@ impl Deployments {
     /// An instance has failed its liveness probe.
     pub(crate) fn restart(&mut self, core: &mut Core, id: InstanceId) {
         let instance = &mut core.instances[id];
-        if self.fates[id.index()].is_some() || !instance.is_up() {
+        if self.actions[id.index()].is_some() || !instance.is_up() {
             return;
         }
         instance.is_unhealthy = true;
         let service = instance.service as usize;
         core.observer.restarted(service);
         let shutdown = self.shutdown[service];
-        self.fates[id.index()] = Some(Fate::Leaves {
+        self.actions[id.index()] = Some(InstanceAction::Leaves {
             version: Some(core.editions.version(id)),
             refuses: core.now + shutdown.pre_stop,
             by: core.now + shutdown.grace,

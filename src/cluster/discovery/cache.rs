@@ -35,7 +35,7 @@ impl ResponseCache {
 impl Directory {
     /// A registry starts.
     pub(super) fn start_cache(&mut self, core: &mut Core, number: u32) {
-        let cache = &mut self.books[number as usize].cache;
+        let cache = &mut self.hosts[number as usize].cache;
         cache.instances = None;
         let interval = cache.interval;
         if !interval.is_zero() {
@@ -46,16 +46,16 @@ impl Directory {
     }
 
     pub(super) fn cache_is_due(&mut self, core: &mut Core, number: u32) {
-        let book = &mut self.books[number as usize];
-        if let (Some(registry), Some(instances)) = (&book.registry, &mut book.cache.instances) {
+        let host = &mut self.hosts[number as usize];
+        if let (Some(registry), Some(instances)) = (&host.registry, &mut host.cache.instances) {
             *instances = registry.instances().collect();
         }
-        let interval = book.cache.interval;
+        let interval = host.cache.interval;
         self.set_cache_timer(core, number, interval);
     }
 
-    fn set_cache_timer(&mut self, core: &mut Core, book: u32, after: Duration) {
-        let owner = self.books[book as usize].owner();
-        self.set_timer(core, core.now + after, owner, Reason::UpdateCache { book });
+    fn set_cache_timer(&mut self, core: &mut Core, host: u32, after: Duration) {
+        let owner = self.hosts[host as usize].owner();
+        self.set_timer(core, core.now + after, owner, Reason::UpdateCache { host });
     }
 }

@@ -69,10 +69,10 @@ pub(super) enum Reason {
         holder: u32,
     },
     Evict {
-        book: u32,
+        host: u32,
     },
     UpdateCache {
-        book: u32,
+        host: u32,
     },
     /// A member joins at the start of the run.
     Begin {

@@ -4,7 +4,7 @@ use super::Directory;
 use super::cache::ResponseCache;
 use super::endpoints::Endpoints;
 use super::gossip::Member;
-use super::leases::{Book, Holder, fetching};
+use super::leases::{Holder, RegistryHost, fetching};
 use super::view::{Source, Watch};
 use crate::core::Core;
 use crate::core::id::{InstanceId, PeersId};
@@ -89,26 +89,26 @@ impl Directory {
     }
 
     fn lease(&mut self, plan: &Plan<'_>, service: usize, lease: &Lease, callers: &[Caller]) {
-        let books = self.books_of(plan, lease);
+        let hosts = self.books_of(plan, lease);
         let terms = Terms {
             heartbeat: lease.heartbeat,
             expiry: lease.expiry,
         };
         for local in 0..plan.model.slots(service) {
-            for book in books.0..books.0 + books.1 {
+            for host in hosts.0..hosts.0 + hosts.1 {
                 self.holders.push(Holder {
                     instance: plan.core.first_instances[service] + local,
                     service: service as u32,
-                    book,
+                    host,
                     terms,
                     machine: LeaseHolder::new(lease.heartbeat).expect("a model's is above 0"),
                 });
             }
         }
-        let config = fetching(lease.refresh, books.1);
+        let config = fetching(lease.refresh, hosts.1);
         for caller in callers {
             let subscriber = Subscriber::new(config, 0).expect("a model's refresh is above 0");
-            let source = Source::Leases { subscriber, books };
+            let source = Source::Leases { subscriber, hosts };
             self.watch(plan, service, *caller, source);
         }
     }
@@ -121,8 +121,8 @@ impl Directory {
             None => (None, 1),
             Some(s) => (first_at(s), plan.model.slots(s)),
         };
-        let known = self.books.iter().position(|book| book.at == first_at);
-        let first = known.unwrap_or(self.books.len()) as u32;
+        let known = self.hosts.iter().position(|host| host.at == first_at);
+        let first = known.unwrap_or(self.hosts.len()) as u32;
         if known.is_none() {
             let config = RegistryConfig {
                 self_preservation: lease.self_preservation,
@@ -130,7 +130,7 @@ impl Directory {
                 silence: Duration::ZERO,
             };
             for number in 0..count {
-                self.books.push(Book {
+                self.hosts.push(RegistryHost {
                     at: first_at.map(|first| first + number),
                     config,
                     registry: None,
@@ -141,8 +141,8 @@ impl Directory {
         }
         // All leases are renewed after the longest of the heartbeats.
         let silence = lease.heartbeat.saturating_mul(SILENT_HEARTBEATS);
-        for book in &mut self.books[first as usize..][..count as usize] {
-            book.config.silence = book.config.silence.max(silence);
+        for host in &mut self.hosts[first as usize..][..count as usize] {
+            host.config.silence = host.config.silence.max(silence);
         }
         (first, count)
     }

@@ -18,7 +18,7 @@ use protocol::discovery::{
 
 /// The state of one registry.
 #[derive(Debug)]
-pub(super) struct Book {
+pub(super) struct RegistryHost {
     /// The instance at which it runs; `None`: the ideal registry.
     pub(super) at: Option<InstanceId>,
     pub(super) config: RegistryConfig,
@@ -28,7 +28,7 @@ pub(super) struct Book {
     pub(super) cache: ResponseCache,
 }
 
-impl Book {
+impl RegistryHost {
     /// The owner of its timers. The ideal registry has no location, so its owner is always up.
     pub(super) fn owner(&self) -> Address {
         self.at.map_or(Address::Clients(0), Address::Instance)
@@ -40,7 +40,7 @@ impl Book {
 pub(super) struct Holder {
     pub(super) instance: InstanceId,
     pub(super) service: u32,
-    pub(super) book: u32,
+    pub(super) host: u32,
     pub(super) terms: Terms,
     pub(super) machine: LeaseHolder,
 }
@@ -50,9 +50,9 @@ const LIFE: u32 = 32;
 
 impl Directory {
     /// A registry is down, and loses its leases.
-    pub(super) fn close_books(&mut self, id: InstanceId) {
-        for book in self.books.iter_mut().filter(|book| book.at == Some(id)) {
-            book.registry = None;
+    pub(super) fn stop_registries(&mut self, id: InstanceId) {
+        for host in self.hosts.iter_mut().filter(|host| host.at == Some(id)) {
+            host.registry = None;
         }
     }
 }
@@ -60,21 +60,21 @@ impl Directory {
 impl Directory {
     pub(super) fn start_leases(&mut self, core: &mut Core) {
         let now = Instant::ZERO;
-        for number in 0..self.books.len() as u32 {
-            let period = self.books[number as usize].config.eviction;
+        for number in 0..self.hosts.len() as u32 {
+            let period = self.hosts[number as usize].config.eviction;
             let first = self.span(purpose::EVICTION, number.into(), period);
-            self.open_book(core, number, first, true);
+            self.start_registry(core, number, first, true);
         }
         for holder in 0..self.holders.len() as u32 {
             let Holder {
-                book,
+                host,
                 instance,
                 terms,
                 ..
             } = self.holders[holder as usize];
             // An instance on standby has not registered.
             if core.instances[instance].is_up()
-                && let Some(registry) = &mut self.books[book as usize].registry
+                && let Some(registry) = &mut self.hosts[host as usize].registry
             {
                 registry.register(now, instance.into(), terms);
             }
@@ -118,32 +118,32 @@ impl Directory {
     }
 
     /// A registry starts, without leases.
-    fn open_book(&mut self, core: &mut Core, number: u32, first: Duration, is_old: bool) {
-        let book = &mut self.books[number as usize];
-        let registry = Registry::new(book.config, core.now, first)
+    fn start_registry(&mut self, core: &mut Core, number: u32, first: Duration, is_old: bool) {
+        let host = &mut self.hosts[number as usize];
+        let registry = Registry::new(host.config, core.now, first)
             .expect("a model states a share, and a period above 0");
         let registry = if is_old { registry.settled() } else { registry };
         let due = registry.due();
-        book.registry = Some(registry);
+        host.registry = Some(registry);
         self.set_eviction(core, due, number);
         self.start_cache(core, number);
     }
 
-    fn set_eviction(&mut self, core: &mut Core, due: Instant, book: u32) {
-        let owner = self.books[book as usize].owner();
-        self.set_timer(core, due, owner, Reason::Evict { book });
+    fn set_eviction(&mut self, core: &mut Core, due: Instant, host: u32) {
+        let owner = self.hosts[host as usize].owner();
+        self.set_timer(core, due, owner, Reason::Evict { host });
     }
 
     pub(super) fn eviction_is_due(&mut self, core: &mut Core, number: u32) {
         let key = Keyed::child(self.key, purpose::VICTIMS);
-        let book = &mut self.books[number as usize];
-        let Some(registry) = &mut book.registry else {
+        let host = &mut self.hosts[number as usize];
+        let Some(registry) = &mut host.registry else {
             return;
         };
-        book.evictions += 1;
+        host.evictions += 1;
         let mut bits = Keyed::new(Keyed::child(
             Keyed::child(key, number.into()),
-            book.evictions,
+            host.evictions,
         ));
         registry.evict(core.now, &mut || bits.next_u64(), &mut Vec::new());
         let due = registry.due();
@@ -151,12 +151,12 @@ impl Directory {
     }
 
     /// The registries at an instance that restarts start anew.
-    pub(super) fn open_books(&mut self, core: &mut Core, id: InstanceId) {
-        for number in 0..self.books.len() as u32 {
-            let book = &self.books[number as usize];
-            if book.at == Some(id) {
-                let first = book.config.eviction;
-                self.open_book(core, number, first, false);
+    pub(super) fn start_registries(&mut self, core: &mut Core, id: InstanceId) {
+        for number in 0..self.hosts.len() as u32 {
+            let host = &self.hosts[number as usize];
+            if host.at == Some(id) {
+                let first = host.config.eviction;
+                self.start_registry(core, number, first, false);
             }
         }
     }
@@ -209,10 +209,10 @@ impl Directory {
             let Holder {
                 instance,
                 service,
-                book,
+                host,
                 ..
             } = self.holders[holder as usize];
-            match self.books[book as usize].at {
+            match self.hosts[host as usize].at {
                 Some(id) => {
                     let way = (Address::Instance(instance), Address::Instance(id));
                     self.send(core, service, way, message);
@@ -232,11 +232,11 @@ impl Directory {
     pub(super) fn registers(&mut self, core: &mut Core, holder: u32) {
         let Holder {
             instance,
-            book,
+            host,
             terms,
             ..
         } = self.holders[holder as usize];
-        if let Some(registry) = &mut self.books[book as usize].registry {
+        if let Some(registry) = &mut self.hosts[host as usize].registry {
             registry.register(core.now, instance.into(), terms);
         }
     }
@@ -245,17 +245,17 @@ impl Directory {
         let Holder {
             instance,
             service,
-            book,
+            host,
             ..
         } = self.holders[holder as usize];
-        let book = &mut self.books[book as usize];
-        let Some(registry) = &mut book.registry else {
+        let host = &mut self.hosts[host as usize];
+        let Some(registry) = &mut host.registry else {
             return;
         };
         if registry.renew(core.now, instance.into()) {
             return;
         }
-        match book.at {
+        match host.at {
             Some(id) => {
                 let way = (Address::Instance(id), Address::Instance(instance));
                 self.send(core, service, way, Message::Unknown { holder });
@@ -285,7 +285,7 @@ impl Directory {
     fn do_fetch(&mut self, core: &mut Core, watch: u32, actions: Vec<SubscriberAction>) {
         let view = &self.watches[watch as usize];
         let (address, service) = (view.address, view.service);
-        let Source::Leases { books, .. } = view.source else {
+        let Source::Leases { hosts, .. } = view.source else {
             return;
         };
         for action in actions {
@@ -294,8 +294,8 @@ impl Directory {
                     self.set_timer(core, at, address, Reason::Fetch { watch, timer });
                 }
                 SubscriberAction::Fetch { registry, number } => {
-                    let book = books.0 + registry;
-                    match self.books[book as usize].at {
+                    let host = hosts.0 + registry;
+                    match self.hosts[host as usize].at {
                         Some(id) => {
                             let message = Message::Fetch { watch, number };
                             let way = (address, Address::Instance(id));
@@ -304,7 +304,7 @@ impl Directory {
                         None => {
                             core.observer
                                 .discovery(service as usize, DiscoveryFact::Message);
-                            if let Some(list) = self.list(core, book, service) {
+                            if let Some(list) = self.list(core, host, service) {
                                 self.has_list(core, watch, number, &list);
                             }
                         }
@@ -316,10 +316,10 @@ impl Directory {
 
     /// The instances of a service that a caller gets from a registry, by their numbers in it; `None` while it serves no
     /// list.
-    fn list(&mut self, core: &Core, book: u32, service: u32) -> Option<Box<[u32]>> {
-        let Book {
+    fn list(&mut self, core: &Core, host: u32, service: u32) -> Option<Box<[u32]>> {
+        let RegistryHost {
             registry, cache, ..
-        } = &mut self.books[book as usize];
+        } = &mut self.hosts[host as usize];
         let registry = registry.as_ref()?;
         if !registry.speaks(core.now) {
             return None;
@@ -334,18 +334,18 @@ impl Directory {
     pub(super) fn asked_for_list(&mut self, core: &mut Core, at: Address, watch: u32, number: u64) {
         let view = &self.watches[watch as usize];
         let (caller, service) = (view.address, view.service);
-        let Source::Leases { books, .. } = view.source else {
+        let Source::Leases { hosts, .. } = view.source else {
             return;
         };
-        let mut theirs = books.0..books.0 + books.1;
-        let here = |book: &u32| {
-            let at_instance = self.books[*book as usize].at;
+        let mut theirs = hosts.0..hosts.0 + hosts.1;
+        let here = |host: &u32| {
+            let at_instance = self.hosts[*host as usize].at;
             at_instance.map(Address::Instance) == Some(at)
         };
-        let Some(book) = theirs.find(here) else {
+        let Some(host) = theirs.find(here) else {
             return;
         };
-        let message = match self.list(core, book, service) {
+        let message = match self.list(core, host, service) {
             Some(instances) => Message::List {
                 watch,
                 number,

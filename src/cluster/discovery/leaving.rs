@@ -16,8 +16,8 @@ impl Directory {
             if mine.instance != id {
                 continue;
             }
-            let (service, book) = (mine.service, mine.book);
-            match self.books[book as usize].at {
+            let (service, host) = (mine.service, mine.host);
+            match self.hosts[host as usize].at {
                 Some(registry) => {
                     let way = (Address::Instance(id), Address::Instance(registry));
                     self.send(core, service, way, Message::Deregister { holder });
@@ -35,8 +35,8 @@ impl Directory {
     /// A registry learns that an instance returns its lease.
     pub(super) fn deregisters(&mut self, holder: u32) {
         let holder = &self.holders[holder as usize];
-        let (instance, book) = (holder.instance, holder.book);
-        if let Some(registry) = &mut self.books[book as usize].registry {
+        let (instance, host) = (holder.instance, holder.host);
+        if let Some(registry) = &mut self.hosts[host as usize].registry {
             registry.cancel(instance.into());
         }
     }

@@ -25,7 +25,7 @@ use endpoints::Endpoints;
 use engine::{Bits, Keyed};
 use events::{Message, Reason, Timer};
 use gossip::Member;
-use leases::{Book, Holder};
+use leases::{Holder, RegistryHost};
 use view::Watch;
 
 /// What all callers know.
@@ -35,7 +35,7 @@ pub(crate) struct Directory {
     key: u64,
     watches: Vec<Watch>,
     holders: Vec<Holder>,
-    books: Vec<Book>,
+    hosts: Vec<RegistryHost>,
     members: Vec<Member>,
     endpoints: Vec<Endpoints>,
     /// By service: how many callers have a view of it.
@@ -172,8 +172,8 @@ impl Directory {
             } => self.check_is_due(core, watch, local, timer),
             Reason::Fetch { watch, timer } => self.fetch_is_due(core, watch, timer),
             Reason::Beat { holder } => self.beat_is_due(core, holder),
-            Reason::Evict { book } => self.eviction_is_due(core, book),
-            Reason::UpdateCache { book } => self.cache_is_due(core, book),
+            Reason::Evict { host } => self.eviction_is_due(core, host),
+            Reason::UpdateCache { host } => self.cache_is_due(core, host),
             Reason::Begin { member } => self.begins_gossip(core, member),
             Reason::Gossip { member, timer } => self.gossip_is_due(core, member, timer),
             Reason::Endpoint {
@@ -187,7 +187,7 @@ impl Directory {
     }
 
     fn is_static(&self) -> bool {
-        self.watches.is_empty() && self.books.is_empty()
+        self.watches.is_empty() && self.hosts.is_empty()
     }
 }
 
@@ -206,7 +206,7 @@ impl Station for Directory {
         self.lives[id.index()] += 1;
         self.down_since[id.index()] = core.now;
         self.goes_out_of_sight(core, id);
-        self.close_books(id);
+        self.stop_registries(id);
         self.silence(id);
         self.endpoint_crashed(core, id);
     }
@@ -216,7 +216,7 @@ impl Station for Directory {
             return;
         }
         self.comes_into_sight(core, id);
-        self.open_books(core, id);
+        self.start_registries(core, id);
         self.take_leases(core, id);
         self.join_gossip(core, id);
         self.restart_checks(core, id);

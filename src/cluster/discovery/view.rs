@@ -30,7 +30,7 @@ pub(super) enum Source {
     /// The list of one of these registries (the first one, and their number).
     Leases {
         subscriber: Subscriber,
-        books: (u32, u32),
+        hosts: (u32, u32),
     },
     /// The caller's membership in the group, by the number of the member.
     Gossip(u32),

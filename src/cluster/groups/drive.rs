@@ -1,7 +1,7 @@
 //! Runs one replica: reports events to it, and carries out its actions. Its disk forces one write at a time,
 //! and its link sends one message at a time.
 
-use super::log::{Change, Fate, Placed};
+use super::log::{ApplyResult, Change, IndexedEntry};
 use super::member::Member;
 use super::{Groups, Timer};
 use crate::core::Core;
@@ -29,15 +29,15 @@ pub(super) enum Input {
 
 impl Member {
     fn hear(&mut self, now: Instant, input: Input, out: &mut Vec<Action>) {
-        let (replica, dice) = (&mut self.replica, &mut self.dice);
+        let (replica, timeouts) = (&mut self.replica, &mut self.timeouts);
         match input {
             Input::Start => {
                 self.running = true;
-                replica.start(now, dice, out);
+                replica.start(now, timeouts, out);
             }
-            Input::Message(from, message) => replica.on_message(now, from, message, dice, out),
-            Input::Timer(timer) => replica.on_timer(now, timer, dice, out),
-            Input::Forced(token) => replica.on_forced(now, token, dice, out),
+            Input::Message(from, message) => replica.on_message(now, from, message, timeouts, out),
+            Input::Timer(timer) => replica.on_timer(now, timer, timeouts, out),
+            Input::Forced(token) => replica.on_forced(now, token, timeouts, out),
         }
     }
 }
@@ -282,10 +282,10 @@ impl Groups {
         replica.behind.pending -= 1;
         let index = replica.applied.index() + 1;
         let placed = group.log.at(index);
-        let fate = replica
+        let result = replica
             .applied
             .apply(index, placed.map(|placed| placed.change));
-        if let Some((effect, once)) = group.log.first_effect(index, placed, fate)
+        if let Some((effect, once)) = group.log.first_effect(index, placed, result)
             && !(once && core.orders.exists(effect))
         {
             core.orders.add(effect, false);
@@ -308,7 +308,7 @@ impl Groups {
             self.forget_log(member);
         }
         if let (Some(step), Some(placed)) = (waiting, placed) {
-            self.entry_done(core, step, placed, fate);
+            self.entry_done(core, step, placed, result);
         }
         for step in lost {
             self.waits.remove(&step);
@@ -329,22 +329,30 @@ impl Groups {
     }
 
     /// An entry that a step waits for was applied at the step's replica.
-    fn entry_done(&mut self, core: &mut Core, step: StepId, placed: Placed, fate: Fate) {
+    fn entry_done(
+        &mut self,
+        core: &mut Core,
+        step: StepId,
+        placed: IndexedEntry,
+        result: ApplyResult,
+    ) {
         let wait = self.waits.remove(&step);
         let Some(wait) = wait.filter(|_| core.is_waiting(step)) else {
             return;
         };
         let replica = &self.members[wait.member as usize];
         let group = &mut self.groups[replica.group as usize];
-        let outcome = match (placed.change, fate) {
-            (_, Fate::Conflict) => Outcome::Conflict,
+        let outcome = match (placed.change, result) {
+            (_, ApplyResult::Conflict) => Outcome::Conflict,
             (Change::Barrier, _) => {
                 group.checker.read_at_leader(replica.node, wait.floor);
                 self.read_here(core, step.task, wait.since);
                 Outcome::Success
             }
-            (change, fate) => {
-                if let (Change::Write { record, .. }, Fate::Written(version)) = (change, fate) {
+            (change, result) => {
+                if let (Change::Write { record, .. }, ApplyResult::Written(version)) =
+                    (change, result)
+                {
                     group.log.acknowledge(core.now, record, version);
                 }
                 group.checker.acknowledged(core.now, Entry(placed.entry));

@@ -15,18 +15,18 @@ pub(super) struct Leadership {
     leader: Option<(u32, Term)>,
     /// Since when there has been no leader, if there is none.
     since: Instant,
-    contest: Contest,
+    election: Election,
 }
 
 /// The latest term in which a replica was a candidate.
 #[derive(Debug, Default)]
-struct Contest {
+struct Election {
     term: Term,
     candidates: u32,
     won: bool,
 }
 
-impl Contest {
+impl Election {
     /// A later term may begin; returns whether the votes of the previous one were split.
     fn pass_to(&mut self, term: Term) -> bool {
         if term <= self.term {
@@ -66,20 +66,20 @@ impl Groups {
         replica.role = Some(role);
         let group = &mut self.groups[replica.group as usize];
         let service = group.service as usize;
-        let contest = &mut group.lead.contest;
+        let election = &mut group.lead.election;
         match role {
             Role::Candidate(term) => {
-                if contest.pass_to(term) {
+                if election.pass_to(term) {
                     core.observer.group(service, GroupFact::SplitVote);
                 }
-                contest.candidates += u32::from(term == contest.term);
+                election.candidates += u32::from(term == election.term);
                 core.observer.group(service, GroupFact::Candidate);
             }
             Role::Leader(term) => {
-                if contest.pass_to(term) {
+                if election.pass_to(term) {
                     core.observer.group(service, GroupFact::SplitVote);
                 }
-                contest.won |= term == contest.term;
+                election.won |= term == election.term;
                 group.checker.leads(replica.node, term);
             }
             Role::Follower(..) => {}

@@ -18,7 +18,7 @@ pub(super) struct Log {
     next: u64,
     /// What all replicas have applied, and the entries after it.
     base: Applied,
-    tail: VecDeque<Option<Placed>>,
+    tail: VecDeque<Option<IndexedEntry>>,
     acknowledged: OrderedMap<Record, Acknowledged>,
     /// The last index of which the orders have been informed.
     heard: u64,
@@ -34,7 +34,7 @@ struct Proposal {
 
 /// An entry with its place in the log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Placed {
+pub(super) struct IndexedEntry {
     pub(super) entry: u64,
     pub(super) change: Change,
     term: u64,
@@ -82,7 +82,7 @@ impl Log {
         if index == self.last() + 1 {
             let placed = entry.and_then(|entry| {
                 let Proposal { change, term } = self.proposals.remove(&entry)?;
-                Some(Placed {
+                Some(IndexedEntry {
                     entry,
                     change,
                     term,
@@ -98,7 +98,7 @@ impl Log {
     }
 
     /// The entry at an index; `None` for one of the protocol itself.
-    pub(super) fn at(&self, index: u64) -> Option<Placed> {
+    pub(super) fn at(&self, index: u64) -> Option<IndexedEntry> {
         let behind = index.checked_sub(self.base.index + 1)?;
         self.tail.get(behind as usize).copied().flatten()
     }
@@ -108,22 +108,22 @@ impl Log {
     pub(super) fn first_effect(
         &mut self,
         index: u64,
-        placed: Option<Placed>,
-        fate: Fate,
+        placed: Option<IndexedEntry>,
+        result: ApplyResult,
     ) -> Option<(Effect, bool)> {
         if index <= self.heard {
             return None;
         }
         self.heard = index;
-        match (placed?.change, fate) {
-            (Change::Write { effect, .. }, Fate::Written(_)) => effect,
+        match (placed?.change, result) {
+            (Change::Write { effect, .. }, ApplyResult::Written(_)) => effect,
             _ => None,
         }
     }
 
     /// Whether an entry cannot be committed any more, once another one, or one of the protocol itself, was
     /// applied where it was proposed: that one is of a later term, or begins one.
-    pub(super) fn is_lost(&self, entry: u64, applied: Option<Placed>) -> bool {
+    pub(super) fn is_lost(&self, entry: u64, applied: Option<IndexedEntry>) -> bool {
         let proposal = self.proposals.get(&entry);
         proposal.is_some_and(|lost| applied.is_none_or(|applied| lost.term < applied.term))
     }
@@ -196,7 +196,7 @@ struct Version {
 
 /// The result of applying an entry.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Fate {
+pub(super) enum ApplyResult {
     Done,
     /// The record has this version now.
     Written(u64),
@@ -215,7 +215,7 @@ impl Applied {
     }
 
     /// Applies the entry at the next index.
-    pub(super) fn apply(&mut self, index: u64, change: Option<Change>) -> Fate {
+    pub(super) fn apply(&mut self, index: u64, change: Option<Change>) -> ApplyResult {
         self.index = index;
         let Some(Change::Write {
             record,
@@ -224,7 +224,7 @@ impl Applied {
             ..
         }) = change
         else {
-            return Fate::Done;
+            return ApplyResult::Done;
         };
         let known = self.records.get_or_default(record);
         let by_another = if known.by == by {
@@ -233,14 +233,14 @@ impl Applied {
             known.number
         };
         if unchanged_since.is_some_and(|seen| by_another > seen) {
-            return Fate::Conflict;
+            return ApplyResult::Conflict;
         }
         *known = Version {
             number: known.number + 1,
             by,
             by_another,
         };
-        Fate::Written(known.number)
+        ApplyResult::Written(known.number)
     }
 }
 
@@ -261,9 +261,9 @@ mod tests {
     #[test]
     fn a_conditional_write_is_decided_by_the_order_of_the_log() {
         let mut applied = Applied::default();
-        assert_eq!(applied.apply(1, write(7, Some(0))), Fate::Written(1));
-        assert_eq!(applied.apply(2, write(8, Some(0))), Fate::Conflict);
-        assert_eq!(applied.apply(3, write(8, Some(1))), Fate::Written(2));
+        assert_eq!(applied.apply(1, write(7, Some(0))), ApplyResult::Written(1));
+        assert_eq!(applied.apply(2, write(8, Some(0))), ApplyResult::Conflict);
+        assert_eq!(applied.apply(3, write(8, Some(1))), ApplyResult::Written(2));
         assert_eq!(applied.version((0, 5)), 2);
         assert_eq!(applied.version((0, 6)), 0);
     }
@@ -271,11 +271,11 @@ mod tests {
     #[test]
     fn ones_own_writes_are_no_conflict_and_hide_none() {
         let mut applied = Applied::default();
-        assert_eq!(applied.apply(1, write(7, Some(0))), Fate::Written(1));
-        assert_eq!(applied.apply(2, write(7, Some(0))), Fate::Written(2));
-        assert_eq!(applied.apply(3, write(8, None)), Fate::Written(3));
-        assert_eq!(applied.apply(4, write(7, None)), Fate::Written(4));
-        assert_eq!(applied.apply(5, write(7, Some(0))), Fate::Conflict);
+        assert_eq!(applied.apply(1, write(7, Some(0))), ApplyResult::Written(1));
+        assert_eq!(applied.apply(2, write(7, Some(0))), ApplyResult::Written(2));
+        assert_eq!(applied.apply(3, write(8, None)), ApplyResult::Written(3));
+        assert_eq!(applied.apply(4, write(7, None)), ApplyResult::Written(4));
+        assert_eq!(applied.apply(5, write(7, Some(0))), ApplyResult::Conflict);
     }
 
     #[test]

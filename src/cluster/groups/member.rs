@@ -23,7 +23,7 @@ pub(super) struct Member {
     pub(super) group: u32,
     pub(super) node: Node,
     pub(super) replica: Box<dyn Replica>,
-    pub(super) dice: Dice,
+    pub(super) timeouts: ElectionTimeouts,
     /// The stream from which the durations of forced writes, sending and catching up are drawn.
     pub(super) costs: Stream,
     pub(super) running: bool,
@@ -38,7 +38,7 @@ pub(super) struct Member {
     /// While it is down: the state that it had applied.
     pub(super) applied: Applied,
     /// Committed entries that it still has to catch up on.
-    pub(super) behind: Behind,
+    pub(super) behind: CatchUp,
     /// Requests that wait for a leader, in the order of their arrival.
     pub(super) buffer: VecDeque<StepId>,
     /// Steps that wait for entries that were proposed here, by entry.
@@ -72,7 +72,7 @@ impl Member {
             group,
             node,
             replica: replica(protocol, pre_vote, config, node),
-            dice: Dice { timeout, stream },
+            timeouts: ElectionTimeouts { timeout, stream },
             costs,
             running: false,
             role: None,
@@ -81,7 +81,7 @@ impl Member {
             disk: Disk::default(),
             link: Link::default(),
             applied: Applied::default(),
-            behind: Behind::default(),
+            behind: CatchUp::default(),
             buffer: VecDeque::new(),
             proposed: OrderedMap::new(),
         }
@@ -130,12 +130,12 @@ impl Member {
 
 /// The random numbers of one replica, from its own stream.
 #[derive(Debug)]
-pub(super) struct Dice {
+pub(super) struct ElectionTimeouts {
     timeout: Sampler,
     stream: Stream,
 }
 
-impl Chance for Dice {
+impl Chance for ElectionTimeouts {
     fn election_timeout(&mut self) -> Duration {
         self.timeout.sample(&mut self.stream)
     }
@@ -181,7 +181,7 @@ pub(super) struct Link {
 
 /// Entries that a replica has missed while it was down, on which it catches up one after the other.
 #[derive(Debug, Default)]
-pub(super) struct Behind {
+pub(super) struct CatchUp {
     /// The number of entries after the applied ones that it knows to be committed.
     pub(super) pending: u64,
     /// It had all entries up to this index before it crashed.
@@ -191,7 +191,7 @@ pub(super) struct Behind {
     pub(super) timer: Option<TimerHandle>,
 }
 
-impl Behind {
+impl CatchUp {
     /// Whether the entry at this place was missed.
     pub(super) fn is_missed(&self, index: u64) -> bool {
         index > self.had && index <= self.missed

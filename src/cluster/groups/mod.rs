@@ -67,14 +67,14 @@ struct Group {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Wait {
     member: u32,
-    on: On,
+    on: WaitsFor,
     since: Instant,
     /// The last acknowledged index when it began to wait.
     floor: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum On {
+enum WaitsFor {
     /// Any leader.
     Leader(TimerHandle),
     /// The commitment of an entry.
@@ -182,11 +182,11 @@ impl Groups {
         };
         let member = &mut self.members[member as usize];
         match on {
-            On::Leader(timer) => {
+            WaitsFor::Leader(timer) => {
                 member.buffer.retain(|held| *held != step);
                 core.cancel_timer(timer);
             }
-            On::Entry(entry) => drop(member.proposed.remove(&entry)),
+            WaitsFor::Entry(entry) => drop(member.proposed.remove(&entry)),
         }
     }
 }
@@ -244,8 +244,8 @@ impl Station for Groups {
         self.waits.get(&step).is_some_and(|known| {
             let member = &self.members[known.member as usize];
             match known.on {
-                On::Leader(_) => member.buffer.contains(&step),
-                On::Entry(entry) => member.proposed.get(&entry) == Some(&step),
+                WaitsFor::Leader(_) => member.buffer.contains(&step),
+                WaitsFor::Entry(entry) => member.proposed.get(&entry) == Some(&step),
             }
         })
     }

@@ -1,6 +1,6 @@
 //! Requests at a replica: it serves them, forwards them to the leader, or keeps them until there is a leader.
 
-use super::{Groups, On, Timer, Wait};
+use super::{Groups, Timer, Wait, WaitsFor};
 use crate::core::Core;
 use crate::core::id::{StepId, TaskId};
 use crate::core::messages::Address;
@@ -82,7 +82,7 @@ impl Groups {
         let timer = core.set_timer(core.now + buffer.wait, owner, timer);
         let wait = Wait {
             member,
-            on: On::Leader(timer),
+            on: WaitsFor::Leader(timer),
             since: core.now,
             floor: 0,
         };
@@ -114,7 +114,7 @@ impl Groups {
         // The agenda returns the last entry first.
         for step in held.into_iter().rev() {
             if let Some(Wait {
-                on: On::Leader(timer),
+                on: WaitsFor::Leader(timer),
                 ..
             }) = self.waits.remove(&step)
             {

@@ -1,7 +1,7 @@
 //! What a handler does at a replica: it waits for the commitment of entries, and reads the applied state.
 
 use super::log::Change;
-use super::{Groups, On, Wait};
+use super::{Groups, Wait, WaitsFor};
 use crate::core::Core;
 use crate::core::id::{StepId, TaskId};
 use crate::core::program::Op;
@@ -105,7 +105,7 @@ impl Groups {
         let entry = group.log.propose(change, term);
         let wait = Wait {
             member,
-            on: On::Entry(entry),
+            on: WaitsFor::Entry(entry),
             since: core.now,
             floor: group.checker.floor(),
         };

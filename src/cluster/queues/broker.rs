@@ -253,7 +253,7 @@ impl Queues {
         let partition = hosted.partition_of(held.key, held.origin);
         let broker = hosted.broker_of(partition);
         if !hosted.brokers[broker as usize].is_up {
-            self.tasked.push((queue, letter));
+            self.dead_letters.push((queue, letter));
             return;
         }
         let publish = Publish {

@@ -7,7 +7,7 @@ use protocol::ordered_map::OrderedMap;
 
 /// A message of a `publish` step, or a dead letter of a broker.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Held {
+pub(super) struct LedgerEntry {
     /// The key from which everything is drawn that belongs to the message.
     pub(super) key: u64,
     pub(super) origin: Origin,
@@ -22,7 +22,7 @@ pub(super) struct Held {
 #[derive(Debug, Default)]
 pub(super) struct Ledger {
     next: u64,
-    held: OrderedMap<u64, Held>,
+    held: OrderedMap<u64, LedgerEntry>,
 }
 
 impl Ledger {
@@ -30,7 +30,7 @@ impl Ledger {
     pub(super) fn begin(&mut self, key: u64, origin: Origin, is_poison: bool) -> Message {
         let message = self.next;
         self.next += 1;
-        let held = Held {
+        let held = LedgerEntry {
             key,
             origin,
             is_poison,
@@ -41,7 +41,7 @@ impl Ledger {
         Message(message)
     }
 
-    pub(super) fn get(&self, message: Message) -> Option<&Held> {
+    pub(super) fn get(&self, message: Message) -> Option<&LedgerEntry> {
         self.held.get(&message.0)
     }
 

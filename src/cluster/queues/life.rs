@@ -52,7 +52,7 @@ impl Station for Queues {
         self.tell_brokers(core, id, |machine, group, consumer, out| {
             machine.connect(now, group, consumer, out);
         });
-        for (queue, message) in std::mem::take(&mut self.tasked) {
+        for (queue, message) in std::mem::take(&mut self.dead_letters) {
             self.bring(core, queue, message);
         }
     }

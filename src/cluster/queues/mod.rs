@@ -22,7 +22,7 @@ use clock::Instant;
 use events::{Body, Delivery, Packet, Poller, Timer};
 use ledger::Ledger;
 use model::Model;
-use plan::Hosted;
+use plan::HostedQueue;
 use poll::Poll;
 use produce::{Producing, Sending};
 use protocol::broker::{Action, Message, Publish};
@@ -32,14 +32,14 @@ use std::collections::{BTreeSet, VecDeque};
 /// All queues.
 #[derive(Debug)]
 pub(crate) struct Queues {
-    hosted: Vec<Hosted>,
+    hosted: Vec<HostedQueue>,
     ledger: Ledger,
     /// Messages whose producers wait for their confirmation.
     sendings: OrderedMap<StepId, Sending>,
     /// By instance and queue.
     producing: OrderedMap<(InstanceId, u32), Producing>,
     /// Dead letters whose broker is down: the queue to which they go, and the message.
-    tasked: Vec<(u32, Message)>,
+    dead_letters: Vec<(u32, Message)>,
     /// The polls whose messages are being processed.
     polls: OrderedMap<Poller, Poll>,
     /// Messages for consumers that poll, which are about to be sent; empty between events.
@@ -58,13 +58,13 @@ pub(crate) struct Queues {
 impl Queues {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
         let hosted = 0..model.queues.len();
-        let hosted = hosted.map(|queue| Hosted::new(model, queue, core, (seed, replication)));
+        let hosted = hosted.map(|queue| HostedQueue::new(model, queue, core, (seed, replication)));
         Self {
             hosted: hosted.collect(),
             ledger: Ledger::default(),
             sendings: OrderedMap::new(),
             producing: OrderedMap::new(),
-            tasked: Vec::new(),
+            dead_letters: Vec::new(),
             polls: OrderedMap::new(),
             polled: OrderedMap::new(),
             is_sending_polled: false,
@@ -193,8 +193,8 @@ impl Queues {
                 },
                 _ => None,
             });
-        let tasked = self.tasked.iter().map(|(_, message)| *message);
-        let messages = open.chain(packets).chain(tasked);
+        let dead_letters = self.dead_letters.iter().map(|(_, message)| *message);
+        let messages = open.chain(packets).chain(dead_letters);
         let held = messages.filter_map(|message| self.ledger.get(message));
         held.map(|held| held.origin.order).collect()
     }

@@ -20,7 +20,7 @@ const POISON: u64 = 0x706f_6973_6f6e_0000;
 
 /// A queue.
 #[derive(Debug)]
-pub(super) struct Hosted {
+pub(super) struct HostedQueue {
     pub(super) name: String,
     pub(super) producer: model::Producer,
     pub(super) partitions: u32,
@@ -64,7 +64,7 @@ pub(super) struct GroupPlan {
     pub(super) seen: Deduplicator,
 }
 
-impl Hosted {
+impl HostedQueue {
     pub(super) fn new(
         model: &Model,
         number: usize,

@@ -38,7 +38,7 @@ use protocol::two_phase_commit::{self, Action};
 use saga::Saga;
 use std::collections::VecDeque;
 use tcc::Tcc;
-use transaction::{Agreement, Ongoing, SiteTimer, Transaction};
+use transaction::{Agreement, OpenTransactions, SiteTimer, Transaction};
 use two_phase::{Machines, Role, TwoPhase};
 
 /// An action that the state machine of a site requests.
@@ -63,7 +63,7 @@ pub(crate) struct Transactions {
     /// By number of the step.
     plans: Vec<Plan>,
     pub(crate) steps: Vec<TransactionStep>,
-    ongoing: Ongoing,
+    ongoing: OpenTransactions,
     /// By service.
     locks: Vec<Locks>,
     /// By instance.
@@ -93,7 +93,7 @@ impl Transactions {
         Self {
             plans,
             steps: plan::steps(&core.program, model),
-            ongoing: Ongoing::new(),
+            ongoing: OpenTransactions::new(),
             locks: (0..services).map(|_| Locks::default()).collect(),
             disks: (0..instances).map(|_| Disk::default()).collect(),
             machines: OrderedMap::new(),

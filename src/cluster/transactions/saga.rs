@@ -10,7 +10,7 @@ use crate::core::marks::Mark;
 use crate::facts::TransactionFact;
 use crate::transactions::disk::{Forced, Record};
 use crate::transactions::plan::{Plan, purpose};
-use crate::transactions::transaction::{Agreement, Lead, Stage};
+use crate::transactions::transaction::{Agreement, Coordination, Stage};
 use crate::transactions::{Body, JobKind, MachineAction, Request, Transactions, Txn};
 use clock::Instant;
 use engine::Keyed;
@@ -23,7 +23,7 @@ use protocol::transaction::{Outcome, Site};
 /// The progress of a saga.
 #[derive(Debug)]
 pub(crate) struct Saga {
-    pub(crate) lead: Lead,
+    pub(crate) lead: Coordination,
     /// In the order of the participants.
     pub(crate) steps: Vec<StepState>,
 }
@@ -48,7 +48,7 @@ impl Saga {
     /// Nothing has happened yet.
     pub(crate) fn new(coordinator: InstanceId, parts: usize) -> Self {
         Self {
-            lead: Lead::new(coordinator),
+            lead: Coordination::new(coordinator),
             steps: vec![StepState::default(); parts],
         }
     }

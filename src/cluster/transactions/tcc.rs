@@ -9,7 +9,7 @@ use crate::core::id::InstanceId;
 use crate::facts::TransactionFact;
 use crate::transactions::disk::{Forced, Record};
 use crate::transactions::plan::{Plan, purpose};
-use crate::transactions::transaction::{Agreement, Lead};
+use crate::transactions::transaction::{Agreement, Coordination};
 use crate::transactions::{Body, JobKind, MachineAction, Request, Transactions, Txn};
 use clock::{Duration, Instant};
 use engine::Keyed;
@@ -22,7 +22,7 @@ use protocol::transaction::{Outcome, Site};
 /// The progress of a transaction.
 #[derive(Debug)]
 pub(crate) struct Tcc {
-    pub(crate) lead: Lead,
+    pub(crate) lead: Coordination,
     /// The participating instances, each once.
     pub(crate) sites: Vec<SiteState>,
 }
@@ -67,7 +67,7 @@ impl Tcc {
             rounds: 0,
         });
         Self {
-            lead: Lead::new(coordinator),
+            lead: Coordination::new(coordinator),
             sites: sites.collect(),
         }
     }

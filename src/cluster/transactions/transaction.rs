@@ -47,7 +47,7 @@ pub(crate) enum Agreement {
 
 /// The coordinator of a transaction, and its progress.
 #[derive(Debug)]
-pub(crate) struct Lead {
+pub(crate) struct Coordination {
     pub(crate) coordinator: InstanceId,
     /// Whether the coordinator has learned of it. That happens only once, so that a number is not used twice: a
     /// coordinator that has lost a transaction answers with abort.
@@ -58,7 +58,7 @@ pub(crate) struct Lead {
     pub(crate) ended: bool,
 }
 
-impl Lead {
+impl Coordination {
     /// Nothing has happened yet.
     pub(crate) const fn new(coordinator: InstanceId) -> Self {
         Self {
@@ -116,12 +116,12 @@ pub(crate) struct SiteTimer {
 
 /// All transactions in progress. The number of a transaction contains its slot.
 #[derive(Debug)]
-pub(crate) struct Ongoing {
+pub(crate) struct OpenTransactions {
     slots: Slab<u32, Option<Transaction>>,
     begun: u32,
 }
 
-impl Ongoing {
+impl OpenTransactions {
     pub(crate) const fn new() -> Self {
         Self {
             slots: Slab::new(),
@@ -175,7 +175,7 @@ fn slot(txn: Txn) -> u32 {
 }
 
 impl Transaction {
-    pub(crate) fn lead(&mut self) -> &mut Lead {
+    pub(crate) fn lead(&mut self) -> &mut Coordination {
         match &mut self.agreement {
             Agreement::TwoPhase(two_phase) => &mut two_phase.lead,
             Agreement::Saga(saga) => &mut saga.lead,

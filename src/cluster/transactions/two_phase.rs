@@ -10,7 +10,7 @@ use crate::core::id::InstanceId;
 use crate::facts::TransactionFact;
 use crate::transactions::disk::{Forced, Record};
 use crate::transactions::plan::{Plan, purpose};
-use crate::transactions::transaction::{Agreement, Lead, Transaction};
+use crate::transactions::transaction::{Agreement, Coordination, Transaction};
 use crate::transactions::{Body, Transactions, Txn};
 use clock::Instant;
 use engine::Keyed;
@@ -22,7 +22,7 @@ use protocol::two_phase_commit::{
 /// The progress of a transaction.
 #[derive(Debug)]
 pub(crate) struct TwoPhase {
-    pub(crate) lead: Lead,
+    pub(crate) lead: Coordination,
     /// The participating instances, each once.
     pub(crate) sites: Vec<SiteState>,
     /// Whether a site was asked for its vote.
@@ -96,7 +96,7 @@ impl TwoPhase {
             over: true,
         });
         Self {
-            lead: Lead::new(coordinator),
+            lead: Coordination::new(coordinator),
             sites: sites.collect(),
             asked: false,
         }

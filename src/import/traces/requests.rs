@@ -85,14 +85,14 @@ pub(crate) struct Requests {
     /// Services that only call others: second names, under which processes record their calls.
     pub(crate) clients: Vec<Name>,
     /// Inconsistencies of the spans.
-    pub(crate) odd: Odd,
+    pub(crate) odd: Inconsistencies,
     /// Parts of handlers that are called work in the background, each with its service.
     pub(crate) background: Table<(Name, Name), ()>,
 }
 
 /// The number of inconsistencies between spans.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Odd {
+pub(crate) struct Inconsistencies {
     /// Spans whose parent is not in the file.
     pub(crate) orphans: u64,
     /// Spans that begin before the call that caused them, or after its end: the clocks disagree.
@@ -110,7 +110,7 @@ pub(crate) struct Odd {
     pub(crate) invented: bool,
 }
 
-impl Odd {
+impl Inconsistencies {
     /// Compares a span with the one that caused it. Messages may take any time.
     fn add(&mut self, tree: &Tree<'_>, at: u32) {
         let span = tree.span(at);

@@ -6,7 +6,7 @@ use super::quota::Quota;
 use super::requests::{EndpointId, Requests, Target};
 use super::span::Name;
 use crate::distribution::Distribution;
-use crate::names::{self, Taken};
+use crate::names::{self, UsedNames};
 use crate::system::{Endpoint, Known, Origin, Step};
 use crate::table::Table;
 
@@ -36,7 +36,7 @@ impl Steps<'_> {
             }
             all.push(targets);
         }
-        let mut taken = Taken::default();
+        let mut taken = UsedNames::default();
         let mut endpoints = Vec::new();
         for (variant, own) in handler.variants.iter().zip(&all) {
             // Named after the call that the fewest others make.

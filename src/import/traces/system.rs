@@ -7,16 +7,16 @@ use super::quota::{median, quotas};
 use super::requests::{EndpointId, Requests, Target};
 use super::span::{Name, Names};
 use super::steps::Steps;
-use super::workloads::{Asked, Workloads, arrivals, measured};
+use super::workloads::{LoadOptions, Workloads, arrivals, measured};
 use crate::config::is_load;
 use crate::distribution::{Distribution, digits, duration};
-use crate::names::{self, Taken};
+use crate::names::{self, UsedNames};
 use crate::settings::{self, Settings};
 use crate::system::{self, Known, Origin, Queue, Step, System};
 use crate::table::Table;
 
 /// Adds what the requests show to the system.
-pub(crate) fn add(requests: &Requests, names: &Names, asked: Asked, system: &mut System) {
+pub(crate) fn add(requests: &Requests, names: &Names, asked: LoadOptions, system: &mut System) {
     let facts = Facts::of(requests);
     let services = service_names(requests, names);
     for (name, service) in services.iter() {
@@ -36,7 +36,7 @@ pub(crate) fn add(requests: &Requests, names: &Names, asked: Asked, system: &mut
     let mut workloads = Workloads {
         facts: &facts,
         asked,
-        names: Taken::default(),
+        names: UsedNames::default(),
     };
     if asked.rate.is_none() {
         let text = "traces are mostly samples, or cut off: how many requests come is a guess until `--rate` or metrics \
@@ -286,7 +286,7 @@ fn service_names(requests: &Requests, names: &Names) -> Table<Name, String> {
 }
 
 fn endpoint_names(requests: &Requests, names: &Names) -> Vec<String> {
-    let mut taken: Table<Name, Taken> = Table::default();
+    let mut taken: Table<Name, UsedNames> = Table::default();
     let mut endpoints = Vec::with_capacity(requests.endpoints.len());
     for endpoint in &requests.endpoints {
         let name = names::endpoint(names.text(endpoint.operation));

@@ -2,13 +2,13 @@
 
 use super::facts::Facts;
 use super::requests::{EndpointId, Requests, Target};
-use crate::names::Taken;
+use crate::names::UsedNames;
 use crate::system::{Known, Measured, Origin, Rate, System, Workload};
 use crate::table::Table;
 
 /// Settings that traces cannot provide.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(crate) struct Asked {
+pub(crate) struct LoadOptions {
     /// Requests per second, of all workloads together.
     pub(crate) rate: Option<f64>,
 }
@@ -55,8 +55,8 @@ pub(super) fn arrivals(
 /// Creates workloads with unique names.
 pub(super) struct Workloads<'a> {
     pub(super) facts: &'a Facts,
-    pub(super) asked: Asked,
-    pub(super) names: Taken,
+    pub(super) asked: LoadOptions,
+    pub(super) names: UsedNames,
 }
 
 impl Workloads<'_> {

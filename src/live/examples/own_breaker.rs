@@ -6,14 +6,14 @@ use policy::custom::{Admit, Custom, Record, Registry};
 
 /// Opens for a second after five failures in a row.
 #[derive(Clone, Debug, Default)]
-struct Mine {
+struct OwnBreaker {
     failures: u32,
     open_until: Instant,
 }
 
 type Random<'a> = &'a mut dyn FnMut() -> u64;
 
-impl Custom for Mine {
+impl Custom for OwnBreaker {
     fn admit(&mut self, now: Instant, _: &mut u64, _: Random<'_>) -> Admit {
         match now < self.open_until {
             true => Admit::Refuse,
@@ -43,7 +43,7 @@ run: {duration: 60s, replications: 10}
 ";
 
 fn main() -> Result<(), String> {
-    let registry = Registry::new().with("mine", |_| Ok(Box::<Mine>::default()));
+    let registry = Registry::new().with("mine", |_| Ok(Box::<OwnBreaker>::default()));
     let without = MODEL.replace("{custom: {implementation: mine}}, ", "");
     for (name, text) in [("without", &*without), ("with", MODEL)] {
         let loaded = model::read_with(text, "storm.yaml", &(), &[], &registry);

@@ -17,7 +17,7 @@ pub(super) struct Links {
 
 /// Whether a place has instances of a service, as far as is known.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Has {
+enum Presence {
     No,
     Maybe,
     Yes,
@@ -67,9 +67,9 @@ impl Links {
             |time: Time| shortest = Some(shortest.map_or(time, |shortest| shorter(shortest, time)));
         for (a, b, time) in &self.rules {
             match self.has(*a, from).min(self.has(*b, to)) {
-                Has::No => {}
-                Has::Maybe => take(*time),
-                Has::Yes => {
+                Presence::No => {}
+                Presence::Maybe => take(*time),
+                Presence::Yes => {
                     take(*time);
                     return shortest.unwrap_or(*time);
                 }
@@ -85,15 +85,15 @@ impl Links {
         shortest.unwrap_or(self.within)
     }
 
-    fn has(&self, place: Place, service: ServiceId) -> Has {
-        let known = |yes| if yes { Has::Yes } else { Has::No };
+    fn has(&self, place: Place, service: ServiceId) -> Presence {
+        let known = |yes| if yes { Presence::Yes } else { Presence::No };
         match place {
             Place::Service(this) => known(this == service),
-            Place::Instance(this, _) if this == service => Has::Maybe,
-            Place::Zone(_) | Place::Node(..) if self.external[service] => Has::No,
-            Place::Zone(_) if self.zones == 1 => Has::Yes,
-            Place::Zone(_) | Place::Node(..) => Has::Maybe,
-            Place::Instance(..) | Place::Workload(_) => Has::No,
+            Place::Instance(this, _) if this == service => Presence::Maybe,
+            Place::Zone(_) | Place::Node(..) if self.external[service] => Presence::No,
+            Place::Zone(_) if self.zones == 1 => Presence::Yes,
+            Place::Zone(_) | Place::Node(..) => Presence::Maybe,
+            Place::Instance(..) | Place::Workload(_) => Presence::No,
         }
     }
 }

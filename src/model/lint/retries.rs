@@ -18,7 +18,7 @@ const MOST: f64 = 1e15;
 
 /// By endpoint: the attempts below it, and the call that causes most of them. Calls that lead back are not
 /// followed.
-type Worst = Vec<Option<(f64, usize)>>;
+type WorstAmplification = Vec<Option<(f64, usize)>>;
 
 /// The number of attempts that a call can become while everything fails.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -79,7 +79,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 
 /// The calls of the worst path that begins with this one, each with its factor; without those before the
 /// first factor above 1.
-fn path(graph: &Graph<'_>, worst: &Worst, start: usize) -> Vec<(usize, f64)> {
+fn path(graph: &Graph<'_>, worst: &WorstAmplification, start: usize) -> Vec<(usize, f64)> {
     let mut path = Vec::new();
     let mut next = Some(start);
     while let Some(index) = next {
@@ -107,8 +107,8 @@ fn path(graph: &Graph<'_>, worst: &Worst, start: usize) -> Vec<(usize, f64)> {
     path
 }
 
-fn worst(graph: &Graph<'_>) -> Worst {
-    let mut worst: Worst = vec![None; graph.endpoints.len()];
+fn worst(graph: &Graph<'_>) -> WorstAmplification {
+    let mut worst: WorstAmplification = vec![None; graph.endpoints.len()];
     for &endpoint in &graph.order {
         for index in graph.endpoints[endpoint].sites.clone() {
             let site = &graph.sites[index];
@@ -122,7 +122,7 @@ fn worst(graph: &Graph<'_>) -> Worst {
 }
 
 /// What one attempt of a call becomes below it.
-fn below(graph: &Graph<'_>, worst: &Worst, site: &Site) -> f64 {
+fn below(graph: &Graph<'_>, worst: &WorstAmplification, site: &Site) -> f64 {
     let back = matches!(site.caller, Caller::Endpoint(caller) if graph.leads_back(caller, site));
     worst[site.target]
         .filter(|_| !back)

@@ -221,7 +221,7 @@ fn patience(graph: &Graph<'_>) -> Vec<Option<(f64, usize)>> {
 
 /// How long a call can last.
 #[derive(Clone, Copy, Debug, Default)]
-struct Lasting {
+struct CallDuration {
     /// If a timeout limits it, here or below.
     time: Option<f64>,
     /// The attempts of the outermost retry that can follow a timeout, the time of each, and the sum of back-offs.
@@ -229,9 +229,9 @@ struct Lasting {
 }
 
 /// How long a call can last without an answer; `below` is how long the callee's own calls can last.
-fn persistence(graph: &Graph<'_>, site: &Site, below: Option<f64>) -> Lasting {
+fn persistence(graph: &Graph<'_>, site: &Site, below: Option<f64>) -> CallDuration {
     let mut bounded = false;
-    let mut lasting = Lasting {
+    let mut lasting = CallDuration {
         time: below,
         retries: None,
     };
@@ -242,7 +242,7 @@ fn persistence(graph: &Graph<'_>, site: &Site, below: Option<f64>) -> Lasting {
                 if bounded && lasting.time.is_some_and(|time| time <= most) {
                     continue;
                 }
-                lasting = Lasting {
+                lasting = CallDuration {
                     time: Some(most),
                     retries: None,
                 };
@@ -252,7 +252,7 @@ fn persistence(graph: &Graph<'_>, site: &Site, below: Option<f64>) -> Lasting {
                 let each = lasting.time.unwrap_or(0.0);
                 let time = hedged_for(hedge, each);
                 if time > each {
-                    lasting = Lasting {
+                    lasting = CallDuration {
                         time: Some(time),
                         retries: None,
                     };
@@ -266,7 +266,7 @@ fn persistence(graph: &Graph<'_>, site: &Site, below: Option<f64>) -> Lasting {
                 {
                     let each = lasting.time.unwrap_or(0.0);
                     let pauses = pauses(retry);
-                    lasting = Lasting {
+                    lasting = CallDuration {
                         time: Some(f64::from(retry.attempts) * each + pauses),
                         retries: Some((retry.attempts, each, pauses)),
                     };

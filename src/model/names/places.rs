@@ -41,7 +41,7 @@ fn words(kinds: &[PlaceKind]) -> Vec<&'static str> {
 }
 
 /// What a name refers to.
-enum Found {
+enum NamedPlace {
     Place(Place),
     /// A part of a service that could not be read.
     Unreadable,
@@ -80,14 +80,15 @@ impl Names {
             }
         };
         let found = |kind: &PlaceKind| Some((*kind, self.find(*kind, name)?));
-        let found: Vec<(PlaceKind, Found)> = kinds.iter().filter_map(found).collect();
+        let found: Vec<(PlaceKind, NamedPlace)> = kinds.iter().filter_map(found).collect();
         match &found[..] {
-            [(_, Found::Place(place))] => return Some(*place),
-            [(_, Found::Unreadable)] => {}
+            [(_, NamedPlace::Place(place))] => return Some(*place),
+            [(_, NamedPlace::Unreadable)] => {}
             [] if kinds.iter().any(|kind| self.is_unreadable(*kind)) => {}
             [] => self.report_unknown(name, &kinds, word, cx),
             _ => {
-                let choice = |(kind, _): &(PlaceKind, Found)| format!("`{}:{name}`", kind.word());
+                let choice =
+                    |(kind, _): &(PlaceKind, NamedPlace)| format!("`{}:{name}`", kind.word());
                 let choices: Vec<String> = found.iter().map(choice).collect();
                 let message = format!("`{}` has several meanings", shortened(name));
                 cx.problem(word.span, message)
@@ -106,7 +107,7 @@ impl Names {
         }
     }
 
-    fn find(&self, kind: PlaceKind, name: &str) -> Option<Found> {
+    fn find(&self, kind: PlaceKind, name: &str) -> Option<NamedPlace> {
         let place = match kind {
             PlaceKind::Zone => Place::Zone(self.zone(name)?),
             PlaceKind::Service => Place::Service(self.find_service(name)?),
@@ -121,12 +122,12 @@ impl Names {
                 let (service, number) = numbered(name)?;
                 let service = self.find_service(service)?;
                 let Some((instances, _)) = self.services()[service].known else {
-                    return Some(Found::Unreadable);
+                    return Some(NamedPlace::Unreadable);
                 };
                 (number < instances).then_some(Place::Instance(service, number))?
             }
         };
-        Some(Found::Place(place))
+        Some(NamedPlace::Place(place))
     }
 
     fn zone(&self, name: &str) -> Option<usize> {

@@ -2,7 +2,7 @@
 
 use super::date::{DayOrder, Days};
 use super::error::ColumnError;
-use super::number::{Decimal, Signs, split, unit};
+use super::number::{Decimal, DecimalSigns, split, unit};
 use super::place::Place;
 use super::rows::{NONE, Sheet};
 use super::total::LastRow;
@@ -17,7 +17,7 @@ pub(super) struct Cells<'t> {
 impl Cells<'_> {
     /// The decimal sign of its numbers.
     pub(super) fn decimal(&self, given: Option<Decimal>) -> Result<Decimal, ColumnError> {
-        let mut signs = Signs::default();
+        let mut signs = DecimalSigns::default();
         self.cells(&mut |line, cell, _| {
             signs.see(line, cell);
             Ok(())

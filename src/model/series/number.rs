@@ -26,7 +26,7 @@ pub(super) type Shown = Option<(u64, String)>;
 
 /// What the cells of a column show of its decimal sign.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Signs {
+pub(super) struct DecimalSigns {
     point: Shown,
     comma: Shown,
     /// `1.234`: a fraction, or a thousand and more.
@@ -35,7 +35,7 @@ pub(super) struct Signs {
     comma_or_thousands: Shown,
 }
 
-impl Signs {
+impl DecimalSigns {
     /// Looks at one more cell.
     pub(super) fn see(&mut self, line: u64, cell: &str) {
         let number = split(cell).0;
@@ -193,7 +193,7 @@ mod tests {
     use super::*;
 
     fn read(cells: &[&str], foreign: bool) -> Result<Vec<f64>, String> {
-        let mut signs = Signs::default();
+        let mut signs = DecimalSigns::default();
         for (line, cell) in (1..).zip(cells) {
             signs.see(line, cell);
         }

@@ -11,8 +11,8 @@ pub(crate) fn find(root: &Node, path: &str) -> Option<Span> {
     let mut at = root.span;
     for index in 0..segments.len() {
         (node, at) = match (&node.kind, locate(node, &segments, index, root.span).ok()?) {
-            (Kind::Map(entries), Found::Entry(position)) => placed(&entries[position]),
-            (Kind::List(items), Found::Element(position, within)) => {
+            (Kind::Map(entries), PathTarget::Entry(position)) => placed(&entries[position]),
+            (Kind::List(items), PathTarget::Element(position, within)) => {
                 match (&items[position].kind, within) {
                     (Kind::Map(entries), Some(within)) => placed(&entries[within]),
                     _ => (&items[position], items[position].span),
@@ -68,7 +68,7 @@ fn holds_names(path: &[&str]) -> bool {
 }
 
 /// What a segment of a path names.
-enum Found {
+enum PathTarget {
     /// This entry of a map.
     Entry(usize),
     /// A new entry of a map.
@@ -96,7 +96,7 @@ pub(crate) fn put(root: &mut Node, path: &str, value: Node, at: Span) -> Result<
     Ok(())
 }
 
-fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Found, Problem> {
+fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<PathTarget, Problem> {
     let segment = segments[index];
     let place = match index {
         0 => "the model".to_owned(),
@@ -104,15 +104,15 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Fo
     };
     match &node.kind {
         Kind::Map(entries) => match entries.iter().position(|(key, _)| key.text == segment) {
-            Some(position) => Ok(Found::Entry(position)),
+            Some(position) => Ok(PathTarget::Entry(position)),
             None if holds_names(&segments[..index]) => {
                 let known: Vec<_> = entries.iter().map(|(key, _)| key.text.as_str()).collect();
                 Err(unknown(here, &place, segment, &known))
             }
-            None => Ok(Found::New),
+            None => Ok(PathTarget::New),
         },
         Kind::List(items) => match element(items, segment) {
-            Ok(position) => Ok(Found::Element(
+            Ok(position) => Ok(PathTarget::Element(
                 position,
                 entry_of(&items[position], segments, index),
             )),
@@ -163,9 +163,9 @@ fn entry_of(item: &Node, segments: &[&str], index: usize) -> Option<usize> {
     (layer && entries[0].0.text != *next).then_some(0)
 }
 
-fn follow<'n>(node: &'n mut Node, found: Found, segment: &str, here: Span) -> &'n mut Node {
+fn follow<'n>(node: &'n mut Node, found: PathTarget, segment: &str, here: Span) -> &'n mut Node {
     match (&mut node.kind, found) {
-        (Kind::Map(entries), Found::Entry(position)) => &mut entries[position].1,
+        (Kind::Map(entries), PathTarget::Entry(position)) => &mut entries[position].1,
         (Kind::Map(entries), _) => {
             entries.push((
                 Key {
@@ -177,10 +177,12 @@ fn follow<'n>(node: &'n mut Node, found: Found, segment: &str, here: Span) -> &'
             let last = entries.len() - 1;
             &mut entries[last].1
         }
-        (Kind::List(items), Found::Element(position, entry)) => {
+        (Kind::List(items), PathTarget::Element(position, entry)) => {
             let item = &mut items[position];
             match (&item.kind, entry) {
-                (Kind::Map(_), Some(entry)) => follow(item, Found::Entry(entry), segment, here),
+                (Kind::Map(_), Some(entry)) => {
+                    follow(item, PathTarget::Entry(entry), segment, here)
+                }
                 _ => item,
             }
         }

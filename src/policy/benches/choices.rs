@@ -21,14 +21,14 @@ fn xorshift(x: &mut u64) -> u64 {
 
 fn pick(bencher: Bencher<'_, '_>, config: &BalancerConfig, usable: Usable<'_>) {
     let mut balancer = Balancer::new(config, INSTANCES, 1);
-    let mut dice = 0x1234_5678_9abc_def0;
+    let mut state = 0x1234_5678_9abc_def0;
     let mut now = Instant::ZERO;
     // Some balancers create a table at the first request.
-    balancer.pick(now, usable, dice, &mut || 0);
+    balancer.pick(now, usable, state, &mut || 0);
     bencher.bench_local(|| {
         now += Duration::from_nanos(1_000);
-        let key = dice;
-        let picked = balancer.pick(now, black_box(usable), key, &mut || xorshift(&mut dice));
+        let key = state;
+        let picked = balancer.pick(now, black_box(usable), key, &mut || xorshift(&mut state));
         let instance = picked.unwrap_or(0);
         balancer.sent(now, instance);
         balancer.ended(
@@ -148,10 +148,10 @@ fn zone_aware(bencher: Bencher<'_, '_>, instances: u32, usable: Usable<'_>) {
         callers: &[4, 3, 3],
     };
     let mut balancer = Balancer::with_zones(&config, instances, 1, &zones);
-    let mut dice = 0x1234_5678_9abc_def0;
+    let mut state = 0x1234_5678_9abc_def0;
     bencher.bench_local(|| {
         let usable = black_box(usable);
-        balancer.pick(Instant::ZERO, usable, 7, &mut || xorshift(&mut dice))
+        balancer.pick(Instant::ZERO, usable, 7, &mut || xorshift(&mut state))
     });
 }
 

@@ -62,7 +62,7 @@ impl Env for Chance {
 
 /// What the end of an attempt led to.
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Then {
+enum Reaction {
     /// The timer was set to this time from now.
     Waits(Duration),
     Ends(Outcome),
@@ -86,7 +86,7 @@ impl Calls {
     }
 
     /// Ends the attempt that is out, of a new call if there is none.
-    fn attempt_ends(&mut self, outcome: Outcome) -> Then {
+    fn attempt_ends(&mut self, outcome: Outcome) -> Reaction {
         if self.frames == <[Frame; 2]>::default() {
             let (frames, out) = (&mut self.frames, &mut self.out);
             self.pipeline
@@ -108,12 +108,12 @@ impl Calls {
         self.next()
     }
 
-    fn next(&mut self) -> Then {
+    fn next(&mut self) -> Reaction {
         let then = match self.out.as_slice() {
-            [Action::SetTimer(0, at)] => Then::Waits(at.since(self.now)),
+            [Action::SetTimer(0, at)] => Reaction::Waits(at.since(self.now)),
             [Action::Finish(outcome)] => {
                 self.frames = Default::default();
-                Then::Ends(*outcome)
+                Reaction::Ends(*outcome)
             }
             other => panic!("{other:?}"),
         };
@@ -204,21 +204,21 @@ fn aws(case: &Value, mut retry: RetryConfig) {
         let then = calls.attempt_ends(outcome);
         match (expected["outcome"].as_str(), expected["delay"].is_null()) {
             (Some("retry_request"), _) => {
-                assert_eq!(then, Then::Waits(seconds(&expected["delay"])), "{step}");
+                assert_eq!(then, Reaction::Waits(seconds(&expected["delay"])), "{step}");
                 calls.wait(seconds(&expected["delay"]));
             }
             // The delay, and then the failure.
             (Some("retry_quota_exceeded"), false) => {
-                assert_eq!(then, Then::Waits(seconds(&expected["delay"])), "{step}");
+                assert_eq!(then, Reaction::Waits(seconds(&expected["delay"])), "{step}");
                 calls.wait(seconds(&expected["delay"]));
-                assert_eq!(calls.next(), Then::Ends(outcome), "{step}");
+                assert_eq!(calls.next(), Reaction::Ends(outcome), "{step}");
             }
             (Some("success"), true) => {
                 assert!(outcome.is_success());
-                assert_eq!(then, Then::Ends(outcome), "{step}");
+                assert_eq!(then, Reaction::Ends(outcome), "{step}");
             }
             (Some("retry_quota_exceeded" | "max_attempts_exceeded" | "fail_request"), true) => {
-                assert_eq!(then, Then::Ends(outcome), "{step}")
+                assert_eq!(then, Reaction::Ends(outcome), "{step}")
             }
             other => panic!("{other:?}"),
         }
@@ -323,11 +323,11 @@ fn grpc_backoff(case: &Value) {
     let mut calls = Calls::new(retry, number(&given["random"]));
     for step in case["steps"].as_array().expect("steps") {
         let then = calls.attempt_ends(Outcome::Unavailable);
-        assert_eq!(then, Then::Waits(ms(step)));
+        assert_eq!(then, Reaction::Waits(ms(step)));
         calls.wait(ms(step));
     }
     let last = calls.attempt_ends(Outcome::Unavailable);
-    assert_eq!(last, Then::Ends(Outcome::Unavailable));
+    assert_eq!(last, Reaction::Ends(Outcome::Unavailable));
 }
 
 /// Each step: a failure or a success, and whether a further attempt may be made after it.
@@ -372,13 +372,13 @@ fn polly_jitter(case: &Value) {
         let mut calls = Calls::new(retry, number(&step[2]));
         // Attempts count from 0 there.
         for _ in 0..step[1].as_u64().expect("a count") {
-            let Then::Waits(delay) = calls.attempt_ends(Outcome::Error) else {
+            let Reaction::Waits(delay) = calls.attempt_ends(Outcome::Error) else {
                 panic!("it is retried")
             };
             calls.wait(delay);
         }
         let then = calls.attempt_ends(Outcome::Error);
-        assert_eq!(then, Then::Waits(seconds(&step[3])), "{step}");
+        assert_eq!(then, Reaction::Waits(seconds(&step[3])), "{step}");
     }
 }
 

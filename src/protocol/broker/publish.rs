@@ -16,7 +16,7 @@ pub(super) struct Producer {
 }
 
 /// What the broker knows of a message that may be a retry.
-enum Known {
+enum Duplicate {
     New,
     Written,
     /// It is being written, waits for room, or its producer has stopped waiting for it.
@@ -31,9 +31,9 @@ impl Broker {
             return;
         }
         match self.find_duplicate(origin) {
-            Known::New => {}
-            Known::Pending => return,
-            Known::Written => {
+            Duplicate::New => {}
+            Duplicate::Pending => return,
+            Duplicate::Written => {
                 let place = None;
                 out.push(Action::Accepted {
                     message,
@@ -112,9 +112,9 @@ impl Broker {
         });
     }
 
-    fn find_duplicate(&mut self, origin: Option<Origin>) -> Known {
+    fn find_duplicate(&mut self, origin: Option<Origin>) -> Duplicate {
         let (true, Some(origin)) = (self.config.idempotent, origin) else {
-            return Known::New;
+            return Duplicate::New;
         };
         let producer = self.producers.get_or_default(origin.producer);
         if origin.floor > producer.floor {
@@ -122,10 +122,10 @@ impl Broker {
             producer.written = producer.written.split_off(&origin.floor);
         }
         match producer.written.get(&origin.sequence) {
-            Some(true) => Known::Written,
-            Some(false) => Known::Pending,
-            None if origin.sequence < producer.floor => Known::Pending,
-            None => Known::New,
+            Some(true) => Duplicate::Written,
+            Some(false) => Duplicate::Pending,
+            None if origin.sequence < producer.floor => Duplicate::Pending,
+            None => Duplicate::New,
         }
     }
 

@@ -3,7 +3,7 @@
 
 use super::picture::{Body, Picture};
 use super::plot::{
-    Axis, Band, Curve, Ink, Kind, Measure, Plot, Rule, Shade, Show, measure, values,
+    Axis, Band, Curve, Ink, Kind, Measure, Plot, Rule, Shade, ValueFormat, measure, values,
 };
 use crate::capacity_load;
 use crate::units;
@@ -196,7 +196,7 @@ fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<R
     }
     let loads = curves.iter().flat_map(|curve| curve.x.iter().flatten());
     let most = loads.copied().chain(bands.iter().map(|band| band.to));
-    let x = Axis::from_zero(Show::Rate, most);
+    let x = Axis::from_zero(ValueFormat::Rate, most);
     Plot {
         title: format!("{what} of {} against load", record.workload),
         about: String::new(),

@@ -4,7 +4,7 @@
 use super::cast::{Actor, cast, of_whom};
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Curve, Ink, Kind, Plot, Show, add, highest, measure, stacked};
+use super::plot::{Axis, Curve, Ink, Kind, Plot, ValueFormat, add, highest, measure, stacked};
 use super::{retries, traffic};
 use std::collections::BTreeMap;
 use study::record::{RunRecord, WorkloadSeries};
@@ -24,7 +24,7 @@ pub(crate) fn plot(record: &RunRecord, actors: &[Actor<'_>]) -> Option<Plot> {
     if curves.is_empty() {
         return None;
     }
-    let y = Axis::from_zero(Show::Rate, stacked(&curves).into_iter());
+    let y = Axis::from_zero(ValueFormat::Rate, stacked(&curves).into_iter());
     let y = y.named("failures per second");
     let title = format!("Failures {}", of_whom(actors));
     Some(Plot {

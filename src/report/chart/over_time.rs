@@ -1,7 +1,7 @@
 //! Common parts of all charts over the time of a run: the axis and the shaded spans.
 
 use super::picture::{Body, Picture};
-use super::plot::{Axis, Band, Curve, Plot, Shade, Show};
+use super::plot::{Axis, Band, Curve, Plot, Shade, ValueFormat};
 use crate::units::seconds;
 use study::record::{FaultSpan, RunRecord, Series};
 
@@ -15,7 +15,7 @@ pub(crate) fn plot(series: &Series, title: impl Into<String>, y: Axis, curves: V
         about: String::new(),
         group: TIME,
         window: series.window_s,
-        x: Axis::linear(Show::Clock, 0.0, total(series)).named("simulated time"),
+        x: Axis::linear(ValueFormat::Clock, 0.0, total(series)).named("simulated time"),
         y,
         curves,
         bands: bands(series),

@@ -9,7 +9,7 @@ pub(crate) mod show;
 pub(crate) use axis::Axis;
 pub(crate) use ink::Ink;
 pub(crate) use measure::Measure;
-pub(crate) use show::Show;
+pub(crate) use show::ValueFormat;
 
 /// How a curve looks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -3,7 +3,7 @@
 
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Band, Curve, Ink, Kind, Plot, Shade, Show, highest, values};
+use super::plot::{Axis, Band, Curve, Ink, Kind, Plot, Shade, ValueFormat, highest, values};
 use crate::units::{seconds, three_digits};
 use study::record::{QueueSeries, RunRecord, Series};
 
@@ -18,7 +18,7 @@ const STILL: usize = 3;
 
 /// The largest backlog of a queue, and how it ended.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Story {
+pub(crate) struct PeakBacklog {
     /// The number of waiting messages, mean of a window.
     pub(crate) peak: f64,
     /// The time from the end of that window until it was drained; `None` if it was not.
@@ -27,7 +27,7 @@ pub(crate) struct Story {
     pub(crate) still: Option<(f64, f64)>,
 }
 
-impl Story {
+impl PeakBacklog {
     /// `None` if there was never a considerable backlog.
     pub(crate) fn of(queue: &QueueSeries, window: f64) -> Option<Self> {
         let peak = highest(&queue.depth);
@@ -97,17 +97,17 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     plots.extend(oldest(series));
     let picture = over_time::column("queues", record, plots)?;
     let title = match of_note(series).first() {
-        Some((name, story)) => format!("{name}: {}", story.words()),
+        Some((name, peak_backlog)) => format!("{name}: {}", peak_backlog.words()),
         None => "Messages in queues".to_owned(),
     };
     Some(Picture { title, ..picture })
 }
 
 /// Queues that had a backlog, the largest first.
-pub(crate) fn of_note(series: &Series) -> Vec<(&str, Story)> {
+pub(crate) fn of_note(series: &Series) -> Vec<(&str, PeakBacklog)> {
     let queues = series.queues.iter();
-    let mut stories: Vec<(&str, Story)> = queues
-        .filter_map(|(name, queue)| Some((name.as_str(), Story::of(queue, series.window_s)?)))
+    let mut stories: Vec<(&str, PeakBacklog)> = queues
+        .filter_map(|(name, queue)| Some((name.as_str(), PeakBacklog::of(queue, series.window_s)?)))
         .collect();
     stories.sort_by(|a, b| b.1.peak.total_cmp(&a.1.peak).then(a.0.cmp(b.0)));
     stories
@@ -138,7 +138,7 @@ fn backlog(series: &Series) -> Plot {
     let curves = colored(series).into_iter();
     let curves = curves.map(|(name, queue, ink)| Curve::new(name, ink, kind, queue.depth.clone()));
     let curves: Vec<Curve> = curves.collect();
-    let y = Axis::from_zero(Show::Count, values(&curves)).named("messages waiting");
+    let y = Axis::from_zero(ValueFormat::Count, values(&curves)).named("messages waiting");
     with_standstills(series, over_time::plot(series, "Backlog", y, curves))
 }
 
@@ -152,7 +152,8 @@ fn oldest(series: &Series) -> Option<Plot> {
     if curves.is_empty() {
         return None;
     }
-    let y = Axis::from_zero(Show::Seconds, values(&curves)).named("age of the oldest message");
+    let y =
+        Axis::from_zero(ValueFormat::Seconds, values(&curves)).named("age of the oldest message");
     let plot = over_time::plot(series, "Oldest message", y, curves);
     Some(with_standstills(series, plot))
 }
@@ -167,8 +168,8 @@ fn with_standstills(series: &Series, mut plot: Plot) -> Plot {
 /// The spans in which a queue had no acknowledgement, as bands.
 fn still(series: &Series) -> Vec<Band> {
     let stories = of_note(series).into_iter();
-    let bands = stories.filter_map(|(name, story)| {
-        let (from, to) = story.still?;
+    let bands = stories.filter_map(|(name, peak_backlog)| {
+        let (from, to) = peak_backlog.still?;
         Some(Band {
             label: format!("{name}: none acknowledged for {}", seconds(to - from)),
             from,
@@ -203,20 +204,26 @@ mod tests {
 
     #[test]
     fn dead_consumers_and_the_time_to_drain_are_seen() {
-        let story = Story::of(&outage(), 1.0).unwrap();
+        let peak_backlog = PeakBacklog::of(&outage(), 1.0).unwrap();
         // A backlog of 1000 messages shrinks by 100 a second: 10 s.
-        assert_eq!(story.still, Some((10.0, 20.0)));
-        assert_eq!((story.peak, story.drained_after_s), (950.0, Some(10.0)));
+        assert_eq!(peak_backlog.still, Some((10.0, 20.0)));
+        assert_eq!(
+            (peak_backlog.peak, peak_backlog.drained_after_s),
+            (950.0, Some(10.0))
+        );
         let mut cut = outage();
         cut.depth.truncate(25);
-        assert_eq!(Story::of(&cut, 1.0).unwrap().drained_after_s, None);
+        assert_eq!(PeakBacklog::of(&cut, 1.0).unwrap().drained_after_s, None);
         // Consumers that never work.
         let dead = QueueSeries {
             depth: (0..600).map(f64::from).collect(),
             acknowledged: vec![0.0; 600],
             ..QueueSeries::default()
         };
-        assert_eq!(Story::of(&dead, 1.0).unwrap().still, Some((1.0, 600.0)));
+        assert_eq!(
+            PeakBacklog::of(&dead, 1.0).unwrap().still,
+            Some((1.0, 600.0))
+        );
     }
 
     #[test]
@@ -226,7 +233,7 @@ mod tests {
             acknowledged: vec![9.0; 4],
             ..QueueSeries::default()
         };
-        assert_eq!(Story::of(&queue, 1.0), None);
-        assert_eq!(Story::of(&QueueSeries::default(), 1.0), None);
+        assert_eq!(PeakBacklog::of(&queue, 1.0), None);
+        assert_eq!(PeakBacklog::of(&QueueSeries::default(), 1.0), None);
     }
 }

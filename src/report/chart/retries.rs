@@ -1,7 +1,7 @@
 //! The number of attempts per call: above 1, retries and hedges add load.
 
 use super::over_time;
-use super::plot::{Axis, Curve, Ink, Kind, Plot, Show, values};
+use super::plot::{Axis, Curve, Ink, Kind, Plot, ValueFormat, values};
 use study::record::{EdgeSeries, RunRecord};
 
 /// Windows with fewer calls than this are left out: their attempts per call are mostly chance.
@@ -36,6 +36,6 @@ pub(super) fn plot(record: &RunRecord) -> Option<Plot> {
     if curves.is_empty() {
         return None;
     }
-    let y = Axis::from_zero(Show::Count, values(&curves)).named("attempts per call");
+    let y = Axis::from_zero(ValueFormat::Count, values(&curves)).named("attempts per call");
     Some(over_time::plot(series, "Retries", y, curves))
 }

@@ -5,7 +5,7 @@ use super::cast::{Actor, cast, of_whom, remark};
 use super::over_time;
 use super::picture::Picture;
 use super::plot::axis::plottable;
-use super::plot::{Axis, Curve, Ink, Kind, Plot, Show, values};
+use super::plot::{Axis, Curve, Ink, Kind, Plot, ValueFormat, values};
 use crate::units::{self, three_digits};
 use study::Unit;
 use study::record::{Objective, RunRecord, Series};
@@ -24,11 +24,11 @@ pub(super) fn ccdf(record: &RunRecord) -> Option<Picture> {
         let percent = format!("{} %", three_digits(share * 100.0));
         let text = match decade {
             0 => percent,
-            _ => format!("{} · {percent}", Show::Quantile.text(1.0 / share)),
+            _ => format!("{} · {percent}", ValueFormat::Quantile.text(1.0 / share)),
         };
         (share, text)
     });
-    let y = Axis::log(Show::Share, 10f64.powi(-decades), 1.0)
+    let y = Axis::log(ValueFormat::Share, 10f64.powi(-decades), 1.0)
         .named("share of answers that were slower, log scale")
         .marked(marks.collect());
     let plot = Plot {
@@ -55,8 +55,8 @@ pub(crate) fn by_percentile(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
     let curves = curves(record, actors, |latency, share| (1.0 / share, latency));
     let decades = decades(places(&curves).map(|rank| 1.0 / rank));
     let ranks = std::iter::once(2.0).chain((1..=decades).map(|nines| 10f64.powi(nines)));
-    let marks = ranks.map(|rank| (rank, Show::Quantile.text(rank)));
-    let x = Axis::log(Show::Quantile, 1.0, 10f64.powi(decades))
+    let marks = ranks.map(|rank| (rank, ValueFormat::Quantile.text(rank)));
+    let x = Axis::log(ValueFormat::Quantile, 1.0, 10f64.powi(decades))
         .named("percentile, each nine as wide as the last")
         .marked(marks.collect());
     let y = Axis::of_latencies(values(&curves));

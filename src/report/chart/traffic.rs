@@ -3,7 +3,7 @@
 
 use super::cast::Actor;
 use super::over_time;
-use super::plot::{Axis, Curve, Kind, Plot, Show, measure, values};
+use super::plot::{Axis, Curve, Kind, Plot, ValueFormat, measure, values};
 use study::record::RunRecord;
 
 /// One curve for each of these workloads.
@@ -16,7 +16,8 @@ pub(super) fn strip(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
         }
     });
     let curves: Vec<Curve> = curves.collect();
-    let y = Axis::from_zero(Show::Rate, values(&curves)).named("load: requests issued per second");
+    let y = Axis::from_zero(ValueFormat::Rate, values(&curves))
+        .named("load: requests issued per second");
     Plot {
         lane: true,
         ..over_time::plot(&record.series, "Load", y, curves)

@@ -6,7 +6,7 @@ use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::Show;
+use super::show::ValueFormat;
 use crate::capacity::{capacity_answer, goal_words, load};
 use crate::chart;
 use crate::style::Ink;
@@ -83,7 +83,7 @@ fn notes(record: &Capacity) -> Markup {
         @if let Some(stopped) = &record.stopped { p.note { (stopped) "." } }
         @for warning in &record.warnings { p.note { (warning) } }
         @if !record.precise && found {
-            p.note { "An interval is wider than " (Show::Share.text(record.within)) " of its load: more replications or longer runs narrow it." }
+            p.note { "An interval is wider than " (ValueFormat::Share.text(record.within)) " of its load: more replications or longer runs narrow it." }
         }
     }
 }
@@ -112,17 +112,21 @@ fn table(record: &Capacity, case: &Case, at: usize) -> Markup {
     for one in &case.loads {
         let mut row = vec![
             Cell::labelled(&load(one.load), Some(one.load)),
-            Cell::estimate(Show::Rate, &one.throughput),
-            Cell::beside(Show::Share, &one.availability, target("availability")),
-            Cell::beside(Show::Share, &one.degraded, target("degraded")),
-            Cell::estimate(Show::Milliseconds, &one.latency_ms.mean),
+            Cell::estimate(ValueFormat::Rate, &one.throughput),
             Cell::beside(
-                Show::Milliseconds,
+                ValueFormat::Share,
+                &one.availability,
+                target("availability"),
+            ),
+            Cell::beside(ValueFormat::Share, &one.degraded, target("degraded")),
+            Cell::estimate(ValueFormat::Milliseconds, &one.latency_ms.mean),
+            Cell::beside(
+                ValueFormat::Milliseconds,
                 &one.latency_ms.p50,
                 target("latency.p50"),
             ),
             Cell::beside(
-                Show::Milliseconds,
+                ValueFormat::Milliseconds,
                 &one.latency_ms.p99,
                 target("latency.p99"),
             ),

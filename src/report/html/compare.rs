@@ -7,7 +7,7 @@ use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::Show;
+use super::show::ValueFormat;
 use crate::chart;
 use crate::compare::open_objectives;
 use crate::compare::words::{self, Amount, is_doubtful, metric, p_value, several};
@@ -147,7 +147,7 @@ fn differences(
         )
         .words("verdict");
     for d in of(record, setting) {
-        let show = Show::from(d.unit);
+        let show = ValueFormat::from(d.unit);
         let amount = d
             .mean
             .map(|mean| Amount::of(d.unit, mean, d.half_width).signed());
@@ -157,7 +157,7 @@ fn differences(
             Cell::number(show, d.value),
             Cell::labelled(amount.as_deref().unwrap_or("–"), d.mean),
             Cell::labelled(&d.p_adjusted.map_or("–".to_owned(), p_value), d.p_adjusted),
-            Cell::number(Show::Count, d.variance_ratio),
+            Cell::number(ValueFormat::Count, d.variance_ratio),
             Cell::markup(mark(record, d)),
         ]);
     }

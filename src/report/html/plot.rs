@@ -178,7 +178,7 @@ fn up(plot: &Plot, value: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chart::plot::{Axis, Curve, Ink, Show};
+    use crate::chart::plot::{Axis, Curve, Ink, ValueFormat};
 
     pub(super) fn plot(curves: Vec<Curve>) -> Plot {
         Plot {
@@ -186,8 +186,8 @@ mod tests {
             about: String::new(),
             group: "time",
             window: 1.0,
-            x: Axis::linear(Show::Seconds, 0.0, 4.0),
-            y: Axis::linear(Show::Rate, 0.0, 10.0),
+            x: Axis::linear(ValueFormat::Seconds, 0.0, 4.0),
+            y: Axis::linear(ValueFormat::Rate, 0.0, 10.0),
             curves,
             bands: Vec::new(),
             rules: Vec::new(),

@@ -1,6 +1,6 @@
 //! Tables that can be sorted: each cell shows a figure in readable form, and has the exact value for sorting.
 
-use super::show::Show;
+use super::show::ValueFormat;
 use maud::{Markup, html};
 use study::record::Estimate;
 
@@ -44,7 +44,7 @@ impl Cell {
     }
 
     /// A figure.
-    pub(crate) fn number(show: Show, value: Option<f64>) -> Self {
+    pub(crate) fn number(show: ValueFormat, value: Option<f64>) -> Self {
         Self::figure(show, value.unwrap_or(f64::NAN), value)
     }
 
@@ -67,12 +67,12 @@ impl Cell {
     }
 
     /// A figure with half of its interval.
-    pub(crate) fn estimate(show: Show, value: &Estimate) -> Self {
+    pub(crate) fn estimate(show: ValueFormat, value: &Estimate) -> Self {
         Self::beside(show, value, None)
     }
 
     /// A figure with an objective: it has enough digits to see on which side of the objective it is.
-    pub(crate) fn beside(show: Show, value: &Estimate, objective: Option<f64>) -> Self {
+    pub(crate) fn beside(show: ValueFormat, value: &Estimate, objective: Option<f64>) -> Self {
         let half = super::show::half(value).filter(|half| *half > 0.0);
         Self {
             shown: html! {
@@ -92,7 +92,7 @@ impl Cell {
         }
     }
 
-    fn figure(show: Show, shown: f64, value: Option<f64>) -> Self {
+    fn figure(show: ValueFormat, shown: f64, value: Option<f64>) -> Self {
         Self {
             shown: html! { (show.text(shown)) },
             value,
@@ -185,11 +185,11 @@ mod tests {
         };
         sheet.row(vec![
             Cell::text("a<b"),
-            Cell::estimate(Show::Milliseconds, &estimate),
+            Cell::estimate(ValueFormat::Milliseconds, &estimate),
         ]);
         sheet.row(vec![
             Cell::text("b"),
-            Cell::number(Show::Milliseconds, None),
+            Cell::number(ValueFormat::Milliseconds, None),
         ]);
         let text = sheet.draw().into_string();
         assert!(text.contains("<th scope=\"row\">a&lt;b</th>"), "{text}");

@@ -5,7 +5,7 @@ use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::Show;
+use super::show::ValueFormat;
 use crate::capacity_load as load;
 use crate::chart;
 use crate::stability_words::{answer, named};
@@ -31,8 +31,8 @@ pub(super) fn report(record: &Stability, about: &About) -> String {
     let maps = html! {
         (picture::draw([&chart::of_stability(record)], &mut plots))
         p.about { b { "Never" } ": the failure outlives its trigger until the end of the run." }
-        p.about { "Well: at least " (Show::Share.text(record.healthy)) " of the requests are answered"
-            @if let Some(most) = record.slowest_ms { ", half of them within " (Show::Milliseconds.text(most)) }
+        p.about { "Well: at least " (ValueFormat::Share.text(record.healthy)) " of the requests are answered"
+            @if let Some(most) = record.slowest_ms { ", half of them within " (ValueFormat::Milliseconds.text(most)) }
             ". The time to recover runs from the end of the trigger to the last window of " (seconds(record.window_s)) " that is not well." }
     };
     let mut sections = vec![
@@ -100,9 +100,9 @@ fn places(record: &Stability) -> Markup {
                     Cell::text(cell.outcome.name()),
                     Cell::count(cell.recovered.into()),
                     Cell::count(cell.replications.into()),
-                    Cell::estimate(Show::Seconds, &cell.time_to_recover_s),
-                    Cell::number(Show::Seconds, cell.longest_s),
-                    Cell::number(Show::Share, cell.degraded),
+                    Cell::estimate(ValueFormat::Seconds, &cell.time_to_recover_s),
+                    Cell::number(ValueFormat::Seconds, cell.longest_s),
+                    Cell::number(ValueFormat::Share, cell.degraded),
                     Cell::text(if cell.searched {
                         "the boundary"
                     } else {

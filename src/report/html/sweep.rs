@@ -7,7 +7,7 @@ use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::Show;
+use super::show::ValueFormat;
 use super::source::copied;
 use crate::chart;
 use crate::sweep::by_interest;
@@ -108,7 +108,7 @@ fn ranges(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
                 @let means: Vec<(f64, usize)> = means.collect();
                 @let least = means.iter().min_by(|a, b| a.0.total_cmp(&b.0));
                 @let most = means.iter().max_by(|a, b| a.0.total_cmp(&b.0));
-                @let show = Show::from(record.figures[*at].unit);
+                @let show = ValueFormat::from(record.figures[*at].unit);
                 li {
                     b { (record.figures[*at].name) } " "
                     @match (least, most) {
@@ -209,7 +209,7 @@ fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
             });
         }
         for at in chosen {
-            let show = Show::from(record.figures[*at].unit);
+            let show = ValueFormat::from(record.figures[*at].unit);
             row.push(match estimate(record, place, *at) {
                 Some(estimate) => Cell::estimate(show, &estimate),
                 None => Cell::number(show, None),

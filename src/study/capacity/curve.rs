@@ -1,8 +1,8 @@
 //! Computes the curve of the tested loads, the point where the margin crosses zero, and the knee.
 
-use super::bench::{Bench, Tested};
 use super::judge::{Goals, Judgement, Verdict};
 use super::record::{Goal, GoalRecord, Latencies, LoadRecord, Span};
+use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
 use crate::metrics::{Metric, find_metric};
 use crate::record::Estimate;
@@ -19,12 +19,12 @@ const CONTRADICTS: f64 = 0.0005;
 /// Measures loads at even steps up to `far`, where the search has tested none. A quarter of the replications
 /// often suffices; the others are only run where the noise is stronger.
 pub(super) fn draw(
-    bench: &Bench<'_>,
+    runner: &LoadRunner<'_>,
     model: &Model,
     far: f64,
     points: u32,
     replications: u32,
-    tested: &mut Vec<Tested>,
+    tested: &mut Vec<MeasuredLoad>,
 ) -> Result<(), StudyError> {
     let step = far / f64::from(points.max(1));
     let is_near = |load: f64| {
@@ -38,26 +38,26 @@ pub(super) fn draw(
         .collect();
     let first = tested.len();
     for load in loads {
-        tested.push(bench.ready(model, load)?);
+        tested.push(runner.ready(model, load)?);
     }
     let mut whole = Ok(());
     for part in [4, 2, 1] {
         let goal = replications.div_ceil(part).max(2);
-        let is_open = |one: &&mut Tested| !is_known(one, bench);
+        let is_open = |one: &&mut MeasuredLoad| !is_known(one, runner);
         let open = tested[first..].iter_mut().filter(is_open);
-        let mut open: Vec<(&mut Tested, u32)> = open.map(|one| (one, goal)).collect();
-        whole = whole.and_then(|()| bench.run(&mut open));
+        let mut open: Vec<(&mut MeasuredLoad, u32)> = open.map(|one| (one, goal)).collect();
+        whole = whole.and_then(|()| runner.run(&mut open));
         for (one, _) in open {
-            one.judgement = bench.goals.judge(&one.trials, POINTWISE);
+            one.judgement = runner.goals.judge(&one.trials, POINTWISE);
         }
     }
     whole
 }
 
 /// Whether it is clear if a load meets the objectives, and its latency is precise enough.
-fn is_known(one: &Tested, bench: &Bench<'_>) -> bool {
-    let name = format!("{}.latency.mean", bench.load.name());
-    let latency = find_metric(bench.metrics, &name).is_none_or(|at| {
+fn is_known(one: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
+    let name = format!("{}.latency.mean", runner.load.name());
+    let latency = find_metric(runner.metrics, &name).is_none_or(|at| {
         let values: stats::Summary = (one.trials.iter())
             .filter_map(|trial| trial.values[at])
             .collect();
@@ -70,9 +70,9 @@ fn is_known(one: &Tested, bench: &Bench<'_>) -> bool {
 }
 
 /// A warning if a higher load meets what a lower one misses.
-pub(super) fn torn(tested: &[Tested], goals: &Goals) -> Option<String> {
+pub(super) fn torn(tested: &[MeasuredLoad], goals: &Goals) -> Option<String> {
     let of = |wanted: Verdict| {
-        let sure = move |one: &&Tested| match one.searched {
+        let sure = move |one: &&MeasuredLoad| match one.searched {
             true => one.judgement.verdict == wanted,
             false => goals.judge(&one.trials, CONTRADICTS).verdict == wanted,
         };
@@ -90,7 +90,7 @@ pub(super) fn torn(tested: &[Tested], goals: &Goals) -> Option<String> {
 
 /// Where the margin of the worst objective crosses zero between two tested loads: on the straight line between
 /// the last load above zero and the next one below.
-pub(super) fn crossing(tested: &[Tested], low: f64, high: f64) -> f64 {
+pub(super) fn crossing(tested: &[MeasuredLoad], low: f64, high: f64) -> f64 {
     let inside = tested.iter().filter(|one| (low..=high).contains(&one.load));
     let margins: Vec<(f64, f64)> = inside
         .map(|one| (one.load, worst(&one.judgement)))
@@ -128,7 +128,7 @@ pub(super) fn over(goals: &Goals, judgement: &Judgement) -> Vec<Goal> {
 
 /// The record of one load.
 pub(super) fn recorded(
-    tested: &Tested,
+    tested: &MeasuredLoad,
     workload: &str,
     metrics: &[Metric],
     goals: &Goals,

@@ -41,11 +41,11 @@ impl Verdict {
 
 /// The objectives of a model.
 #[derive(Clone, Debug)]
-pub(crate) struct Goals(Vec<Judged>);
+pub(crate) struct Goals(Vec<Criterion>);
 
 /// An objective, as trials are judged by it.
 #[derive(Clone, Debug)]
-pub(crate) struct Judged {
+pub(crate) struct Criterion {
     pub(crate) goal: Goal,
     /// The position of its metric in a trial.
     at: usize,
@@ -77,7 +77,7 @@ impl Goals {
 
     fn with_limits(model: &Model, metrics: &[Metric], limit: impl Fn(&Aim) -> f64) -> Self {
         let judged = |aim: Aim| {
-            Some(Judged {
+            Some(Criterion {
                 at: find_metric(metrics, &aim.metric)?,
                 limit: limit(&aim),
                 goal: Goal {
@@ -100,7 +100,7 @@ impl Goals {
         self.0.iter().map(|judged| &judged.goal)
     }
 
-    pub(crate) fn judged(&self) -> impl Iterator<Item = &Judged> {
+    pub(crate) fn judged(&self) -> impl Iterator<Item = &Criterion> {
         self.0.iter()
     }
 
@@ -145,7 +145,7 @@ impl Goals {
     /// Judges a load by its trials, so that a wrong verdict has at most this probability.
     pub(crate) fn judge(&self, trials: &[Trial], error: f64) -> Judgement {
         let cut = trials.iter().any(|trial| trial.cut.is_some());
-        let missing = |one: &Judged| trials.iter().any(|trial| one.value(trial).is_none());
+        let missing = |one: &Criterion| trials.iter().any(|trial| one.value(trial).is_none());
         let shared = error / self.0.len().max(1) as f64;
         let (mut each, mut margins, mut missed) = (Vec::new(), Vec::new(), cut);
         for (one, values) in self.0.iter().zip(self.values(trials)) {
@@ -174,7 +174,7 @@ impl Goals {
     }
 }
 
-impl Judged {
+impl Criterion {
     fn value(&self, trial: &Trial) -> Option<f64> {
         trial.values[self.at].or_else(|| unmeasured(&self.goal.workload))
     }
@@ -232,8 +232,8 @@ mod tests {
     use super::*;
     use crate::metrics::Unit;
 
-    fn goal(objective: &str, target: f64, unit: Unit, at: usize) -> Judged {
-        Judged {
+    fn goal(objective: &str, target: f64, unit: Unit, at: usize) -> Criterion {
+        Criterion {
             goal: Goal {
                 objective: objective.into(),
                 workload: "users".into(),

@@ -5,7 +5,6 @@
 //! certainly met, or missed (`sure.rs`). All loads share their seeds (common random numbers). With a
 //! probability of 95 %, no test of a capacity is wrong, and it lies in the interval.
 
-mod bench;
 mod bottleneck;
 mod curve;
 mod judge;
@@ -13,6 +12,7 @@ mod losses;
 mod period;
 mod record;
 mod rough;
+mod runner;
 mod sure;
 mod turn;
 
@@ -29,14 +29,14 @@ use crate::progress::Progress;
 use crate::run::Options;
 use crate::search::{FURTHEST_DOWN, FURTHEST_UP, rounded};
 use crate::trial::Trials;
-use bench::{Bench, Tested};
 use clock::{Duration, Instant};
 use cluster::Limits;
 use curve::{crossing, knee, over, recorded};
 use model::Model;
 use period::{Period, last_fault};
 use rough::look_around;
-use sure::{Test, Wanted, bracket, find};
+use runner::{LoadRunner, MeasuredLoad};
+use sure::{Requirements, Test, bracket, find};
 
 /// Of all intervals of a case together.
 const CONFIDENCE: f64 = 0.95;
@@ -95,7 +95,7 @@ pub fn capacity(
     let wanted = 1 + losses.len();
     progress.foresee(likely_time(model, plan, wanted));
 
-    let mut found: Vec<Found> = Vec::new();
+    let mut found: Vec<SearchResult> = Vec::new();
     let names = plan.without.iter().map(Loss::to_string);
     let all = std::iter::once((String::new(), model)).chain(names.zip(&losses));
     for (at, (without, model)) in all.enumerate() {
@@ -103,7 +103,7 @@ pub fn capacity(
         let first = intact.as_ref().and_then(|case| case.capacity);
         // A system with a loss has its own figures.
         let metrics = Trials::metrics_of(model, &options, progress);
-        let bench = Bench {
+        let runner = LoadRunner {
             load: &load,
             goals: &goals,
             metrics: &metrics,
@@ -112,7 +112,7 @@ pub fn capacity(
             progress,
         };
         let search = Search {
-            bench,
+            runner,
             plan,
             later: likely_time(model, plan, wanted - at - 1),
         };
@@ -184,7 +184,7 @@ fn about_period(model: &Model) -> Option<String> {
 }
 
 /// Each warning once.
-fn warnings(found: &[Found]) -> Vec<String> {
+fn warnings(found: &[SearchResult]) -> Vec<String> {
     let mut warnings: Vec<String> = Vec::new();
     for warning in found.iter().flat_map(|found| &found.warnings) {
         if !warnings.contains(warning) {
@@ -195,7 +195,7 @@ fn warnings(found: &[Found]) -> Vec<String> {
 }
 
 /// How far the search has come.
-fn stopped(found: &[Found], wanted: usize) -> String {
+fn stopped(found: &[SearchResult], wanted: usize) -> String {
     let open = found.iter().filter(|found| !found.is_whole).count();
     let done = found.len() - open;
     match wanted {
@@ -221,13 +221,13 @@ fn ratio(one: &Case, to: &Case) -> Option<Span> {
 }
 
 struct Search<'a> {
-    bench: Bench<'a>,
+    runner: LoadRunner<'a>,
     plan: &'a CapacityPlan,
     /// An estimate of the simulated time of the searches after this one.
     later: Duration,
 }
 
-struct Found {
+struct SearchResult {
     case: Case,
     warnings: Vec<String>,
     violations: u64,
@@ -236,11 +236,11 @@ struct Found {
 }
 
 impl Search<'_> {
-    fn case(&self, model: &Model, first: f64) -> Result<Found, StudyError> {
-        let mut tested: Vec<Tested> = Vec::new();
+    fn case(&self, model: &Model, first: f64) -> Result<SearchResult, StudyError> {
+        let mut tested: Vec<MeasuredLoad> = Vec::new();
         let whole = self.search(model, first, &mut tested);
         let whole = whole.and_then(|()| self.curve(model, first, &mut tested));
-        self.bench.progress.foresee_at_most(self.later);
+        self.runner.progress.foresee_at_most(self.later);
         tested.retain(|one| !one.trials.is_empty());
         tested.sort_by(|a, b| a.load.total_cmp(&b.load));
         let is_whole = match whole {
@@ -256,15 +256,15 @@ impl Search<'_> {
         &self,
         model: &Model,
         first: f64,
-        tested: &mut Vec<Tested>,
+        tested: &mut Vec<MeasuredLoad>,
     ) -> Result<(), StudyError> {
         let mut looks = 0;
         let range = range(model, first);
         let seen = look_around(first, range, self.plan.within, |load, how| {
             looks += 1;
-            self.bench.look(model, load, how, looks)
+            self.runner.look(model, load, how, looks)
         })?;
-        let wanted = Wanted {
+        let wanted = Requirements {
             within: self.plan.within,
             first: self.plan.replications,
             most: self.plan.most.max(self.plan.replications),
@@ -279,11 +279,11 @@ impl Search<'_> {
         &self,
         model: &Model,
         tests: &[Test],
-        tested: &mut Vec<Tested>,
+        tested: &mut Vec<MeasuredLoad>,
     ) -> Result<Vec<(Verdict, turn::Reading)>, StudyError> {
         for test in tests {
             if tested.iter().all(|one| one.load != test.load) {
-                tested.push(self.bench.ready(model, test.load)?);
+                tested.push(self.runner.ready(model, test.load)?);
             }
         }
         // Tests begin with half of the replications that they may need.
@@ -292,13 +292,13 @@ impl Search<'_> {
             .map(|test| 2 * u64::from(test.replications))
             .sum();
         let time = (model.run.duration).saturating_mul(runs + curve_runs(self.plan));
-        (self.bench.progress).foresee_at_most(time.saturating_add(self.later));
+        (self.runner.progress).foresee_at_most(time.saturating_add(self.later));
         let test_of = |load: f64| tests.iter().find(|test| test.load == load);
-        let mut running: Vec<(&mut Tested, u32)> = (tested.iter_mut())
+        let mut running: Vec<(&mut MeasuredLoad, u32)> = (tested.iter_mut())
             .filter_map(|one| test_of(one.load).map(|test| (one, test.replications)))
             .collect();
-        let whole = self.bench.run(&mut running);
-        let goals = self.bench.goals;
+        let whole = self.runner.run(&mut running);
+        let goals = self.runner.goals;
         for (one, _) in running {
             // A load that was stopped half-way was not tested as planned.
             one.searched = whole.is_ok();
@@ -313,10 +313,15 @@ impl Search<'_> {
         Ok(judged.collect())
     }
 
-    fn curve(&self, model: &Model, first: f64, tested: &mut Vec<Tested>) -> Result<(), StudyError> {
+    fn curve(
+        &self,
+        model: &Model,
+        first: f64,
+        tested: &mut Vec<MeasuredLoad>,
+    ) -> Result<(), StudyError> {
         let curve = model.run.duration.saturating_mul(curve_runs(self.plan));
         let left = curve.saturating_add(self.later);
-        self.bench.progress.foresee_at_most(left);
+        self.runner.progress.foresee_at_most(left);
         let (low, high) = between(tested);
         let far = match (low, high) {
             (Some(low), Some(high)) => f64::midpoint(low, high) * BEYOND,
@@ -325,7 +330,7 @@ impl Search<'_> {
         };
         let (points, replications) = (self.plan.points, self.plan.replications);
         curve::draw(
-            &self.bench,
+            &self.runner,
             model,
             rounded(far),
             points,
@@ -334,7 +339,7 @@ impl Search<'_> {
         )
     }
 
-    fn found(&self, tested: &[Tested], is_whole: bool) -> Found {
+    fn found(&self, tested: &[MeasuredLoad], is_whole: bool) -> SearchResult {
         let (low, high) = between(tested);
         let (outcome, capacity) = match (low, high) {
             (Some(low), Some(high)) => (Outcome::Found, Some(crossing(tested, low, high))),
@@ -342,8 +347,9 @@ impl Search<'_> {
             (Some(_), None) => (Outcome::Above, None),
             (None, _) => (Outcome::Below, None),
         };
-        let bench = &self.bench;
-        let recorded = |one: &Tested| recorded(one, bench.load.name(), bench.metrics, bench.goals);
+        let runner = &self.runner;
+        let recorded =
+            |one: &MeasuredLoad| recorded(one, runner.load.name(), runner.metrics, runner.goals);
         let loads: Vec<LoadRecord> = tested.iter().map(recorded).collect();
         let limit = high.and_then(|high| tested.iter().find(|one| one.load == high));
         // If nothing limits the load, the highest one shows what comes closest.
@@ -357,9 +363,9 @@ impl Search<'_> {
                     .map(|what| format!("at {}/s: {what}", one.load))
             })
             .collect();
-        warnings.extend(curve::torn(tested, bench.goals));
+        warnings.extend(curve::torn(tested, runner.goals));
         let trials = tested.iter().flat_map(|one| &one.trials);
-        let own = bench.load.own();
+        let own = runner.load.own();
         let headroom = capacity
             .zip(low)
             .zip(high)
@@ -374,17 +380,18 @@ impl Search<'_> {
             capacity,
             low,
             high,
-            limits: limit.map_or_else(Vec::new, |one| over(bench.goals, &one.judgement)),
+            limits: limit.map_or_else(Vec::new, |one| over(runner.goals, &one.judgement)),
             headroom,
             left: None,
-            bottleneck: fullest.and_then(|one| one.bottleneck(bench.metrics)),
+            bottleneck: fullest.and_then(|one| one.bottleneck(runner.metrics)),
             lost: Vec::new(),
-            unaware: shows.map_or_else(Vec::new, |one| losses::unaware(&one.trials, bench.metrics)),
+            unaware: shows
+                .map_or_else(Vec::new, |one| losses::unaware(&one.trials, runner.metrics)),
             // If hardly anything is served, the curve has no meaningful knee.
             knee: knee(&loads).filter(|_| outcome != Outcome::Below),
             loads,
         };
-        Found {
+        SearchResult {
             case,
             warnings,
             violations: trials.map(|trial| trial.violations.len() as u64).sum(),
@@ -394,7 +401,7 @@ impl Search<'_> {
 }
 
 /// The loads between which the capacity certainly lies.
-fn between(tested: &[Tested]) -> (Option<f64>, Option<f64>) {
+fn between(tested: &[MeasuredLoad]) -> (Option<f64>, Option<f64>) {
     let searched = tested.iter().filter(|one| one.searched);
     let verdicts: Vec<(f64, Verdict)> = searched
         .map(|one| (one.load, one.judgement.verdict))

@@ -20,7 +20,7 @@ const MOST_WHOLE: usize = 8;
 
 /// How a load is measured.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Look {
+pub(super) enum Effort {
     /// By one short run, if short runs of the model are meaningful.
     Short,
     /// By a few whole ones.
@@ -29,7 +29,7 @@ pub(super) enum Look {
 
 /// The result of a look at a load.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Seen {
+pub(super) struct RoughResult {
     pub(super) reading: Reading,
     /// The utilization of the busiest service, 0..=1.
     pub(super) busiest: f64,
@@ -45,7 +45,7 @@ pub(super) fn look_around<E>(
     first: f64,
     range: (f64, f64),
     within: f64,
-    mut look: impl FnMut(f64, Look) -> Result<Seen, E>,
+    mut look: impl FnMut(f64, Effort) -> Result<RoughResult, E>,
 ) -> Result<Vec<Reading>, E> {
     let seen = approach(rounded(first), range, &mut look)?;
     let all: Vec<Reading> = seen.iter().map(|seen| seen.reading).collect();
@@ -57,7 +57,7 @@ pub(super) fn look_around<E>(
     let mut whole: Vec<Reading> = whole.map(|seen| seen.reading).collect();
     let mut step = 1.0 + 2.0 * within;
     for _ in 0..MOST_WHOLE {
-        let found = look(next, Look::Whole)?.reading;
+        let found = look(next, Effort::Whole)?.reading;
         whole.push(found);
         next = match turn(&whole) {
             Ok(turn) => {
@@ -90,16 +90,16 @@ pub(super) fn look_around<E>(
 fn approach<E>(
     first: f64,
     (bottom, top): (f64, f64),
-    look: &mut impl FnMut(f64, Look) -> Result<Seen, E>,
-) -> Result<Vec<Seen>, E> {
-    let mut seen: Vec<Seen> = Vec::new();
+    look: &mut impl FnMut(f64, Effort) -> Result<RoughResult, E>,
+) -> Result<Vec<RoughResult>, E> {
+    let mut seen: Vec<RoughResult> = Vec::new();
     let mut load = first;
     // Steps in the same direction become longer and longer.
     let mut steps = 0;
     loop {
-        let one = look(load, Look::Short)?;
+        let one = look(load, Effort::Short)?;
         seen.push(one);
-        let is_good = |seen: &&Seen| seen.reading.balance >= 0.0;
+        let is_good = |seen: &&RoughResult| seen.reading.balance >= 0.0;
         let good = seen.iter().filter(is_good).map(|seen| seen.reading.load);
         let bad = seen.iter().filter(|seen| !is_good(seen));
         let bad = bad.map(|seen| seen.reading.load).reduce(f64::min);

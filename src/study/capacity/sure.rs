@@ -23,7 +23,7 @@ const SIDE: f64 = 0.45;
 
 /// The requirements for a search.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Wanted {
+pub(super) struct Requirements {
     /// The desired width of the interval, as a share of the load.
     pub(super) within: f64,
     /// The initial number of replications of a load.
@@ -78,7 +78,7 @@ fn share(load: usize, look: usize) -> f64 {
 ///
 /// `measure` runs all given tests, and returns the results.
 pub(super) fn find<E>(
-    wanted: &Wanted,
+    wanted: &Requirements,
     seen: &[Reading],
     mut measure: impl FnMut(&[Test]) -> Result<Vec<(Verdict, Reading)>, E>,
 ) -> Result<Vec<Tried>, E> {
@@ -116,7 +116,7 @@ struct Candidate {
 }
 
 fn candidates(
-    wanted: &Wanted,
+    wanted: &Requirements,
     seen: &[Reading],
     tried: &[Tried],
     caution: [f64; 2],
@@ -170,7 +170,7 @@ fn candidates(
 }
 
 /// "No load is low enough" takes a test of the lowest one.
-fn lowest(wanted: &Wanted, tried: &[Tried]) -> Option<Candidate> {
+fn lowest(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     let (load, _) = wanted.range;
     let is_answered = |tried: &Tried| tried.verdict == Verdict::Met || tried.load <= load;
     (!tried.iter().any(is_answered)).then_some(Candidate {
@@ -181,7 +181,7 @@ fn lowest(wanted: &Wanted, tried: &[Tried]) -> Option<Candidate> {
 }
 
 /// If all loads are on one side: the furthest one, then others beyond it, at increasing distances.
-fn beyond(wanted: &Wanted, all: &[Reading], side: Side, tried: usize) -> Option<Candidate> {
+fn beyond(wanted: &Requirements, all: &[Reading], side: Side, tried: usize) -> Option<Candidate> {
     let loads = all.iter().map(|reading| reading.load);
     let (bottom, top) = wanted.range;
     let edge = match side {
@@ -205,7 +205,7 @@ fn beyond(wanted: &Wanted, all: &[Reading], side: Side, tried: usize) -> Option<
 /// Runs more and more replications of some loads until their verdicts are certain, or the maximum is reached.
 /// `first` is the number of the first one among all loads.
 fn test<E>(
-    wanted: &Wanted,
+    wanted: &Requirements,
     loads: &[Candidate],
     number: usize,
     measure: &mut impl FnMut(&[Test]) -> Result<Vec<(Verdict, Reading)>, E>,
@@ -246,7 +246,7 @@ fn test<E>(
 }
 
 /// The next number of replications for a load; `None` if no allowed number would lead to a verdict.
-fn more(wanted: &Wanted, reading: &Reading, look: usize, side: Side) -> Option<u32> {
+fn more(wanted: &Requirements, reading: &Reading, look: usize, side: Side) -> Option<u32> {
     if reading.runs >= wanted.most {
         return None;
     }
@@ -265,7 +265,7 @@ fn more(wanted: &Wanted, reading: &Reading, look: usize, side: Side) -> Option<u
 
 #[cfg(test)]
 mod tests {
-    use super::super::rough::{Look, Seen, look_around};
+    use super::super::rough::{Effort, RoughResult, look_around};
     use super::*;
     use rand_xoshiro::Xoshiro256PlusPlus;
     use rand_xoshiro::rand_core::{Rng, SeedableRng};
@@ -318,15 +318,15 @@ mod tests {
             let (range, mut number) = ((1.0, 1e5), 1 << 20);
             let seen = look_around(first, range, 0.02, |load, how| {
                 number += 2;
-                let runs = if how == Look::Short { 1 } else { 2 };
-                Ok::<_, Infallible>(Seen {
+                let runs = if how == Effort::Short { 1 } else { 2 };
+                Ok::<_, Infallible>(RoughResult {
                     reading: self.reading(load, number..number + runs).1,
                     busiest: (load / 1000.0).min(1.0),
                     served: (1000.0 / load).min(1.0),
                     whole: true,
                 })
             });
-            let wanted = Wanted {
+            let wanted = Requirements {
                 within: 0.02,
                 first: 8,
                 most: 64,

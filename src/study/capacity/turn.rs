@@ -17,7 +17,7 @@ pub(super) struct Reading {
 
 /// Where the balance crosses zero.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Turn {
+pub(super) struct ZeroCrossing {
     pub(super) load: f64,
     /// The standard deviation of this load, as estimated by a single replication.
     pub(super) blur: f64,
@@ -72,7 +72,7 @@ pub(super) enum Side {
 /// the load, so neighbours that contradict this are pooled (isotonic regression by pooling adjacent violators:
 /// R. E. Barlow, D. J. Bartholomew, J. M. Bremner, H. D. Brunk, "Statistical inference under order
 /// restrictions", 1972).
-pub(super) fn turn(readings: &[Reading]) -> Result<Turn, Side> {
+pub(super) fn turn(readings: &[Reading]) -> Result<ZeroCrossing, Side> {
     let blocks = pooled(readings);
     let falls = |pair: &&[Block]| pair[0].balance >= 0.0 && pair[1].balance < 0.0;
     let Some(pair) = blocks.windows(2).find(falls) else {
@@ -82,7 +82,7 @@ pub(super) fn turn(readings: &[Reading]) -> Result<Turn, Side> {
     let (a, b) = (pair[0], pair[1]);
     let gap = b.load - a.load;
     let slope = (a.balance - b.balance) / gap;
-    let between = Turn {
+    let between = ZeroCrossing {
         load: a.load + a.balance / slope,
         blur: deviation(&[a, b]) / slope,
         between: (a.load, b.load),
@@ -99,7 +99,7 @@ pub(super) fn turn(readings: &[Reading]) -> Result<Turn, Side> {
     let runs: f64 = near.iter().map(|block| block.runs).sum();
     let is_inside = a.load - gap < load && load < b.load + gap;
     let is_noisy = blur / runs.sqrt() > gap / 4.0;
-    Ok(Turn {
+    Ok(ZeroCrossing {
         load: if is_noisy && is_inside {
             load
         } else {

@@ -6,7 +6,7 @@
 use super::Blamed;
 use super::record::{Root, RootKind, Rung};
 use super::words;
-use crate::record::{Cause, RunRecord, Value, What};
+use crate::record::{Cause, CauseKind, RunRecord, Value};
 use std::collections::BTreeMap;
 
 /// What is compared of two chains. For a call, it makes no difference whether it was waited for or had failed.
@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 enum Step {
     Call(String),
     Layer(String, String),
-    Queue(What, String),
-    Other(What, String),
+    Queue(CauseKind, String),
+    Other(CauseKind, String),
     User(String),
 }
 
@@ -56,7 +56,7 @@ pub(super) fn climb(record: &RunRecord, root: Option<&Root>, blamed: &[&Blamed<'
         let step = &path[at];
         let through = ways.iter().filter(|(way, _)| way.contains(step));
         let failed = through.map(|(_, count)| count).sum();
-        let is_work = |step: &&Step| !matches!(step, Step::Other(What::InVain, _));
+        let is_work = |step: &&Step| !matches!(step, Step::Other(CauseKind::InVain, _));
         let deeper = path[..at].iter().rev().find(is_work);
         let direct = ways.iter().zip(blamed);
         let direct = direct.filter(|((way, _), one)| one.direct && way.contains(step));
@@ -84,11 +84,11 @@ fn steps(links: &[Cause], workload: &str) -> Vec<Step> {
         let at = link.at.clone();
         let step = match link.what {
             // They describe how, but not where.
-            What::BackingOff | What::Changed => continue,
-            What::Waiting | What::Failed => Step::Call(at),
-            What::Refused => Step::Layer(at, link.how.clone().unwrap_or_default()),
-            What::Held => Step::Layer(at, "limit".to_owned()),
-            What::Queued | What::Full | What::Overdue | What::Admission => {
+            CauseKind::BackingOff | CauseKind::Changed => continue,
+            CauseKind::Waiting | CauseKind::Failed => Step::Call(at),
+            CauseKind::Refused => Step::Layer(at, link.how.clone().unwrap_or_default()),
+            CauseKind::Held => Step::Layer(at, "limit".to_owned()),
+            CauseKind::Queued | CauseKind::Full | CauseKind::Overdue | CauseKind::Admission => {
                 Step::Queue(link.what, at)
             }
             what => Step::Other(what, at),
@@ -142,9 +142,9 @@ impl View<'_> {
             ),
             Step::Queue(what, service) => {
                 let words = match what {
-                    What::Full => format!("queue of {service} full"),
-                    What::Overdue => format!("queue of {service} drops what waits too long"),
-                    What::Admission => format!("admission of {service} refuses"),
+                    CauseKind::Full => format!("queue of {service} full"),
+                    CauseKind::Overdue => format!("queue of {service} drops what waits too long"),
+                    CauseKind::Admission => format!("admission of {service} refuses"),
                     _ => format!("workers of {service} exhausted"),
                 };
                 (words, self.held_up(service, deeper), service.clone())
@@ -161,9 +161,9 @@ impl View<'_> {
                 let timeout = label.filter(|_| kind == Some(RootKind::Config));
                 let timeout = timeout.and_then(words::timeout);
                 let words = match what {
-                    What::Down => format!("{} is down", words::lost(place, label)),
-                    What::InVain => format!("{place} works for callers who had given up"),
-                    What::Computing => match (kind, timeout) {
+                    CauseKind::Down => format!("{} is down", words::lost(place, label)),
+                    CauseKind::InVain => format!("{place} works for callers who had given up"),
+                    CauseKind::Computing => match (kind, timeout) {
                         // The work is not slowed down.
                         (Some(RootKind::Surge | RootKind::Capacity | RootKind::ColdCache), _) => {
                             format!("{place} has more to do than it can")
@@ -181,8 +181,10 @@ impl View<'_> {
                     _ => words::link(&cause),
                 };
                 let note = match what {
-                    What::Leaderless => self.puts_off_elections(place),
-                    What::Down if kind == Some(RootKind::Deployment) => self.leaves_unheard(place),
+                    CauseKind::Leaderless => self.puts_off_elections(place),
+                    CauseKind::Down if kind == Some(RootKind::Deployment) => {
+                        self.leaves_unheard(place)
+                    }
                     _ => None,
                 };
                 (words, note, place.clone())

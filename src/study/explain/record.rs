@@ -1,6 +1,6 @@
 //! The content of an explanation: bursts of failures, their roots, and the path from a root to the user.
 
-use crate::record::{Cause, Word};
+use crate::record::{Cause, Keyword};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -73,7 +73,7 @@ pub struct BurstWorkload {
     /// The failed ones among them.
     pub failed: u64,
     /// By kind of failure.
-    pub kinds: BTreeMap<Word, u64>,
+    pub kinds: BTreeMap<Keyword, u64>,
 }
 
 /// The root of failures.
@@ -159,7 +159,7 @@ pub struct ChainCount {
     /// The workload.
     pub workload: String,
     /// The kind of failure.
-    pub outcome: Word,
+    pub outcome: Keyword,
     /// From the user down; empty for all chains that are too rare to be listed.
     pub links: Vec<Cause>,
     /// The number of requests.

@@ -7,7 +7,7 @@
 
 use super::record::{Root, RootKind};
 use super::words;
-use crate::record::{Cause, DueKind, FaultSpan, RunRecord, What};
+use crate::record::{Cause, CauseKind, DueKind, FaultSpan, RunRecord};
 use std::collections::BTreeMap;
 
 /// The key by which failures are counted.
@@ -69,11 +69,14 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
         if let Some(surge) = surge(record, service, window) {
             return plain(RootKind::Surge, surge);
         }
-        let refuses = |link: &Cause| link.what == What::Admission && link.at == service;
+        let refuses = |link: &Cause| link.what == CauseKind::Admission && link.at == service;
         if links.iter().any(refuses) && !is_busy(record, service, window) {
             return plain(RootKind::Limit, format!("admission limit of {service}"));
         }
-        let missed = links.iter().rev().find(|link| link.what == What::Missed);
+        let missed = links
+            .iter()
+            .rev()
+            .find(|link| link.what == CauseKind::Missed);
         let (kind, label) = match missed {
             Some(link) => (
                 RootKind::ColdCache,
@@ -90,7 +93,8 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
             overloaded: Some(service.to_owned()),
         };
     }
-    let is_pool = |link: &&Cause| matches!(link.what, What::Connection | What::NoConnection);
+    let is_pool =
+        |link: &&Cause| matches!(link.what, CauseKind::Connection | CauseKind::NoConnection);
     if let Some(pool) = links.iter().rev().find(is_pool) {
         return match surge(record, words::service(&pool.at), window) {
             Some(surge) => plain(RootKind::Surge, surge),
@@ -105,7 +109,7 @@ fn of_last(record: &RunRecord, last: &Cause, window: usize) -> Key {
     let at = &last.at;
     let target = words::target(at);
     match last.what {
-        What::Refused | What::Held => {
+        CauseKind::Refused | CauseKind::Held => {
             let layer = last.how.as_deref().unwrap_or("limit").replace('_', " ");
             if let Some(surge) = surge(record, words::service(target), window)
                 && layer != "circuit breaker"
@@ -117,34 +121,38 @@ fn of_last(record: &RunRecord, last: &Cause, window: usize) -> Key {
                 format!("{layer} of {} to {target}", words::caller(at)),
             )
         }
-        What::Computing | What::Sleeping | What::Waiting | What::Missed => plain(
-            RootKind::SlowWork,
-            format!("{} takes its time", words::service(target)),
-        ),
-        What::Failing | What::Failed => plain(
+        CauseKind::Computing | CauseKind::Sleeping | CauseKind::Waiting | CauseKind::Missed => {
+            plain(
+                RootKind::SlowWork,
+                format!("{} takes its time", words::service(target)),
+            )
+        }
+        CauseKind::Failing | CauseKind::Failed => plain(
             RootKind::Handler,
             format!("{} fails by itself", words::service(target)),
         ),
-        What::Lost => plain(
+        CauseKind::Lost => plain(
             RootKind::Network,
             format!("lost messages between {} and {target}", words::caller(at)),
         ),
-        What::Travelling => plain(
+        CauseKind::Travelling => plain(
             RootKind::Network,
             format!("late messages between {} and {target}", words::caller(at)),
         ),
-        What::Leaderless | What::Replicating => {
+        CauseKind::Leaderless | CauseKind::Replicating => {
             plain(RootKind::Leaderless, format!("{at} without a leader"))
         }
-        What::Conflict => plain(RootKind::Contention, format!("conflicts of writes of {at}")),
-        What::Transaction | What::Aborted => {
+        CauseKind::Conflict => plain(RootKind::Contention, format!("conflicts of writes of {at}")),
+        CauseKind::Transaction | CauseKind::Aborted => {
             plain(RootKind::Contention, format!("transactions of {at}"))
         }
-        What::Publishing | What::QueueFull => {
+        CauseKind::Publishing | CauseKind::QueueFull => {
             plain(RootKind::QueueFull, format!("{at} takes no more messages"))
         }
-        What::Down | What::Paused => plain(RootKind::Down, format!("instances of {at} are down")),
-        What::NoInstance => plain(RootKind::Down, format!("no instance of {target} is known")),
+        CauseKind::Down | CauseKind::Paused => {
+            plain(RootKind::Down, format!("instances of {at} are down"))
+        }
+        CauseKind::NoInstance => plain(RootKind::Down, format!("no instance of {target} is known")),
         _ => plain(RootKind::Unknown, format!("{target}: not known")),
     }
 }
@@ -154,10 +162,14 @@ fn of_last(record: &RunRecord, last: &Cause, window: usize) -> Key {
 fn overloaded<'a>(record: &RunRecord, links: &'a [Cause], window: usize) -> Option<&'a str> {
     let last = links.last()?;
     match last.what {
-        What::Queued | What::Full | What::Overdue | What::Admission | What::InVain => {
+        CauseKind::Queued
+        | CauseKind::Full
+        | CauseKind::Overdue
+        | CauseKind::Admission
+        | CauseKind::InVain => {
             return Some(&last.at);
         }
-        What::Computing | What::Missed if is_busy(record, &last.at, window) => {
+        CauseKind::Computing | CauseKind::Missed if is_busy(record, &last.at, window) => {
             return Some(&last.at);
         }
         _ => {}
@@ -165,13 +177,13 @@ fn overloaded<'a>(record: &RunRecord, links: &'a [Cause], window: usize) -> Opti
     let waits = |link: &&Cause| {
         matches!(
             link.what,
-            What::Queued | What::Full | What::Overdue | What::Admission
+            CauseKind::Queued | CauseKind::Full | CauseKind::Overdue | CauseKind::Admission
         )
     };
     // It works at full speed, and requests queue: there is too much work.
     let works = matches!(
         last.what,
-        What::Computing | What::Sleeping | What::Travelling
+        CauseKind::Computing | CauseKind::Sleeping | CauseKind::Travelling
     );
     let queue = links.iter().rev().find(waits)?;
     works.then_some(queue.at.as_str())

@@ -1,6 +1,6 @@
 //! Chains of causes in words.
 
-use crate::record::{Cause, UNANSWERED, What};
+use crate::record::{Cause, CauseKind, UNANSWERED};
 
 /// `order.create` of `gateway->order.create`.
 pub(super) fn target(edge: &str) -> &str {
@@ -62,36 +62,38 @@ pub(super) fn link(cause: &Cause) -> String {
     let due = cause.due_to.as_ref().map(|due| due.label.as_str());
     let under = due.map_or(String::new(), |label| format!(" ({label})"));
     match cause.what {
-        What::Failed => format!("{to} {}", ended(how.unwrap_or("error"))),
-        What::Waiting => format!("waiting for {to}"),
-        What::BackingOff => format!("before a retry of {to}"),
-        What::Refused => format!("{} of {} refuses {to}", layer(how), caller(at)),
-        What::Held => format!("held back by a limit of {} for {to}", caller(at)),
-        What::Changed => format!("{at} runs {}", due.unwrap_or("another version")),
-        What::Queued => format!("in the queue of {at}{under}"),
-        What::Full => format!("queue of {at} full{under}"),
-        What::Overdue => format!("too long in the queue of {at}{under}"),
-        What::Connection => format!("waiting for a connection of {at}"),
-        What::NoConnection => format!("no connection of {at} free in time"),
-        What::Admission => format!("admission of {at} refuses"),
-        What::InVain => "for a caller who had given up".to_owned(),
-        What::Missed => format!("{at} misses its cache"),
-        What::Computing => format!("{at} computes{under}"),
-        What::Sleeping => format!("{at} waits by itself{under}"),
-        What::Failing => format!("{at} fails{under}"),
-        What::Conflict => format!("a write of {at} loses a conflict"),
-        What::Down => format!("{} is down{under}", lost(at, due)),
-        What::Paused => format!("{at} is paused{under}"),
-        What::NoInstance => format!("{} knows no instance for {to}{under}", caller(at)),
-        What::Lost => format!("a message between {} and {to} is lost{under}", caller(at)),
-        What::Travelling => format!("a message between {} and {to} is late{under}", caller(at)),
-        What::Leaderless => format!("{at} has no leader{under}"),
-        What::Replicating => format!("{at} replicates{under}"),
-        What::Transaction => format!("in a transaction of {at}"),
-        What::Aborted => format!("a transaction of {at} is aborted"),
-        What::Publishing => format!("publishing to {at}"),
-        What::QueueFull => format!("{at} takes no message"),
-        What::Unknown => "nothing more is known".to_owned(),
+        CauseKind::Failed => format!("{to} {}", ended(how.unwrap_or("error"))),
+        CauseKind::Waiting => format!("waiting for {to}"),
+        CauseKind::BackingOff => format!("before a retry of {to}"),
+        CauseKind::Refused => format!("{} of {} refuses {to}", layer(how), caller(at)),
+        CauseKind::Held => format!("held back by a limit of {} for {to}", caller(at)),
+        CauseKind::Changed => format!("{at} runs {}", due.unwrap_or("another version")),
+        CauseKind::Queued => format!("in the queue of {at}{under}"),
+        CauseKind::Full => format!("queue of {at} full{under}"),
+        CauseKind::Overdue => format!("too long in the queue of {at}{under}"),
+        CauseKind::Connection => format!("waiting for a connection of {at}"),
+        CauseKind::NoConnection => format!("no connection of {at} free in time"),
+        CauseKind::Admission => format!("admission of {at} refuses"),
+        CauseKind::InVain => "for a caller who had given up".to_owned(),
+        CauseKind::Missed => format!("{at} misses its cache"),
+        CauseKind::Computing => format!("{at} computes{under}"),
+        CauseKind::Sleeping => format!("{at} waits by itself{under}"),
+        CauseKind::Failing => format!("{at} fails{under}"),
+        CauseKind::Conflict => format!("a write of {at} loses a conflict"),
+        CauseKind::Down => format!("{} is down{under}", lost(at, due)),
+        CauseKind::Paused => format!("{at} is paused{under}"),
+        CauseKind::NoInstance => format!("{} knows no instance for {to}{under}", caller(at)),
+        CauseKind::Lost => format!("a message between {} and {to} is lost{under}", caller(at)),
+        CauseKind::Travelling => {
+            format!("a message between {} and {to} is late{under}", caller(at))
+        }
+        CauseKind::Leaderless => format!("{at} has no leader{under}"),
+        CauseKind::Replicating => format!("{at} replicates{under}"),
+        CauseKind::Transaction => format!("in a transaction of {at}"),
+        CauseKind::Aborted => format!("a transaction of {at} is aborted"),
+        CauseKind::Publishing => format!("publishing to {at}"),
+        CauseKind::QueueFull => format!("{at} takes no message"),
+        CauseKind::Unknown => "nothing more is known".to_owned(),
     }
 }
 

@@ -56,9 +56,9 @@ pub struct Row {
     pub better: Better,
     /// A sentence about its meaning.
     pub help: &'static str,
-    pub(crate) over: Over,
+    pub(crate) over: Aggregation,
     /// If not every thing has it: those that do.
-    only: Option<Only>,
+    only: Option<Condition>,
     /// If it is absent from the JSON when nothing was measured: when something is.
     pub(crate) measured: Option<&'static str>,
     /// If it belongs to a distribution of times: which part.
@@ -71,14 +71,14 @@ pub struct Row {
 type Get = Box<dyn Fn(&Observed, usize) -> Option<f64> + Send + Sync>;
 type Given = fn(&Parts<'_>, usize) -> Option<record::Value>;
 
-struct Only {
+struct Condition {
     words: &'static str,
     is_there: fn(&Parts<'_>, usize) -> bool,
 }
 
 /// How the values of replications are combined in the JSON.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Over {
+pub(crate) enum Aggregation {
     /// A whole number, added up.
     Sum,
     /// The mean and its interval.
@@ -131,11 +131,11 @@ impl Kind {
             }
             let count = json!({"type": "integer", "minimum": 0});
             *object = match row.over {
-                Over::Sum | Over::OfKinds => count,
-                Over::Mean => estimate.clone(),
-                Over::All => json!({"type": ["number", "null"]}),
-                Over::Kinds => json!({"type": "object", "additionalProperties": count}),
-                Over::Given(json_type, _) => json!({"type": json_type}),
+                Aggregation::Sum | Aggregation::OfKinds => count,
+                Aggregation::Mean => estimate.clone(),
+                Aggregation::All => json!({"type": ["number", "null"]}),
+                Aggregation::Kinds => json!({"type": "object", "additionalProperties": count}),
+                Aggregation::Given(json_type, _) => json!({"type": json_type}),
             };
             object["description"] = row.meaning().into();
         }
@@ -181,11 +181,11 @@ impl Row {
     }
 
     pub(crate) fn is_metric(&self) -> bool {
-        !matches!(self.over, Over::Given(..))
+        !matches!(self.over, Aggregation::Given(..))
     }
 
     pub(crate) fn is_recorded(&self) -> bool {
-        !matches!(self.over, Over::OfKinds)
+        !matches!(self.over, Aggregation::OfKinds)
     }
 
     /// The value in one replication; `None` where nothing was measured.
@@ -209,7 +209,7 @@ impl Row {
 
     /// Whether it also has a value for a part of a replication: counts and extremes have none.
     pub(crate) fn is_of_parts(&self) -> bool {
-        let is_mean = matches!(self.over, Over::Mean | Over::All);
+        let is_mean = matches!(self.over, Aggregation::Mean | Aggregation::All);
         let is_extreme = self.part.is_some_and(Part::is_extreme);
         self.is_share() || is_mean && !is_extreme
     }
@@ -278,13 +278,13 @@ impl<S: 'static> Table<S> {
         json_type: &'static str,
         given: Given,
     ) -> Declared<'_> {
-        let over = Over::Given(json_type, given);
+        let over = Aggregation::Given(json_type, given);
         self.row(key, Unit::Count, Better::Neither, over, |_| None)
     }
 
     /// A count that is added up over replications.
     pub(super) fn sum(&mut self, key: &str, better: Better, count: fn(&S) -> u64) -> Declared<'_> {
-        self.row(key, Unit::Count, better, Over::Sum, move |s| {
+        self.row(key, Unit::Count, better, Aggregation::Sum, move |s| {
             Some(count(s) as f64)
         })
     }
@@ -296,7 +296,7 @@ impl<S: 'static> Table<S> {
         better: Better,
         count: fn(&S) -> Option<u64>,
     ) -> Declared<'_> {
-        self.row(key, Unit::Count, better, Over::Sum, move |s| {
+        self.row(key, Unit::Count, better, Aggregation::Sum, move |s| {
             count(s).map(|n| n as f64)
         })
     }
@@ -310,7 +310,7 @@ impl<S: 'static> Table<S> {
         whole: fn(&S) -> u64,
     ) -> Declared<'_> {
         let whole = self.value(move |s| Some(whole(s) as f64));
-        let row = self.row(key, Unit::Ratio, better, Over::Sum, move |s| {
+        let row = self.row(key, Unit::Ratio, better, Aggregation::Sum, move |s| {
             Some(count(s) as f64)
         });
         row.0[0].whole = Some(whole);
@@ -325,11 +325,17 @@ impl<S: 'static> Table<S> {
             let kinds = Outcome::FAILURES.iter();
             Some(kinds.map(|kind| ended(s)[*kind as usize]).sum::<u64>() as f64)
         };
-        self.row(key, Unit::Ratio, Better::Less, Over::Kinds, failed);
+        self.row(key, Unit::Ratio, Better::Less, Aggregation::Kinds, failed);
         for kind in Outcome::FAILURES {
             let key = format!("{key}.{}", kind.name());
             let of_kind = move |s: &S| Some(ended(s)[kind as usize] as f64);
-            self.row(&key, Unit::Ratio, Better::Less, Over::OfKinds, of_kind);
+            self.row(
+                &key,
+                Unit::Ratio,
+                Better::Less,
+                Aggregation::OfKinds,
+                of_kind,
+            );
         }
         for at in first..self.rows.len() {
             self.rows[at].whole = Some(self.value(move |s| Some(all(ended(s)))));
@@ -345,7 +351,7 @@ impl<S: 'static> Table<S> {
         better: Better,
         value: fn(&S) -> Option<f64>,
     ) -> Declared<'_> {
-        self.row(key, unit, better, Over::Mean, value)
+        self.row(key, unit, better, Aggregation::Mean, value)
     }
 
     /// A figure that is computed for all replications together.
@@ -356,7 +362,7 @@ impl<S: 'static> Table<S> {
         better: Better,
         value: fn(&S) -> Option<f64>,
     ) -> Declared<'_> {
-        self.row(key, unit, better, Over::All, value)
+        self.row(key, unit, better, Aggregation::All, value)
     }
 
     /// These parts of a distribution of times, each with a mean over replications and an interval.
@@ -366,7 +372,7 @@ impl<S: 'static> Table<S> {
         parts: &[Part],
         times: fn(&S) -> Option<Times>,
     ) -> Declared<'_> {
-        self.distribution(key, parts, Over::Mean, times)
+        self.distribution(key, parts, Aggregation::Mean, times)
     }
 
     /// These parts of the distribution of the times of all replications together.
@@ -376,14 +382,14 @@ impl<S: 'static> Table<S> {
         parts: &[Part],
         times: fn(&S) -> Option<Times>,
     ) -> Declared<'_> {
-        self.distribution(key, parts, Over::All, times)
+        self.distribution(key, parts, Aggregation::All, times)
     }
 
     fn distribution(
         &mut self,
         key: &str,
         parts: &[Part],
-        over: Over,
+        over: Aggregation,
         times: fn(&S) -> Option<Times>,
     ) -> Declared<'_> {
         let first = self.rows.len();
@@ -406,7 +412,7 @@ impl<S: 'static> Table<S> {
         key: &str,
         unit: Unit,
         better: Better,
-        over: Over,
+        over: Aggregation,
         value: impl Fn(&S) -> Option<f64> + Send + Sync + 'static,
     ) -> Declared<'_> {
         let row = Row {
@@ -446,7 +452,7 @@ impl Declared<'_> {
 
     /// Not every thing has it. `words` says which ones do: "where …", "with …".
     pub(super) fn only(self, words: &'static str, is_there: fn(&Parts<'_>, usize) -> bool) -> Self {
-        self.each(|row| row.only = Some(Only { words, is_there }))
+        self.each(|row| row.only = Some(Condition { words, is_there }))
     }
 
     /// It is absent from the JSON if nothing was measured. `words` says when something is.

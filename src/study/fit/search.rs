@@ -1,6 +1,6 @@
 //! The search for the values with the best agreement, and for their intervals.
 
-use super::{Found, Target, Unknown, least_error};
+use super::{FittedValue, Target, Unknown, least_error};
 use crate::StudyError;
 use crate::metrics::Unit;
 use crate::progress::Progress;
@@ -116,10 +116,10 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    pub(super) fn result(&self) -> (Vec<Found>, Best) {
+    pub(super) fn result(&self) -> (Vec<FittedValue>, Best) {
         let texts = self.texts(&self.best);
         let all = self.unknowns.iter().zip(&texts).zip(&self.ends);
-        let found = all.map(|((unknown, best), [low, high])| Found {
+        let found = all.map(|((unknown, best), [low, high])| FittedValue {
             path: unknown.path.clone(),
             best: best.clone(),
             low: low.clone(),

@@ -3,7 +3,7 @@ use crate::testing;
 
 fn target(metric: &str, expected: f64) -> Target {
     Target {
-        known: Known {
+        known: KnownAnswer {
             group: "fitted".into(),
             what: metric.into(),
             metric: metric.into(),

@@ -13,8 +13,8 @@ fn files(folder: &Path) -> Files {
     entries.map(read).collect()
 }
 
-fn leaving(kind: Kind, from: &Path) -> Leaving {
-    Leaving {
+fn leaving(kind: Kind, from: &Path) -> PlannedOutput {
+    PlannedOutput {
         kind,
         from: vec![from.display().to_string()],
         model: (kind == Run).then(|| "the model".to_owned()),
@@ -56,7 +56,7 @@ fn a_second_run_takes_the_place_of_the_first() {
     fs::write(folder.join("notes.txt"), "mine").unwrap();
     fs::write(
         folder.join("report.html"),
-        Remark::Html.sign(b"of 1".to_vec()),
+        CommentSyntax::Html.sign(b"of 1".to_vec()),
     )
     .unwrap();
     let kept = place.keep(result(Run, "2", &["queues.csv"])).unwrap();
@@ -110,7 +110,7 @@ fn a_model_in_its_own_folder_stays_the_users() {
     let place = Place::named(dir.path(), leaving(Run, &model)).unwrap();
     place.keep(result(Run, "1", &[])).unwrap();
     place.keep(result(Run, "2", &[])).unwrap();
-    let other = Leaving {
+    let other = PlannedOutput {
         model: Some("another".to_owned()),
         ..leaving(Run, Path::new("v2.yaml"))
     };

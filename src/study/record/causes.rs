@@ -49,7 +49,7 @@ pub struct CauseCount {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Cause {
     /// The kind of link.
-    pub what: What,
+    pub what: CauseKind,
     /// The place: `caller->service.endpoint` for a call, the name of a message queue, otherwise that of a
     /// service.
     pub at: String,
@@ -96,7 +96,7 @@ pub enum DueKind {
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, JsonSchema,
 )]
 #[serde(rename_all = "snake_case")]
-pub enum What {
+pub enum CauseKind {
     /// A call of a handler had ended like this, which made the handler fail.
     Failed,
     /// A handler waited for its call.

@@ -2,7 +2,7 @@
 //!
 //! [`crate::figures`] declares the keys and their meaning. Records of older versions may lack some.
 
-use super::{Estimate, Word};
+use super::{Estimate, Keyword};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{MapAccess, Visitor};
 use serde::ser::SerializeMap;
@@ -13,7 +13,7 @@ use std::fmt;
 
 /// The figures of one thing, by their paths in the JSON: `depth.max` is `{"depth": {"max": …}}`.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Entry(Vec<(Word, Value)>);
+pub struct Entry(Vec<(Keyword, Value)>);
 
 /// A figure in a record.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -28,7 +28,7 @@ pub enum Value {
     /// Sums over replications by kind; kinds that did not occur are absent.
     Kinds(BTreeMap<String, u64>),
     /// A setting of the model.
-    Word(Word),
+    Word(Keyword),
     /// A setting of the model.
     Flag(bool),
 }
@@ -107,7 +107,7 @@ impl Entry {
     }
 
     /// Adds a figure, or replaces it.
-    pub fn set(&mut self, key: impl Into<Word>, value: impl Into<Value>) {
+    pub fn set(&mut self, key: impl Into<Keyword>, value: impl Into<Value>) {
         let (key, value) = (key.into(), value.into());
         match self.0.iter_mut().find(|(known, _)| *known == key) {
             Some((_, old)) => *old = value,
@@ -116,7 +116,7 @@ impl Entry {
     }
 }
 
-impl<K: Into<Word>> FromIterator<(K, Value)> for Entry {
+impl<K: Into<Keyword>> FromIterator<(K, Value)> for Entry {
     fn from_iter<I: IntoIterator<Item = (K, Value)>>(figures: I) -> Self {
         let figures = figures.into_iter();
         let mut figures: Vec<_> = figures.map(|(key, value)| (key.into(), value)).collect();
@@ -147,18 +147,19 @@ impl Serialize for Entry {
 }
 
 /// Figures whose paths begin alike, and how many bytes of these the levels above have written.
-struct Level<'a>(&'a [(Word, Value)], usize);
+struct Level<'a>(&'a [(Keyword, Value)], usize);
 
 impl Serialize for Level<'_> {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let Self(figures, written) = *self;
-        let key = |(path, _): &'_ (Word, Value)| {
+        let key = |(path, _): &'_ (Keyword, Value)| {
             let rest = &path[written..];
             rest.find('.').unwrap_or(rest.len()) + written
         };
         let mut map = to.serialize_map(None)?;
-        let alike =
-            |a: &(Word, Value), b: &(Word, Value)| a.0[written..key(a)] == b.0[written..key(b)];
+        let alike = |a: &(Keyword, Value), b: &(Keyword, Value)| {
+            a.0[written..key(a)] == b.0[written..key(b)]
+        };
         for group in figures.chunk_by(alike) {
             let (path, value) = &group[0];
             let end = key(&group[0]);
@@ -180,7 +181,7 @@ impl<'de> Deserialize<'de> for Entry {
     }
 }
 
-fn flatten(path: String, node: Node, into: &mut Vec<(Word, Value)>) {
+fn flatten(path: String, node: Node, into: &mut Vec<(Keyword, Value)>) {
     match node {
         Node::Leaf(value) => into.push((Cow::Owned(path), value)),
         Node::Map(entries) if entries.iter().any(|(key, _)| key == "low") => {

@@ -1,6 +1,6 @@
 //! The objectives of a run, and whether they were met.
 
-use super::Word;
+use super::Keyword;
 use crate::metrics::Unit;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -20,7 +20,7 @@ pub struct Objective {
     pub met: bool,
     /// `yes` or `no` if the whole interval is on one side of the target, otherwise `unclear`; with one
     /// replication `unknown`.
-    pub confidence: Word,
+    pub confidence: Keyword,
     /// For an availability: the share of all requests that was answered with a substitute or without an
     /// optional part. Absent if there were none.
     #[serde(default, skip_serializing_if = "Option::is_none")]

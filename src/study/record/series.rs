@@ -1,6 +1,6 @@
 //! A run over time, and its latency distributions, for charts.
 
-use super::Word;
+use super::Keyword;
 use serde::{Deserialize, Deserializer, Serialize};
 use std::collections::BTreeMap;
 
@@ -44,7 +44,7 @@ pub struct WorkloadSeries {
     pub degraded: Vec<f64>,
     /// Failures per second, by kind; kinds that never occur are absent. [`UNANSWERED`] requests count when they
     /// were issued.
-    pub failed: BTreeMap<Word, Vec<f64>>,
+    pub failed: BTreeMap<Keyword, Vec<f64>>,
     /// Milliseconds.
     #[serde(deserialize_with = "with_gaps")]
     pub p50_ms: Vec<f64>,
@@ -99,7 +99,7 @@ pub struct EdgeSeries {
     /// Successful calls per second, including degraded answers.
     pub succeeded: Vec<f64>,
     /// Calls that failed per second, by kind; kinds that never occur are absent.
-    pub failed: BTreeMap<Word, Vec<f64>>,
+    pub failed: BTreeMap<Keyword, Vec<f64>>,
     /// Time average of the number of calls in progress.
     pub in_flight: Vec<f64>,
 }

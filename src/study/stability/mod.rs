@@ -90,7 +90,7 @@ pub fn stability(
     }
     let load = Load::of(first, plan.workload.as_deref())?;
     let slowest = first.slo.latency.iter().map(|(_, limit)| *limit).max();
-    let bench = Bench {
+    let runner = TrialRunner {
         workload: load.workload(),
         options: Options {
             seed: plan.seed,
@@ -104,13 +104,13 @@ pub fn stability(
         plan,
         progress,
     };
-    bench.foresee(first, settings.len() * lengths.len());
+    runner.foresee(first, settings.len() * lengths.len());
 
     let mut violations = 0;
-    let mut found: Vec<Calm> = Vec::new();
+    let mut found: Vec<Baseline> = Vec::new();
     for (_, model) in settings {
         let load = Load::of(model, plan.workload.as_deref())?;
-        found.push(bench.capacity(model, &load));
+        found.push(runner.capacity(model, &load));
     }
     if found[0].tried.is_empty() {
         return Err(StudyError::Stopped);
@@ -119,12 +119,12 @@ pub fn stability(
     let mut records = Vec::new();
     for ((setting, model), calm) in settings.iter().zip(&mut found) {
         let load = Load::of(model, plan.workload.as_deref())?;
-        bench.measure_calm(model, &load, &loads, calm);
+        runner.measure_calm(model, &load, &loads, calm);
         let mut triggers = Vec::new();
         for length in &lengths {
             let triggered = lasting(model, *length);
             let times = times(&triggered)?;
-            let one = bench.trigger(&triggered, &load, times, calm, &loads);
+            let one = runner.trigger(&triggered, &load, times, calm, &loads);
             violations += one.violations;
             triggers.push(one.record);
         }
@@ -172,7 +172,7 @@ pub fn stability(
 }
 
 /// The loads of the map, rising, each once.
-fn map_loads(plan: &StabilityPlan, found: &[Calm], own: f64) -> Vec<f64> {
+fn map_loads(plan: &StabilityPlan, found: &[Baseline], own: f64) -> Vec<f64> {
     let mut loads: Vec<f64> = if plan.loads.is_empty() {
         let known = found.iter().filter_map(|calm| {
             let Boundary { value, low, high } = calm.boundary;
@@ -261,7 +261,7 @@ fn about_time(
 }
 
 /// What the runs of a study have in common.
-struct Bench<'a> {
+struct TrialRunner<'a> {
     workload: usize,
     options: Options,
     health: Health,
@@ -270,7 +270,7 @@ struct Bench<'a> {
 }
 
 /// A setting without a trigger.
-struct Calm {
+struct Baseline {
     boundary: Boundary,
     /// The tested loads, and whether all replications were healthy.
     tried: Vec<(f64, bool)>,
@@ -303,7 +303,7 @@ impl Runs {
     }
 }
 
-impl Bench<'_> {
+impl TrialRunner<'_> {
     /// An estimate of the total time, so that the progress bar does not stand at its end.
     fn foresee(&self, model: &Model, rows: usize) {
         let searched = 3.0 + (0.5 / self.plan.within).log2().max(0.0);
@@ -323,10 +323,10 @@ impl Bench<'_> {
     }
 
     /// The highest load that is served without a trigger.
-    fn capacity(&self, model: &Model, load: &Load) -> Calm {
+    fn capacity(&self, model: &Model, load: &Load) -> Baseline {
         let model = without(model);
         let mut search = self.wanted(Search::new(load.own(), self.plan.within));
-        let mut calm = Calm {
+        let mut calm = Baseline {
             boundary: boundary(None, None),
             tried: Vec::new(),
             violations: 0,
@@ -346,7 +346,7 @@ impl Bench<'_> {
     }
 
     /// Whether loads of the map are served without a trigger, if that is not known yet.
-    fn measure_calm(&self, model: &Model, load: &Load, loads: &[f64], calm: &mut Calm) {
+    fn measure_calm(&self, model: &Model, load: &Load, loads: &[f64], calm: &mut Baseline) {
         let Boundary { low, high, .. } = calm.boundary;
         let mut open = Vec::new();
         for load in loads {
@@ -371,7 +371,7 @@ impl Bench<'_> {
         model: &Model,
         load: &Load,
         times: Times,
-        calm: &Calm,
+        calm: &Baseline,
         loads: &[f64],
     ) -> Triggered {
         let overloaded = |load: f64| {

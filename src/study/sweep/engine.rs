@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The results of the requested cells.
 #[derive(Clone, Debug)]
-pub struct Swept {
+pub struct SweepResults {
     /// The finished cells: all requested ones, unless the sweep was stopped early, which [`Outline::stopped`]
     /// then says.
     pub outline: Outline,
@@ -43,7 +43,7 @@ pub fn sweep(
     store: &CellStore,
     options: &Options,
     progress: &Progress,
-) -> Result<Swept, StudyError> {
+) -> Result<SweepResults, StudyError> {
     check_metrics(plan, options)?;
     let wanted: Vec<&Cell> = plan.outline.cells.iter().filter(|c| wanted(c)).collect();
     // Rounding can make two cells equal; then only one of them is run.
@@ -105,7 +105,7 @@ pub fn sweep(
             wanted.len()
         )
     });
-    Ok(Swept {
+    Ok(SweepResults {
         outline: plan.outline.of_cells(cells, stopped),
         finished: done.into_iter().flatten().collect(),
         reused,

@@ -48,7 +48,7 @@ impl Place {
 }
 
 /// Runs a shard, and returns its result and the number of replications that were simulated.
-fn part(plan: &SweepPlan, folder: &Path, (shard, of): (u32, u32)) -> (Swept, u32) {
+fn part(plan: &SweepPlan, folder: &Path, (shard, of): (u32, u32)) -> (SweepResults, u32) {
     let (store, progress) = (CellStore::new(folder), Progress::new());
     let wanted = |cell: &Cell| Outline::shard_of(cell.index, of) == shard;
     let swept = sweep(plan, wanted, &store, &Options::default(), &progress).unwrap();
@@ -56,7 +56,7 @@ fn part(plan: &SweepPlan, folder: &Path, (shard, of): (u32, u32)) -> (Swept, u32
     (swept, progress.finished())
 }
 
-fn whole(plan: &SweepPlan, folder: &Path) -> (Swept, u32) {
+fn whole(plan: &SweepPlan, folder: &Path) -> (SweepResults, u32) {
     part(plan, folder, (1, 1))
 }
 

@@ -4,15 +4,15 @@
 
 use super::pick::Request;
 use super::record::{Chosen, Kind, Trace};
-use super::tree::{Id, Tree, Who, outcome_of_given_up};
+use super::tree::{Actor, Id, Tree, outcome_of_given_up};
 use clock::Instant;
-use cluster::{At, Below, CallId, Cause, Doing, Edge, Note, Refusal, SpanFact, TaskId};
+use cluster::{At, BranchKind, CallId, Cause, Doing, Edge, Note, Refusal, SpanFact, TaskId};
 use model::Model;
 use policy::Outcome;
 use std::collections::BTreeMap;
 
 /// Follows chosen requests.
-pub(super) struct Follow<'a> {
+pub(super) struct Tracer<'a> {
     model: &'a Model,
     edges: Vec<Edge>,
     /// By workload and number: the position of the request's tree.
@@ -35,7 +35,7 @@ struct Call {
     tree: usize,
     span: Option<Id>,
     edge: usize,
-    who: Who,
+    who: Actor,
     /// The span of a wait in its policy.
     rest: Option<Id>,
     /// The number of attempts that have not ended.
@@ -51,14 +51,14 @@ struct Task {
     attempt: Option<Id>,
     /// The span of the request at its instance, or of the branch.
     home: Option<Id>,
-    who: Who,
+    who: Actor,
     /// The span of its current step.
     step: Option<Id>,
     /// When its answer was sent.
     left: Option<Instant>,
 }
 
-impl<'a> Follow<'a> {
+impl<'a> Tracer<'a> {
     pub(super) fn new(model: &'a Model, edges: &[Edge], chosen: &[(Request, Chosen)]) -> Self {
         let wanted = chosen.iter().enumerate();
         let wanted = wanted.map(|(tree, (r, _))| ((r.workload, r.number), tree));
@@ -168,7 +168,7 @@ impl<'a> Follow<'a> {
                     self.trees[tree].keyed(key);
                     let service = self.edges[edge].caller.clone();
                     let instance = None;
-                    (tree, None, Who { service, instance })
+                    (tree, None, Actor { service, instance })
                 })
             }
             Some(by) => self.task(by).map(|(tree, task)| {
@@ -289,7 +289,7 @@ impl<'a> Follow<'a> {
     }
 
     /// The task for a handler that a protocol runs, if that is for a chosen request.
-    fn begin_errand(&mut self, now: Instant, who: Who, at: At, cause: Cause) -> Option<Task> {
+    fn begin_errand(&mut self, now: Instant, who: Actor, at: At, cause: Cause) -> Option<Task> {
         let (from, kind, endpoint) = match cause {
             Cause::Message {
                 message, endpoint, ..
@@ -338,14 +338,14 @@ impl<'a> Follow<'a> {
         })
     }
 
-    fn branches(&mut self, now: Instant, slot: TaskId, by: TaskId, what: Below) {
+    fn branches(&mut self, now: Instant, slot: TaskId, by: TaskId, what: BranchKind) {
         let task = self.task(by).map(|(tree, above)| {
             tree.end(now, above.step.take(), None);
             let name = match what {
-                Below::Branch(number) => format!("branch {}", number + 1),
-                Below::Repeat => "repeat".to_owned(),
-                Below::Hold => "hold".to_owned(),
-                Below::Miss => "cache miss".to_owned(),
+                BranchKind::Branch(number) => format!("branch {}", number + 1),
+                BranchKind::Repeat => "repeat".to_owned(),
+                BranchKind::Hold => "hold".to_owned(),
+                BranchKind::Miss => "cache miss".to_owned(),
             };
             let home = tree.begin(now, above.home, Kind::Branch, &name, above.who.clone());
             Task {
@@ -456,8 +456,8 @@ impl<'a> Follow<'a> {
         Some((&mut self.trees[task.tree], task))
     }
 
-    fn who(&self, at: At) -> Who {
-        Who {
+    fn who(&self, at: At) -> Actor {
+        Actor {
             service: self.model.services[at.service as usize].name.clone(),
             instance: Some(at.instance + 1),
         }

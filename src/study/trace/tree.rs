@@ -13,7 +13,7 @@ pub(super) type Id = u32;
 
 /// A service or a workload, and the number of its instance, from 1.
 #[derive(Clone, Debug)]
-pub(super) struct Who {
+pub(super) struct Actor {
     pub(super) service: String,
     pub(super) instance: Option<u32>,
 }
@@ -56,7 +56,7 @@ impl Tree {
         parent: Option<Id>,
         kind: Kind,
         name: &str,
-        who: Who,
+        who: Actor,
     ) -> Option<Id> {
         if parent.is_none() && !self.spans.is_empty() || self.spans.len() == MOST_SPANS {
             self.dropped += 1;
@@ -94,7 +94,7 @@ impl Tree {
             return;
         };
         if from < to {
-            let who = Who {
+            let who = Actor {
                 service: above.service.clone(),
                 instance: above.instance,
             };

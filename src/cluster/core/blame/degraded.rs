@@ -2,7 +2,7 @@
 //!
 //! The reason is recorded for the root task of a request, whichever of its branches goes without something.
 
-use super::{Blame, Noted, noted, set};
+use super::{Blame, SlotRecord, noted, set};
 use crate::cause::{ChainId, Link};
 use crate::core::Core;
 use crate::core::id::TaskId;
@@ -17,8 +17,8 @@ impl Blame {
     pub(super) fn note_degraded(&mut self, core: &Core, id: TaskId, chain: ChainId) {
         let root = core.tasks[id].root;
         let key = core.tasks[root].key;
-        let noted = Noted { key, chain };
-        set(&mut self.degraded, root, noted, Noted::default());
+        let noted = SlotRecord { key, chain };
+        set(&mut self.degraded, root, noted, SlotRecord::default());
     }
 }
 

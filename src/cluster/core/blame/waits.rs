@@ -1,7 +1,7 @@
 //! What a request is waiting for: from its root task down to the last cause.
 
 use super::Blame;
-use crate::cause::{ChainId, Link, Why};
+use crate::cause::{ChainId, Link, RootCause};
 use crate::core::Core;
 use crate::core::id::{CallId, InstanceId, TaskId};
 use crate::core::program::Op;
@@ -126,7 +126,7 @@ impl Blame {
         };
         let instance = core.tasks[record.parent].instance;
         let why = core.worse_edition(instance);
-        if why != Why::Nothing {
+        if why != RootCause::Nothing {
             let service = core.instances[instance].service;
             chain = self.chains.push(Link::Changed { service, why }, chain);
         }
@@ -184,7 +184,7 @@ impl Blame {
         core: &Core,
         task: TaskId,
         services: impl Iterator<Item = ServiceId> + Clone,
-    ) -> Why {
+    ) -> RootCause {
         let sent = core.tasks[core.tasks[task].root].sent;
         let services = services.map(|service| service as u32);
         let now = services.clone();
@@ -192,68 +192,72 @@ impl Blame {
         let own = services.flat_map(|service| core.instances_of(service));
         let since = own.map(|id| self.was_down_by(id, sent));
         let mut all = now.chain(since);
-        all.find(|why| *why != Why::Nothing).unwrap_or(Why::Nothing)
+        all.find(|why| *why != RootCause::Nothing)
+            .unwrap_or(RootCause::Nothing)
     }
 
     /// Why an instance of a service is down.
-    pub(super) fn why_down_at(&self, core: &Core, service: u32) -> Why {
+    pub(super) fn why_down_at(&self, core: &Core, service: u32) -> RootCause {
         let down = core.instances_of(service).find_map(|id| {
             let instance = &core.instances[id];
             let down = !instance.is_up() && !instance.stands_by || instance.leaving;
             let why = match down && instance.is_current {
                 true => self.why_down(core, id),
-                false => Why::Nothing,
+                false => RootCause::Nothing,
             };
-            (why != Why::Nothing).then_some(why)
+            (why != RootCause::Nothing).then_some(why)
         });
-        down.unwrap_or(Why::Nothing)
+        down.unwrap_or(RootCause::Nothing)
     }
 
     /// The same for the replicas of a group, which a network partition can make unavailable, too.
-    pub(super) fn why_apart(&self, core: &Core, service: u32) -> Why {
+    pub(super) fn why_apart(&self, core: &Core, service: u32) -> RootCause {
         match (self.why_down_at(core, service), core.network.divided_by()) {
-            (Why::Nothing, Some(fault)) => Why::Fault(fault),
+            (RootCause::Nothing, Some(fault)) => RootCause::Fault(fault),
             (why, _) => why,
         }
     }
 
     /// Why the instances of a service do not agree with others, or are late: what has made them unavailable, or
     /// delays them.
-    pub(super) fn why_no_agreement(&self, core: &Core, service: u32) -> Why {
+    pub(super) fn why_no_agreement(&self, core: &Core, service: u32) -> RootCause {
         let apart = std::iter::once_with(|| self.why_apart(core, service));
         let own = core.instances_of(service);
         let mut all = apart.chain(own.map(|id| core.delayed_by(id)));
-        all.find(|why| *why != Why::Nothing).unwrap_or(Why::Nothing)
+        all.find(|why| *why != RootCause::Nothing)
+            .unwrap_or(RootCause::Nothing)
     }
 
     /// Why an instance is down, or about to be: a fault, or the deployment that replaces it.
-    pub(super) fn why_down(&self, core: &Core, instance: InstanceId) -> Why {
+    pub(super) fn why_down(&self, core: &Core, instance: InstanceId) -> RootCause {
         match self.crashed_by.get(instance.index()) {
-            Some(&fault) if fault != NONE => Why::Fault(fault),
+            Some(&fault) if fault != NONE => RootCause::Fault(fault),
             _ => match &core.instances[instance] {
-                stopped if stopped.is_unhealthy => Why::Unhealthy,
-                stopped => stopped.replaced_by.map_or(Why::Nothing, Why::Deployment),
+                stopped if stopped.is_unhealthy => RootCause::Unhealthy,
+                stopped => stopped
+                    .replaced_by
+                    .map_or(RootCause::Nothing, RootCause::Deployment),
             },
         }
     }
 
     /// Why a caller knows of no instance of a service: what has stopped, paused or isolated them; or what did so
     /// last, if callers have not noticed yet that it is over.
-    pub(super) fn why_unknown(&self, core: &Core, service: u32) -> Why {
+    pub(super) fn why_unknown(&self, core: &Core, service: u32) -> RootCause {
         let own = core.instances_of(service);
         let paused = || own.clone().map(|id| core.paused_by(id));
         let before = || own.clone().map(|id| self.was_down_by(id, Instant::ZERO));
-        let known = |why: &Why| *why != Why::Nothing;
+        let known = |why: &RootCause| *why != RootCause::Nothing;
         let now = std::iter::once(self.why_apart(core, service));
         let all = now.chain(paused()).chain(before());
-        all.into_iter().find(known).unwrap_or(Why::Nothing)
+        all.into_iter().find(known).unwrap_or(RootCause::Nothing)
     }
 
     /// The cause of the last downtime of an instance that is up, if it ended at `from` or later.
-    fn was_down_by(&self, instance: InstanceId, from: Instant) -> Why {
+    fn was_down_by(&self, instance: InstanceId, from: Instant) -> RootCause {
         match self.was_down_by.get(instance.index()) {
             Some((why, until)) if *until >= from => *why,
-            _ => Why::Nothing,
+            _ => RootCause::Nothing,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! What affects an instance or a message: the fault, the version or the configuration that causes something.
 
-use crate::cause::Why;
+use crate::cause::RootCause;
 use crate::core::Core;
 use crate::core::fault::delays_agreement;
 use crate::core::id::{CallId, InstanceId, TaskId};
@@ -9,15 +9,15 @@ use model::{FaultKind, Place};
 
 impl Core {
     /// What makes work at an instance slow.
-    pub(super) fn slowed_by(&self, instance: InstanceId) -> Why {
+    pub(super) fn slowed_by(&self, instance: InstanceId) -> RootCause {
         let acts = |kind: &FaultKind| match kind {
             FaultKind::Slow { place, factor } if *factor > 1.0 => Some(*place),
             _ => None,
         };
         let fault = self.fault_at(instance, acts);
         match fault.unwrap_or_else(|| self.worse_edition(instance)) {
-            Why::Nothing if self.lacks_quota(instance) => Why::Quota,
-            Why::Nothing if self.instances[instance].cold > 1.0 => Why::Cold,
+            RootCause::Nothing if self.lacks_quota(instance) => RootCause::Quota,
+            RootCause::Nothing if self.instances[instance].cold > 1.0 => RootCause::Cold,
             why => why,
         }
     }
@@ -28,7 +28,7 @@ impl Core {
     }
 
     /// What makes requests fail at an instance.
-    pub(crate) fn failed_by(&self, instance: InstanceId) -> Why {
+    pub(crate) fn failed_by(&self, instance: InstanceId) -> RootCause {
         let acts = |kind: &FaultKind| match kind {
             FaultKind::Errors { place, .. } => Some(*place),
             _ => None,
@@ -38,49 +38,49 @@ impl Core {
     }
 
     /// What pauses an instance.
-    pub(super) fn paused_by(&self, instance: InstanceId) -> Why {
+    pub(super) fn paused_by(&self, instance: InstanceId) -> RootCause {
         let acts = |kind: &FaultKind| match kind {
             FaultKind::Pause { place } => Some(*place),
             _ => None,
         };
-        self.fault_at(instance, acts).unwrap_or(Why::Nothing)
+        self.fault_at(instance, acts).unwrap_or(RootCause::Nothing)
     }
 
     /// What makes an instance late to agree with others.
-    pub(super) fn delayed_by(&self, instance: InstanceId) -> Why {
+    pub(super) fn delayed_by(&self, instance: InstanceId) -> RootCause {
         let fault = self.fault_at(instance, delays_agreement);
-        fault.unwrap_or(Why::Nothing)
+        fault.unwrap_or(RootCause::Nothing)
     }
 
     /// What affects the message of a root task between its caller and its instance; nothing if its caller is
     /// gone.
-    pub(super) fn disturbed(&self, root: TaskId, lost: bool) -> Why {
+    pub(super) fn disturbed(&self, root: TaskId, lost: bool) -> RootCause {
         let task = &self.tasks[root];
         if task.call == CallId::NONE {
-            return Why::Nothing;
+            return RootCause::Nothing;
         }
         let there = self.instances[task.instance].location;
         let here = self.caller_location(task.call);
         match self.network.disturbed_by(here, there, lost) {
-            Some(fault) => Why::Fault(fault),
-            None => Why::Nothing,
+            Some(fault) => RootCause::Fault(fault),
+            None => RootCause::Nothing,
         }
     }
 
     /// The version or the configuration of an instance, if that makes something worse.
-    pub(super) fn worse_edition(&self, instance: InstanceId) -> Why {
+    pub(super) fn worse_edition(&self, instance: InstanceId) -> RootCause {
         let (version, config) = self.editions.of(instance);
         if (version, config) == (0, 0) {
-            return Why::Nothing;
+            return RootCause::Nothing;
         }
         let service = self.instances[instance].service;
         if version != 0 && !self.editions.is_harmless(service, version) {
-            return Why::Version(version);
+            return RootCause::Version(version);
         }
         if config != 0 && self.editions.is_changed(service, config) {
-            return Why::Config(config);
+            return RootCause::Config(config);
         }
-        Why::Nothing
+        RootCause::Nothing
     }
 
     /// The first current fault of a kind that affects an instance.
@@ -88,12 +88,12 @@ impl Core {
         &self,
         instance: InstanceId,
         acts: impl Fn(&FaultKind) -> Option<Place>,
-    ) -> Option<Why> {
+    ) -> Option<RootCause> {
         let location = self.instances[instance].location;
         let here = |fault: &crate::core::fault::Fault| {
             fault.active && acts(&fault.kind).is_some_and(|place| contains(place, location))
         };
         let number = self.faults.iter().position(here)?;
-        Some(Why::Fault(number as u32))
+        Some(RootCause::Fault(number as u32))
     }
 }

@@ -3,7 +3,7 @@
 
 use crate::log::{Log, run};
 use policy::Outcome;
-use stormglass_cluster::{Link, Why};
+use stormglass_cluster::{Link, RootCause};
 
 /// The causes of all failures, without their times.
 fn chains(log: &Log) -> Vec<&[Link]> {
@@ -26,12 +26,12 @@ faults: [{at: 0s, for: 1s, slow: {service: back, factor: 5}}]
 ");
     let slow = Link::Computing {
         service: 1,
-        why: Why::Fault(0),
+        why: RootCause::Fault(0),
     };
     let waits = Link::Waiting { edge: 1 };
     let queued = Link::Queued {
         service: 0,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     // The caller of the request at the worker gives up at 20 ms, before this request fails at 21 ms.
     let in_vain = Link::Abandoned { service: 0 };
@@ -50,7 +50,7 @@ policies: {p: [{timeout: 50ms}]}
 services: {s: {cores: 0.2, quota: {period: 100ms}, endpoints: {e: [{compute: 30ms}]}}}
 workloads: {w: {target: s.e, policy: p, AT(0)}}
 ");
-    let why = Why::Quota;
+    let why = RootCause::Quota;
     assert_eq!(chains(&log), [[Link::Computing { service: 0, why }]]);
 }
 
@@ -63,7 +63,7 @@ workloads: {w: {target: s.e, AT(0 0)}}
 ");
     let sleeps = Link::Sleeping {
         service: 0,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     let refused = Link::Connection {
         pool: 0,
@@ -87,7 +87,7 @@ workloads: {w: {target: front.e, AT(0)}}
     };
     let by_itself = Link::Failing {
         service: 2,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     assert_eq!(chains(&log), [[failed(1), failed(2), by_itself]]);
 }
@@ -102,7 +102,7 @@ workloads: {w: {target: front.e, AT(0)}}
 ");
     let by_itself = Link::Failing {
         service: 0,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     assert_eq!(chains(&log), [[by_itself]]);
 }
@@ -119,7 +119,7 @@ faults: [{at: 0s, for: 9s, crash: {service: s}}]
 ");
     let down = Link::Down {
         service: 0,
-        why: Why::Fault(0),
+        why: RootCause::Fault(0),
     };
     assert_eq!(
         log.causes,
@@ -137,7 +137,7 @@ faults: [{at: 0s, for: 9s, errors: {service: s, ratio: 100%}}]
 ");
     let failing = Link::Failing {
         service: 0,
-        why: Why::Fault(0),
+        why: RootCause::Fault(0),
     };
     let refused = Link::Refused {
         edge: 0,
@@ -159,11 +159,11 @@ workloads: {w: {target: s.e, AT(0 1)}}
 ");
     let work = Link::Computing {
         service: 0,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     let full = Link::QueueFull {
         service: 0,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     assert_eq!(chains(&log), [[full, work]]);
     let log = run("
@@ -192,7 +192,7 @@ workloads: {w: {target: front.e, AT(0)}}
     };
     let by_itself = Link::Failing {
         service: 1,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     assert_eq!(chains(&log), [[failed, by_itself]]);
 }
@@ -214,7 +214,7 @@ workloads: {w: {target: front.e, AT(0)}}
         },
         Link::Computing {
             service: 1,
-            why: Why::Nothing,
+            why: RootCause::Nothing,
         },
     ];
     assert_eq!(chains(&log), [expected]);
@@ -233,7 +233,7 @@ faults: [{at: 0s, for: 1s, pause: {service: stock}}]
     let waits = Link::Transaction {
         service: 0,
         aborted: false,
-        why: Why::Fault(0),
+        why: RootCause::Fault(0),
     };
     assert_eq!(chains(&log), [[waits]]);
 }
@@ -250,11 +250,11 @@ deployments: [{service: s, at: 10ms, change: {slow: 1}}]
 ");
     let by_itself = Link::Failing {
         service: 1,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     let no_instance = Link::NoInstance {
         edge: 0,
-        why: Why::Deployment(0),
+        why: RootCause::Deployment(0),
     };
     assert_eq!(
         chains(&log),
@@ -276,11 +276,11 @@ workloads: {w: {target: s.e, AT(0 10 20 30)}}
 ");
     let by_itself = Link::Failing {
         service: 0,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     let no_instance = Link::NoInstance {
         edge: 0,
-        why: Why::Nothing,
+        why: RootCause::Nothing,
     };
     let after = vec![no_instance, by_itself];
     let expected = [vec![by_itself], after.clone(), after.clone(), after];
@@ -300,7 +300,7 @@ faults: [{at: 0s, for: 10ms, crash: {service: api}}, {at: 0s, for: 200ms, crash:
     let down = |fault| {
         [Link::Down {
             service: 0,
-            why: Why::Fault(fault),
+            why: RootCause::Fault(fault),
         }]
     };
     assert_eq!(chains(&log), [down(0), down(1)]);

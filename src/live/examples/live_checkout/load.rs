@@ -1,6 +1,6 @@
 //! Random arrivals of customers, and the outcomes of their requests.
 
-use crate::shop::{Ask, Shop};
+use crate::shop::{EndpointCall, Shop};
 use clock::Duration;
 use engine::{Keyed, Sampler};
 use std::sync::Arc;
@@ -63,7 +63,7 @@ pub(crate) async fn customers(shop: &Arc<Shop>, rate: u32, during: Duration) -> 
         sleep_until(start + at.into()).await;
         let workload = &shop.model.workloads[0];
         let service = shop.client(workload.target.service, workload.policy);
-        let answer = service.oneshot(Ask::of(workload.target.endpoint));
+        let answer = service.oneshot(EndpointCall::of(workload.target.endpoint));
         asked.push(tokio::spawn(async move {
             let since = Instant::now();
             let ok = answer.await.is_ok_and(|status| status.is_success());

@@ -1,7 +1,7 @@
 //! One instance of a service: an HTTP server with the model's workers and queue, that does the
 //! steps of its endpoints.
 
-use crate::shop::{Ask, Shop};
+use crate::shop::{EndpointCall, Shop};
 use clock::Duration;
 use engine::{Keyed, Sampler};
 use http_body_util::Empty;
@@ -109,7 +109,7 @@ impl Node {
                 }
                 Step::Call { target, policy, .. } => {
                     let callee = self.shop.call(self, target.service, *policy);
-                    let answer = callee.oneshot(Ask::of(target.endpoint)).await;
+                    let answer = callee.oneshot(EndpointCall::of(target.endpoint)).await;
                     if !answer.is_ok_and(|status| status.is_success()) {
                         return StatusCode::INTERNAL_SERVER_ERROR;
                     }

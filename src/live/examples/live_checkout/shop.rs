@@ -22,12 +22,12 @@ use tower::{Layer, Service};
 
 /// A call of an endpoint, by its number; the policy says at which instance.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Ask {
+pub(crate) struct EndpointCall {
     endpoint: usize,
     instance: u32,
 }
 
-impl Ask {
+impl EndpointCall {
     pub(crate) fn of(endpoint: usize) -> Self {
         Self {
             endpoint,
@@ -40,7 +40,7 @@ impl Ask {
 pub(crate) type Guarded = Policy<Http, Answers>;
 
 /// A caller (an instance of a service, or the client), the service it calls, and by which policy.
-type Way = (Option<(ServiceId, usize)>, ServiceId, Option<PolicyId>);
+type Route = (Option<(ServiceId, usize)>, ServiceId, Option<PolicyId>);
 
 pub(crate) struct Shop {
     pub(crate) model: Model,
@@ -48,7 +48,7 @@ pub(crate) struct Shop {
     http: Client<HttpConnector, Empty<Bytes>>,
     /// By service and instance.
     addresses: Vec<Vec<SocketAddr>>,
-    ways: Mutex<BTreeMap<Way, Guarded>>,
+    ways: Mutex<BTreeMap<Route, Guarded>>,
 }
 
 impl Shop {
@@ -96,7 +96,7 @@ impl Shop {
     }
 
     /// Each way has one state: a policy is kept for each caller's instance and target service.
-    fn way(&self, way: Way) -> Guarded {
+    fn way(&self, way: Route) -> Guarded {
         let mut ways = self.ways.lock().unwrap_or_else(PoisonError::into_inner);
         let guarded = ways.entry(way).or_insert_with(|| {
             let (_, service, policy) = way;
@@ -124,7 +124,7 @@ pub(crate) struct Http {
     addresses: Vec<SocketAddr>,
 }
 
-impl Service<Ask> for Http {
+impl Service<EndpointCall> for Http {
     type Response = StatusCode;
     type Error = hyper_util::client::legacy::Error;
     type Future = Pin<Box<dyn Future<Output = Result<StatusCode, Self::Error>> + Send>>;
@@ -133,7 +133,7 @@ impl Service<Ask> for Http {
         Poll::Ready(Ok(()))
     }
 
-    fn call(&mut self, ask: Ask) -> Self::Future {
+    fn call(&mut self, ask: EndpointCall) -> Self::Future {
         let address = self.addresses[ask.instance as usize];
         let uri: Uri = format!("http://{address}/{}", ask.endpoint)
             .parse()
@@ -151,7 +151,7 @@ pub(crate) struct Answers {
     instances: u32,
 }
 
-impl<E> Classify<Ask, StatusCode, E> for Answers {
+impl<E> Classify<EndpointCall, StatusCode, E> for Answers {
     fn outcome(&self, result: &Result<StatusCode, E>) -> Outcome {
         match result {
             Ok(status) if status.is_success() => Outcome::Success,
@@ -162,16 +162,16 @@ impl<E> Classify<Ask, StatusCode, E> for Answers {
     }
 
     /// At random, as the model's default is.
-    fn pick(&self, _: &Ask, _: &[u32], draws: &mut Draws) -> u32 {
+    fn pick(&self, _: &EndpointCall, _: &[u32], draws: &mut Draws) -> u32 {
         (draws.next() % u64::from(self.instances)) as u32
     }
 
-    fn prepare(&self, ask: &mut Ask, _: Attempt, instance: u32) {
+    fn prepare(&self, ask: &mut EndpointCall, _: Attempt, instance: u32) {
         ask.instance = instance;
     }
 
     /// An order stands without its parcel.
-    fn fallback(&self, _: &Ask, _: Option<&Result<StatusCode, E>>) -> Option<StatusCode> {
+    fn fallback(&self, _: &EndpointCall, _: Option<&Result<StatusCode, E>>) -> Option<StatusCode> {
         Some(StatusCode::NO_CONTENT)
     }
 }

@@ -27,7 +27,7 @@ pub struct Stabilizer {
     min: u32,
     max: u32,
     /// The highest number desired within the window for scaling down.
-    highest: Highest,
+    highest: SlidingMax,
     rates: Option<Rates>,
 }
 
@@ -36,7 +36,7 @@ pub struct Stabilizer {
 struct Rates {
     behavior: ScalingBehavior,
     /// The lowest number desired within the window for scaling up, negated.
-    lowest: Highest,
+    lowest: SlidingMax,
     /// The changes within the longest period, and by how many instances.
     changes: VecDeque<(Instant, i64)>,
 }
@@ -55,7 +55,7 @@ impl Stabilizer {
         Self {
             min,
             max,
-            highest: Highest::new(cooldown, now, instances.into()),
+            highest: SlidingMax::new(cooldown, now, instances.into()),
             rates: None,
         }
     }
@@ -67,9 +67,9 @@ impl Stabilizer {
         // What was desired exactly a window ago no longer counts here.
         let before = |window: Duration| window.saturating_sub(Duration::from_nanos(1));
         let (now, instances) = self.highest.numbers[0];
-        self.highest = Highest::new(before(behavior.down.window), now, instances);
+        self.highest = SlidingMax::new(before(behavior.down.window), now, instances);
         self.rates = Some(Rates {
-            lowest: Highest::new(before(behavior.up.window), now, -instances),
+            lowest: SlidingMax::new(before(behavior.up.window), now, -instances),
             changes: VecDeque::new(),
             behavior,
         });
@@ -124,13 +124,13 @@ impl Rates {
 
 /// The highest number of a sliding window.
 #[derive(Clone, PartialEq, Debug)]
-struct Highest {
+struct SlidingMax {
     window: Duration,
     /// With their times, in decreasing order: a number is dropped when a later one is as high.
     numbers: VecDeque<(Instant, i64)>,
 }
 
-impl Highest {
+impl SlidingMax {
     fn new(window: Duration, now: Instant, number: i64) -> Self {
         Self {
             window,

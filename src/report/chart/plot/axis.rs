@@ -1,7 +1,7 @@
 //! An axis: a range that includes all values, and round values to mark, with enough digits to distinguish them.
 //! Positions on the page are computed elsewhere.
 
-use super::Show;
+use super::ValueFormat;
 use crate::chart::scale::{Scale, decimals, log_ticks, multiples, round_log_range, round_step};
 use crate::share;
 use crate::units::{count, milliseconds};
@@ -20,7 +20,7 @@ const CLOCK: [f64; 14] = [
 pub(crate) struct Axis {
     /// The name of the quantity, if the chart's title does not say it.
     pub(crate) name: String,
-    pub(crate) show: Show,
+    pub(crate) show: ValueFormat,
     pub(crate) low: f64,
     pub(crate) high: f64,
     pub(crate) log: bool,
@@ -31,7 +31,7 @@ pub(crate) struct Axis {
 }
 
 impl Axis {
-    pub(crate) fn linear(show: Show, low: f64, high: f64) -> Self {
+    pub(crate) fn linear(show: ValueFormat, low: f64, high: f64) -> Self {
         Self {
             name: String::new(),
             show,
@@ -43,7 +43,7 @@ impl Axis {
         }
     }
 
-    pub(crate) fn log(show: Show, low: f64, high: f64) -> Self {
+    pub(crate) fn log(show: ValueFormat, low: f64, high: f64) -> Self {
         Self {
             log: true,
             ..Self::linear(show, low, high.max(low * 1.01))
@@ -62,7 +62,7 @@ impl Axis {
     }
 
     /// From zero to a round value above the largest.
-    pub(crate) fn from_zero(show: Show, values: impl Iterator<Item = f64>) -> Self {
+    pub(crate) fn from_zero(show: ValueFormat, values: impl Iterator<Item = f64>) -> Self {
         let most = values.filter(|v| v.is_finite()).fold(0.0, f64::max);
         if most <= 0.0 {
             return Self::linear(show, 0.0, 1.0);
@@ -80,9 +80,9 @@ impl Axis {
         }
         if high > WIDE * low {
             let (low, high) = round_log_range(low, high);
-            Self::log(Show::Milliseconds, low, high).named("latency, log scale")
+            Self::log(ValueFormat::Milliseconds, low, high).named("latency, log scale")
         } else {
-            Self::from_zero(Show::Milliseconds, std::iter::once(high)).named("latency")
+            Self::from_zero(ValueFormat::Milliseconds, std::iter::once(high)).named("latency")
         }
     }
 
@@ -95,7 +95,7 @@ impl Axis {
             false => "availability".to_owned(),
         };
         // Leaves room for the full width of a line at 100 %.
-        Self::linear(Show::Share, floor, 1.0 + (1.0 - floor) * 0.02).named(name)
+        Self::linear(ValueFormat::Share, floor, 1.0 + (1.0 - floor) * 0.02).named(name)
     }
 
     /// An axis for any figure: from 0 if that leaves at most half of the axis empty, otherwise from a round
@@ -165,8 +165,8 @@ impl Axis {
         }
         let range = self.high - self.low;
         let of_clock = match self.show {
-            Show::Clock => range > 20.0,
-            Show::Seconds => range > 120.0,
+            ValueFormat::Clock => range > 20.0,
+            ValueFormat::Seconds => range > 120.0,
             _ => false,
         };
         if of_clock {
@@ -185,7 +185,7 @@ impl Axis {
     /// A time as `2:30`, or a duration as `5 min`.
     fn moment(&self, s: f64) -> String {
         match s {
-            _ if self.show == Show::Clock => self.show.text(s),
+            _ if self.show == ValueFormat::Clock => self.show.text(s),
             0.0 => "0 s".to_owned(),
             _ if s % 3600.0 == 0.0 && s >= 7200.0 => format!("{} h", s / 3600.0),
             _ if s % 60.0 == 0.0 => format!("{} min", s / 60.0),
@@ -196,12 +196,16 @@ impl Axis {
     /// The factor by which values are multiplied for their labels, and the unit.
     fn scale(&self) -> (f64, &'static str) {
         match self.show {
-            Show::Share => (100.0, " %"),
-            Show::Rate => (1.0, "/s"),
-            Show::Count | Show::Quantile => (1.0, ""),
-            Show::Clock => (1.0, " s"),
-            Show::Milliseconds | Show::Seconds => {
-                let ms = if self.show == Show::Seconds { 1e3 } else { 1.0 };
+            ValueFormat::Share => (100.0, " %"),
+            ValueFormat::Rate => (1.0, "/s"),
+            ValueFormat::Count | ValueFormat::Quantile => (1.0, ""),
+            ValueFormat::Clock => (1.0, " s"),
+            ValueFormat::Milliseconds | ValueFormat::Seconds => {
+                let ms = if self.show == ValueFormat::Seconds {
+                    1e3
+                } else {
+                    1.0
+                };
                 match self.high * ms {
                     top if top > 2000.0 => (ms / 1e3, " s"),
                     top if top < 2.0 => (ms * 1e3, " µs"),
@@ -215,7 +219,7 @@ impl Axis {
         let ticks = log_ticks(self.low, self.high);
         let decade = |v: &f64| (v.log10() - v.log10().round()).abs() < 1e-9;
         let decades: Vec<f64> = ticks.iter().copied().filter(decade).collect();
-        let crowded = ticks.len() as f64 > 2.0 * many || self.show == Show::Quantile;
+        let crowded = ticks.len() as f64 > 2.0 * many || self.show == ValueFormat::Quantile;
         match crowded && decades.len() > 1 {
             true => decades,
             false => ticks,
@@ -255,13 +259,13 @@ mod tests {
 
     #[test]
     fn ticks_of_time_are_of_the_clock_and_those_of_latency_lead_with_one() {
-        let time = Axis::linear(Show::Clock, 0.0, 480.0);
+        let time = Axis::linear(ValueFormat::Clock, 0.0, 480.0);
         assert_eq!(texts(&time, 8.0)[..3], ["0:00", "1:00", "2:00"]);
-        let short = Axis::linear(Show::Clock, 0.0, 4.0);
+        let short = Axis::linear(ValueFormat::Clock, 0.0, 4.0);
         assert_eq!(texts(&short, 4.0), ["0 s", "1 s", "2 s", "3 s", "4 s"]);
-        let age = Axis::linear(Show::Seconds, 0.0, 480.0);
+        let age = Axis::linear(ValueFormat::Seconds, 0.0, 480.0);
         assert_eq!(texts(&age, 8.0)[..3], ["0 s", "1 min", "2 min"]);
-        let latency = Axis::log(Show::Milliseconds, 3.0, 4000.0);
+        let latency = Axis::log(ValueFormat::Milliseconds, 3.0, 4000.0);
         assert_eq!(texts(&latency, 4.0), ["10 ms", "100 ms", "1 s"]);
     }
 
@@ -270,13 +274,18 @@ mod tests {
         let shares = Axis::of_availability([0.999_2, 0.999_9].into_iter());
         // Steps of 0.025.
         assert_eq!(texts(&shares, 5.0)[..2], ["99.900 %", "99.925 %"]);
-        let rates = Axis::linear(Show::Rate, 10_500.0, 10_560.0);
+        let rates = Axis::linear(ValueFormat::Rate, 10_500.0, 10_560.0);
         assert_eq!(
             texts(&rates, 3.0),
             ["10,500/s", "10,520/s", "10,540/s", "10,560/s"]
         );
         for (low, high) in [(0.0, 1e-5), (99.0, 99.01), (0.0, 3e9), (1234.0, 1239.0)] {
-            for show in [Show::Count, Show::Rate, Show::Share, Show::Milliseconds] {
+            for show in [
+                ValueFormat::Count,
+                ValueFormat::Rate,
+                ValueFormat::Share,
+                ValueFormat::Milliseconds,
+            ] {
                 let mut all = texts(&Axis::linear(show, low, high), 5.0);
                 let before = all.len();
                 all.dedup();
@@ -287,13 +296,16 @@ mod tests {
 
     #[test]
     fn the_range_holds_all_values() {
-        let axis = Axis::from_zero(Show::Rate, [3.0, 205.0, f64::NAN].into_iter());
+        let axis = Axis::from_zero(ValueFormat::Rate, [3.0, 205.0, f64::NAN].into_iter());
         assert_eq!((axis.low, axis.high), (0.0, 250.0));
         let narrow = Axis::of_latencies([40.0, 90.0].into_iter());
         assert!(!narrow.log && narrow.high >= 90.0);
         let wide = Axis::of_latencies([3.0, 1900.0].into_iter());
         assert_eq!((wide.low, wide.high, wide.log), (2.0, 2000.0, true));
-        assert_eq!(Axis::from_zero(Show::Count, std::iter::empty()).high, 1.0);
+        assert_eq!(
+            Axis::from_zero(ValueFormat::Count, std::iter::empty()).high,
+            1.0
+        );
     }
 
     #[test]

@@ -10,7 +10,7 @@ use study::record::Estimate;
 
 /// The kind of a value, which decides how it is written; `page.js` knows the same names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-pub(crate) enum Show {
+pub(crate) enum ValueFormat {
     /// Milliseconds.
     #[serde(rename = "ms")]
     Milliseconds,
@@ -34,7 +34,7 @@ pub(crate) enum Show {
     Quantile,
 }
 
-impl Show {
+impl ValueFormat {
     /// The value and its unit; a dash if there is no value.
     pub(crate) fn text(self, value: f64) -> String {
         if !value.is_finite() {
@@ -82,7 +82,7 @@ impl Show {
     }
 }
 
-impl From<Unit> for Show {
+impl From<Unit> for ValueFormat {
     fn from(unit: Unit) -> Self {
         match unit {
             Unit::Ratio => Self::Share,
@@ -105,22 +105,25 @@ mod tests {
 
     #[test]
     fn a_value_has_its_unit_and_an_interval_its_own() {
-        assert_eq!(Show::Share.text(0.999), "99.9 %");
-        assert_eq!(Show::Share.text(0.25), "25 %");
-        assert_eq!(Show::Quantile.text(1000.0), "p99.9");
-        assert_eq!(Show::Quantile.text(2.0), "p50");
-        assert_eq!(Show::Clock.text(125.0), "2:05");
-        assert_eq!(Show::Rate.text(f64::NAN), NOTHING);
-        assert_eq!(Show::Share.beside(0.9987, Some(0.999)), "99.87 %");
-        assert_eq!(Show::Milliseconds.beside(500.4, Some(500.0)), "500.4 ms");
-        assert_eq!(Show::Milliseconds.beside(500.4, None), "500 ms");
+        assert_eq!(ValueFormat::Share.text(0.999), "99.9 %");
+        assert_eq!(ValueFormat::Share.text(0.25), "25 %");
+        assert_eq!(ValueFormat::Quantile.text(1000.0), "p99.9");
+        assert_eq!(ValueFormat::Quantile.text(2.0), "p50");
+        assert_eq!(ValueFormat::Clock.text(125.0), "2:05");
+        assert_eq!(ValueFormat::Rate.text(f64::NAN), NOTHING);
+        assert_eq!(ValueFormat::Share.beside(0.9987, Some(0.999)), "99.87 %");
+        assert_eq!(
+            ValueFormat::Milliseconds.beside(500.4, Some(500.0)),
+            "500.4 ms"
+        );
+        assert_eq!(ValueFormat::Milliseconds.beside(500.4, None), "500 ms");
         let estimate = |low, high| Estimate {
             mean: Some(0.5),
             low,
             high,
         };
         let half = half(&estimate(Some(0.25), Some(0.75))).unwrap();
-        assert_eq!(Show::Share.width(half), "25 pts");
+        assert_eq!(ValueFormat::Share.width(half), "25 pts");
         assert_eq!(super::half(&estimate(None, None)), None);
     }
 }

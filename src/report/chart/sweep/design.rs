@@ -1,7 +1,7 @@
 //! The settings of a sweep, prepared for its charts: which axes vary, the order of their values, and which cell
 //! has which values.
 
-use crate::chart::plot::{Axis, Show};
+use crate::chart::plot::{Axis, ValueFormat};
 use crate::sweep::{by_interest, endings};
 use std::collections::BTreeMap;
 use study::Unit;
@@ -182,7 +182,7 @@ impl Dimension {
             // Labels that are not numbers are side by side, and must be short.
             let marks = marks.map(|(at, label)| (at, shortened(label)));
             let last = self.levels.len() as f64 - 0.5;
-            let axis = Axis::linear(Show::Count, -0.5, last).named(&*self.name);
+            let axis = Axis::linear(ValueFormat::Count, -0.5, last).named(&*self.name);
             return axis.marked(marks.collect());
         }
         let (first, last) = match self.numbers().as_slice() {
@@ -190,10 +190,10 @@ impl Dimension {
             _ => (0.0, 1.0),
         };
         let show = match self.kind {
-            Kind::Ms => Show::Milliseconds,
-            Kind::PerS => Show::Rate,
-            Kind::Ratio => Show::Share,
-            _ => Show::Count,
+            Kind::Ms => ValueFormat::Milliseconds,
+            Kind::PerS => ValueFormat::Rate,
+            Kind::Ratio => ValueFormat::Share,
+            _ => ValueFormat::Count,
         };
         let log = self.is_geometric();
         let axis = match log {

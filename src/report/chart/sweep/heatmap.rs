@@ -4,7 +4,7 @@
 use super::design::Design;
 use super::{half_width, held, shown};
 use crate::chart::picture::{Body, Cell, Map, Maps, Picture};
-use crate::chart::plot::{Axis, Show};
+use crate::chart::plot::{Axis, ValueFormat};
 use paint::color::{Rgb, viridis};
 
 /// The largest number of values that are drawn of each axis.
@@ -87,7 +87,7 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
 }
 
 /// The colour scale, from the least value to the largest.
-fn colors(values: impl Iterator<Item = f64>, show: Show) -> Axis {
+fn colors(values: impl Iterator<Item = f64>, show: ValueFormat) -> Axis {
     let (low, high) = values.fold((f64::INFINITY, f64::NEG_INFINITY), |(low, high), value| {
         (low.min(value), high.max(value))
     });

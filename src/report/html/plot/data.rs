@@ -1,6 +1,6 @@
 //! The data of a chart for the page's script; names are short to keep the page small.
 
-use crate::chart::plot::{Axis, Band, Curve, Kind, Plot, Show};
+use crate::chart::plot::{Axis, Band, Curve, Kind, Plot, ValueFormat};
 use crate::html::script::short;
 use serde::{Serialize, Serializer};
 
@@ -22,7 +22,7 @@ pub(super) struct Data<'a> {
 #[derive(Serialize)]
 struct Range<'a> {
     #[serde(rename = "u")]
-    show: Show,
+    show: ValueFormat,
     #[serde(rename = "lo")]
     low: f64,
     #[serde(rename = "hi")]

@@ -1,7 +1,7 @@
 //! Everything that a run measured, as tables.
 
 use crate::html::sheet::{Cell, Sheet};
-use crate::html::show::Show;
+use crate::html::show::ValueFormat;
 use maud::{Markup, html};
 use std::collections::{BTreeMap, BTreeSet};
 use study::figures::{Kind, Row, kind};
@@ -81,8 +81,8 @@ fn sheet(id: &str, record: &RunRecord, kind: &Kind, is_wanted: impl Fn(&Row) -> 
 /// A figure. If it has an objective, it has enough digits to see whether it was met, and is marked if not.
 fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
     let show = match row.key.ends_with("_s") {
-        true => Show::Seconds,
-        false => Show::from(row.unit),
+        true => ValueFormat::Seconds,
+        false => ValueFormat::from(row.unit),
     };
     match entry.get(&row.key) {
         Some(Value::Estimate(estimate)) => {
@@ -129,7 +129,7 @@ fn failures(record: &RunRecord) -> Sheet {
         let mut cells = vec![
             Cell::text(name),
             Cell::count(failed),
-            Cell::number(Show::Share, Some(share)),
+            Cell::number(ValueFormat::Share, Some(share)),
         ];
         let kinds = kinds
             .iter()
@@ -148,7 +148,7 @@ fn metrics(record: &RunRecord) -> Sheet {
         .figures("high", "");
     for (name, estimate) in &record.metrics {
         // Folders of older versions lack the units of metrics; the name is enough for most of them.
-        let declared = estimate.unit.map(Show::from);
+        let declared = estimate.unit.map(ValueFormat::from);
         let show = declared.unwrap_or_else(|| unit(name));
         sheet.row(vec![
             Cell::text(name),
@@ -161,13 +161,13 @@ fn metrics(record: &RunRecord) -> Sheet {
 }
 
 /// The unit that a metric's name implies.
-fn unit(name: &str) -> Show {
+fn unit(name: &str) -> ValueFormat {
     let last = name.rsplit('.').next().unwrap_or(name);
     let before = name.rsplit('.').nth(1).unwrap_or("");
     match last {
-        "availability" | "utilization" | "wasted" | "commit_rate" => Show::Share,
-        "throughput" => Show::Rate,
-        _ if before.ends_with("_s") || last.ends_with("_s") => Show::Seconds,
+        "availability" | "utilization" | "wasted" | "commit_rate" => ValueFormat::Share,
+        "throughput" => ValueFormat::Rate,
+        _ if before.ends_with("_s") || last.ends_with("_s") => ValueFormat::Seconds,
         _ if [
             "latency",
             "wait",
@@ -179,9 +179,9 @@ fn unit(name: &str) -> Show {
         ]
         .contains(&before) =>
         {
-            Show::Milliseconds
+            ValueFormat::Milliseconds
         }
-        _ => Show::Count,
+        _ => ValueFormat::Count,
     }
 }
 

@@ -3,7 +3,9 @@
 
 use crate::chart::cast::{Actor, cast};
 use crate::chart::over_time::plot;
-use crate::chart::plot::{Axis, Curve, Ink, Kind, Plot, Show, highest, measure, stacked, values};
+use crate::chart::plot::{
+    Axis, Curve, Ink, Kind, Plot, ValueFormat, highest, measure, stacked, values,
+};
 use crate::chart::{availability, failures, latency, tail};
 use crate::html::plot::Plots;
 use maud::{Markup, html};
@@ -59,7 +61,10 @@ fn ended(series: &Series, workload: &WorkloadSeries) -> Plot {
     let there = others.into_iter().filter(|(_, rates)| highest(rates) > 0.0);
     curves.extend(there.map(|(what, rates)| Curve::of(what, Kind::Stack, rates)));
     let ended = stacked(&curves).into_iter();
-    let y = Axis::from_zero(Show::Rate, ended.chain(workload.issued.iter().copied()));
+    let y = Axis::from_zero(
+        ValueFormat::Rate,
+        ended.chain(workload.issued.iter().copied()),
+    );
     curves.push(Curve::of(
         measure::ISSUED,
         Kind::Dash,
@@ -93,7 +98,7 @@ fn under_way(series: &Series, name: &str) -> Option<Plot> {
     };
     let (_, edge) = edges.find(|(edge, _)| own(edge))?;
     let curve = Curve::of(measure::UNDER_WAY, Kind::Area, edge.in_flight.clone());
-    let y = Axis::from_zero(Show::Count, edge.in_flight.iter().copied());
+    let y = Axis::from_zero(ValueFormat::Count, edge.in_flight.iter().copied());
     Some(Plot {
         about: "waited for at once, mean of a window".into(),
         ..plot(series, "Concurrent requests", y, vec![curve])
@@ -116,13 +121,13 @@ fn against_rate(workload: &WorkloadSeries) -> Option<Plot> {
     (any && most > 0.0).then(|| Plot {
         about: "issued per second, a point for each window".into(),
         group: "",
-        x: Axis::linear(Show::Rate, 0.0, most * 1.05),
+        x: Axis::linear(ValueFormat::Rate, 0.0, most * 1.05),
         y: Axis::of_latencies(values(&curves).collect::<Vec<_>>().into_iter()),
         bands: Vec::new(),
         ..plot(
             &Series::default(),
             "Latency against load",
-            Axis::linear(Show::Rate, 0.0, 1.0),
+            Axis::linear(ValueFormat::Rate, 0.0, 1.0),
             curves,
         )
     })
@@ -151,7 +156,7 @@ fn distribution(workload: &WorkloadSeries) -> Option<Plot> {
         before = slower;
     }
     let curve = Curve::new("share", Ink::Blue, Kind::Area, y).at(x);
-    let y = Axis::from_zero(Show::Share, values(std::slice::from_ref(&curve)));
+    let y = Axis::from_zero(ValueFormat::Share, values(std::slice::from_ref(&curve)));
     let about = format!(
         "share of successes by latency, each step {:.0} % longer",
         (step.exp() - 1.0) * 100.0
@@ -159,7 +164,7 @@ fn distribution(workload: &WorkloadSeries) -> Option<Plot> {
     Some(Plot {
         about,
         group: "",
-        x: Axis::log(Show::Milliseconds, low, high),
+        x: Axis::log(ValueFormat::Milliseconds, low, high),
         ..plot(
             &Series::default(),
             "Distribution of latency",

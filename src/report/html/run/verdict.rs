@@ -1,6 +1,6 @@
 //! The first part of the report: whether the objectives were met, and by how much.
 
-use crate::html::show::Show;
+use crate::html::show::ValueFormat;
 use crate::style::Ink;
 use crate::text::orders::wrong;
 use crate::text::verdict::{headline, is_without_data, measured, name, spent, target};
@@ -66,22 +66,22 @@ fn tiles(record: &RunRecord) -> Markup {
     let tile = |what: &str, value: String, more: String| {
         html! { div.tile { span { (what) } b { (value) } small { (more) } } }
     };
-    let figure = |what: &str, key: &str, show: Show, text: fn(f64) -> String| {
+    let figure = |what: &str, key: &str, show: ValueFormat, text: fn(f64) -> String| {
         let figure = w.estimate(key);
         let half = crate::html::show::half(&figure).filter(|half| *half > 0.0);
         let half = half.map(|half| format!("± {}", show.width(half)));
         let value = figure.mean.map_or("–".to_owned(), text);
         tile(what, value, half.unwrap_or_default())
     };
-    let latency = |what, key| figure(what, key, Show::Milliseconds, milliseconds);
+    let latency = |what, key| figure(what, key, ValueFormat::Milliseconds, milliseconds);
     html! {
         @if record.workloads.len() > 1 { p.about { "Figures of " b { (name) } ", the workload that fares worst; all are in the tables." } }
         div.tiles {
-            (figure("availability", "availability", Show::Share, availability))
+            (figure("availability", "availability", ValueFormat::Share, availability))
             (latency("p50", "latency_ms.p50"))
             (latency("p99", "latency_ms.p99"))
             (latency("p99.9", "latency_ms.p99_9"))
-            (figure("throughput", "throughput", Show::Rate, rate))
+            (figure("throughput", "throughput", ValueFormat::Rate, rate))
             (tile("requests", count(w.count("issued")), format!("{} failed", count(w.failed()))))
         }
     }

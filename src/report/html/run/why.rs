@@ -2,7 +2,7 @@
 //! and how much work was wasted at its peak. [`study::explain`] finds all of that.
 
 use crate::html::sheet::{Cell, Sheet};
-use crate::html::show::Show;
+use crate::html::show::ValueFormat;
 use crate::text::explain::{clock, degraded, ended, origin, span, worst};
 use crate::units::{count, percent, seconds};
 use maud::{Markup, html};
@@ -70,7 +70,7 @@ fn blast(burst: &Burst, at: usize) -> Markup {
             Cell::text(&hit.name),
             Cell::text(if hit.workload { "workload" } else { "service" }),
             Cell::labelled(&clock(hit.from_s), Some(hit.from_s)),
-            Cell::number(Show::Share, Some(hit.worst)),
+            Cell::number(ValueFormat::Share, Some(hit.worst)),
         ]);
     }
     sheet.draw()

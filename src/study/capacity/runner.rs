@@ -8,7 +8,7 @@ use super::bottleneck::bottleneck;
 use super::judge::{Goals, Judgement};
 use super::period::Period;
 use super::record::Bottleneck;
-use super::rough::{Look, Seen};
+use super::rough::{Effort, RoughResult};
 use crate::StudyError;
 use crate::load::Load;
 use crate::metrics::{Metric, find_metric};
@@ -30,7 +30,7 @@ const REQUESTS: f64 = 4000.0;
 const SHORTEST: f64 = 0.05;
 
 /// What the loads of a model have in common.
-pub(super) struct Bench<'a> {
+pub(super) struct LoadRunner<'a> {
     pub(super) load: &'a Load,
     pub(super) goals: &'a Goals,
     pub(super) metrics: &'a [Metric],
@@ -41,7 +41,7 @@ pub(super) struct Bench<'a> {
 }
 
 /// A load, and its measurements.
-pub(super) struct Tested {
+pub(super) struct MeasuredLoad {
     pub(super) load: f64,
     /// With the warm-up that was found for it.
     model: Model,
@@ -54,21 +54,21 @@ pub(super) struct Tested {
     pub(super) searched: bool,
 }
 
-impl Tested {
+impl MeasuredLoad {
     /// The service that was at its limit.
     pub(super) fn bottleneck(&self, metrics: &[Metric]) -> Option<Bottleneck> {
         bottleneck(&self.model, metrics, &self.trials)
     }
 }
 
-impl Bench<'_> {
+impl LoadRunner<'_> {
     /// Prepares a load.
-    pub(super) fn ready(&self, model: &Model, load: f64) -> Result<Tested, StudyError> {
+    pub(super) fn ready(&self, model: &Model, load: f64) -> Result<MeasuredLoad, StudyError> {
         let mut model = self.load.at(model, load);
         let trials = Trials::new(&model, self.options, self.progress)?;
         let (warmup, warnings) = (trials.warmup(), trials.warnings().to_vec());
         model.run.warmup = Warmup::Fixed(warmup);
-        Ok(Tested {
+        Ok(MeasuredLoad {
             load,
             model,
             warnings,
@@ -80,7 +80,7 @@ impl Bench<'_> {
 
     /// Runs replications of several loads at the same time, each load up to a total number. After a stop, the
     /// finished replications are kept, up to the first gap.
-    pub(super) fn run(&self, loads: &mut [(&mut Tested, u32)]) -> Result<(), StudyError> {
+    pub(super) fn run(&self, loads: &mut [(&mut MeasuredLoad, u32)]) -> Result<(), StudyError> {
         let ready: Result<Vec<Trials<'_>>, StudyError> = loads
             .iter()
             .map(|(one, _)| Trials::new(&one.model, self.options, self.progress))
@@ -124,15 +124,15 @@ impl Bench<'_> {
         &self,
         model: &Model,
         load: f64,
-        how: Look,
+        how: Effort,
         number: u32,
-    ) -> Result<Seen, StudyError> {
+    ) -> Result<RoughResult, StudyError> {
         let mut model = self.load.at(model, load);
-        let is_short = how == Look::Short && is_steady(&model);
+        let is_short = how == Effort::Short && is_steady(&model);
         if is_short {
             shorten(&mut model, load);
         }
-        let runs = if how == Look::Short { 1 } else { WHOLE };
+        let runs = if how == Effort::Short { 1 } else { WHOLE };
         let time = model.run.duration.saturating_mul(runs.into());
         self.progress.expect_foreseen(time);
         let trials = Trials::new(&model, self.options, self.progress)?;
@@ -151,7 +151,7 @@ impl Bench<'_> {
             name.starts_with("services.") && name.ends_with(".utilization")
         });
         let throughput = find_metric(self.metrics, &format!("{}.throughput", self.load.name()));
-        Ok(Seen {
+        Ok(RoughResult {
             reading: self.goals.reading(load, &done),
             busiest: busy.map(mean).fold(0.0, f64::max),
             served: throughput.map_or(0.0, mean) / load,
