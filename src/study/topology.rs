@@ -2,7 +2,7 @@
 
 use crate::record::{Link, LinkKind, Node, NodeKind, Topology};
 use model::{Model, Step, Target};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The parts of a model and their connections.
 pub(crate) fn topology(model: &Model) -> Topology {
@@ -13,7 +13,8 @@ pub(crate) fn topology(model: &Model) -> Topology {
     }
     for (s, service) in model.services.iter().enumerate() {
         for endpoint in &service.endpoints {
-            drawing.steps(drawing.node(NodeKind::Service, s), &endpoint.steps);
+            let at = drawing.node(NodeKind::Service, s);
+            Step::walk(&endpoint.steps, &mut |step| drawing.step(at, step));
         }
     }
     for (q, queue) in model.queues.iter().enumerate() {
@@ -91,26 +92,9 @@ impl<'m> Drawing<'m> {
         }
     }
 
-    fn steps(&mut self, at: usize, steps: &[Step]) {
-        for step in steps {
-            self.step(at, step);
-        }
-    }
-
     fn step(&mut self, at: usize, step: &Step) {
         match step {
             Step::Call { target, .. } => self.call(at, *target),
-            Step::Parallel { branches, .. } => {
-                for branch in branches {
-                    self.steps(at, branch);
-                }
-            }
-            Step::Choose(alternatives) => {
-                for (_, steps) in alternatives {
-                    self.steps(at, steps);
-                }
-            }
-            Step::Repeat { steps, .. } | Step::Hold { steps, .. } => self.steps(at, steps),
             Step::Read { table, .. } => {
                 let from = self.node(NodeKind::Store, table.store);
                 self.link(from, at, LinkKind::Read);
@@ -129,8 +113,7 @@ impl<'m> Drawing<'m> {
                 let to = self.node(NodeKind::Queue, *queue);
                 self.link(at, to, LinkKind::Publish);
             }
-            Step::Cache(cache) => self.steps(at, &cache.miss),
-            Step::Compute(_) | Step::Wait(_) | Step::Fail(_) => {}
+            _ => {}
         }
     }
 
@@ -151,24 +134,19 @@ impl<'m> Drawing<'m> {
     }
 }
 
-/// By service: the names of the zones of its instances. These take turns, starting after the last zone of the
-/// previous service.
+/// By service: the names of the zones of its instances, if the model has several.
 fn zones(model: &Model) -> Vec<Vec<String>> {
-    let count = model.zones.len();
-    let mut next = 0;
-    let of_service = |service: &model::Service| {
-        let instances = service.instances as usize;
-        let mut places: Vec<usize> = (next..next + instances.min(count))
-            .map(|place| place % count)
-            .collect();
-        places.sort_unstable();
-        next += instances;
-        let names = places
+    let services = model.services.iter().zip(model.places());
+    let zones = services.map(|(service, places)| {
+        let places = places
             .into_iter()
-            .map(|zone| model.zones[zone].name.clone());
-        names.filter(|_| count > 1).collect()
-    };
-    model.services.iter().map(of_service).collect()
+            .take(service.instances as usize)
+            .flatten();
+        let zones: BTreeSet<usize> = places.map(|(zone, _)| zone).collect();
+        let names = zones.into_iter().map(|zone| model.zones[zone].name.clone());
+        names.filter(|_| model.zones.len() > 1).collect()
+    });
+    zones.collect()
 }
 
 #[cfg(test)]
@@ -199,6 +177,21 @@ workloads:
         assert_eq!(of("zones: {a: {}, b: {}, c: {}}"), ["a", "bc", "abc"]);
         assert_eq!(of("zones: {a: {}}"), ["", "", ""]);
         assert_eq!(of(""), ["", "", ""]);
+    }
+
+    #[test]
+    fn services_are_shown_where_they_are_placed() {
+        let topology = topology(&testing::model(
+            "
+zones: {a: {}, b: {}, c: {}}
+services:
+  db: {instances: 2, zone: c, endpoints: {get: [compute: 1ms]}}
+  bank: {external: true, endpoints: {get: [compute: 1ms]}}
+workloads: {users: {target: db.get, arrivals: {poisson: {rate: 5/s}}}}
+",
+        ));
+        assert_eq!(topology.nodes[1].zones, ["c"]);
+        assert!(topology.nodes[2].zones.is_empty());
     }
 
     #[test]
