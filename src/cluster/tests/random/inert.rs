@@ -91,14 +91,8 @@ fn guard(steps: &mut [Step], bare: PolicyId) {
             Step::Parallel { branches, .. } => branches.iter_mut().for_each(|b| guard(b, bare)),
             Step::Choose(ways) => ways.iter_mut().for_each(|(_, way)| guard(way, bare)),
             Step::Repeat { steps, .. } | Step::Hold { steps, .. } => guard(steps, bare),
-            Step::Compute(_)
-            | Step::Wait(_)
-            | Step::Fail(_)
-            | Step::Read { .. }
-            | Step::Write { .. }
-            | Step::Publish(_)
-            | Step::Transaction(_) => {}
             Step::Cache(cache) => guard(&mut cache.miss, bare),
+            _ => assert!(step.inner().is_empty()),
         }
     }
 }
