@@ -145,7 +145,7 @@ fn sequence(steps: &[Step], model: &Model, ends: &[Vec<Ends>]) -> Ends {
 
 fn one(step: &Step, model: &Model, ends: &[Vec<Ends>]) -> Ends {
     match step {
-        Step::Compute(_) | Step::Wait(_) | Step::Read { .. } => Ends::SUCCEEDS,
+        Step::Compute(_) | Step::Wait(_) | Step::Read { .. } | Step::Replicate(_) => Ends::SUCCEEDS,
         // The queue answers, or the producer's timeout ends the step.
         Step::Publish(_) => Ends {
             succeeds: true,

@@ -56,6 +56,7 @@ steps! {
     "fail" => Fail(FailStep),
     "read" => Read(ReadStep),
     "write" => Write(WriteStep),
+    "replicate" => Replicate(ReplicateStep),
     "publish" => Publish(PublishStep),
     "cache" => Cache(CacheStep),
     "transaction" => Transaction(Box<TransactionStep>),
@@ -174,6 +175,14 @@ record! {
         default if_unchanged: bool = "false",
         /// Whether to write only if the request's order has not yet written the table.
         default once: bool = "false",
+    }
+}
+
+record! {
+    /// Commits entries to the log of a replicated service, and waits for them.
+    ReplicateStep {
+        /// How many, one after the other.
+        required replicate: Count<1, 100>,
     }
 }
 
@@ -306,6 +315,7 @@ impl Step {
             | Self::Read(_)
             | Self::Write(_)
             | Self::Transaction(_)
+            | Self::Replicate(_)
             | Self::Publish(_) => Vec::new(),
         }
     }

@@ -55,7 +55,7 @@ pub(crate) enum Op {
         if_unchanged: bool,
         once: bool,
     },
-    /// The beginning of an endpoint of a replicated service.
+    /// The beginning of an endpoint of a replicated service, or a command within it.
     Enter { demand: Demand },
     /// Reads a record of the own store of a replicated service; `anywhere`: as far as the replica
     /// that is asked has applied the log.
@@ -217,7 +217,7 @@ impl Program {
         let (mut reads, mut writes) = (false, false);
         Step::walk(&endpoint.steps, &mut |step| match step {
             Step::Read { table, .. } => reads |= self.stores[table.store].1 == service,
-            Step::Write { .. } => writes = true,
+            Step::Write { .. } | Step::Replicate(_) => writes = true,
             _ => {}
         });
         Some(match (writes, reads) {
@@ -309,6 +309,10 @@ impl Program {
             Step::Publish(queue) => self.ops.push(Op::Publish {
                 queue: *queue as u32,
             }),
+            Step::Replicate(entries) => {
+                let demand = Demand::Command;
+                self.ops.extend((0..*entries).map(|_| Op::Enter { demand }));
+            }
             Step::Cache(step) => self.cache(caller, step),
             Step::Read { table, fresh } => {
                 let read = self.read(caller.service, *table, *fresh);

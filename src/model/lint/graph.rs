@@ -319,8 +319,8 @@ impl<'m> Graph<'m> {
             },
             Step::Fail(ratio) => Part::Fail(*ratio),
             Step::Transaction(transaction) => self.transaction(transaction, path),
-            // They take no time, and conflicts are rare.
-            Step::Read { .. } | Step::Write { .. } => Part::Fail(0.0),
+            // The time of a log is not known here, and conflicts are rare.
+            Step::Read { .. } | Step::Write { .. } | Step::Replicate(_) => Part::Fail(0.0),
             Step::Publish(queue) => self.publish(*queue, path),
             Step::Cache(cache) => {
                 let hits = match cache.content {

@@ -92,6 +92,17 @@ impl Handler<'_> {
                 table: table(&step.read, names, cx)?,
                 fresh: *step.fresh,
             },
+            Step::Replicate(step) => {
+                if !names.is_replicated(self.service) {
+                    let name = names.service_name(self.service);
+                    cx.problem(
+                        step.replicate.span,
+                        format!("`{name}` has no log: it is not replicated"),
+                    )
+                    .help(format!("add `replication` to `services.{name}`"));
+                }
+                ModelStep::Replicate(step.replicate.0)
+            }
             Step::Publish(step) => ModelStep::Publish(names.queue(&step.publish, cx)?),
             Step::Cache(step) => {
                 let cache = step.cache.value;

@@ -80,6 +80,8 @@ pub enum Step {
         /// Whether to write only if the request's order has not yet written the table.
         once: bool,
     },
+    /// Commits so many entries to the log of a replicated service, one after the other.
+    Replicate(u32),
     /// Several services commit or abort together.
     Transaction(Box<Transaction>),
     /// Publishes a message; the handler fails if the queue does not accept it.
@@ -104,6 +106,7 @@ impl Step {
             | Self::Read { .. }
             | Self::Write { .. }
             | Self::Transaction(_)
+            | Self::Replicate(_)
             | Self::Publish(_) => Vec::new(),
         }
     }

@@ -27,6 +27,7 @@ services:
       get: [{{read: rows.row}}]
       go: [{{compute: 5ms}}]
       update: [{{read: rows.row}}, {{compute: 10ms}}, {{write: rows.row, if_unchanged: true}}]
+      command: [{{compute: 5ms}}, {{replicate: 3}}]
       twice: [{{write: rows.row}}, {{write: rows.row}}]
 {rest}
   - {{at: 0s, for: 149ms, crash: {{instance: s-2}}}}
@@ -412,4 +413,21 @@ faults: [{at: 200ms, for: 100ms, pause: {service: s}}]
         [(250.0, 1), (260.0, 2), (300.0, 1), (305.0, 0)]
     );
     assert_eq!(log.served("s"), [(250.0, 300.0), (260.0, 305.0)]);
+}
+
+#[test]
+fn a_handler_commits_entries_where_it_says() {
+    // At the leader at 401, computed at 406, three round trips to the followers, and the way back.
+    let log = three(
+        1,
+        USUAL,
+        "workloads: {w: {target: s.command, AT(400)}}\nfaults:",
+    );
+    assert_eq!(log.calls("w->s.command"), [(400.0, 413.0, Success)]);
+}
+
+#[test]
+#[should_panic(expected = "`s` has no log: it is not replicated")]
+fn only_a_replicated_service_can_replicate() {
+    run("services: {s: {endpoints: {e: [replicate: 1]}}}\nworkloads: {w: {target: s.e, AT(1)}}");
 }
