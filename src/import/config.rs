@@ -74,12 +74,8 @@ impl Configuration {
                 .push((name.to_owned(), variables::read(text)));
             return Ok("variables");
         }
-        if name.to_ascii_lowercase().ends_with(".csv") {
-            let series = csv::parse(text).ok_or_else(|| Broken {
-                line: 0,
-                message: "no column is called `time`: rates need their times, and other figures are for `fit`".into(),
-            })?;
-            self.add_caller(file, series, &formats::PROMETHEUS);
+        if name.to_ascii_lowercase().ends_with(".csv") || csv::begins_with_header(text) {
+            self.add_caller(file, csv::parse(text)?, &formats::PROMETHEUS);
             return Ok("rates over time");
         }
         if let Some((document, format)) = formats::of_lines(text) {

@@ -142,11 +142,36 @@ pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, U
     }
     complete::complete(&mut system);
     fit::check(&mut system);
+    let model = write::write(&options.name, &made_of, options.workers, &system);
+    if let Some(refusal) = out_of_range(&model) {
+        return Err(refusal);
+    }
     Ok(Imported {
-        model: write::write(&options.name, &made_of, options.workers, &system),
+        model,
         notes: system.joined_notes(),
         measured: system.measured,
     })
+}
+
+/// The first value that a file declares, and that the model language does not allow.
+fn out_of_range(model: &str) -> Option<Unreadable> {
+    let report = model::read(model, "imported.yaml", &(), &[]).err()?;
+    let mistake = report.diagnostics().first()?;
+    let line = model.lines().nth(mistake.location().line.checked_sub(1)?)?;
+    let (name, line) = line.split_once("# declared: ")?.1.rsplit_once(':')?;
+    let key = mistake.key().rsplit('.').next()?;
+    // Other mistakes are those of the importer.
+    mistake
+        .message()
+        .starts_with("expected")
+        .then_some(Unreadable {
+            name: name.to_owned(),
+            line: line.parse().ok()?,
+            message: format!(
+                "this becomes `{key}` in the model: {}; correct it",
+                mistake.message()
+            ),
+        })
 }
 
 /// Files in folders that do not belong to the system, by the reason.

@@ -56,7 +56,7 @@ pub use quantity::parse_duration;
 pub use report::{Diagnostic, Location, Report};
 pub use scenarios::{Scenario, read_scenarios, scenarios};
 pub use schema::schema;
-pub use series::csv_rows;
+pub use series::{CsvColumns, csv_rows};
 pub use set::{Set, SetError};
 pub use sources::Sources;
 pub use template::Template;

@@ -4,6 +4,7 @@
 mod cells;
 mod date;
 mod error;
+mod export;
 mod number;
 mod place;
 mod rows;
@@ -18,6 +19,7 @@ use crate::tree::shortened;
 use cells::Cells;
 pub(crate) use date::StampKind;
 use error::{CORRECT, ColumnError};
+pub use export::CsvColumns;
 pub(crate) use number::Decimal;
 use number::{plain, split, unit};
 use rows::Sheet;

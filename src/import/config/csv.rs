@@ -1,76 +1,134 @@
 //! Tables of rates over time, as Grafana exports them: a column with the time, and one for each series, or a row for each
 //! series and time. They become what Prometheus answers.
 
-use super::tree::{Node, Value};
+use super::tree::{Broken, Node, Value};
+use crate::table::Table;
+use model::CsvColumns;
 
-/// The series in a table, if it has any.
-pub(super) fn parse(text: &str) -> Option<Node> {
-    let rows = model::csv_rows(text).ok()?;
-    let is_time = |cell: &String| {
-        let cell = cell.to_ascii_lowercase();
-        matches!(&*cell, "time" | "timestamp" | "date" | "datetime" | "_time")
+/// The names of the column with the times.
+const TIMES: [&str; 5] = ["time", "timestamp", "date", "datetime", "_time"];
+/// What exports write where nothing was measured.
+const GAPS: [&str; 8] = ["", "-", "null", "nan", "n/a", "na", "undefined", "no data"];
+
+/// The times of a series in seconds, and its cells with their lines.
+type Series<'a> = (Vec<f64>, Vec<(u64, &'a str)>);
+
+/// Whether a file is such a table, whatever its name: its first line has several cells, and one of them names the times.
+pub(super) fn begins_with_header(text: &str) -> bool {
+    let first = text.lines().next().unwrap_or_default();
+    let cells = first
+        .split([',', ';', '\t'])
+        .map(|cell| cell.trim_matches(['"', ' ']));
+    let is_time = |cell: &str| TIMES.iter().any(|time| time.eq_ignore_ascii_case(cell));
+    !first.starts_with(['#', '{', '[', '/'])
+        && cells.clone().count() > 1
+        && cells.take(2).any(is_time)
+}
+
+/// The series in a table.
+pub(super) fn parse(text: &str) -> Result<Node, Broken> {
+    let whole = |message| Broken { line: 0, message };
+    let rows = model::csv_rows(text).map_err(whole)?;
+    let column = |cells: &[String], names: &[&str]| {
+        let is_named = |cell: &String| names.iter().any(|name| cell.eq_ignore_ascii_case(name));
+        cells.iter().position(is_named)
     };
-    let (header, time) = rows
+    let header = rows
         .iter()
         .enumerate()
-        .find_map(|(at, (_, cells))| cells.iter().position(is_time).map(|column| (at, column)))?;
-    let names = &rows[header].1;
-    let column = |name: &str| {
-        names
-            .iter()
-            .position(|known| known.eq_ignore_ascii_case(name))
-    };
-    let rows_of_series = column("series").or(column("metric")).zip(column("value"));
-    // By name, each with its unit and line.
-    let mut series: Vec<((String, String), usize, Vec<Node>)> = Vec::new();
-    for (line, cells) in &rows[header + 1..] {
-        let line = usize::try_from(*line).unwrap_or_default();
-        let Some(at) = cells.get(time).and_then(|cell| seconds(cell)) else {
-            continue;
+        .find_map(|(at, (_, cells))| Some((at, column(cells, &TIMES)?)));
+    let why = "no column is called `time`: rates need their times, and other figures are for `fit`";
+    let (header, time) = header.ok_or_else(|| whole(why.into()))?;
+    let (names, rows) = (&rows[header].1, &rows[header + 1..]);
+    let is_too_long =
+        |cells: &[String]| cells.iter().skip(names.len()).any(|cell| !cell.is_empty());
+    if let Some((line, _)) = rows.iter().find(|(_, cells)| is_too_long(cells)) {
+        let message =
+            "this row has more cells than the header; numbers with a comma need quotes".into();
+        return Err(Broken {
+            line: *line as usize,
+            message,
+        });
+    }
+    let columns = CsvColumns::of(text);
+    let times: Vec<_> = rows
+        .iter()
+        .map(|(line, cells)| (*line, cell(cells, time)))
+        .collect();
+    let times = columns.times(&times).map_err(whole)?;
+
+    let rows_of_series = column(names, &["series", "metric"]).zip(column(names, &["value"]));
+    let mut series: Table<&str, Series<'_>> = Table::default();
+    for ((line, cells), at) in rows.iter().zip(times) {
+        let named = match rows_of_series {
+            Some((name, value)) => vec![(cell(cells, name), value)],
+            None => names.iter().map(String::as_str).zip(0..).collect(),
         };
-        let mut add = |name: &str, cell: &str| {
-            let Some(value) = number(cell) else { return };
-            let pair = [at, value].map(|number| Node::new(line, Value::Text(number.to_string())));
-            let pair = Node::new(line, Value::List(pair.into()));
-            // The unit stands behind the number.
-            let unit = cell
-                .trim_start_matches(|c: char| c.is_ascii_digit() || matches!(c, '.' | ' ' | '-'));
-            match series.iter_mut().find(|((known, _), _, _)| known == name) {
-                Some((_, _, values)) => values.push(pair),
-                None => series.push(((name.to_owned(), unit.to_owned()), line, vec![pair])),
-            }
-        };
-        match rows_of_series {
-            Some((name, value)) => {
-                let [name, value] =
-                    [name, value].map(|at| cells.get(at).map_or("", String::as_str));
-                add(name, value);
-            }
-            None => {
-                for (at, cell) in cells.iter().enumerate().filter(|(at, _)| *at != time) {
-                    add(names.get(at).map_or("", String::as_str), cell);
-                }
-            }
+        // A column without a name has the numbers of the rows.
+        for (name, column) in named
+            .into_iter()
+            .filter(|&(name, column)| column != time && !name.is_empty())
+        {
+            let (times, values) = series.entry(name);
+            times.push(at);
+            values.push((*line, cell(cells, column)));
         }
     }
-    let found = series.into_iter().map(|((name, unit), line, values)| {
-        let entries = vec![
-            (
-                "metric".to_owned(),
-                Node::new(line, Value::Map(labels(&name, &unit, line))),
-            ),
-            ("values".to_owned(), Node::new(line, Value::List(values))),
-        ];
-        Node::new(line, Value::Map(entries))
-    });
-    let found: Vec<Node> = found.collect();
-    let text = |text: &str| Node::new(1, Value::Text(text.to_owned()));
+    let mut found = Vec::new();
+    for (name, series) in series.iter() {
+        found.extend(answer(name, series, columns)?);
+    }
     let data = vec![
-        ("resultType".to_owned(), text("matrix")),
+        (
+            "resultType".to_owned(),
+            Node::new(1, Value::Text("matrix".into())),
+        ),
         ("result".to_owned(), Node::new(1, Value::List(found))),
     ];
     let data = Node::new(1, Value::Map(data));
-    Some(Node::new(1, Value::Map(vec![("data".to_owned(), data)])))
+    Ok(Node::new(1, Value::Map(vec![("data".to_owned(), data)])))
+}
+
+fn cell(row: &[String], column: usize) -> &str {
+    row.get(column).map_or("", String::as_str)
+}
+
+/// A series as Prometheus writes it; `None` if it has no numbers.
+fn answer(
+    name: &str,
+    (times, cells): &Series<'_>,
+    columns: CsvColumns,
+) -> Result<Option<Node>, Broken> {
+    let numbers = columns.numbers(cells).map_err(|why| Broken {
+        line: 0,
+        message: format!("`{name}`: {why}"),
+    })?;
+    let Some((_, unit)) = numbers.iter().flatten().next() else {
+        return Ok(None);
+    };
+    let mut values = Vec::new();
+    for ((&at, &(line, cell)), number) in times.iter().zip(cells).zip(&numbers) {
+        let line = line as usize;
+        if let Some((number, unit)) = number {
+            let pair = [at, rate(*number, unit, name)]
+                .map(|number| Node::new(line, Value::Text(number.to_string())));
+            values.push(Node::new(line, Value::List(pair.into())));
+        } else if !GAPS.iter().any(|gap| gap.eq_ignore_ascii_case(cell)) {
+            let message = format!(
+                "`{cell}` of `{name}` is not a number: correct it, or leave the cell empty"
+            );
+            return Err(Broken { line, message });
+        }
+    }
+    let line = values[0].line;
+    let entries = vec![
+        (
+            "metric".to_owned(),
+            Node::new(line, Value::Map(labels(name, unit, line))),
+        ),
+        ("values".to_owned(), Node::new(line, Value::List(values))),
+    ];
+    Ok(Some(Node::new(line, Value::Map(entries))))
 }
 
 /// The labels of a series with this name and unit: `{service="web"}`, or a name alone.
@@ -102,60 +160,25 @@ fn labels(name: &str, unit: &str, line: usize) -> Vec<(String, Node)> {
     labels
 }
 
-/// `12.5 req/s`, `1.2K`.
-fn number(cell: &str) -> Option<f64> {
-    let cell = cell.trim();
-    let end = cell.find(|c: char| !c.is_ascii_digit() && !matches!(c, '.' | '-'));
-    let (digits, unit) = cell.split_at(end.unwrap_or(cell.len()));
-    let factor = match unit.trim_start().chars().next() {
+/// The rate of a number with this text behind it, such as `K req/s`: requests per second. `name` is that of its series.
+fn rate(number: f64, unit: &str, name: &str) -> f64 {
+    let factor = match unit.chars().next() {
         Some('K' | 'k') => 1e3,
         Some('M') => 1e6,
         _ => 1.0,
     };
-    digits.parse::<f64>().ok().map(|number| number * factor)
-}
-
-/// A time in seconds: since 1970, or as `2026-01-31 12:00:00`.
-fn seconds(cell: &str) -> Option<f64> {
-    if let Ok(number) = cell.trim().parse::<f64>() {
-        // In milliseconds, the year 2000 is a number of twelve digits.
-        return Some(if number > 1e11 { number / 1e3 } else { number });
-    }
-    let mut numbers = cell
-        .split(|c: char| !c.is_ascii_digit() && c != '.')
-        .map(str::parse::<f64>);
-    let mut next = || numbers.next()?.ok();
-    let (year, month, day) = (next()?, next()?, next()?);
-    let [hour, minute, second] = [next(), next(), next()].map(Option::unwrap_or_default);
-    // Days of the Gregorian calendar, with March as the first month.
-    let (year, month) = if month > 2.0 {
-        (year, month - 3.0)
-    } else {
-        (year - 1.0, month + 9.0)
-    };
-    let days = 365.0 * year + (year / 4.0).floor() - (year / 100.0).floor()
-        + (year / 400.0).floor()
-        + ((153.0 * month + 2.0) / 5.0).floor()
-        + day;
-    Some(((days * 24.0 + hour) * 60.0 + minute) * 60.0 + second)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn times_are_seconds() {
-        let between = |a, b| seconds(b).zip(seconds(a)).map(|(b, a)| b - a);
-        assert_eq!(
-            between("2024-02-28 23:59:30", "2024-03-01T00:00:00Z"),
-            Some(86_430.0)
-        );
-        assert_eq!(
-            between("2025-12-31 00:00:00", "2026-01-01 00:00:01"),
-            Some(86_401.0)
-        );
-        assert_eq!(between("1700000000000", "1700000060000"), Some(60.0));
-        assert_eq!(seconds("soon"), None);
-    }
+    let words = format!("{unit} {name}")
+        .to_ascii_lowercase()
+        .replace(" per ", "/");
+    let seconds =
+        words
+            .split([' ', '(', ')', '[', ']'])
+            .find_map(|word| match word.rsplit('/').next()? {
+                "rpm" => Some(60.0),
+                _ if !word.contains('/') => None,
+                "m" | "min" | "minute" => Some(60.0),
+                "h" | "hour" => Some(3600.0),
+                _ => None,
+            });
+    number * factor / seconds.unwrap_or(1.0)
 }

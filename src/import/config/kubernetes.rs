@@ -522,7 +522,7 @@ fn cpu<'a>(workload: &'a Workload, kind: &str) -> Option<(f64, &'a Node)> {
     for container in containers(workload) {
         let node = container.get("resources").get(kind).get("cpu");
         if !is_beside(container)
-            && let Some(cores) = node.text().and_then(units::cores)
+            && let Some(cores) = node.parsed(units::cores)
         {
             let (known, first) = sum.unwrap_or((0.0, node));
             sum = Some((known + cores, first));

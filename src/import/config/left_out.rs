@@ -1,7 +1,9 @@
-//! Tells which settings have no counterpart in a model: those about behaviour for which no reader has asked.
+//! Tells which settings have no counterpart in a model: those about behaviour for which no reader has asked. And
+//! those whose values cannot be read.
 
 use super::files::Files;
 use super::tree::{Node, Value};
+use super::units;
 use crate::system::System;
 use crate::table::Table;
 
@@ -79,11 +81,7 @@ const OTHERS: [&str; 30] = [
 
 impl Files {
     /// Notes the settings in a document for which nothing has asked.
-    pub(super) fn note_unread(&self, file: usize, document: &Node, system: &mut System) {
-        self.unread(file, document, system);
-    }
-
-    fn unread(&self, file: usize, node: &Node, system: &mut System) {
+    pub(super) fn note_unread(&self, file: usize, node: &Node, system: &mut System) {
         for (key, value) in node.entries() {
             if OTHERS.contains(&&**key) {
                 continue;
@@ -93,13 +91,18 @@ impl Files {
                     let name = self.names[value.file.unwrap_or(file)].clone();
                     system.unread.entry((name, key.clone())).push(value.line);
                 }
-                _ => self.unread(file, value, system),
+                Value::Text(text)
+                    if value.is_malformed() && !matches!(&**text, "" | "true" | "false") =>
+                {
+                    system.note(self.place(file, value), malformed(key, text));
+                }
+                _ => self.note_unread(file, value, system),
             }
         }
         if let Value::List(items) = &node.value {
             items
                 .iter()
-                .for_each(|item| self.unread(file, item, system));
+                .for_each(|item| self.note_unread(file, item, system));
         }
     }
 
@@ -122,7 +125,19 @@ impl Files {
             if matches!(&*key, "timeout" | "option" | "stick-table" | "http-request") {
                 key += &format!(" {}", words.next().unwrap_or_default());
             }
-            if !read.iter().any(known) && is_behaviour(&key, text) {
+            let is_number = ["timeout", "tries"].iter().any(|word| key.contains(word));
+            let value = words
+                .next()
+                .unwrap_or_default()
+                .trim_matches([';', '"', '\'']);
+            if read.iter().any(known) {
+                if is_number && !value.is_empty() && units::nanos(value, 1.0).is_none() {
+                    system.note(
+                        format!("{}:{line}", self.names[file]),
+                        malformed(&key, value),
+                    );
+                }
+            } else if is_behaviour(&key, text) {
                 system
                     .unread
                     .entry((self.names[file].clone(), key))
@@ -130,6 +145,12 @@ impl Files {
             }
         }
     }
+}
+
+fn malformed(key: &str, value: &str) -> String {
+    format!(
+        "`{value}` is no number or time that `{key}` can have: it is left out, and the default holds"
+    )
 }
 
 /// Notes all of them, by file.

@@ -105,12 +105,14 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             }),
         }
     }
+    let firsts = sums.iter().filter_map(|sum| sum.points.first());
+    let start = firsts.map(|(at, _)| *at).fold(f64::INFINITY, f64::min);
     for sum in sums {
         let rate = match *sum.points {
             [] => continue,
             [(_, rate)] if is_moment => Rate::Constant(rate),
             [_] => continue,
-            _ => profile(&sum.points),
+            _ => profile(&sum.points, start),
         };
         system.recorded.push(Recorded {
             service: sum.service,
@@ -167,10 +169,10 @@ fn increases(points: &[(f64, f64)]) -> Vec<(f64, f64)> {
     pairs.map(rate).collect()
 }
 
-/// A rate over time, with as few points as keep it within a twentieth.
-fn profile(points: &[(f64, f64)]) -> Rate {
+/// A rate over time, with as few points as keep it within a twentieth. If it begins after the `start` of the file, its
+/// first value holds until then.
+fn profile(points: &[(f64, f64)], start: f64) -> Rate {
     const MOST: usize = 60;
-    let start = points[0].0;
     // If there are many points, means over equal times.
     let each = points.len().div_ceil(MOST);
     let means: Vec<(f64, f64)> = points
@@ -182,7 +184,7 @@ fn profile(points: &[(f64, f64)]) -> Rate {
             (part[0].0 - start, mean(|(_, rate)| *rate))
         })
         .collect();
-    let mut kept = vec![means[0]];
+    let mut kept = vec![(0.0, means[0].1)];
     for (at, next) in means.iter().enumerate().skip(1) {
         let last = kept[kept.len() - 1];
         let is_last = at + 1 == means.len();

@@ -5,7 +5,7 @@ use super::units;
 use crate::distribution::digits;
 use crate::table::Table;
 use granit_parser::{Event, Parser, ScalarStyle};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicU8, Ordering};
 
 /// The maximum nesting, and the maximum number of values with aliases expanded.
 const MAX_DEPTH: usize = 200;
@@ -21,13 +21,18 @@ pub(crate) struct Node {
     used: Used,
 }
 
-/// Whether a reader has used a value. Values that no reader uses are reported as left out.
+/// What readers have done with a value. Those that none uses, or understands, are reported as left out.
 #[derive(Debug, Default)]
-struct Used(AtomicBool);
+struct Used(AtomicU8);
+
+/// A reader has asked for the value, has tried to read it as a number or a time, and has succeeded in that.
+const ASKED: u8 = 1;
+const TRIED: u8 = 2;
+const UNDERSTOOD: u8 = 4;
 
 impl Clone for Used {
     fn clone(&self) -> Self {
-        Self(AtomicBool::new(self.0.load(Ordering::Relaxed)))
+        Self(AtomicU8::new(self.0.load(Ordering::Relaxed)))
     }
 }
 
@@ -61,7 +66,7 @@ impl Node {
             line,
             file: None,
             value,
-            used: Used(AtomicBool::new(false)),
+            used: Used(AtomicU8::new(0)),
         }
     }
 
@@ -95,12 +100,12 @@ impl Node {
     }
 
     pub(crate) fn is_there(&self) -> bool {
-        self.used.0.store(true, Ordering::Relaxed);
+        self.used.0.fetch_or(ASKED, Ordering::Relaxed);
         self.value != Value::Null
     }
 
     pub(crate) fn text(&self) -> Option<&str> {
-        self.used.0.store(true, Ordering::Relaxed);
+        self.used.0.fetch_or(ASKED, Ordering::Relaxed);
         match &self.value {
             Value::Text(text) => Some(text),
             _ => None,
@@ -109,24 +114,34 @@ impl Node {
 
     /// Whether anything has asked for the text.
     pub(crate) fn is_used(&self) -> bool {
-        self.used.0.load(Ordering::Relaxed)
+        self.used.0.load(Ordering::Relaxed) & ASKED != 0
+    }
+
+    /// Whether it had to be a number or a time, and is none.
+    pub(crate) fn is_malformed(&self) -> bool {
+        self.used.0.load(Ordering::Relaxed) & (TRIED | UNDERSTOOD) == TRIED
+    }
+
+    /// The text as a number or a time.
+    pub(crate) fn parsed<T>(&self, parse: impl FnOnce(&str) -> Option<T>) -> Option<T> {
+        let parsed = parse(self.text()?.trim());
+        let result = if parsed.is_some() { UNDERSTOOD } else { TRIED };
+        self.used.0.fetch_or(result, Ordering::Relaxed);
+        parsed
     }
 
     pub(crate) fn number(&self) -> Option<f64> {
-        self.text()?
-            .trim()
-            .parse()
-            .ok()
-            .filter(|number: &f64| number.is_finite())
+        self.parsed(|text| text.parse().ok().filter(|number: &f64| number.is_finite()))
     }
 
     pub(crate) fn whole(&self) -> Option<u32> {
-        let text = self.text()?.trim();
-        // Some programs write whole numbers as `4.0`.
-        let whole = text
-            .split_once('.')
-            .filter(|(_, rest)| rest.bytes().all(|b| b == b'0'));
-        whole.map_or(text, |(whole, _)| whole).parse().ok()
+        self.parsed(|text| {
+            // Some programs write whole numbers as `4.0`.
+            let whole = text
+                .split_once('.')
+                .filter(|(_, rest)| rest.bytes().all(|b| b == b'0'));
+            whole.map_or(text, |(whole, _)| whole).parse().ok()
+        })
     }
 
     /// A number of things, of which there is one at least, and no more than any setting of a model takes.
@@ -141,12 +156,12 @@ impl Node {
 
     /// A duration as the model language writes it. A number without a unit is one of `bare` nanoseconds.
     pub(crate) fn span(&self, bare: f64) -> Option<String> {
-        units::duration(self.text()?, bare)
+        self.parsed(|text| units::duration(text, bare))
     }
 
     /// The same for what must last some time.
     pub(crate) fn positive(&self, bare: f64) -> Option<String> {
-        units::positive(self.text()?, bare)
+        self.span(bare).filter(|span| span != "0s")
     }
 
     /// Adds all times below this node that have no unit.

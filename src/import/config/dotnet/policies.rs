@@ -70,8 +70,11 @@ fn options<'a>(section: &'a Node, kind: &str) -> Option<Options<'a>> {
 
 impl<'a> Options<'a> {
     fn is_set(&self) -> bool {
-        let is_set =
-            |(_, value): &(String, &Node)| value.number().is_some() || value.span(1e9).is_some();
+        let is_set = |(_, value): &(String, &Node)| {
+            value.text().is_some_and(|text| {
+                super::super::units::nanos(text.trim_start_matches('-'), 1e9).is_some()
+            })
+        };
         self.entries.iter().any(is_set)
     }
 
@@ -115,7 +118,7 @@ fn time(key: &str, value: &Node) -> Option<f64> {
         (None, Some(number)) if number >= 1000.0 => 1e6,
         _ => 1e9,
     };
-    super::super::units::nanos(value.text()?, bare)
+    value.parsed(|text| super::super::units::nanos(text, bare))
 }
 
 /// The first time in a section whose name has one of these words.

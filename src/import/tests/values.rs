@@ -1,0 +1,83 @@
+//! Numbers and times are read as they are meant, or else named with their place.
+
+mod common;
+
+use common::{imported, refused};
+
+#[test]
+fn tables_are_read_as_spreadsheets_save_them() {
+    let expected = "[{at: 0s, rate: 10.5/s}, {at: 60s, rate: 1200/s}]";
+    for table in [
+        "Time;web\r\n31.01.2026 23:59:00;10,5\r\n01.02.2026 00:00:00;1.200\r\n",
+        "Time,web\n1/31/2026 11:59:00 PM,10.5\n2/1/2026 12:00:00 AM,\"1,200\"\n",
+        "Time\tweb\n2026-03-29T01:59:00+01:00\t1.05E+01\n2026-03-29T03:00:00+02:00\t1.2e3\n",
+        ",Time,web\n0,1700000000000,10.5\n1,1700000030000,null\n2,1700000060000,1200\n",
+        "Time,web\n46053.5,10.5\n46053.500694444,1200\n",
+        "Time,cart,web\n0,1,\n30,1,10.5\n60,1,1200\n",
+        "Time,web\n1700000000,630 req/min\n1700000060,72K req/min\n",
+        "Time,web (requests per minute)\n1700000000,630\n1700000060,72000\n",
+    ] {
+        let (model, _) = imported(&[("load", table)]);
+        assert!(model.contains(expected), "{table}{model}");
+    }
+}
+
+#[test]
+fn what_a_table_leaves_open_is_refused() {
+    for (rows, why) in [
+        ("0,\"1,200\"\n", "that may be 1.200 or 1200"),
+        ("", "no rows"),
+        ("46053,1\n46054,2\n", "may be seconds, or the days"),
+        ("0,1,5\n", "load.csv:2: this row has more cells"),
+        (
+            "0,1\n60,many\n",
+            "load.csv:3: `many` of `web` is not a number",
+        ),
+        ("0,1\nTotal,1\n", "line 3 has no complete time: `Total`"),
+        (
+            "01/02/2026 00:00,1\n02/02/2026 00:00,2\n",
+            "with the year first",
+        ),
+    ] {
+        let error = refused(&[("load.csv", &format!("Time,web\n{rows}"))]);
+        assert!(error.contains(why), "{error}");
+    }
+}
+
+#[test]
+fn a_value_that_cannot_be_read_is_listed() {
+    for (text, note) in [
+        (
+            "services:\n  web: {image: web, deploy: {replicas: three}}\n",
+            "f:2: `three` is no number",
+        ),
+        (
+            "{\"methodConfig\": [{\"name\": [{\"service\": \"a.B\"}],\n\"timeout\": \"1,5s\"}]}",
+            "f:2: `1,5s` is no number",
+        ),
+        (
+            "backend web\n  timeout server 5x\n  server one web:80\n",
+            "f:2: `5x` is no number",
+        ),
+    ] {
+        let (_, notes) = imported(&[("f", text)]);
+        assert!(notes.contains(note), "{notes}");
+    }
+}
+
+#[test]
+fn a_value_that_no_model_can_have_is_refused_at_its_line() {
+    for (text, why) in [
+        (
+            "services:\n  web: {image: web, cpus: 0.0000001}\n",
+            "f:2: this becomes `cores`",
+        ),
+        (
+            "{\"methodConfig\": [{\"name\": [{\"service\": \"a.B\"}],\n\"retryPolicy\": {\"maxAttempts\": 0}}]}",
+            "f:2: this becomes `attempts` in the model: expected a whole number from 1 to 100",
+        ),
+    ] {
+        let error = refused(&[("f", text)]);
+        assert!(error.contains(why), "{error}");
+    }
+}
