@@ -114,7 +114,7 @@ pub(crate) fn capacity(args: &CapacityArgs) -> Result<Ending, Ending> {
     );
     if let Some(place) = &place {
         let json = study::capacity_to_json(&record) + "\n";
-        let own = [("capacity.json".to_owned(), json)];
+        let own = [("capacity.json", json.into())];
         keep(place, format, report::capacity_files(&record), own)?;
     }
     let is_precise = args.within.is_none() || record.precise;

@@ -127,7 +127,7 @@ pub(crate) fn compare_inputs(inputs: &[Input], args: &CompareArgs) -> Result<End
     );
     if let Some(place) = &place {
         let json = study::comparison_to_json(&record) + "\n";
-        let own = [("comparison.json".to_owned(), json)];
+        let own = [("comparison.json", json.into())];
         keep(place, format, report::compare_files(&record), own)?;
     }
     let is_precise = record.precise != Some(false);

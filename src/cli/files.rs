@@ -6,7 +6,7 @@ use crate::ending::Ending;
 use crate::terminal;
 use report::File;
 use std::path::{Path, PathBuf};
-use study::{Kind, Place, PlannedOutput};
+use study::{Contents, Kind, Place, PlannedOutput};
 
 /// What a command will write, and where the user wants it.
 pub(crate) struct Destination<'a> {
@@ -83,17 +83,19 @@ impl Destination<'_> {
 ///
 /// # Errors
 /// They could not be written, or not into the folder that the user named.
-pub(crate) fn keep(
+pub(crate) fn keep<'a>(
     place: &Place,
     format: Format,
     files: Result<Vec<File>, report::Error>,
-    more: impl IntoIterator<Item = (String, String)>,
+    more: impl IntoIterator<Item = (&'static str, Contents<'a>)>,
 ) -> Result<(), Ending> {
     let files = files.map_err(|error| Ending::Failed(error.to_string()))?;
-    let files = files.into_iter().map(|file| (file.name, file.bytes));
+    let files = files
+        .into_iter()
+        .map(|file| (file.name, Contents::Bytes(file.bytes)));
     let more = more
         .into_iter()
-        .map(|(name, text)| (name, text.into_bytes()));
+        .map(|(name, contents)| (name.to_owned(), contents));
     let kept = place.keep(files.chain(more).collect())?;
     let folder = kept.folder.display().to_string();
     if format == Format::Text {

@@ -1,13 +1,13 @@
 //! `stormglass run`: simulates a model, prints a page or JSON, and writes the files of the result.
 
-use crate::args::{Changes, Output, Threads, input_file};
+use crate::args::{Changes, Format, Output, Threads, input_file};
 use crate::check::warn_of_effects;
 use crate::ending::{Ending, after_result};
 use crate::files::{Destination, keep};
 use crate::input::{Input, located};
 use crate::program::program;
 use crate::scenario::{self, Chosen};
-use crate::{compare, work};
+use crate::{compare, terminal, work};
 use clap::ValueEnum;
 use model::{Loaded, Model, Set};
 use std::path::PathBuf;
@@ -137,10 +137,14 @@ pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
         let folder = place.folder().display().to_string();
         shell_line([&*folder])
     });
-    args.output.format.print(
-        |style| report::text::page_in(&record, folder.as_deref(), style),
-        || study::to_json(&record),
-    );
+    match args.output.format {
+        Format::Text => terminal::print(&report::text::page_in(
+            &record,
+            folder.as_deref(),
+            &terminal::style(),
+        )),
+        Format::Json => terminal::stream_json(|to| study::write_json(&record, to)),
+    }
     let ending = verdict(args, &sets, &record, progress.is_stopped());
     if let Some(place) = &place {
         let run = RunFolder {
@@ -148,8 +152,7 @@ pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
             manifest: RunManifest::new(&args.file, &text, &sets, &model, program()),
             model: text,
         };
-        let own = study::folder::run_files(&run).into_iter();
-        let own = own.map(|(name, text)| (name.to_owned(), text));
+        let own = study::folder::run_files(&run);
         keep(place, args.output.format, report::files(&run.record), own)?;
     }
     Ok(ending)
@@ -164,8 +167,8 @@ fn replay(
 ) -> Result<Ending, Ending> {
     let replay = || Ok::<_, Ending>(study::replay(model, replication, event, progress));
     let replay = work::run_here(progress, replay)?;
-    let page = report::text::replay(&replay, &crate::terminal::style());
-    crate::terminal::print(&page);
+    let page = report::text::replay(&replay, &terminal::style());
+    terminal::print(&page);
     Ok(after_result(0, progress.is_stopped(), true))
 }
 

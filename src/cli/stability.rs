@@ -104,7 +104,7 @@ pub(crate) fn stability(args: &StabilityArgs) -> Result<Ending, Ending> {
     );
     if let Some(place) = &place {
         let json = study::stability_to_json(&record) + "\n";
-        let own = [("stability.json".to_owned(), json)];
+        let own = [("stability.json", json.into())];
         keep(place, format, report::stability_files(&record), own)?;
     }
     Ok(after_result(record.violations, progress.is_stopped(), true))

@@ -177,7 +177,7 @@ pub(crate) fn finish(
     let (name, text) = study::folder::sweep_file(outline);
     let manifest = study::sweep::manifest(outline, &record) + "\n";
     let own = [(name, text), ("manifest.json", manifest)];
-    let own = own.map(|(name, text)| (name.to_owned(), text));
+    let own = own.map(|(name, text)| (name, text.into()));
     let files = report::sweep_files(outline, &record);
     keep(place, Format::Text, files, own)?;
     let is_precise = record.imprecise() == 0;

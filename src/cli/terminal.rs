@@ -44,13 +44,35 @@ pub(crate) fn print_data(text: &str) {
 
 /// Writes JSON. Control characters can only be in its strings, where they are escaped.
 pub(crate) fn print_json(json: &str) {
-    // What makes JSON escapes all others of ASCII.
-    if json.is_ascii() && !json.contains('\x7f') {
-        write(json);
-    } else {
-        write(&escaped(json));
-    }
+    stream_json(|to| to.write_all(json.as_bytes()));
+}
+
+/// The same for JSON that is written in pieces of whole characters.
+pub(crate) fn stream_json(json: impl FnOnce(&mut dyn Write) -> io::Result<()>) {
+    let mut out = io::BufWriter::with_capacity(1 << 16, JsonOutput);
+    json(&mut out)
+        .and_then(|()| out.flush())
+        .expect("errors of writing are kept for the end");
     write("\n");
+}
+
+struct JsonOutput;
+
+impl Write for JsonOutput {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let json = String::from_utf8_lossy(bytes);
+        // What makes JSON escapes all others of ASCII.
+        if json.is_ascii() && !json.contains('\x7f') {
+            write(&json);
+        } else {
+            write(&escaped(&json));
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
 }
 
 fn escaped(json: &str) -> String {

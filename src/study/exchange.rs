@@ -6,9 +6,10 @@
 //! system has no locks, they must not write into one folder at the same time. A file that the plan does not name is
 //! never overwritten.
 
+use crate::contents::Contents;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, BufWriter, ErrorKind};
 use std::path::{Path, PathBuf};
 
 /// The subfolder; it exists only during an exchange, or after a kill.
@@ -68,24 +69,22 @@ impl FolderLock {
         folder.join(WORK).join(PLAN).exists()
     }
 
-    /// Removes the files `gone` from the folder and adds `new`: all or nothing. It fails where a new file exists
-    /// already and is not in `gone`.
-    pub(crate) fn exchange<B: AsRef<[u8]>>(
-        &self,
-        gone: Vec<String>,
-        new: &[(String, B)],
-    ) -> io::Result<()> {
+    /// Writes new files into a subfolder, which it returns.
+    pub(crate) fn prepare(&self, new: &[(String, Contents<'_>)]) -> io::Result<PathBuf> {
         let coming = self.work("new");
         fs::create_dir_all(&coming)?;
-        for (name, bytes) in new {
-            write(&coming.join(name), bytes.as_ref())?;
+        for (name, contents) in new {
+            write(&coming.join(name), contents)?;
         }
-        let plan = Plan {
-            gone,
-            new: new.iter().map(|(name, _)| name.clone()).collect(),
-        };
+        Ok(coming)
+    }
+
+    /// Removes the files `gone` from the folder and adds the `new` ones, which were prepared: all or nothing. It fails
+    /// where a new file exists already and is not in `gone`.
+    pub(crate) fn commit(&self, gone: Vec<String>, new: Vec<String>) -> io::Result<()> {
+        let plan = Plan { gone, new };
         let text = serde_json::to_vec(&plan)?;
-        write(&self.work("plan.part"), &text)?;
+        write(&self.work("plan.part"), &Contents::Bytes(text))?;
         fs::rename(self.work("plan.part"), self.work(PLAN))?;
         if let Err(error) = self.carry_out(&plan) {
             // If this fails, too, the plan stays and is carried out later.
@@ -194,10 +193,10 @@ pub(crate) fn is_there(path: &Path) -> bool {
 }
 
 /// Writes a new file and syncs it: some file systems report a full disk only then.
-fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut file = File::create(path)?;
-    file.write_all(bytes)?;
-    file.sync_data()
+fn write(path: &Path, contents: &Contents<'_>) -> io::Result<()> {
+    let mut file = BufWriter::with_capacity(1 << 16, File::create(path)?);
+    contents.write_to(&mut file)?;
+    file.into_inner()?.sync_data()
 }
 
 fn open(path: &Path) -> io::Result<File> {
@@ -225,6 +224,14 @@ fn is_at(file: &File, path: &Path) -> bool {
 mod tests {
     use super::*;
     use std::collections::BTreeMap;
+
+    impl FolderLock {
+        fn exchange(&self, gone: Vec<String>, new: &[(String, String)]) -> io::Result<()> {
+            let files = new.iter().cloned().map(|(name, text)| (name, text.into()));
+            self.prepare(&files.collect::<Vec<_>>())?;
+            self.commit(gone, new.iter().map(|(name, _)| name.clone()).collect())
+        }
+    }
 
     type Files = BTreeMap<String, String>;
 

@@ -7,6 +7,7 @@
 use crate::StudyError;
 use crate::capacity::Capacity;
 use crate::compare::Comparison;
+use crate::contents::Contents;
 use crate::exchange::FolderLock;
 use crate::hash::sha256;
 use crate::ours::Kind;
@@ -115,22 +116,28 @@ struct Details<'a> {
 /// The format of `details.json`. Folders with another format have to be created again.
 const DETAILS_FORMAT: u32 = 1;
 
-/// The files that a run writes for [`read`], as names and texts.
-#[inline]
-pub fn run_files(run: &RunFolder) -> [(&'static str, String); 4] {
+/// The files that a run writes for [`read`], with their names.
+pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
     let details = Details {
         details_format: DETAILS_FORMAT,
         series: Cow::Borrowed(&run.record.series),
         topology: Cow::Borrowed(&run.record.topology),
         causes: Cow::Borrowed(&run.record.causes),
     };
-    let details = serde_json::to_string(&details).expect("plain data becomes JSON");
+    let details = move |to: &mut dyn io::Write| {
+        serde_json::to_writer(&mut *to, &details)?;
+        writeln!(to)
+    };
+    let result = |to: &mut dyn io::Write| {
+        crate::write_json(&run.record, to)?;
+        writeln!(to)
+    };
     let manifest = serde_json::to_string_pretty(&run.manifest).expect("plain data becomes JSON");
     [
-        ("model.yaml", run.model.clone()),
-        ("details.json", details + "\n"),
-        ("manifest.json", manifest + "\n"),
-        ("result.json", crate::to_json(&run.record) + "\n"),
+        ("model.yaml", run.model.clone().into()),
+        ("details.json", Contents::Streamed(Box::new(details))),
+        ("manifest.json", (manifest + "\n").into()),
+        ("result.json", Contents::Streamed(Box::new(result))),
     ]
 }
 
@@ -325,6 +332,14 @@ workloads:
 faults:
   - {at: 10s, for: 5s, slow: {service: back, factor: 4}}
 ";
+
+    fn run_files(run: &RunFolder) -> [(&'static str, String); 4] {
+        super::run_files(run).map(|(name, contents)| {
+            let mut bytes = Vec::new();
+            contents.write_to(&mut bytes).unwrap();
+            (name, String::from_utf8(bytes).unwrap())
+        })
+    }
 
     fn a_run() -> RunFolder {
         let model = testing::model(MODEL);

@@ -11,12 +11,23 @@ use crate::stability::Stability;
 use crate::trace::record::Traces;
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
+use std::io;
 
 /// The record of a run as indented JSON, without a newline at the end. The same record gives the
 /// same bytes; `wall_s` is the only figure in it that differs between equal runs.
 #[inline]
 pub fn to_json(record: &RunRecord) -> String {
-    serde_json::to_string_pretty(record).expect("maps of a record have names as keys")
+    let mut json = Vec::new();
+    write_json(record, &mut json).expect("maps of a record have names as keys");
+    String::from_utf8(json).expect("JSON is UTF-8")
+}
+
+/// Writes the same, in pieces of whole characters.
+///
+/// # Errors
+/// Those of the writer.
+pub fn write_json(record: &RunRecord, to: &mut dyn io::Write) -> io::Result<()> {
+    Ok(serde_json::to_writer_pretty(to, record)?)
 }
 
 /// A comparison as indented JSON, without a newline at the end; the same one gives the same bytes.

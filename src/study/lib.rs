@@ -8,6 +8,7 @@ pub mod capacity;
 mod causes;
 mod combine;
 pub mod compare;
+mod contents;
 mod counters;
 mod drain;
 mod error;
@@ -20,6 +21,7 @@ pub mod fit;
 pub mod folder;
 mod hash;
 mod json;
+mod listing;
 mod load;
 mod loss;
 mod metrics;
@@ -55,11 +57,12 @@ pub mod validation;
 mod windows;
 mod within_run;
 
+pub use contents::Contents;
 pub use error::StudyError;
 pub use exhausted::exhausted;
 pub use json::{
     capacity_schema, capacity_to_json, comparison_schema, comparison_to_json, results_schema,
-    stability_schema, stability_to_json, to_json, trace_schema, traces_to_json,
+    stability_schema, stability_to_json, to_json, trace_schema, traces_to_json, write_json,
 };
 pub use load::Load;
 pub use loss::Loss;

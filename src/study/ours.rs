@@ -1,22 +1,16 @@
 //! Which files of a folder stormglass has written, and are unchanged since.
 //!
-//! Every result has one file that determines its kind. Under the key `folder` it lists all files that were
-//! written with it, each with its hash. Folders of format 1 have no such list; their files are recognised by
-//! name.
+//! Every result has one file that determines its kind. It has a [`Listing`] of all files that were written with
+//! it. Folders of format 1 have no such list; their files are recognised by name.
 
 use crate::exchange::{is_plain, is_there};
 use crate::hash::sha256;
-use serde::{Deserialize, Serialize};
+use crate::listing::Listing;
 use serde_json::Value;
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-/// The format of the list; 1 stands for folders without one.
-const FORMAT: u32 = 2;
-/// Replaces the hash of the listing file itself while that is computed.
-const BLANK: &str = "0000000000000000000000000000000000000000000000000000000000000000";
 /// The files of a result are written one after the other, within this time.
 const MOMENTS: Duration = Duration::from_secs(10);
 
@@ -47,14 +41,6 @@ pub(crate) struct ResultFiles {
     pub(crate) names: Vec<String>,
     /// Those that are unchanged.
     pub(crate) intact: Vec<String>,
-}
-
-#[derive(Serialize, Deserialize)]
-struct List {
-    folder_format: u32,
-    from: Vec<String>,
-    /// SHA-256 by name.
-    files: BTreeMap<String, String>,
 }
 
 impl Kind {
@@ -177,43 +163,6 @@ impl Kind {
     }
 }
 
-/// Adds the list of files to the file that determines the kind of a result.
-pub(crate) fn list(kind: Kind, from: &[String], files: &mut [(String, Vec<u8>)]) {
-    let mut hashes: BTreeMap<String, String> = files
-        .iter()
-        .filter(|(name, _)| name != kind.file())
-        .map(|(name, bytes)| (name.clone(), sha256(bytes)))
-        .collect();
-    let Some((name, bytes)) = files.iter_mut().find(|(name, _)| name == kind.file()) else {
-        return;
-    };
-    hashes.insert(name.clone(), BLANK.to_owned());
-    let list = List {
-        folder_format: FORMAT,
-        from: from.to_vec(),
-        files: hashes,
-    };
-    let list = serde_json::to_string(&list).expect("its map has names as keys");
-    // In place: the file of a large model has tens of megabytes.
-    let Some(before) = bytes.trim_ascii_end().strip_suffix(b"}") else {
-        return;
-    };
-    let indented = before.ends_with(b"\n");
-    let (space, line) = if indented { ("\n  ", "\n") } else { ("", "") };
-    bytes.truncate(before.trim_ascii_end().len());
-    bytes.extend_from_slice(format!(",{space}\"folder\": {list}{line}}}\n").as_bytes());
-    let hash = sha256(bytes);
-    replace_hash(bytes, BLANK, &hash);
-}
-
-/// Replaces the last occurrence of a hash.
-fn replace_hash(bytes: &mut [u8], old: &str, new: &str) {
-    let mut places = bytes.windows(new.len());
-    if let Some(at) = places.rposition(|word| word == old.as_bytes()) {
-        bytes[at..at + new.len()].copy_from_slice(new.as_bytes());
-    }
-}
-
 /// The results in a folder, each kind once.
 pub(crate) fn left(folder: &Path) -> Vec<ResultFiles> {
     let kinds = Kind::ALL.into_iter();
@@ -221,36 +170,30 @@ pub(crate) fn left(folder: &Path) -> Vec<ResultFiles> {
 }
 
 fn left_of(folder: &Path, kind: Kind) -> Option<ResultFiles> {
-    #[derive(Deserialize)]
-    struct Listing {
-        folder: Option<List>,
-    }
-    let mut bytes = fs::read(folder.join(kind.file())).ok()?;
-    let Some(list) = serde_json::from_slice::<Listing>(&bytes).ok()?.folder else {
-        return before_lists(folder, kind, &serde_json::from_slice(&bytes).ok()?);
-    };
-    if let Some(own) = list.files.get(kind.file()) {
-        replace_hash(&mut bytes, own, BLANK);
-    }
-    let own_hash = sha256(&bytes);
-    drop(bytes);
-    // The user may have changed the list.
-    let names = list.files.keys().filter(|name| is_plain(name));
-    let is_intact = |name: &&String| {
-        let known = &list.files[*name];
-        if *name == kind.file() {
-            return own_hash == *known;
+    let path = folder.join(kind.file());
+    let listing = match Listing::at_the_end(&path) {
+        Some(listing) => listing,
+        None => {
+            // It is of format 1, or the user has formatted it anew.
+            let value = json(&path)?;
+            let Some(listing) = value.get("folder") else {
+                return before_lists(folder, kind, &value);
+            };
+            serde_json::from_str(&listing.to_string()).ok()?
         }
-        let path = folder.join(name);
-        let is_file = path.symlink_metadata().is_ok_and(|meta| meta.is_file());
-        is_file && fs::read(path).is_ok_and(|bytes| sha256(&bytes) == *known)
     };
-    let names: Vec<&String> = names.collect();
+    // The user may have changed the list.
+    let names: Vec<String> = listing
+        .names()
+        .filter(|name| is_plain(name))
+        .cloned()
+        .collect();
+    let is_intact = |name: &&String| listing.is_intact(folder, name, kind.file());
     Some(ResultFiles {
         kind,
-        from: list.from.clone(),
-        intact: names.iter().copied().filter(is_intact).cloned().collect(),
-        names: names.into_iter().cloned().collect(),
+        intact: names.iter().filter(is_intact).cloned().collect(),
+        names,
+        from: listing.from,
     })
 }
 

@@ -5,8 +5,10 @@
 //! free one (`NAME-2`, …) if the default one has the results of another model.
 
 use crate::StudyError;
+use crate::contents::Contents;
 use crate::exchange::{FolderLock, is_there};
-use crate::ours::{Kind, ResultFiles, in_the_way, left, list};
+use crate::listing::Listing;
+use crate::ours::{Kind, ResultFiles, in_the_way, left};
 use crate::signed::CommentSyntax;
 use crate::sweep::file_of_shard;
 use std::fs;
@@ -116,7 +118,7 @@ impl Place {
     ///
     /// # Errors
     /// [`StudyError::Output`] where they cannot be written. The folder is then unchanged.
-    pub fn keep(&self, mut files: Vec<(String, Vec<u8>)>) -> Result<WrittenFiles, StudyError> {
+    pub fn keep(&self, mut files: Vec<(String, Contents<'_>)>) -> Result<WrittenFiles, StudyError> {
         let names = files.iter().map(|(name, _)| name.clone()).collect();
         let mut moved = None;
         let mut number = 1;
@@ -143,13 +145,15 @@ impl Place {
     fn keep_in(
         &self,
         folder: &Path,
-        files: &mut Vec<(String, Vec<u8>)>,
+        files: &mut Vec<(String, Contents<'_>)>,
     ) -> Result<Option<String>, StudyError> {
         let failed = |error| StudyError::output(folder, error);
         fs::create_dir_all(folder).map_err(failed)?;
         let held = FolderLock::take(folder).map_err(failed)?;
         let there = left(folder);
-        let coming = files.iter().map(|(name, bytes)| (&**name, Some(&**bytes)));
+        let coming = files
+            .iter()
+            .map(|(name, contents)| (&**name, contents.bytes()));
         if let Some(name) = in_the_way(folder, &there, coming) {
             return Ok(Some(name));
         }
@@ -168,8 +172,16 @@ impl Place {
         }
         // A model that is run into its own folder is not a copy, and stays.
         files.retain(|(name, _)| gone.contains(name) || !is_there(&folder.join(name)));
-        list(self.leaving.kind, &self.leaving.from, files);
-        held.exchange(gone, files).map_err(failed)?;
+        let names: Vec<String> = files.iter().map(|(name, _)| name.clone()).collect();
+        let prepared = held.prepare(files).map_err(failed)?;
+        Listing::write(
+            &prepared,
+            self.leaving.kind.file(),
+            &names,
+            &self.leaving.from,
+        )
+        .map_err(failed)?;
+        held.commit(gone, names).map_err(failed)?;
         Ok(None)
     }
 }

@@ -22,7 +22,7 @@ fn leaving(kind: Kind, from: &Path) -> PlannedOutput {
 }
 
 /// The files of a command: those that it always writes, and more.
-fn result(kind: Kind, says: &str, more: &[&str]) -> Vec<(String, Vec<u8>)> {
+fn result(kind: Kind, says: &str, more: &[&str]) -> Vec<(String, Contents<'static>)> {
     let names = kind.always().iter().chain(more);
     let file = |name: &&str| {
         let text = match *name {
@@ -30,7 +30,7 @@ fn result(kind: Kind, says: &str, more: &[&str]) -> Vec<(String, Vec<u8>)> {
             name if name == kind.file() => format!("{{\n  \"says\": \"{says}\"\n}}\n"),
             _ => says.to_owned(),
         };
-        ((*name).to_owned(), text.into_bytes())
+        ((*name).to_owned(), text.into())
     };
     names.map(file).collect()
 }
