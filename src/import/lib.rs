@@ -160,18 +160,14 @@ fn out_of_range(model: &str) -> Option<Unreadable> {
     let line = model.lines().nth(mistake.location().line.checked_sub(1)?)?;
     let (name, line) = line.split_once("# declared: ")?.1.rsplit_once(':')?;
     let key = mistake.key().rsplit('.').next()?;
+    let why = mistake.message();
     // Other mistakes are those of the importer.
-    mistake
-        .message()
-        .starts_with("expected")
-        .then_some(Unreadable {
-            name: name.to_owned(),
-            line: line.parse().ok()?,
-            message: format!(
-                "this becomes `{key}` in the model: {}; correct it",
-                mistake.message()
-            ),
-        })
+    let is_a_limit = why.starts_with("expected") || why.contains("at most");
+    is_a_limit.then_some(Unreadable {
+        name: name.to_owned(),
+        line: line.parse().ok()?,
+        message: format!("this becomes `{key}` in the model: {why}; correct it"),
+    })
 }
 
 /// Files in folders that do not belong to the system, by the reason.

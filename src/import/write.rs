@@ -130,9 +130,13 @@ fn rate(rate: &Rate) -> String {
     match rate {
         Rate::Constant(rate) => format!("{}/s", digits(*rate)),
         Rate::Profile(points, _) => {
-            let steps = points.iter().map(|(at, rate)| {
-                format!("{{at: {}, rate: {}/s}}", duration(at * 1e9), digits(*rate))
-            });
+            let mut steps: Vec<_> = (points.iter().rev())
+                .map(|(at, rate)| (duration(at * 1e9), digits(*rate)))
+                .collect();
+            // Of times that are the same when rounded, the last one counts.
+            steps.dedup_by(|a, b| a.0 == b.0);
+            let steps =
+                (steps.iter().rev()).map(|(at, rate)| format!("{{at: {at}, rate: {rate}/s}}"));
             format!("[{}]", steps.collect::<Vec<String>>().join(", "))
         }
     }

@@ -73,6 +73,10 @@ fn a_value_that_no_model_can_have_is_refused_at_its_line() {
             "f:2: this becomes `cores`",
         ),
         (
+            "Time,web\n2024-01-01 00:00:00,2\n2094-01-01 00:01:00,3\n",
+            "f:2: this becomes `duration` in the model: a run takes at most",
+        ),
+        (
             "{\"methodConfig\": [{\"name\": [{\"service\": \"a.B\"}],\n\"retryPolicy\": {\"maxAttempts\": 0}}]}",
             "f:2: this becomes `attempts` in the model: expected a whole number from 1 to 100",
         ),
@@ -80,4 +84,12 @@ fn a_value_that_no_model_can_have_is_refused_at_its_line() {
         let error = refused(&[("f", text)]);
         assert!(error.contains(why), "{error}");
     }
+}
+
+#[test]
+fn of_rates_at_nearly_the_same_time_the_last_one_counts() {
+    let text = "Time,web\n0,1\n600.1,2\n600.2,3\n900,4\n";
+    let (model, _) = imported(&[("f", text)]);
+    let rates = "[{at: 0s, rate: 1/s}, {at: 600s, rate: 3/s}, {at: 900s, rate: 4/s}]";
+    assert!(model.contains(rates), "{model}");
 }
