@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares stormglass with other simulation engines, and writes the table for docs/performance.md.
+# Compares stormglass with other simulation engines, and writes the table in docs/performance.md.
 #
 #   benches/peers.sh [ROUNDS]                                # 7 unless stated otherwise
 #   STORMGLASS=target/dist/stormglass benches/peers.sh       # with a program that is built already
@@ -68,7 +68,7 @@ for ((round = 1; round <= rounds; round++)); do
 done
 
 # WORKLOAD ENGINE NANOSECONDS MEAN EXACT
-sort -k2,2 -k1,1 -k3,3g "$results" | awk '
+table=$(sort -k2,2 -k1,1 -k3,3g "$results" | awk '
     NF != 5 || $4 > $5 * 1.03 || $4 < $5 * 0.97 {
         print "a wrong mean, or none: " $0 > "/dev/stderr"
         wrong = 1
@@ -93,4 +93,11 @@ sort -k2,2 -k1,1 -k3,3g "$results" | awk '
         for (i = 1; i <= n; i++) {
             printf "| %s | %s | %s |\n", engines[i], cell("mm1", engines[i]), cell("three_tier", engines[i])
         }
-    }'
+    }')
+echo "$table"
+
+page=$(TABLE=$table awk '
+    /^\| engine \|/ { print ENVIRON["TABLE"]; old = 1 }
+    !/^\|/ { old = 0 }
+    !old' docs/performance.md)
+printf '%s\n' "$page" >docs/performance.md

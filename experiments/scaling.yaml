@@ -1,4 +1,4 @@
-# 200 cells of half a second of work each, to measure the gain from a second thread: docs/performance.md.
+# 200 cells, to measure the gain from a second thread: docs/performance.md.
 name: scaling
 model: ../models/mm1.yaml
 set: {run.duration: 300s}
