@@ -107,6 +107,12 @@ pub(crate) fn said(record: &Capacity, case: &Case) -> Vec<(Ink, String)> {
                 None => (Ink::Good, text),
             }
         }
+        _ if case.loads.first().is_some_and(|one| one.verdict == Verdict::Unclear) => (
+            Ink::Warning,
+            "not known: even at low loads, the runs are too few or too short to tell whether the objectives are met \
+             (`--max-replications`, `--set run.duration=…`)"
+                .to_owned(),
+        ),
         (.., high) => {
             let least = case.loads.first().map(|one| one.load).or(high);
             let least =

@@ -214,6 +214,9 @@ fn nothing_found_is_said_in_words() {
         page.contains("callers send to instances of `web` that are down"),
         "{page}"
     );
+    none.cases[0].loads[0].verdict = Verdict::Unclear;
+    let page = capacity_page(&none, &Style::default());
+    assert!(page.contains("! not known: even at low loads"), "{page}");
     none.stopped = Some("stopped by the user".into());
     none.cases[0].outcome = Outcome::Unfinished;
     let page = capacity_page(&none, &Style::default());

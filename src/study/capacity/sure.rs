@@ -5,6 +5,8 @@
 //! replications. Each is tested with more and more replications until the objectives are certainly met or
 //! missed. The error of all tests together is 5 %. The first two loads get most of it, as they are nearly
 //! always the last ones (a weighted Bonferroni correction).
+//!
+//! Rare failures can spoil the estimate. So wide gaps that are left are halved, which needs none.
 
 use super::judge::Verdict;
 use super::turn::{Reading, Side, turn};
@@ -12,6 +14,8 @@ use crate::search::rounded;
 
 /// The maximum number of tested loads.
 pub(super) const MOST_LOADS: usize = 12;
+/// If this many loads were tested and none misses the objectives, the estimate is wrong.
+const PATIENCE: usize = 4;
 /// The maximum number of tests of a load; the last one uses all replications.
 const LOOKS: usize = 3;
 /// How the error of a load is divided among its tests: those with few replications must be very certain.
@@ -20,6 +24,10 @@ const BY_LOOK: [f64; LOOKS] = [0.2, 0.3, 0.5];
 const TOLD: f64 = 3.3;
 /// The share of the requested interval on either side.
 const SIDE: f64 = 0.45;
+/// The estimate is not trusted further than this share of the load: a wider gap between tested loads is halved.
+const WIDE: f64 = 0.15;
+/// A balance with a larger standard error does not tell how many replications a verdict needs.
+const VAGUE: f64 = 0.05;
 
 /// The requirements for a search.
 #[derive(Clone, Copy, Debug)]
@@ -87,8 +95,13 @@ pub(super) fn find<E>(
     let mut caution = [1.0, 1.0];
     while tried.len() < MOST_LOADS {
         let mut next = candidates(wanted, seen, &tried, caution);
+        if (next.is_empty() || tried.len() >= PATIENCE)
+            && let Some(higher) = higher(wanted, &tried)
+        {
+            next = vec![higher];
+        }
         if next.is_empty() {
-            next.extend(lowest(wanted, &tried));
+            next.extend(lowest(wanted, &tried).or_else(|| halved(wanted, &tried)));
         }
         let next = &next[..next.len().min(MOST_LOADS - tried.len())];
         if next.is_empty() {
@@ -97,8 +110,8 @@ pub(super) fn find<E>(
         let number = tried.len();
         let tested = test(wanted, next, number, &mut measure)?;
         for (next, one) in next.iter().zip(&tested) {
-            if one.verdict == Verdict::Unclear {
-                caution[usize::from(next.side == Side::Above)] *= 1.4;
+            if let (Verdict::Unclear, Some(side)) = (one.verdict, next.side) {
+                caution[usize::from(side == Side::Above)] *= 1.4;
             }
         }
         tried.extend(tested);
@@ -110,7 +123,8 @@ pub(super) fn find<E>(
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Candidate {
     load: f64,
-    side: Side,
+    /// Where it is expected.
+    side: Option<Side>,
     /// The number of replications that nearly certainly distinguish it from the target.
     need: u32,
 }
@@ -127,7 +141,12 @@ fn candidates(
     if low.zip(high).is_some_and(is_narrow) {
         return Vec::new();
     }
+    let is_refuted = |seen: &Reading| match seen.balance < 0.0 {
+        true => low.is_some_and(|low| seen.load <= low),
+        false => high.is_some_and(|high| seen.load >= high),
+    };
     let all: Vec<Reading> = (seen.iter().copied())
+        .filter(|seen| !is_refuted(seen))
         .chain(tried.iter().map(|tried| tried.reading))
         .collect();
     let is_new = |next: &Candidate| {
@@ -141,13 +160,13 @@ fn candidates(
             return next.filter(is_new).into_iter().collect();
         }
     };
-    let told = TOLD * turn.blur / f64::from(wanted.most).sqrt();
+    let told = (TOLD * turn.blur / f64::from(wanted.most).sqrt()).min(WIDE * turn.load);
     let reach = caution.map(|caution| caution * told.max(SIDE * wanted.within * turn.load));
     let candidate = |side: Side, load: f64, reach: f64| {
         let need = (TOLD * turn.blur / reach).powi(2).ceil() as u32;
         Candidate {
             load: rounded(load),
-            side,
+            side: Some(side),
             need: need.clamp(wanted.first, wanted.most),
         }
     };
@@ -169,13 +188,42 @@ fn candidates(
         .collect()
 }
 
+/// "Nothing limits the load" takes a test of the highest one: a step towards it, as long as no load misses the objectives.
+fn higher(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
+    let (_, top) = wanted.range;
+    let highest = tried.iter().map(|tried| tried.load).reduce(f64::max)?;
+    let is_answered = highest >= top || tried.iter().any(|t| t.verdict == Verdict::Missed);
+    (!is_answered).then(|| Candidate {
+        load: rounded(2.0 * highest).min(top),
+        side: None,
+        need: wanted.first,
+    })
+}
+
 /// "No load is low enough" takes a test of the lowest one.
 fn lowest(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     let (load, _) = wanted.range;
     let is_answered = |tried: &Tried| tried.verdict == Verdict::Met || tried.load <= load;
     (!tried.iter().any(is_answered)).then_some(Candidate {
         load,
-        side: Side::Below,
+        side: Some(Side::Below),
+        need: wanted.first,
+    })
+}
+
+/// The middle of the widest gap between the tested loads around the capacity, if it is wide.
+fn halved(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
+    let verdicts: Vec<(f64, Verdict)> = tried.iter().map(|t| (t.load, t.verdict)).collect();
+    let (low, high) = bracket(&verdicts);
+    let around = low.unwrap_or(0.0)..=high?;
+    let mut loads: Vec<f64> = tried.iter().map(|tried| tried.load).collect();
+    loads.retain(|load| around.contains(load));
+    loads.sort_by(f64::total_cmp);
+    let gaps = loads.windows(2).map(|pair| (pair[0], pair[1] - pair[0]));
+    let (from, gap) = gaps.max_by(|a, b| a.1.total_cmp(&b.1))?;
+    (gap > WIDE.max(wanted.within) * around.end()).then(|| Candidate {
+        load: rounded(from + gap / 2.0),
+        side: None,
         need: wanted.first,
     })
 }
@@ -197,7 +245,7 @@ fn beyond(wanted: &Requirements, all: &[Reading], side: Side, tried: usize) -> O
     };
     Some(Candidate {
         load,
-        side,
+        side: Some(side),
         need: wanted.first,
     })
 }
@@ -246,13 +294,14 @@ fn test<E>(
 }
 
 /// The next number of replications for a load; `None` if no allowed number would lead to a verdict.
-fn more(wanted: &Requirements, reading: &Reading, look: usize, side: Side) -> Option<u32> {
+fn more(wanted: &Requirements, reading: &Reading, look: usize, side: Option<Side>) -> Option<u32> {
     if reading.runs >= wanted.most {
         return None;
     }
-    let is_on_its_side = (reading.balance >= 0.0) == (side == Side::Below);
+    let is_on_its_side = side.is_none_or(|side| (reading.balance >= 0.0) == (side == Side::Below));
     let need = TOLD * TOLD * reading.variance / (reading.balance * reading.balance);
-    if !is_on_its_side || need > 2.0 * f64::from(wanted.most) {
+    let is_vague = reading.variance > VAGUE * VAGUE * f64::from(reading.runs);
+    if !is_vague && (!is_on_its_side || need > 2.0 * f64::from(wanted.most)) {
         return None;
     }
     let last = look + 2 >= LOOKS;
@@ -264,121 +313,4 @@ fn more(wanted: &Requirements, reading: &Reading, look: usize, side: Side) -> Op
 }
 
 #[cfg(test)]
-mod tests {
-    use super::super::rough::{Effort, RoughResult, look_around};
-    use super::*;
-    use rand_xoshiro::Xoshiro256PlusPlus;
-    use rand_xoshiro::rand_core::{Rng, SeedableRng};
-    use stats::Summary;
-    use std::convert::Infallible;
-
-    /// The p99 of M/M/1 with 1000/s is ln(100)/(1000 - load) seconds: 20 ms at 769.74/s. Each replication has a
-    /// random error, part of which all loads share.
-    struct Queue {
-        noise: f64,
-        seed: u64,
-        runs: u32,
-    }
-
-    const CAPACITY: f64 = 769.741;
-    const TARGET: f64 = 20.0;
-
-    impl Queue {
-        fn normal(&self, keys: [u64; 2]) -> f64 {
-            let key = keys[0].wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ keys[1].rotate_left(32);
-            let mut random = Xoshiro256PlusPlus::seed_from_u64(key ^ (self.seed << 48));
-            // Twelve uniform draws have variance 1.
-            let uniform = |_| (random.next_u64() >> 11) as f64 / (1u64 << 53) as f64;
-            (0..12).map(uniform).sum::<f64>() - 6.0
-        }
-
-        fn p99(&self, load: f64, replication: u32) -> f64 {
-            let mean = 4605.17 / (1000.0 - load.min(990.0));
-            let shared = self.normal([1, replication.into()]);
-            let own = self.normal([load.to_bits(), replication.into()]);
-            mean * (1.0 + self.noise * (0.8 * shared + 0.6 * own))
-        }
-
-        fn reading(&mut self, load: f64, replications: std::ops::Range<u32>) -> (Summary, Reading) {
-            let runs = replications.len() as u32;
-            self.runs += runs;
-            let balance = |value: f64| (TARGET - value) / (TARGET + value);
-            let values: Summary = replications.clone().map(|r| self.p99(load, r)).collect();
-            let each: Summary = replications.map(|r| balance(self.p99(load, r))).collect();
-            let reading = Reading {
-                load,
-                balance: balance(values.mean().unwrap()),
-                variance: each.variance().unwrap_or(0.0),
-                runs,
-            };
-            (values, reading)
-        }
-
-        fn find(&mut self, first: f64) -> (f64, f64) {
-            let (range, mut number) = ((1.0, 1e5), 1 << 20);
-            let seen = look_around(first, range, 0.02, |load, how| {
-                number += 2;
-                let runs = if how == Effort::Short { 1 } else { 2 };
-                Ok::<_, Infallible>(RoughResult {
-                    reading: self.reading(load, number..number + runs).1,
-                    busiest: (load / 1000.0).min(1.0),
-                    served: (1000.0 / load).min(1.0),
-                    whole: true,
-                })
-            });
-            let wanted = Requirements {
-                within: 0.02,
-                first: 8,
-                most: 64,
-                error: 0.05,
-                range,
-            };
-            let measure = |tests: &[Test]| {
-                let judged = tests.iter().map(|test| {
-                    let (values, reading) = self.reading(test.load, 0..test.replications);
-                    let interval = values.interval(1.0 - 2.0 * test.error).unwrap();
-                    let verdict = match (interval.low <= TARGET, interval.high <= TARGET) {
-                        (true, true) => Verdict::Met,
-                        (false, false) => Verdict::Missed,
-                        _ => Verdict::Unclear,
-                    };
-                    (verdict, reading)
-                });
-                Ok::<_, Infallible>(judged.collect())
-            };
-            let Ok(tried) = find(&wanted, &seen.unwrap_or_default(), measure);
-            let verdicts: Vec<_> = tried.iter().map(|t| (t.load, t.verdict)).collect();
-            let (low, high) = bracket(&verdicts);
-            (low.unwrap(), high.unwrap())
-        }
-    }
-
-    /// At most one search in twenty may be wrong, whatever the noise. With hardly any noise, it takes little
-    /// more than one test on either side.
-    #[test]
-    fn the_capacity_lies_between_in_nineteen_of_twenty_searches() {
-        const SEARCHES: u64 = 300;
-        for (noise, width, runs) in [
-            (0.002, 0.02, 32.0),
-            (0.03, 0.025, 110.0),
-            (0.1, 0.06, 330.0),
-        ] {
-            let (mut wrong, mut widths, mut all) = (0, 0.0, 0);
-            for seed in 1..=SEARCHES {
-                let mut queue = Queue {
-                    noise,
-                    seed,
-                    runs: 0,
-                };
-                let (low, high) = queue.find([100.0, 800.0, 3000.0][seed as usize % 3]);
-                wrong += u32::from(CAPACITY < low || high < CAPACITY);
-                widths += (high - low) / low / SEARCHES as f64;
-                all += queue.runs;
-            }
-            let mean = f64::from(all) / SEARCHES as f64;
-            assert!(wrong <= SEARCHES as u32 / 20, "{noise}: {wrong} wrong");
-            assert!(widths <= width, "{noise}: {widths} wide");
-            assert!(mean <= runs, "{noise}: {mean} runs");
-        }
-    }
-}
+mod tests;
