@@ -6,7 +6,7 @@
 //! missed. The error of all tests together is 5 %. The first two loads get most of it, as they are nearly
 //! always the last ones (a weighted Bonferroni correction).
 //!
-//! Rare failures can spoil the estimate. So wide gaps that are left are halved, which needs none.
+//! Rare failures can spoil the estimate. So wide gaps between tested loads are also halved, without an estimate.
 
 use super::judge::Verdict;
 use super::turn::{Reading, Side, turn};
