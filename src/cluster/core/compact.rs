@@ -111,13 +111,17 @@ impl Compact {
 
     /// Gives the core the state that it would have if it had handled all events itself.
     pub(crate) fn expand(self, core: &mut Core) {
-        let mut is_live = vec![true; self.requests.len()];
-        for _ in &self.requests {
+        // The last slot may be a spare that no request has used. The core must not get it: causes are sampled by the
+        // number of slots.
+        let used = (self.requests).partition_point(|request| request.site != SiteId::NONE);
+        core.timers.truncate(used * core.stride);
+        let mut is_live = vec![true; used];
+        for _ in 0..used {
             core.calls.take(Call::blank);
             core.tasks.take(Task::blank);
         }
         let free: Vec<_> = self.list(self.free).collect();
-        for &id in free.iter().rev() {
+        for &id in free.iter().rev().filter(|id| id.index() < used) {
             is_live[id.index()] = false;
             core.calls.remove(call_of(id));
             core.tasks.remove(id);

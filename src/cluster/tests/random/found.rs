@@ -284,3 +284,23 @@ faults:
 ",
     );
 }
+
+#[test]
+fn a_spare_slot_of_the_compact_form_changes_no_cause() {
+    let text = "\
+run: {duration: 1s, warmup: 0s}
+zones: {a: {}, b: {}}
+network: {}
+policies: {p: [timeout: 10s], q: [timeout: 20ms]}
+faults: [{at: 300ms, for: 50ms, crash: {zone: a}}]
+workloads:
+  a: {target: s0.e, arrivals: {poisson: {rate: 400/s}}, policy: q}
+  b: {target: s1.e, arrivals: {deterministic: {rate: 100/s}}}
+services:
+  s0: {instances: 3, workers: 1, threading: blocking, balancer: random, endpoints: {e: [{compute: 1ms}, {call: s1.e}, {compute: 300us}, {call: s2.e}, {compute: 300us}, {choose: [{weight: 1, steps: [{call: s3.e}]}, {weight: 2, steps: []}]}]}}
+  s1: {instances: 3, workers: 1, threading: async, balancer: random, endpoints: {e: [{compute: 1ms}, {choose: [{weight: 1, steps: [{call: s2.e}]}, {weight: 2, steps: []}]}, {call: s3.e}]}}
+  s2: {instances: 3, workers: 1, threading: blocking, balancer: round_robin, endpoints: {e: [{compute: 1ms}, {call: s3.e}]}}
+  s3: {instances: 1, workers: 1, threading: blocking, balancer: random, endpoints: {e: [{compute: 0s}]}}
+";
+    super::holds_for(text, &LIMITS).unwrap();
+}
