@@ -1,4 +1,6 @@
 use super::*;
+use cluster::{Observer, Tick};
+use policy::Outcome;
 use proptest::prelude::*;
 
 const MS: u64 = 1_000_000;

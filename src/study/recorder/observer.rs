@@ -1,0 +1,115 @@
+//! Hands each fact that the world reports to the part of the recorder that counts it.
+
+use super::Recorder;
+use super::marks::Starts;
+use clock::{Duration, Instant};
+use cluster::{
+    BulkheadFact, ChainId, Counters, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, MessageFact,
+    Observer, Tick, TransactionFact,
+};
+use policy::Outcome;
+
+impl Observer for Recorder<'_> {
+    fn tick(&mut self, now: Instant, counters: &mut Counters) -> Tick {
+        self.pass(now, counters);
+        let is_over = now >= self.plan.end;
+        if let Some(time) = self.checks.pass(now, is_over, counters) {
+            self.progress.advance(time);
+        }
+        if self.progress.is_stopped() {
+            return Tick::Stop;
+        }
+        if is_over {
+            // Called once more after the last events.
+            self.before_end.get_or_insert_with(|| Starts::of(counters));
+            return Tick::At(Instant::NEVER);
+        }
+        let mut next = (now + self.checks.interval()).min(self.window_start + self.plan.window);
+        if !self.warm {
+            next = next.min(self.plan.warmup_end);
+        }
+        Tick::At(next.min(self.plan.end))
+    }
+
+    fn wants_details(&self) -> bool {
+        false
+    }
+
+    fn wants_causes(&self) -> bool {
+        self.causes.is_some()
+    }
+
+    fn blamed(
+        &mut self,
+        now: Instant,
+        edge: EdgeId,
+        _started: Instant,
+        outcome: Outcome,
+        chain: ChainId,
+    ) {
+        if let Some(causes) = &mut self.causes {
+            causes.count(now, edge, outcome, chain);
+        }
+    }
+
+    fn degraded(&mut self, now: Instant, edge: EdgeId, _started: Instant, chain: ChainId) {
+        if let Some(causes) = &mut self.causes {
+            causes.count(now, edge, Outcome::Degraded, chain);
+        }
+    }
+
+    fn bulkheads(&mut self, now: Instant, edge: EdgeId, fact: BulkheadFact) {
+        self.bulkheads[edge].count(now, fact, self.warm);
+    }
+
+    fn pool(&mut self, now: Instant, pool: usize, fact: BulkheadFact) {
+        self.pools[pool].count(now, fact, self.warm);
+    }
+
+    fn transaction(&mut self, now: Instant, step: usize, started: Instant, fact: TransactionFact) {
+        if started.as_nanos() >= self.plan.warmup_end.as_nanos() {
+            self.transactions[step].count(now, started, fact);
+        }
+    }
+
+    fn group(&mut self, now: Instant, service: usize, fact: GroupFact) {
+        let mut groups = self.groups.iter_mut();
+        if let Some((_, facts)) = groups.find(|(of, _)| *of == service) {
+            facts.count(now, fact, self.warm);
+        }
+    }
+
+    fn copy_read(&mut self, _now: Instant, store: usize, behind: Option<Duration>) {
+        if self.warm {
+            self.stores[store].count(behind);
+        }
+    }
+
+    fn discovery(&mut self, now: Instant, service: usize, fact: DiscoveryFact) {
+        self.discovery[service].count(now, self.warm, fact);
+    }
+
+    fn message(&mut self, now: Instant, queue: usize, published: Instant, fact: MessageFact) {
+        self.queues[queue].count(now, self.plan.warmup_end, published, fact);
+    }
+
+    fn queue_depth(&mut self, now: Instant, queue: usize, depth: u64) {
+        self.queues[queue].set_depth(now, depth);
+    }
+
+    fn deployment(
+        &mut self,
+        now: Instant,
+        change: usize,
+        fact: DeploymentFact,
+        counters: &Counters,
+    ) {
+        if let Some(facts) = self.deployments.get_mut(change) {
+            facts.count(now, fact, || counters.failed());
+        }
+    }
+
+    fn fault(&mut self, now: Instant, fault: usize, active: bool) {
+        self.faults.set(now, fault, active);
+    }
+}
