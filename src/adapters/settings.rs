@@ -29,7 +29,7 @@ pub(crate) fn breaker(config: &CustomConfig) -> Result<&BreakerConfig, String> {
         Role::CircuitBreaker(breaker) => {
             refuse_if(
                 breaker.failure_on.splits_rejected(),
-                "`failure_on`: it does not tell the caller's refusals from the callee's",
+                "`failure_on`: it cannot distinguish the caller's refusals from the callee's",
             )?;
             Ok(breaker)
         }
@@ -65,7 +65,7 @@ pub(crate) fn retry(config: &CustomConfig) -> Result<&RetryConfig, String> {
     )?;
     refuse_if(
         retry.retry_on.splits_rejected(),
-        "`retry_on`: it does not tell the caller's refusals from the callee's",
+        "`retry_on`: it cannot distinguish the caller's refusals from the callee's",
     )?;
     Ok(retry)
 }

@@ -92,7 +92,7 @@ fn next(args: &FitArgs, found: &[FittedValue]) -> String {
     line.push(args.model.display().to_string());
     let is_told = |found: &&FittedValue| found.low.is_some() || found.high.is_some();
     if !found.iter().any(|found| is_told(&found)) {
-        return "the figures tell none of these values: leave them, or measure under more load"
+        return "the figures determine none of these values: leave them, or measure under more load"
             .into();
     }
     let found = (found.iter().filter(is_told)).map(|found| Set::new(&*found.path, &*found.best));
@@ -156,7 +156,7 @@ fn figures(args: &FitArgs, model: &Model) -> Result<(Vec<Target>, Vec<Target>), 
         }
     }
     if fitted.is_empty() {
-        let why = "there are too few requests in the traces to tell their latency: 20 of a kind are needed";
+        let why = "there are too few requests in the traces to estimate their latency: 20 of a kind are needed";
         return Err(Ending::bad_input(why));
     }
     for (targets, group) in [(&mut fitted, "fitted"), (&mut held_back, "held back")] {

@@ -16,8 +16,8 @@ Examples:
   stormglass import traces.json kubernetes/ --rate 200/s --out shop.yaml
 
 Traces: OTLP/JSON, Jaeger, Zipkin v2, Tempo. Configuration: Kubernetes, Istio, Compose, Envoy, \
-HAProxy, nginx, gRPC service config, Resilience4j, Spring Cloud Gateway, Polly. Rates: range answers \
-of Prometheus. The format of a file is recognised by its content.")]
+HAProxy, nginx, gRPC service config, Resilience4j, Spring Cloud Gateway, Polly. Rates: Prometheus \
+range queries. The format of a file is recognised by its content.")]
 pub(crate) struct ImportArgs {
     /// Files that describe one system, or folders of them; `-` is standard input.
     #[arg(required = true, value_name = "FILE")]
@@ -64,7 +64,7 @@ pub(crate) fn import(args: &ImportArgs) -> Result<Ending, Ending> {
         && out.symlink_metadata().is_ok()
     {
         return Ok(Ending::BadInput(format!(
-            "error: `{}` is there already; remove it, or name another file\n",
+            "error: `{}` already exists; remove it, or name another file\n",
             out.display()
         )));
     }
@@ -88,7 +88,7 @@ pub(crate) fn import(args: &ImportArgs) -> Result<Ending, Ending> {
         &[],
         &adapters::registry(),
     ) {
-        let why = "the model that was made cannot be read; please report this, with the files if you may share them";
+        let why = "the generated model cannot be read; please report this, with the files if you may share them";
         return Err(Ending::Failed(format!("{why}\n{}", input::draw(&report))));
     }
     match out {

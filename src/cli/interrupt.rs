@@ -33,7 +33,7 @@ pub(crate) fn stops(progress: &Arc<Progress>) -> Result<(), Ending> {
         }
         progress.stop();
         if io::stderr().is_terminal() {
-            eprintln!("\nstopping; what is finished will be shown (Ctrl-C again ends at once)");
+            eprintln!("\nstopping; finished results will be shown (Ctrl-C again exits at once)");
         }
     };
     watch(stop).map_err(|error| Ending::Failed(format!("cannot watch for signals: {error}")))

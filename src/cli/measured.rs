@@ -196,7 +196,7 @@ pub(crate) fn table(file: &Path) -> Result<Option<Vec<Target>>, Ending> {
         });
     }
     if targets.is_empty() {
-        return Err(refuse(1, "there is no figure in it".to_owned()));
+        return Err(refuse(1, "it contains no figures".to_owned()));
     }
     Ok(Some(targets))
 }

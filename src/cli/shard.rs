@@ -84,8 +84,8 @@ fn automatic(
         (None, Some(index), Some(of)) => (index.saturating_add(1), of),
         (None, Some(_), None) => {
             return Err(
-                "--shard auto: Kubernetes does not tell the number of shards; write `--shard auto/N` \
-                 with N as in `completions`"
+                "--shard auto: Kubernetes does not provide the number of shards; write `--shard auto/N` with N as in \
+                 `completions`"
                     .to_owned(),
             );
         }

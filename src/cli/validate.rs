@@ -123,7 +123,7 @@ pub(crate) fn validate(args: &ValidateArgs) -> Result<Ending, Ending> {
     match out {
         0 => Ok(Ending::Done),
         out => Err(Ending::Failed(format!(
-            "{out} of {} figures are out",
+            "{out} of {} figures are outside their tolerance",
             comparisons.len()
         ))),
     }

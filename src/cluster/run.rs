@@ -227,7 +227,7 @@ impl World {
     #[cold]
     fn too_long(&self) -> Reason {
         Reason::Limit(format!(
-            "stopped after {} events, the most allowed",
+            "stopped after {} events, the limit",
             self.core.engine.events()
         ))
     }
@@ -235,9 +235,8 @@ impl World {
     #[cold]
     fn overflow(&self) -> Reason {
         Reason::Limit(format!(
-            "stopped at {}: {} requests or calls in flight, the most that one replication may have; the load \
-             grows faster than it is served: bound what waits (`queue: {{capacity: …}}`), give retries a \
-             `budget`, or ask for less",
+            "stopped at {}: {} requests or calls in flight, the limit for one replication; requests arrive faster than \
+             they are served: limit the queues (`queue: {{capacity: …}}`), give retries a `budget`, or lower the load",
             self.core.engine.now(),
             self.core.limits.in_flight
         ))
@@ -246,8 +245,8 @@ impl World {
     #[cold]
     fn standstill(&self) -> Reason {
         Reason::Limit(format!(
-            "stopped at {}: {} steps without the simulated time moving on; something goes round \
-             in no time (users who do not think, handlers that do nothing?)",
+            "stopped at {}: {} steps without simulated time advancing; look for a loop that takes no time, such as \
+             users without think time calling empty handlers",
             self.core.now, self.core.limits.steps_at_one_instant
         ))
     }

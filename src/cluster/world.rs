@@ -108,7 +108,10 @@ impl World {
         wrong.extend((stations.iter()).flat_map(|station| station.audit(&self.core)));
         wrong.truncate(MOST_WRONG);
         let wrong = wrong.into_iter();
-        let wrong = wrong.map(|what| self.core.finding("the records of the world agree", what));
+        let wrong = wrong.map(|what| {
+            self.core
+                .finding("the simulator's state is consistent", what)
+        });
         wrong
             .chain(self.transactions.in_doubt_for_ever(&self.core))
             .collect()

@@ -33,12 +33,12 @@ pub(crate) fn complete(system: &mut System) {
     if system.workloads.is_empty() {
         system.note(
             "times",
-            "no trace shows how long requests take: each service works 10 ms, or less where its CPU limit is below a core, until traces are imported, too",
+            "no trace shows how long requests take: each service is assumed to work 10 ms, or less if its CPU limit is \
+             below a core; import traces for measured times",
         );
     }
     if system.settings.is_empty() {
-        let text =
-            "no file says what callers do about failures: there are no timeouts and no retries";
+        let text = "no file configures failure handling: the model has no timeouts or retries";
         system.note("policies", text);
     }
     configured_services(system);
@@ -138,7 +138,7 @@ fn acyclic(system: &mut System) -> Vec<Vec<String>> {
         };
         if leads_to(&kept, *place, from) {
             let text = format!(
-                "names {to}, which leads back to it: a request would go in a circle, so the call is left out"
+                "names {to}, which leads back to it: the call would create a cycle, and is left out"
             );
             system.note(system.services[from].name.clone(), text);
         } else {
@@ -183,7 +183,7 @@ fn consumers(system: &mut System) {
         });
         system.note(
             queue,
-            format!("no file shows who takes its messages: {service} stands for them"),
+            format!("no file shows its consumers: {service} is a placeholder"),
         );
     }
 }
@@ -255,7 +255,7 @@ fn workloads(system: &mut System) {
                 endpoint: endpoint.name.clone(),
                 rate: Known::new(
                     Rate::Constant(RATE),
-                    Origin::assumed("no file says how many requests come: see --rate"),
+                    Origin::assumed("no file gives the request rate: see --rate"),
                 ),
             });
         }
@@ -264,20 +264,19 @@ fn workloads(system: &mut System) {
     if nothing_calls {
         system.note(
             "calls",
-            "no file says who calls whom: that is in the code, and traces show it. Each service is asked from outside",
+            "no file shows the call graph: import traces to get it. Each service gets its own workload",
         );
     }
     if !at_start.is_empty() {
         system.note(
             at_start.join(", "),
-            "others ask them when they start, and not for each request: no call is in the model, which has `discovery` \
-             for registries",
+            "are called at startup, not per request: the calls are left out. Use `discovery` to model a registry",
         );
     }
     if !idle.is_empty() {
         system.note(
             idle.join(", "),
-            "no file says who calls them: that is in the code. Traces show it",
+            "no file shows their callers: import traces to find them",
         );
     }
 }
@@ -304,8 +303,8 @@ fn limits(system: &mut System) {
         }
     }
     if !left_out.is_empty() {
-        let text = "their CPU limits are left out: the measured times contain what the limits cost. Under much more load \
-                    they would cost more than in the model";
+        let text = "their CPU limits are left out: the measured times include throttling. The model underestimates it \
+                    under much higher load";
         system.note(left_out.join(", "), text);
     }
     if !plain.is_empty() {
@@ -314,8 +313,8 @@ fn limits(system: &mut System) {
         system.note(plain.join(", "), text);
     }
     if !twice.is_empty() {
-        let text = "their CPU limits count twice, as the measured times contain what they cost: autoscalers need them. \
-                    Without autoscaling, remove `cores` and `quota`";
+        let text = "their CPU limits count twice, as the measured times include throttling, but autoscalers need the \
+                    limits. Without autoscaling, remove `cores` and `quota`";
         system.note(twice.join(", "), text);
     }
 }

@@ -56,7 +56,7 @@ struct Caller {
 }
 
 /// Why a file without any known content is refused.
-pub(crate) const NOTHING_KNOWN: &str = "nothing in it is known";
+pub(crate) const NOTHING_KNOWN: &str = "nothing in it is recognised";
 
 impl Configuration {
     /// Adds a file; returns its format.
@@ -85,7 +85,7 @@ impl Configuration {
         if let Some(line) = text.lines().position(is_template) {
             return Err(Broken {
                 line: line + 1,
-                message: "this is a template of Helm: import what `helm template` prints".into(),
+                message: "this is a Helm template: import the output of `helm template`".into(),
             });
         }
         let documents = match tree::parse(text) {
@@ -157,7 +157,7 @@ impl Configuration {
     /// Adds the content of all files to the system.
     pub(crate) fn finish(mut self, system: &mut System) {
         for (file, line) in &self.unknown {
-            let text = "this document is of no known kind, and is left out";
+            let text = "this document has an unknown format, and is left out";
             system.note(format!("{}:{line}", self.files.names[*file]), text);
         }
         for service in &system.services {
@@ -209,8 +209,7 @@ impl Files {
             }
             self.add_properties("", &caller.document);
             if self.is_for_all(caller.file) {
-                let text =
-                    "is for all applications whose own settings are beside it: only those count";
+                let text = "applies to the applications whose settings are in the same folder: only those are imported";
                 system.note(place, text);
                 continue;
             }

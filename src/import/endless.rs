@@ -28,7 +28,7 @@ pub(crate) fn cut(system: &mut System) {
         remove(&mut endpoint.steps, &to);
         let about = format!("{service}.{}", endpoint.name);
         let text = format!(
-            "calls {}.{}, which always leads back to it, so the call is left out: the trace is not whole",
+            "calls {}.{}, which always leads back to it, so the call is left out: the trace is incomplete",
             to.0, to.1
         );
         system.note(about, text);

@@ -60,7 +60,7 @@ fn too_long(settings: &Settings) -> Option<(String, String)> {
         return None;
     };
     let text = format!(
-        "{attempts} attempts may last {} with their pauses, and the call with all of them has {}: the last ones are cut",
+        "{attempts} attempts may last {} with back-off, but the overall timeout is {}: the last ones are cut off",
         duration(sum),
         duration(whole)
     );

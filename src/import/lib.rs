@@ -68,8 +68,8 @@ pub struct Unreadable {
 }
 
 /// Follows after a file was refused as unknown.
-const FORMATS: &str = ". Known are traces (OTLP, Jaeger, Zipkin, Tempo), Kubernetes, Istio, Compose, Envoy, HAProxy, \
-                       nginx, gRPC's service config, Resilience4j, Polly and Prometheus' range answers";
+const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo), Kubernetes, Istio, Compose, Envoy, \
+                       HAProxy, nginx, gRPC's service config, Resilience4j, Polly and Prometheus range queries";
 
 /// The maximum size of a configuration file; traces may have any size.
 const MOST_BYTES: u64 = 64 << 20;
@@ -255,7 +255,7 @@ fn not_json(error: &serde_json::Error, lines: usize) -> Broken {
         }
         "trailing comma" => "this is not JSON: remove the comma before the closing bracket",
         why if why.starts_with("EOF") => {
-            "the file ends in the middle of the JSON: the export may have been cut off; make it again"
+            "the file ends in the middle of the JSON: the export may have been cut off; export it again"
         }
         why => why,
     };

@@ -97,7 +97,7 @@ fn report(model: &Model, circle: &[(Target, usize)], calls: &Calls, cx: &mut Rea
     names.push(model.target_name(circle[0].0));
     let at = calls[target.service][target.endpoint][call];
     cx.problem(at, format!("this call never ends: {}", names.join(" → ")))
-        .help("add a `choose` or a `fail` that leaves the circle");
+        .help("add a `choose` or a `fail` that ends the cycle");
 }
 
 /// What can end by a chain of calls that ends: repeated until nothing changes.

@@ -175,7 +175,7 @@ pub(crate) fn resolve(
                 && is_circular(&queues, number)
             {
                 cx.problem(*span, "the dead letters of this queue come back to it")
-                    .help("remove the `dead_letter` of one queue in the circle");
+                    .help("remove the `dead_letter` of one queue in the cycle");
             }
         }
     }

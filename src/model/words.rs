@@ -97,7 +97,7 @@ pub(crate) fn advice(
     };
     let mut help = format!("use `{key}`");
     if let Some((_, unit)) = unit {
-        help += &format!(", with the unit behind the number, such as `5{unit}`");
+        help += &format!(", with the unit after the number, such as `5{unit}`");
     }
     let doc = summary(doc(key));
     if !doc.is_empty() {

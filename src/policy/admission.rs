@@ -49,7 +49,7 @@ pub struct Arriving {
 
 /// The permit of an admitted request, which has to be returned. Sixteen bytes, also as an `Option`.
 #[derive(PartialEq, Eq, Debug)]
-#[must_use = "a request that was let in must be given back"]
+#[must_use = "an admitted request must be released"]
 pub struct Admitted {
     // All concurrency limits of an admission hold the same requests, so one place stands for all of them.
     held: Held,

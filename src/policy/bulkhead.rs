@@ -29,7 +29,7 @@ pub struct Bulkhead {
 
 /// The answer of a bulkhead to a call.
 #[derive(PartialEq, Eq, Debug)]
-#[must_use = "a place must be given back, and a queue left"]
+#[must_use = "release the slot, or leave the queue"]
 pub enum BulkheadAdmission {
     /// Go on; the place is held until it is released.
     Granted,

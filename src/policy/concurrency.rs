@@ -63,7 +63,7 @@ pub struct ConcurrencyLimit {
 
 /// A place under a concurrency limit, which has to be returned.
 #[derive(PartialEq, Eq, Debug)]
-#[must_use = "a place must be given back"]
+#[must_use = "the slot must be released"]
 pub struct Held {
     pub(crate) since: Instant,
     /// The number of calls in flight when this one started, itself included.
@@ -208,7 +208,7 @@ impl ConcurrencyLimit {
     #[inline]
     pub fn release(&mut self, held: Held) {
         let Held { .. } = held;
-        debug_assert!(self.in_flight > 0, "given back more often than acquired");
+        debug_assert!(self.in_flight > 0, "released more often than acquired");
         self.in_flight = self.in_flight.saturating_sub(1);
     }
 

@@ -11,9 +11,9 @@ pub fn page(fit: &Fit, style: &Style) -> String {
         1 => "one value".to_owned(),
         n => format!("{n} values"),
     };
-    let mut text = format!("found {values} by {} models\n\n", fit.tried);
+    let mut text = format!("found {values} after trying {} models\n\n", fit.tried);
     if fit.stopped.is_some() {
-        text = "stopped: the best values until then, without their intervals\n\n".to_owned();
+        text = "stopped: these are the best values so far, without intervals\n\n".to_owned();
     }
     let mut table = Table::new(&["value", "best", "95 % interval"]);
     for found in &fit.found {

@@ -57,7 +57,7 @@ impl About {
             @if let Some(text) = model { (source::file("model.yaml", text)) }
             @if let Some(text) = &self.manifest { (source::file("manifest.json", text)) }
         };
-        Some(Section::new("sources", "Where it comes from", body))
+        Some(Section::new("sources", "Inputs and command", body))
     }
 }
 

@@ -59,10 +59,10 @@ impl File {
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// A table could not be formed.
-    #[error("cannot form a CSV table: {0}")]
+    #[error("cannot create a CSV table: {0}")]
     Csv(#[from] csv::Error),
     /// A typed table could not be formed.
-    #[error("cannot form a Parquet table: {0}")]
+    #[error("cannot create a Parquet table: {0}")]
     Parquet(#[from] snap::Error),
     /// A chart could not be drawn.
     #[error("cannot draw a chart: {0}")]

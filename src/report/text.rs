@@ -114,7 +114,7 @@ fn heading(text: &str, style: &Style, out: &mut String) {
 
 fn warnings(record: &RunRecord, style: &Style, out: &mut String) {
     if let Some(reason) = &record.stopped {
-        let text = format!("! cut short: {reason}; what was measured until then follows");
+        let text = format!("! cut short: {reason}; the results below are partial");
         lines(&text, Ink::Warning, style, out);
     }
     let shown = record.violations.iter().take(MOST_VIOLATIONS);
@@ -278,7 +278,7 @@ fn services(services: &BTreeMap<String, Entry>, style: &Style, out: &mut String)
         table.row(columns.row(name, s));
         if s.get("instances.mean").is_some() {
             table.note(format!(
-                "{} instances in the mean, {} at most; scaled up {}, down {} times",
+                "{} instances on average, {} at most; scaled up {}, down {} times",
                 alone(&s.estimate("instances.mean"), three_digits),
                 alone(&s.estimate("instances.max"), three_digits),
                 count(s.count("instances.scaled_up")),
@@ -300,7 +300,7 @@ fn calls(calls: &BTreeMap<String, Entry>, style: &Style, out: &mut String) {
         return;
     }
     troubled.sort_by_key(|(name, call)| (Reverse((call.failed(), call.count("attempts"))), *name));
-    heading("Calls that failed, were repeated or degraded", style, out);
+    heading("Calls that failed, were retried or degraded", style, out);
     let mut table = Table::new(&[
         "call", "calls", "attempts", "per call", "degraded", "failed",
     ]);
@@ -361,8 +361,8 @@ fn facts(record: &RunRecord, style: &Style, out: &mut String) {
                 .to_owned()
         }
         Some(within) => format!(
-            "± is half of the 95 % interval within this one run, by the means of {} batches of {}; \
-             figures without it need --replications",
+            "± is half of the 95 % interval within this run, from the means of {} batches of {}; figures without it \
+             need --replications",
             within.batches,
             seconds(within.batch_s)
         ),

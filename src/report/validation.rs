@@ -88,7 +88,7 @@ fn title(group: &str) -> &str {
         "server" => "Real servers",
         "trace" => "Traces",
         "fitted" => "Figures that were fitted",
-        "held back" => "Figures that the search has not seen",
+        "held back" => "Figures that were not used for fitting",
         other => other,
     }
 }

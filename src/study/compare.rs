@@ -328,12 +328,12 @@ fn about_spans_and_seeds(
     for (setting, own) in rest.iter().zip(&trials[1..]) {
         if setting.model.run.duration != first.model.run.duration {
             warnings.push(format!(
-                "{} runs for {} and {} for {}: the differences are also those of the spans",
+                "{} runs for {} and {} for {}: different time spans affect the comparison",
                 first.name, first.model.run.duration, setting.name, setting.model.run.duration
             ));
         } else if own.warmup() != trials[0].warmup() {
             warnings.push(format!(
-                "{} cuts off {} as its warm-up and {} {}: the differences are also those of the spans",
+                "{} cuts off {} as its warm-up and {} {}: different time spans affect the comparison",
                 first.name,
                 trials[0].warmup(),
                 setting.name,

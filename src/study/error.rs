@@ -24,7 +24,7 @@ pub enum StudyError {
         known: Vec<String>,
     },
     /// A half-width in a unit other than its metric's.
-    #[error("`{width}` is no half-width of `{metric}`; it takes {allowed}")]
+    #[error("`{width}` is not a valid half-width for `{metric}`; use {allowed}")]
     Width {
         /// The requested width.
         width: String,
@@ -56,15 +56,15 @@ pub enum StudyError {
         source_kind: &'static str,
     },
     /// There are several workloads with a rate.
-    #[error("which load is to be varied? Say `--workload` and one of `{}`", known.join("`, `"))]
+    #[error("several workloads have a rate; set `--workload` to one of `{}`", known.join("`, `"))]
     WhichWorkload {
         /// Their names.
         known: Vec<String>,
     },
     /// A model without objectives.
     #[error(
-        "the model has no objectives to be met; give it some under `slo`, or by \
-         `--set slo.availability=99.9%` and `--set slo.latency.p99=300ms`"
+        "the model has no objectives; add them under `slo`, or with `--set slo.availability=99.9%` and `--set \
+         slo.latency.p99=300ms`"
     )]
     NoObjective,
     /// A model without a fault that ends.
@@ -80,7 +80,7 @@ pub enum StudyError {
         why: &'static str,
     },
     /// A file could not be written.
-    #[error("can not write `{}`: {source}; {}", path.display(), way_out(source))]
+    #[error("cannot write `{}`: {source}; {}", path.display(), way_out(source))]
     Output {
         /// The file or folder.
         path: PathBuf,
@@ -89,8 +89,7 @@ pub enum StudyError {
     },
     /// A file that would be replaced, but was not written by stormglass, or was changed since.
     #[error(
-        "`{}` was not written by stormglass, or was changed since, and is not replaced; choose another \
-         place with `--out`",
+        "`{}` was not written by stormglass, or was changed since, and is not replaced; choose another path with `--out`",
         path.display()
     )]
     NotOurs {
@@ -98,7 +97,7 @@ pub enum StudyError {
         path: PathBuf,
     },
     /// A folder, or a file in it, that is not the result of a command.
-    #[error("can not read `{}`: {why}; {way_out}", path.display())]
+    #[error("cannot read `{}`: {why}; {way_out}", path.display())]
     Folder {
         /// The folder or file.
         path: PathBuf,

@@ -133,7 +133,7 @@ impl FolderLock {
             let (here, there) = (self.folder.join(name), coming.join(name));
             if is_there(&there) {
                 if is_there(&here) {
-                    let why = format!("`{name}` has come meanwhile");
+                    let why = format!("`{name}` was created in the meantime");
                     return Err(io::Error::new(ErrorKind::AlreadyExists, why));
                 }
                 fs::rename(there, here)?;

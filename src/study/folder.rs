@@ -132,7 +132,8 @@ pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
         crate::write_json(&run.record, to)?;
         writeln!(to)
     };
-    let manifest = serde_json::to_string_pretty(&run.manifest).expect("plain data becomes JSON");
+    let manifest =
+        serde_json::to_string_pretty(&run.manifest).expect("plain data can be serialised");
     [
         ("model.yaml", run.model.clone().into()),
         ("details.json", Contents::Streamed(Box::new(details))),
@@ -144,7 +145,7 @@ pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
 /// The file that a sweep writes for [`read`] in addition to its cells, as name and text.
 #[inline]
 pub fn sweep_file(outline: &Outline) -> (&'static str, String) {
-    let text = serde_json::to_string_pretty(outline).expect("plain data becomes JSON");
+    let text = serde_json::to_string_pretty(outline).expect("plain data can be serialised");
     ("sweep.json", text + "\n")
 }
 
@@ -214,8 +215,8 @@ fn steadily<T>(folder: &Path, read: impl Fn() -> Result<T, StudyError>) -> Resul
         {
             return Err(StudyError::Folder {
                 path: folder.to_owned(),
-                why: format!("a command was stopped while it put its files there, and {error}"),
-                way_out: "who may write there can read it, and completes it by that".to_owned(),
+                why: format!("a command was interrupted while moving its files there, and {error}"),
+                way_out: "open it once with write permission to finish the move".to_owned(),
             });
         }
         let before = changed();
@@ -235,7 +236,7 @@ fn read_run(folder: &Path) -> Result<RunFolder, StudyError> {
         let path = folder.join("details.json");
         return Err(broken(
             path,
-            "it is of another version of stormglass",
+            "it was written by another version of stormglass",
             "run",
         ));
     }
@@ -256,10 +257,7 @@ fn read_sweep(folder: &Path) -> Result<SweepFolder, StudyError> {
     let results = outline.cells.iter().map(|cell| {
         store.get(&cell.key).ok_or_else(|| {
             let path = folder.join("cells").join(format!("{}.json", cell.key));
-            let why = format!(
-                "the result of cell {} is not there, or not whole",
-                cell.index
-            );
+            let why = format!("the result of cell {} is missing or incomplete", cell.index);
             broken(path, why, "sweep")
         })
     });
@@ -271,7 +269,7 @@ fn read_sweep(folder: &Path) -> Result<SweepFolder, StudyError> {
 fn text(folder: &Path, name: &str, command: &'static str) -> Result<String, StudyError> {
     let path = folder.join(name);
     fs::read_to_string(&path).map_err(|error| match error.kind() {
-        io::ErrorKind::NotFound => broken(path, "it is not there", command),
+        io::ErrorKind::NotFound => broken(path, "it does not exist", command),
         _ => broken(path, error, command),
     })
 }
@@ -289,15 +287,15 @@ fn broken(path: PathBuf, why: impl ToString, command: &'static str) -> StudyErro
     StudyError::Folder {
         path,
         why: why.to_string(),
-        way_out: format!("`stormglass {command} … --out` this folder makes it again"),
+        way_out: format!("run `stormglass {command}` again with this folder as `--out`"),
     }
 }
 
 fn unknown(folder: &Path) -> StudyError {
     let why = if folder.join(Kind::Traces.file()).is_file() {
-        "it has traces of single requests, which Perfetto and Jaeger show, and no other result"
+        "it contains only request traces; open them with Perfetto or Jaeger"
     } else if folder.is_dir() {
-        "none of result.json, sweep.json, comparison.json, capacity.json and stability.json is there"
+        "it contains no result.json, sweep.json, comparison.json, capacity.json or stability.json"
     } else if folder.exists() {
         "it is not a folder"
     } else {
@@ -306,8 +304,8 @@ fn unknown(folder: &Path) -> StudyError {
     StudyError::Folder {
         path: folder.to_owned(),
         why: why.to_owned(),
-        way_out: "`stormglass run FILE` writes a folder and says where; `sweep`, `compare`, \
-                  `capacity` and `stability` do, too"
+        way_out: "`stormglass run FILE` writes a folder and prints its path; `sweep`, `compare`, `capacity` and \
+                  `stability` do, too"
             .to_owned(),
     }
 }
@@ -406,7 +404,7 @@ faults:
         let nothing = error(&dir.path().join("nowhere"));
         assert!(nothing.contains("there is no such folder"), "{nothing}");
         let empty = error(dir.path());
-        assert!(empty.contains("none of result.json"), "{empty}");
+        assert!(empty.contains("no result.json"), "{empty}");
         assert!(empty.contains("stormglass run"), "{empty}");
         let files = run_files(&a_run());
         for (missing, _) in &files[..3] {
@@ -416,7 +414,7 @@ faults:
             write_files(dir.path(), &rest).unwrap();
             let error = error(dir.path());
             assert!(error.contains(missing), "{error}");
-            assert!(error.contains("it is not there"), "{error}");
+            assert!(error.contains("it does not exist"), "{error}");
         }
         write_files(dir.path(), &[("result.json", "{\"model\": 3}")]).unwrap();
         let wrong = error(dir.path());

@@ -93,7 +93,7 @@ fn only(model: &Model) -> Result<usize, StudyError> {
 fn kind(source: &Source) -> &'static str {
     match source {
         Source::Poisson(_) | Source::Deterministic(_) | Source::Renewal(_) | Source::Mmpp(_) => {
-            "never come at all"
+            "never arrive"
         }
         Source::Times(_) => "come at the times of a trace",
         Source::Closed { .. } => "come from users who wait for their answers",

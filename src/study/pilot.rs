@@ -70,7 +70,8 @@ impl<'a> Pilot<'a> {
             let batches = series.map_or(&[][..], BoundedSeries::batches);
             if batches.len() < FEWEST_BATCHES {
                 warmup.warnings.push(format!(
-                    "workload `{name}` has too few answers to tell its warm-up from (fewer than {}); give `run.warmup` a duration",
+                    "workload `{name}` has too few answers to estimate its warm-up (fewer than {}); set `run.warmup` to \
+                     a duration",
                     FEWEST_BATCHES as u64 * BATCH
                 ));
                 continue;
@@ -82,7 +83,8 @@ impl<'a> Pilot<'a> {
                 Truncation::At(cut) => Instant::from_nanos(batches[cut - 1].end + 1),
                 Truncation::TooShort => {
                     warmup.warnings.push(format!(
-                        "the latency of workload `{name}` had not settled by the half of the run, which is cut off as its warm-up; give `run.duration` more time, or `run.warmup` a duration"
+                        "the latency of workload `{name}` had not settled after half of the run, which is dropped as \
+                         warm-up; increase `run.duration`, or set `run.warmup`"
                     ));
                     Instant::from_nanos(end.as_nanos() / 2)
                 }

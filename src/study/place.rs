@@ -63,7 +63,7 @@ impl Place {
         let other = there.iter().find(|left| is_displaced(left, leaving.kind));
         let note = other.map(|left| {
             format!(
-                "what `stormglass {}` left in `{}` makes room for this",
+                "replacing the results of `stormglass {}` in `{}`",
                 left.kind.command(),
                 folder.display()
             )
@@ -95,7 +95,7 @@ impl Place {
         loop {
             let folder = numbered(folder, number);
             let Some(reason) = taken(&folder, &leaving) else {
-                let note = why.map(|why| format!("{why}; this goes to `{}`", folder.display()));
+                let note = why.map(|why| format!("{why}; writing to `{}`", folder.display()));
                 return Self {
                     folder,
                     leaving,
@@ -241,7 +241,9 @@ fn taken(folder: &Path, leaving: &PlannedOutput) -> Option<String> {
     let unfinished = leaving.kind == Kind::Run && folder.join("cells").is_dir();
     let other = other.map(|left| left.kind.command());
     if let Some(command) = other.or(unfinished.then_some("sweep")) {
-        return Some(format!("`{shown}` has what `stormglass {command}` left"));
+        return Some(format!(
+            "`{shown}` has the results of `stormglass {command}`"
+        ));
     }
     let same = there.iter().find(|left| left.kind == leaving.kind)?;
     let others = same.from.iter().find(|file| {

@@ -160,12 +160,12 @@ impl Observer for RecentFacts<'_> {
                 format!("{how} after {}", now.since(started))
             }
             TransactionFact::Lost => "is lost with its handler".to_owned(),
-            TransactionFact::Prepared => "a participant votes for it".to_owned(),
+            TransactionFact::Prepared => "a participant votes yes".to_owned(),
             TransactionFact::InDoubt(time) => format!("a participant was in doubt for {time}"),
             TransactionFact::Locked(time) => format!("keys were locked for {time}"),
             TransactionFact::Message => "a message is sent".to_owned(),
             TransactionFact::Forced => "a log write is forced".to_owned(),
-            TransactionFact::Compensated => "done work is undone".to_owned(),
+            TransactionFact::Compensated => "finished work is compensated".to_owned(),
             TransactionFact::Anomaly => "undecided data is read or changed".to_owned(),
         };
         let text = format!("{}: transaction: {what}", self.transactions[step]);

@@ -22,7 +22,7 @@ pub fn split(model: &Model, parts: u32) -> Result<[Set; 2], StudyError> {
         Warmup::Fixed(warmup) if warmup > Duration::ZERO => warmup,
         _ => {
             return refuse(
-                "every part begins with an empty system, so it needs a fixed warm-up; give it one by `--warmup`",
+                "every part begins with an empty system, so it needs a fixed warm-up; set one with `--warmup`",
             );
         }
     };

@@ -94,7 +94,7 @@ pub fn trace(
     assert_eq!(
         (ended.fingerprint, ended.events),
         (again.fingerprint, again.events),
-        "seed {}, replication {}: who listens has changed what happens",
+        "seed {}, replication {}: tracing has changed the simulation",
         model.run.seed,
         options.replication,
     );

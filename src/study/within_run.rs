@@ -114,7 +114,8 @@ pub(crate) fn warnings(
     short
         .map(|workload| {
             format!(
-                "this one run is too short for an interval of the latency of workload `{}`: its batches are still alike, or nearly empty; give `run.duration` more time, or use `--replications`",
+                "this run is too short for an interval of the latency of workload `{}`: its batches are correlated or \
+                 nearly empty; increase `run.duration`, or use `--replications`",
                 workload.name
             )
         })

@@ -214,7 +214,7 @@ fn gateway(graph: &Graph, names: &[String], text: &mut String) {
             text,
             "            - {{weight: {weight:.4}, steps: [{{call: {name}.handle}}]}}"
         )
-        .expect("a string grows");
+        .expect("writing to a string cannot fail");
     }
 }
 
@@ -225,10 +225,10 @@ fn service(node: &Node, name: &str, graph: &Graph, names: &[String], text: &mut 
             LEAST_INSTANCES => writeln!(text, "  {name}: *{anchor}"),
             more => writeln!(text, "  {name}: {{<<: *{anchor}, instances: {more}}}"),
         }
-        .expect("a string grows");
+        .expect("writing to a string cannot fail");
         return;
     }
-    writeln!(text, "  {name}:").expect("a string grows");
+    writeln!(text, "  {name}:").expect("writing to a string cannot fail");
     common(node.rate, node.kind, text);
     text.push_str("    endpoints:\n      handle:\n        - compute: *work\n");
     for &(times, callee) in &node.calls {
@@ -244,7 +244,7 @@ fn service(node: &Node, name: &str, graph: &Graph, names: &[String], text: &mut 
                 "        - repeat: {{times: {times}, steps: [{{{call}}}]}}"
             ),
         }
-        .expect("a string grows");
+        .expect("writing to a string cannot fail");
     }
 }
 
@@ -253,7 +253,7 @@ fn common(rate: f64, kind: Kind, text: &mut String) {
     text.push_str("    <<: *service\n");
     let instances = instances(rate, kind);
     if instances > LEAST_INSTANCES {
-        writeln!(text, "    instances: {instances}").expect("a string grows");
+        writeln!(text, "    instances: {instances}").expect("writing to a string cannot fail");
     }
 }
 

@@ -110,7 +110,7 @@ impl Audit<'_> {
                 expect!(
                     self,
                     linked && Self::is_live(&self.tasks, root),
-                    "call {call} and its attempt {root} have lost each other"
+                    "call {call} and its attempt {root} do not refer to each other"
                 );
                 if !linked {
                     break;
@@ -176,7 +176,7 @@ impl Audit<'_> {
                 Doing::Answering => is_root,
                 Doing::Lost => is_root && task.call != CallId::NONE,
             };
-            expect!(self, fits, "task {id} can not be {:?}", task.doing);
+            expect!(self, fits, "task {id} cannot be {:?}", task.doing);
             let down = task.instance != InstanceId::NONE
                 && core.instances[task.instance].crashes > 0
                 && !matches!(
@@ -390,37 +390,34 @@ impl Counts {
         let idle = instance.workers.saturating_sub(instance.busy);
         let buried = instance.queue.len() - (instance.waiting as usize).min(instance.queue.len());
         let wrong = [
-            (
-                instance.waiting != self.queued,
-                "the queue's length is not what is in it",
-            ),
+            (instance.waiting != self.queued, "wrong queue length"),
             (
                 instance.outside as usize != self.outside,
-                "those outside are not those that wait there",
+                "wrong count of requests that wait for admission",
             ),
-            (instance.busy != held, "busy workers are not those held"),
+            (instance.busy != held, "wrong count of busy workers"),
             (
                 instance.busy > instance.workers,
                 "more workers are busy than there are",
             ),
             (
                 idle > 0 && self.queued > 0 && instance.pauses == 0,
-                "some wait although a worker is idle",
+                "requests wait although a worker is idle",
             ),
             (
                 buried != self.dead,
-                "the dead are not those that the queue holds",
+                "wrong count of cancelled requests in the queue",
             ),
             (
                 instance
                     .shared
                     .as_ref()
                     .is_some_and(|shared| shared.len() as u32 != self.computing),
-                "the jobs that share the cores are not those at work",
+                "wrong set of jobs on shared cores",
             ),
             (
                 instance.open != instance.is_open(),
-                "requests just come in, or do not",
+                "the flag for the fast path is out of date",
             ),
             (
                 !instance.meter_is_right(),

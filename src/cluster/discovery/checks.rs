@@ -65,7 +65,7 @@ impl Directory {
             };
             for checker in checkers.iter_mut() {
                 *checker = HealthChecker::new(checker.config(), first_number)
-                    .expect("a configuration that has been taken before");
+                    .expect("this configuration was accepted before");
             }
             for local in 0..checkers.len() as u32 {
                 self.start_check(core, watch, local, Duration::ZERO);

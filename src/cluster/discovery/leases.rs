@@ -179,7 +179,7 @@ impl Directory {
             }
             if let Source::Leases { subscriber, .. } = &mut view.source {
                 *subscriber = Subscriber::new(subscriber.config(), first_number)
-                    .expect("a configuration that has been taken before");
+                    .expect("this configuration was accepted before");
                 self.start_fetching(core, watch, Duration::ZERO);
             }
         }

@@ -164,7 +164,7 @@ impl Transactions {
             Participant::recover(Site(id.into()), participant, core.now, log, &mut out);
         self.note(id, Role::Participant, &mut out);
         let (Ok(coordinator), Ok(participant)) = (coordinator, participant) else {
-            unreachable!("a model has no interval of 0");
+            unreachable!("intervals of a checked model are above 0");
         };
         for txn in participant.in_doubt() {
             if let Some(transaction) = self.ongoing.get_mut(txn)

@@ -65,7 +65,7 @@ impl Machines {
     pub(crate) fn new(plan: &Plan) -> Self {
         let orchestrator = Orchestrator::new(config(plan));
         Self {
-            orchestrator: orchestrator.expect("a model has no interval of 0"),
+            orchestrator: orchestrator.expect("intervals of a checked model are above 0"),
             participant: Participant::new(),
         }
     }
@@ -78,7 +78,7 @@ impl Machines {
     ) -> Self {
         let orchestrator = Orchestrator::recover(config(plan), now, log, out);
         Self {
-            orchestrator: orchestrator.expect("a model has no interval of 0"),
+            orchestrator: orchestrator.expect("intervals of a checked model are above 0"),
             participant: Participant::recover(log),
         }
     }
@@ -118,7 +118,7 @@ impl Transactions {
         self.watch.saga.begun(txn, sites.len());
         self.ask_saga(txn, site, |machines, out| {
             let begun = machines.orchestrator.begin(now, txn, &sites, out);
-            debug_assert!(begun.is_ok(), "a number is used once");
+            debug_assert!(begun.is_ok(), "transaction numbers are unique");
         });
     }
 

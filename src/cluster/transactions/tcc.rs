@@ -98,8 +98,10 @@ impl Machines {
     pub(crate) fn new(plan: &Plan) -> Self {
         let (coordinator, participant) = configs(plan);
         Self {
-            coordinator: Coordinator::new(coordinator).expect("a model has no interval of 0"),
-            participant: Participant::new(participant).expect("a model has no interval of 0"),
+            coordinator: Coordinator::new(coordinator)
+                .expect("intervals of a checked model are above 0"),
+            participant: Participant::new(participant)
+                .expect("intervals of a checked model are above 0"),
         }
     }
 
@@ -113,8 +115,8 @@ impl Machines {
         let coordinator = Coordinator::recover(coordinator, now, log, out);
         let participant = Participant::recover(participant, now, log, out);
         Self {
-            coordinator: coordinator.expect("a model has no interval of 0"),
-            participant: participant.expect("a model has no interval of 0"),
+            coordinator: coordinator.expect("intervals of a checked model are above 0"),
+            participant: participant.expect("intervals of a checked model are above 0"),
         }
     }
 
@@ -153,7 +155,7 @@ impl Transactions {
         self.watch.tcc.begun(txn, &sites);
         self.ask_tcc(txn, site, |machines, out| {
             let begun = machines.coordinator.begin(now, txn, &sites, out);
-            debug_assert!(begun.is_ok(), "a number is used once");
+            debug_assert!(begun.is_ok(), "transaction numbers are unique");
         });
     }
 

@@ -60,9 +60,10 @@ impl Machines {
     fn new(site: InstanceId, plan: &Plan) -> Self {
         let (coordinator, participant) = (coordinator_config(plan), participant_config(plan));
         Self {
-            coordinator: Coordinator::new(coordinator).expect("a model has no interval of 0"),
+            coordinator: Coordinator::new(coordinator)
+                .expect("intervals of a checked model are above 0"),
             participant: Participant::new(Site(site.into()), participant)
-                .expect("a model has no interval of 0"),
+                .expect("intervals of a checked model are above 0"),
         }
     }
 }
@@ -166,7 +167,7 @@ impl Transactions {
         let (site, names) = (two_phase.lead.coordinator, two_phase.names());
         self.ask(site, step, Role::Coordinator, |machines, out| {
             let begun = machines.coordinator.begin(now, txn, &names, out);
-            debug_assert!(begun.is_ok(), "a number is used once");
+            debug_assert!(begun.is_ok(), "transaction numbers are unique");
         });
     }
 
@@ -250,7 +251,7 @@ impl Transactions {
                 if opens {
                     let coordinator = &mut machines.coordinator;
                     let opened = coordinator.open(txn, &names, Instant::NEVER, out);
-                    debug_assert!(opened.is_ok(), "a number is used once");
+                    debug_assert!(opened.is_ok(), "transaction numbers are unique");
                 }
                 let from = Site(from.into());
                 machines.coordinator.on_message(now, from, message, out);

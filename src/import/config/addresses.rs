@@ -32,7 +32,8 @@ impl Files {
             return;
         }
         if has_word(key, &MESSAGES) && !value.contains("://") {
-            let text = "names a queue or a channel: who sends and who takes messages is in the code or in traces";
+            let text =
+                "names a queue or a channel: import traces to find its producers and consumers";
             system.note(place, text);
         }
         let mut called = None;
@@ -64,11 +65,11 @@ impl Files {
                     Some(_) => "a service of the cluster",
                     None => {
                         service.set("external", "true".into(), origin.clone());
-                        "a third party's service"
+                        "a third-party service"
                     }
                 };
                 system.link(from, &name, origin.clone());
-                let text = format!("no file describes `{host}`: it is taken for {taken}");
+                let text = format!("no file describes `{host}`: it is treated as {taken}");
                 system.note(place, text);
                 called = Some(name);
             } else if port == Some(true) && names_one && is_outside(host) {
@@ -80,7 +81,7 @@ impl Files {
         if let (Some(to), Some(most)) = (called, pool_size(value)) {
             let text = format!("bulkhead: {{max_concurrent: {most}, queue: 10000}}");
             let note = format!(
-                "a pool of connections bounds the calls to {to} at the same time: {most} from each instance"
+                "a connection pool limits concurrent calls to {to}: {most} from each instance"
             );
             system.note(place, note);
             system.settings.push(Settings {

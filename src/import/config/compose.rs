@@ -57,8 +57,7 @@ impl Composed {
         });
         if !off.is_empty() && !all.is_empty() {
             let names: Vec<&str> = off.iter().map(|service| &*service.name).collect();
-            let text =
-                "start with a profile only, and none is on (`COMPOSE_PROFILES`): they are left out";
+            let text = "need a profile, and none is active (`COMPOSE_PROFILES`): they are left out";
             system.note(names.join(", "), text);
         }
         let all = if all.is_empty() { off } else { all };
@@ -87,11 +86,11 @@ impl Composed {
             }
         }
         if !names.is_empty() {
-            let text = "observes the system or makes its load: no part of it";
+            let text = "is monitoring or a load generator: left out";
             system.note(names.join(", "), text);
         }
         if !once.is_empty() {
-            let text = "runs once, before requests come: no part of the model";
+            let text = "runs only at startup: left out";
             system.note(once.join(", "), text);
         }
         let mut readers = Vec::new();
@@ -227,13 +226,12 @@ impl Service {
         let count = replicas.whole();
         if node.at("deploy.mode").text() == Some("global") {
             let place = files.place(self.file, node.at("deploy.mode"));
-            let text =
-                "runs once on each node, and how many there are is not written: the model has one";
+            let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
             system.note(place, text);
         }
         if count == Some(0) {
             let place = files.place(self.file, replicas);
-            system.note(place, "has no replicas: a model runs one at least");
+            system.note(place, "has no replicas: the model uses one instance");
         }
         let origin = at(if count.is_some() { replicas } else { node });
         let instances = Known::new(count.unwrap_or(1).max(1), origin);

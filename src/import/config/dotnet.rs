@@ -148,7 +148,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             continue;
         };
         if own.is_some() && calls.usual.is_some() {
-            let text = format!("is for {name} only, in place of the policies for all");
+            let text = format!("applies only to {name}, instead of the default policies");
             system.note(files.place(file, policy), text);
         }
         let to = client(name);
@@ -273,7 +273,7 @@ fn for_all(file: usize, policy: &Node, from: &str, files: &Files, system: &mut S
     let mut called: Vec<String> = links.map(|link| link.value.clone()).collect();
     if called.is_empty() {
         let text = format!(
-            "is for all that {from} calls, which stands in the code: `{OTHERS}` stands for it"
+            "applies to all calls of {from}, whose targets are unknown: `{OTHERS}` is a placeholder"
         );
         system.note(files.place(file, policy), text);
         system.link(from, OTHERS, files.origin(file, policy));

@@ -95,7 +95,7 @@ impl Reader<'_> {
             false => self.files.of_servers(&addresses, name),
         };
         if is_observer(&to, None) {
-            let text = format!("{to} observes the system: no part of it");
+            let text = format!("{to} is monitoring: left out");
             self.note(cluster, &text, system);
             return None;
         }
@@ -147,12 +147,12 @@ impl Reader<'_> {
                 let mut settings = Settings::of(to);
                 settings.add(Place::Bulkhead, bulkhead, self.origin(thresholds));
                 system.settings.push(settings);
-                let text = "over HTTP/1 `max_connections` and `max_pending_requests` count, over HTTP/2 \
-                            `max_requests`: the model has the least";
+                let text = "over HTTP/1 `max_connections` and `max_pending_requests` count, over HTTP/2 `max_requests`: \
+                            the model uses the lowest";
                 self.note(thresholds, text, system);
             }
             None if thresholds.is_there() => {
-                let text = "limits of a million and more are none: no bulkhead";
+                let text = "limits of a million or more count as unlimited: no bulkhead";
                 self.note(thresholds, text, system);
             }
             None => {}
@@ -181,7 +181,7 @@ impl Reader<'_> {
         }
         let connect = cluster.get("connect_timeout");
         if connect.is_there() {
-            let text = "`connect_timeout` is left out: a model's connections are there at once";
+            let text = "`connect_timeout` is left out: connecting takes no time in a model";
             self.note(connect, text, system);
         }
     }
@@ -195,7 +195,8 @@ impl Reader<'_> {
         let condition = route.get("match");
         for key in ["headers", "query_parameters"] {
             if condition.get(key).is_there() {
-                let text = "holds for some requests only, and which share of them is not written: it is left out";
+                let text =
+                    "applies to some requests only, and their share is unknown: it is left out";
                 self.note(condition, text, system);
                 return;
             }
@@ -228,7 +229,7 @@ impl Reader<'_> {
                 );
             }
             None => {
-                let origin = Origin::assumed("not written: Envoy's default");
+                let origin = Origin::assumed("not set: Envoy's default");
                 settings.add(Place::Timeout, "timeout: 15s".into(), origin);
             }
         }
@@ -312,7 +313,7 @@ impl Reader<'_> {
                 Some((span, node)) => (span, self.origin(node)),
                 None => (
                     (*usual).to_owned(),
-                    Origin::assumed("not written: Envoy's default"),
+                    Origin::assumed("not set: Envoy's default"),
                 ),
             };
             settings.add(Place::Timeout, format!("timeout: {span}"), origin);
@@ -378,7 +379,7 @@ impl Reader<'_> {
         }
         for cluster in document.at("static_resources.clusters").items() {
             if cluster.get("hosts").is_there() {
-                let text = "`hosts` is of the API v2: since v3 it is `load_assignment`";
+                let text = "`hosts` is from API v2: since v3 it is `load_assignment`";
                 self.note(cluster.get("hosts"), text, system);
             }
         }

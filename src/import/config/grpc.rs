@@ -26,13 +26,13 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let place = files.place(file, document.get("methodConfig"));
     system.note(
         &place,
-        "`timeout` holds for a call with all its attempts. Of the status codes, UNAVAILABLE is `unavailable`, \
+        "`timeout` applies to a call with all its attempts. Of the status codes, UNAVAILABLE is `unavailable`, \
          DEADLINE_EXCEEDED `timeout`, RESOURCE_EXHAUSTED `rejected`, ABORTED `conflict`, and the others `error`",
     );
     if files.hosts.is_empty() {
         system.note(
             &place,
-            "who calls is not in the file: each method is asked from outside",
+            "the file names no callers: each method gets its own workload",
         );
     }
     for methods in document.get("methodConfig").items() {
@@ -46,7 +46,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             let to = if full.is_empty() {
                 let to = files.stem(file, system);
                 let text = format!(
-                    "holds for all methods of what the client calls; which service that is stands in the code: {to} stands for it"
+                    "applies to all methods of a service that the file does not name: {to} is a placeholder"
                 );
                 system.note(files.place(file, name), text);
                 to
@@ -62,7 +62,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 .as_ref()
                 .filter(|method| method.starts_with("Streaming"))
             {
-                let text = "is a stream, as its name says, and no request: its calls last as long as it is open";
+                let text =
+                    "looks like a stream by its name: its calls last as long as the stream is open";
                 system.note(format!("{to}.{method}"), text);
             }
             let service = system.service(&to);
@@ -76,12 +77,13 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         }
         let hedge = methods.get("hedgingPolicy");
         if hedge.is_there() && !hedge.get("nonFatalStatusCodes").is_there() {
-            let text = "no `nonFatalStatusCodes`: any failure is the answer";
+            let text = "no `nonFatalStatusCodes`: any failure ends the call";
             system.note(files.place(file, hedge), text);
         }
         let retry = methods.get("retryPolicy");
         if retry.is_there() && !retry.get("maxAttempts").is_there() {
-            let text = "no `maxAttempts`, which gRPC demands: five, the most that it makes";
+            let text =
+                "no `maxAttempts`, which gRPC requires: the model uses gRPC's maximum of five";
             system.note(files.place(file, retry), text);
         }
         if !methods.get("timeout").is_there() {

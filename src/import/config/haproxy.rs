@@ -174,7 +174,7 @@ impl<'a> Backend<'a> {
         let origin = |node: &Node| self.files.origin(self.file, node);
         system.route(from, &to, origin(section));
         if addresses[0].starts_with('/') {
-            let text = format!("its servers are sockets, whose names say that they are {to}");
+            let text = format!("its servers are sockets, whose names point to {to}");
             system.note(self.files.place(self.file, first), text);
         }
         let service = system.service(&to);
@@ -248,7 +248,8 @@ impl<'a> Backend<'a> {
         };
         if let Some((span, node)) = self.timeout("server") {
             settings.add(Place::Timeout, format!("timeout: {span}"), origin(node));
-            let text = "`timeout server` is for silence, not for the whole answer: in the model it is for the answer";
+            let text =
+                "`timeout server` limits inactivity; in the model it limits the whole answer";
             system.note(place(node), text);
         }
         let (retries, node) = self
@@ -265,7 +266,7 @@ impl<'a> Backend<'a> {
             settings.add(Place::Retry, text, node.map_or(assumed, origin));
         }
         if let (Some(node), None) = (node, on) {
-            let text = "`retries` are of connections that fail: an HTTP error is never tried again";
+            let text = "`retries` apply to failed connections: HTTP errors are not retried";
             system.note(place(node), text);
         }
         if let Some(most) = whole(options, "maxconn").filter(|most| *most > 0) {

@@ -49,7 +49,7 @@ impl Rules {
 
     pub(crate) fn finish(self, files: &mut Files, system: &mut System) {
         for (file, rule) in &self.repeated {
-            let text = "is there twice: the last one counts, as with `kubectl apply`";
+            let text = "is defined twice: the last one applies, as with `kubectl apply`";
             system.note(files.place(*file, rule), text);
         }
         for (file, entry) in &self.entries {
@@ -90,7 +90,7 @@ fn service(file: usize, host: &Node, files: &Files, system: &mut System) -> Opti
     let alike = |known: &str| name.ends_with(known) || known.ends_with(name);
     let like = files.hosts.iter().find(|(known, _)| alike(known));
     let hint = match like {
-        Some((like, _)) => format!(" (it is `{like}`: write that, if it is meant)"),
+        Some((like, _)) => format!(" (did you mean `{like}`?)"),
         None => String::new(),
     };
     system.note(
@@ -124,14 +124,14 @@ fn virtual_service(
         if all {
             system.note(
                 place,
-                "no request comes to this route: the one before it takes all",
+                "this route is unreachable: an earlier one matches all requests",
             );
             continue;
         }
         let conditions = conditions(route);
         if let Some(other) = conditions.iter().find(|key| **key != "uri") {
             let text = format!(
-                "holds for some requests only (`{other}`), and which share of them is not written: it is left out"
+                "applies to some requests only (`{other}`), and their share is unknown: it is left out"
             );
             system.note(place, text);
             continue;
@@ -142,14 +142,14 @@ fn virtual_service(
             same && self::conditions(other).is_empty()
         };
         if !conditions.is_empty() && routes[at + 1..].iter().any(rest) {
-            let text = "holds for some paths only: the route for all others counts";
+            let text = "applies to some paths only: the default route is used";
             system.note(place, text);
             continue;
         }
         all = conditions.is_empty();
         let mirror = ["mirror", "mirrors"].map(|key| route.get(key));
         if let Some(mirror) = mirror.into_iter().find(|mirror| mirror.is_there()) {
-            let text = "copies requests, and nothing waits for their answers: the load of the copies is left out";
+            let text = "mirrors requests: the mirrored load is left out";
             system.note(files.place(file, mirror), text);
         }
         // Requests from outside come through a gateway.

@@ -144,7 +144,7 @@ impl Manifests {
             }
         }
         if !names.is_empty() {
-            let text = "observes the system or makes its load: no part of it";
+            let text = "is monitoring or a load generator: left out";
             system.note(names.join(", "), text);
         }
         for (file, object) in &self.external {
@@ -210,11 +210,11 @@ impl Manifests {
 
     fn notes(&self, files: &Files, system: &mut System) {
         for (file, budget) in &self.budgets {
-            let text = "a disruption budget binds evictions only, and no model has any";
+            let text = "a disruption budget only limits evictions, which are not simulated";
             system.note(files.place(*file, budget), text);
         }
         for (file, object) in &self.repeated {
-            let text = "is there twice: the last one counts, as with `kubectl apply`";
+            let text = "is defined twice: the last one applies, as with `kubectl apply`";
             system.note(files.place(*file, object), text);
         }
         for ((source, key), value) in self.values.iter() {
@@ -232,10 +232,10 @@ impl Manifests {
             kinds.push(format!("{count} {kind}"));
         }
         if !empty.is_empty() {
-            system.note(empty.join(", "), "say nothing that a model has");
+            system.note(empty.join(", "), "do not affect the model");
         }
         if !unread.is_empty() {
-            let text = "are of kinds that are not read: what they say is not in the model";
+            let text = "are of unsupported kinds, and are left out";
             system.note(unread.join(", "), text);
         }
         let mut left_out: Table<&str, ()> = Table::default();
@@ -256,7 +256,7 @@ impl Manifests {
         for workload in &self.workloads {
             files.note_unread(workload.file, &workload.node, system);
             if workload.node.get("kind").text() == Some("DaemonSet") {
-                let text = "runs once on each node, and how many there are is not written: the model has one";
+                let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
                 system.note(&*workload.name, text);
             }
             self.names(workload, system);
@@ -275,15 +275,16 @@ impl Manifests {
             }
         }
         if !unlimited.is_empty() {
-            let text = "no CPU limit is written: in the model, only `workers` bounds their work";
+            let text = "no CPU limit is set: in the model, only `workers` bounds their work";
             system.note(unlimited.join(", "), text);
         }
         if !uncounted.is_empty() {
-            let text = "no `replicas` are written: one instance runs, or the least that an autoscaler allows";
+            let text =
+                "`replicas` is not set: the model uses one instance, or the autoscaler's minimum";
             system.note(uncounted.join(", "), text);
         }
         if !unprobed.is_empty() {
-            let text = "no readiness probe is written: they get requests as soon as they run";
+            let text = "no readiness probe is set: they get requests as soon as they run";
             system.note(unprobed.join(", "), text);
         }
     }
@@ -335,7 +336,7 @@ impl Manifests {
         let mut instances = self.instances(workload, files);
         if instances.value == 0 {
             let place = files.place(workload.file, &workload.node);
-            system.note(place, "has no replicas: a model runs one at least");
+            system.note(place, "has no replicas: the model uses one instance");
             instances.value = 1;
         }
         let is_open = |selector: &Selector| {
@@ -375,7 +376,7 @@ impl Manifests {
         if let Some((seconds, node)) = startup(workload) {
             service.set("startup", format!("{seconds}s"), at(node));
             let text =
-                "`initialDelaySeconds` is the least time to readiness: a start may take longer";
+                "`initialDelaySeconds` is the minimum time to readiness: a start may take longer";
             system.note(files.place(workload.file, node), text);
         }
         if let Some(node) = least {
@@ -386,7 +387,8 @@ impl Manifests {
             system.note(name, role);
         }
         if files.versions.iter().any(|version| version.service == name) {
-            let text = "has several versions, and which services each of them calls is in the code: here all work alike";
+            let text =
+                "has several versions, whose differences are unknown: the model treats them alike";
             system.note(name, text);
         }
         files.versions.push(Version {
@@ -407,11 +409,11 @@ impl Manifests {
                 && let Some(count) = least.whole()
             {
                 let place = files.place(*file, least);
-                let text = format!("{place}, as `replicas` is not written");
+                let text = format!("{place}, as `replicas` is not set");
                 return Known::new(count, Origin::Declared(text));
             }
         }
-        let why = "Kubernetes runs one where `replicas` is not written";
+        let why = "Kubernetes runs one where `replicas` is not set";
         Known::new(1, Origin::assumed(why))
     }
 }

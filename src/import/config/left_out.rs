@@ -148,9 +148,7 @@ impl Files {
 }
 
 fn malformed(key: &str, value: &str) -> String {
-    format!(
-        "`{value}` is no number or time that `{key}` can have: it is left out, and the default holds"
-    )
+    format!("`{value}` is not a valid value for `{key}`: the default is used")
 }
 
 /// Notes all of them, by file.
@@ -167,7 +165,7 @@ pub(super) fn note_all(system: &mut System) {
     }
     for (file, keys) in files.iter() {
         let text = format!(
-            "without a counterpart in a model or without effect, so left out (line): {}",
+            "left out as unsupported or without effect (line): {}",
             keys.join(", ")
         );
         system.note(&**file, text);

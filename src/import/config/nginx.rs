@@ -282,7 +282,7 @@ impl Reader<'_> {
                 .filter(|node| node.text().is_some_and(|text| text.starts_with(limit)))
             {
                 let text = format!(
-                    "`{}` holds for each client address: see `rate_limit` with `keys` in docs/model.md; it is left out",
+                    "`{}` applies per client address: see `rate_limit` with `keys` in docs/model.md; it is left out",
                     limit.trim()
                 );
                 system.note(self.files.place(self.file, node), text);

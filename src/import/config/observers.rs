@@ -138,13 +138,12 @@ pub(crate) fn role(image: &str) -> Option<&'static str> {
     let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
     if has(&BROKERS) {
         return Some(
-            "is a message broker: calls to it are messages, for which a model has `queues`. Who sends and who takes \
-             them is in the code or in traces",
+            "is a message broker: calls to it are messages, for which a model has `queues`. Import traces to find \
+             producers and consumers",
         );
     }
-    has(&["redis", "valkey"]).then_some(
-        "is a cache, a store or a queue: which of them is in the code. Here, each use of it is a call",
-    )
+    has(&["redis", "valkey"])
+        .then_some("may be a cache, a store or a queue: the model treats each use as a call")
 }
 
 /// Whether others ask this service when they start, and not for each request: a registry, or a server of settings.

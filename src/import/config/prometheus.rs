@@ -40,13 +40,13 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let result = document.at("data.result");
     let is_moment = document.at("data.resultType").text() != Some("matrix");
     if is_moment {
-        let text =
-            "holds one moment: ask for a range (`query_range`), so that the load has a course";
+        let text = "is an instant query: use `query_range` to get the load over time";
         system.note(files.place(file, result), text);
     }
     let query = document.get("query").text().unwrap_or_default();
     if document.get("start").is_there() {
-        let text = "`start` and `end` are none of Prometheus' keys: the times of the values count";
+        let text =
+            "`start` and `end` are not Prometheus keys: the timestamps of the values are used";
         system.note(files.place(file, document.get("start")), text);
     }
     let mut others = 0;
@@ -91,8 +91,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 .entry = true;
         }
         if name.ends_with("_total") || name.ends_with("_count") {
-            let text =
-                "counts all requests since the start: the model has the increase in each second";
+            let text = "is a counter: the model uses its increase per second";
             system.note(files.place(file, series), text);
             points = increases(&points);
         }
@@ -121,7 +120,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     }
     if others > 0 {
         let text = format!(
-            "{others} series are no rates of requests, as far as their labels tell: nothing for a model"
+            "{others} series do not look like request rates by their labels, and are left out"
         );
         system.note(files.place(file, result), text);
     }
@@ -210,7 +209,7 @@ pub(crate) fn apply(system: &mut System) {
             let about = service.unwrap_or_else(|| "rates".into());
             system.note(
                 about,
-                "has a recorded rate, and no workload: its callers decide how often it is asked",
+                "has a recorded rate, and no workload: its callers decide how often it is called",
             );
             continue;
         }

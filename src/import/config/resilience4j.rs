@@ -35,7 +35,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         None => match files.owner(file, document, system) {
             Some(owner) => owner,
             None => {
-                let text = "no file says whose settings these are: they are left out";
+                let text = "no file says which service these settings belong to: they are left out";
                 system.note(files.place(file, document), text);
                 return;
             }
@@ -70,7 +70,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             Some(service) => service,
             None => {
                 let text = format!(
-                    "what is called under the name `{name}` stands in the code: a service of this name stands for it"
+                    "the target of `{name}` is unknown: a service of this name is a placeholder"
                 );
                 system.note(files.place(file, resilience), text);
                 crate::names::service(name)
@@ -79,7 +79,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         let layers = reader.layers(name);
         if layers.len() > 1 {
             let text = format!(
-                "all modules that have an instance `{name}` are taken to be used, in the order of Resilience4j's annotations, with the plain bulkhead in place of one with a thread pool: the code says which are"
+                "all modules that have an instance `{name}` are assumed to apply, in the order of Resilience4j's \
+                 annotations, with the plain bulkhead in place of one with a thread pool; check this against the code"
             );
             system.note(files.place(file, resilience), text);
         }
@@ -377,7 +378,7 @@ impl Reader<'_> {
             for (_, settings) in groups.into_iter().flat_map(Node::entries) {
                 let ignored = get(settings, "ignoreExceptions");
                 if ignored.is_there() {
-                    let text = "`ignoreExceptions`: such a failure counts nowhere. In the model, all of them count";
+                    let text = "`ignoreExceptions`: not supported; the model counts all failures";
                     system.note(self.files.place(self.file, ignored), text);
                 }
             }

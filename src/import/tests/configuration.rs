@@ -189,7 +189,7 @@ spec:
     }
     assert!(!model.contains("9s"), "{model}");
     assert!(
-        notes.contains("holds for some requests only (`beta`)"),
+        notes.contains("applies to some requests only (`beta`)"),
         "{notes}"
     );
 }
@@ -217,10 +217,7 @@ spec: {http: [{route: [{destination: {host: stock, subset: old}}], mirror: {host
 ";
     let (model, notes) = imported(&[("k8s.yaml", &manifests), ("istio.yaml", rules)]);
     assert!(model.contains("balancer: {weighted: [100, 0]}"), "{model}");
-    assert!(
-        notes.contains("the load of the copies is left out"),
-        "{notes}"
-    );
+    assert!(notes.contains("the mirrored load is left out"), "{notes}");
 }
 
 #[test]
@@ -384,9 +381,7 @@ spring:
     assert!(model.contains("timeout: 700ms"), "{model}");
     // 800 ms and 1.6 s.
     assert!(
-        notes.contains(
-            "3 attempts may last 2.4s with their pauses, and the call with all of them has 1s"
-        ),
+        notes.contains("3 attempts may last 2.4s with back-off, but the overall timeout is 1s"),
         "{notes}"
     );
     let handler = r#"{"StockClient": {"Retry": {"MaxRetryAttempts": 1}, "TotalRequestTimeout": {"Timeout": "00:00:05"}}}"#;
@@ -472,10 +467,7 @@ fn rates_are_sums_of_series_and_increases_of_counters() {
         model.contains("rate: [{at: 0s, rate: 11/s}, {at: 60s, rate: 11/s}]"),
         "{model}"
     );
-    assert!(
-        notes.contains("counts all requests since the start"),
-        "{notes}"
-    );
+    assert!(notes.contains("is a counter"), "{notes}");
 }
 
 #[test]
@@ -492,7 +484,7 @@ fn rates_alone_give_the_services_that_have_them() {
     ] {
         assert!(model.contains(line), "{line} is missing:\n{model}");
     }
-    assert!(notes.contains("holds one moment"), "{notes}");
+    assert!(notes.contains("is an instant query"), "{notes}");
 }
 
 #[test]
@@ -512,9 +504,9 @@ fn tables_of_grafana_are_the_load() {
 
 #[test]
 fn what_is_no_system_is_refused_with_the_reason() {
-    assert!(refused(&[("notes.yaml", "a: 1\n")]).contains("nothing in it is known"));
+    assert!(refused(&[("notes.yaml", "a: 1\n")]).contains("nothing in it is recognised"));
     let cpu = r#"{"data": {"resultType": "matrix", "result": [{"metric": {"pod": "a"}, "values": [[1, "0"], [2, "1"]]}]}}"#;
-    assert!(refused(&[("cpu.json", cpu)]).contains("no rates of requests"));
+    assert!(refused(&[("cpu.json", cpu)]).contains("do not look like request rates"));
 }
 
 #[test]
@@ -534,12 +526,12 @@ fn guesses_and_defaults_are_listed() {
     ];
     let (_, notes) = imported(&files);
     for note in [
-        "no file describes `pay.example.com`: it is taken for a third party's service",
-        "a pool of connections bounds the calls to db at the same time: 7 from each instance",
-        "web: no `replicas` are written: one instance runs",
+        "no file describes `pay.example.com`: it is treated as a third-party service",
+        "a connection pool limits concurrent calls to db: 7 from each instance",
+        "web: `replicas` is not set: the model uses one instance",
         "ConfigMap settings: `REDIS_ADDR` is empty",
         "application.yml:2: has no unit: such times are milliseconds",
-        "`timeout: 15s`: not written: Envoy's default",
+        "`timeout: 15s`: not set: Envoy's default",
     ] {
         assert!(notes.contains(note), "{note} is missing:\n{notes}");
     }

@@ -58,7 +58,7 @@ services:
     assert_eq!(model.matches("target: ").count(), 1, "{model}");
     has(&model, &["{call: stock.request}", "target: shop.request"]);
     assert!(
-        notes.contains("discovery-server: others ask them when they start"),
+        notes.contains("discovery-server: are called at startup"),
         "{notes}"
     );
 }
@@ -207,7 +207,7 @@ fn templates_of_helm_are_refused_with_what_to_do() {
         "apiVersion: apps/v1\nkind: Deployment\nspec:\n  replicas: {{ .Values.count }}\n";
     let message = refused(&[("web.yaml", template)]);
     assert!(
-        message.starts_with("web.yaml:4: this is a template of Helm"),
+        message.starts_with("web.yaml:4: this is a Helm template"),
         "{message}"
     );
     assert!(message.contains("helm template"), "{message}");

@@ -227,7 +227,8 @@ static_resources:
 fn settings_without_a_counterpart_are_told() {
     let nginx = "http {\n keepalive_timeout 65;\n server {\n  location / {\n   proxy_connect_timeout 3s;\n   proxy_pass http://a;\n  }\n }\n}";
     let (_, notes) = imported(&[("nginx.conf", nginx)]);
-    let told = "nginx.conf: without a counterpart in a model or without effect, so left out (line): `keepalive_timeout` (2), `proxy_connect_timeout` (5)";
+    let told = "nginx.conf: left out as unsupported or without effect (line): `keepalive_timeout` (2), \
+                `proxy_connect_timeout` (5)";
     assert!(notes.contains(told), "{notes}");
     let compose = "
 services:
@@ -272,7 +273,7 @@ fn a_proxy_asks_for_rate_limits_before_it_passes_requests_on() {
         &[
             "{call: limits.request, policy: to-limits}\n        - {call: app.request",
             "- fallback: {}",
-            "timeout: 20ms  # assumed: not written: Envoy's default",
+            "timeout: 20ms  # assumed: not set: Envoy's default",
         ],
     );
 }
@@ -339,10 +340,7 @@ services:
     let (model, notes) = imported(&[("compose.yaml", compose)]);
     assert_eq!(services(&model), ["edge", "first"], "{model}");
     has(&model, &["instances: 2"]);
-    assert!(
-        notes.contains("debug: start with a profile only"),
-        "{notes}"
-    );
+    assert!(notes.contains("debug: need a profile"), "{notes}");
 }
 
 #[test]

@@ -153,7 +153,7 @@ static_resources:
         !model.contains("_HOST") && !model.contains("jaeger"),
         "{model}"
     );
-    assert!(notes.contains("observes the system"), "{notes}");
+    assert!(notes.contains("is monitoring"), "{notes}");
 }
 
 #[test]
@@ -196,7 +196,7 @@ metadata: {name: x}
         "{model}"
     );
     assert!(
-        notes.contains("1 Waterfall: are of kinds that are not read"),
+        notes.contains("1 Waterfall: are of unsupported kinds"),
         "{notes}"
     );
     assert!(
@@ -258,7 +258,7 @@ fn settings_of_dotnet_for_all_clients_are_for_whom_the_service_calls() {
         model.contains("{call: backend.request, policy: to-backend}"),
         "{model}"
     );
-    assert!(notes.contains("stands in the code"), "{notes}");
+    assert!(notes.contains("is a placeholder"), "{notes}");
     let compose = "services: {shop: {image: shop, depends_on: [stock]}, stock: {image: stock}}";
     let (model, _) = imported(&[
         ("shop/appsettings.json", settings),

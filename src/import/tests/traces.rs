@@ -53,7 +53,10 @@ fn calls_at_the_same_time_are_parallel_and_those_in_a_row_a_loop() {
     assert!(model.contains(handler), "{model}");
     // Each call took 4 ms longer than the work at the callee.
     assert!(model.contains("to: default, latency: 2ms}"), "{model}");
-    assert!(notes.contains("a loop, no retries"), "{notes}");
+    assert!(
+        notes.contains("treated as a loop, not as retries"),
+        "{notes}"
+    );
 }
 
 #[test]
@@ -164,7 +167,7 @@ fn calls_that_a_cpu_limit_stops_give_the_limit() {
     ] {
         assert!(model.contains(line), "{line} is missing:\n{model}");
     }
-    assert!(notes.contains("rates: a CPU limit stops it"), "{notes}");
+    assert!(notes.contains("rates: a CPU limit throttles it"), "{notes}");
     // The same limit in a manifest changes nothing; the times of other services contain what theirs cost.
     let deployment = |name: &str| {
         format!(
@@ -307,7 +310,7 @@ fn what_spans_cannot_tell_is_listed() {
     ];
     let (_, notes) = imported(&[("spans.json", &otlp(1, &spans))]);
     for note in [
-        "spans: are invented by a program",
+        "spans: come from a trace generator",
         "telemetrygen: `async mail` seems to be work in the background",
         "stock: have spans that are named after a host and a port",
         "spans: 4 begin at a whole millisecond",

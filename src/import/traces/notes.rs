@@ -17,8 +17,8 @@ pub(super) fn add(steps: &Steps<'_>, names: &Names, system: &mut System) {
     if facts.roots < FEW {
         system.note(
             "times",
-            "the traces hold a few requests: their times are samples, no distributions, and calls that look as if they \
-             follow each other may be made at the same time",
+            "the traces contain only a few requests: too few for distributions, and calls that look sequential may be \
+             parallel",
         );
     }
     let mut silent: Table<&str, ()> = Table::default();
@@ -30,17 +30,17 @@ pub(super) fn add(steps: &Steps<'_>, names: &Names, system: &mut System) {
         let names: Vec<&str> = silent.iter().map(|(name, ())| *name).collect();
         system.note(
             names.join(", "),
-            "recorded by callers only: the time of a call, less the usual way there and back, is taken for work",
+            "recorded by callers only: the time of a call, less the usual round trip, is treated as work",
         );
     }
     if unknown {
-        system.note("outside", "stands for callees that no span names");
+        system.note("outside", "is a placeholder for callees that no span names");
     }
     let nameless = |endpoint: &Endpoint| !endpoint.silent && !endpoint.service.is_some();
     if requests.endpoints.iter().any(nameless) {
         system.note(
             "outside",
-            "stands for services whose spans do not name them",
+            "is a placeholder for services whose spans do not name them",
         );
     }
     spans(requests, system);
@@ -59,7 +59,7 @@ pub(super) fn add(steps: &Steps<'_>, names: &Names, system: &mut System) {
     if facts.usual_way > LONG_NS {
         let longest = facts.ways.iter().flat_map(|(_, ways)| ways).max();
         let text = format!(
-            "callers waited {} longer than the callees worked, and up to {}: it is taken for the way there and back",
+            "callers waited {} longer than the callees worked, and up to {}: it is treated as the network round trip",
             duration(facts.usual_way as f64),
             duration(longest.copied().unwrap_or(0) as f64)
         );
@@ -67,8 +67,8 @@ pub(super) fn add(steps: &Steps<'_>, names: &Names, system: &mut System) {
     }
     for service in &requests.clients {
         if services.get(service).is_none() && service.is_some() {
-            let text = "only calls others: it is taken for the client side of the service whose request that was. \
-                        See whether both are the same process";
+            let text = "only calls others: it is treated as the client side of the service that handled the request. \
+                        Check whether both are the same process";
             system.note(names.text(*service), text);
         }
     }
@@ -90,8 +90,8 @@ fn spans(requests: &Requests, system: &mut System) {
     for (count, what) in [
         (
             odd.later,
-            "requests came after the call that they name had ended, as when a browser follows a redirect: they are taken \
-             for requests from outside",
+            "requests came after the call that they name had ended, as when a browser follows a redirect: they are \
+             treated as requests from outside",
         ),
         (
             odd.open,
@@ -99,7 +99,7 @@ fn spans(requests: &Requests, system: &mut System) {
         ),
         (
             odd.orphans,
-            "name a parent that is not in the file: they are parts of requests, and no requests of their own",
+            "name a parent that is not in the file: they are fragments, and do not count as requests",
         ),
         (
             odd.early,
@@ -111,7 +111,7 @@ fn spans(requests: &Requests, system: &mut System) {
         ),
         (
             coarse,
-            "begin at a whole millisecond: their times are that exact, and no more",
+            "begin at a whole millisecond: their times have only millisecond precision",
         ),
     ] {
         if count > 0 {
@@ -119,7 +119,7 @@ fn spans(requests: &Requests, system: &mut System) {
         }
     }
     if odd.invented {
-        let text = "are invented by a program that tests collectors: they show who calls whom, and no real times";
+        let text = "come from a trace generator: they show the call graph, but no real times";
         system.note("spans", text);
     }
 }
@@ -157,7 +157,7 @@ fn messages(
         for id in consumers {
             let service = requests.endpoints[*id as usize].service;
             if facts.sends.has(&(service, *queue)) {
-                let text = "is sent messages that it has published itself: see that they do not go in a circle";
+                let text = "consumes its own messages: check that they do not loop forever";
                 system.note(&services[&service], text);
             }
             let (failed, all) = (
@@ -166,7 +166,7 @@ fn messages(
             );
             if failed > 0 {
                 let text = format!(
-                    "fails {failed} of {all} messages; whether they come again is not in the traces"
+                    "fails {failed} of {all} messages; the traces do not show redeliveries"
                 );
                 system.note(&services[&service], text);
             }
@@ -199,7 +199,7 @@ fn loops(requests: &Requests, services: &Table<Name, String>, system: &mut Syste
     }
     for ((from, to), times) in loops.iter() {
         let text = format!(
-            "calls {} up to {times} times in a row without a failure: a loop, no retries",
+            "calls {} up to {times} times in a row without a failure: treated as a loop, not as retries",
             services[to]
         );
         system.note(&services[from], text);
@@ -213,9 +213,8 @@ fn stopped(steps: &Steps<'_>, system: &mut System) {
         let long = ways.iter().filter(|way| STOPPED.contains(way)).count();
         if calls >= FEW && long * 20 > calls && !steps.quotas.has(to) {
             let text = format!(
-                "{long} of {calls} calls to {} took 60 to 300 ms longer than the work there. That is what a CPU limit \
-                 does, whose period is 100 ms, or a lost packet, which is sent again after 200 ms; the model has it as \
-                 latency",
+                "{long} of {calls} calls to {} took 60 to 300 ms longer than the work there. Likely causes are CPU \
+                 throttling (100 ms periods) or retransmitted packets (200 ms); the model treats it as latency",
                 steps.services[to]
             );
             system.note(&steps.services[from], text);

@@ -274,8 +274,8 @@ fn within_limits<E: serde::de::Error>(spans: &Spans) -> Result<(), E> {
     }
     if spans.names.len() > MOST_NAMES {
         return Err(E::custom(format_args!(
-            "there are more than {MOST_NAMES} names of services, instances and operations: the names of operations \
-             seem to have identifiers in them, which belong into attributes"
+            "there are more than {MOST_NAMES} names of services, instances and operations: the names of operations seem \
+             to have identifiers in them, which belong in attributes"
         )));
     }
     Ok(())

@@ -47,7 +47,7 @@ impl<'de> Deserialize<'de> for Id {
         let text = Simple::deserialize(source)?.text().unwrap_or_default();
         Self::of(&text).ok_or_else(|| {
             serde::de::Error::custom(format_args!(
-                "`{text}` is no identifier of a span or a trace: neither hexadecimal nor base64"
+                "`{text}` is not a span or trace ID: neither hexadecimal nor base64"
             ))
         })
     }
@@ -104,7 +104,7 @@ impl<'de> Visitor<'de> for SimpleVisitor {
     type Value = Simple;
 
     fn expecting(&self, f: &mut Formatter<'_>) -> Formatted {
-        f.write_str("a text, a number or a truth value")
+        f.write_str("a text, a number or a boolean")
     }
 
     fn visit_str<E>(self, text: &str) -> Result<Simple, E> {

@@ -39,14 +39,13 @@ pub(crate) fn add(requests: &Requests, names: &Names, asked: LoadOptions, system
         names: UsedNames::default(),
     };
     if asked.rate.is_none() {
-        let text = "traces are mostly samples, or cut off: how many requests come is a guess until `--rate` or metrics \
-                    say it";
+        let text = "traces are often sampled or truncated: the request rate is a guess without `--rate` or metrics";
         system.note("rates", text);
     }
     for (name, called) in services.iter() {
         let text = names.text(*name);
         if text.starts_with(&**called) && text[called.len()..].starts_with('.') {
-            let why = "the namespace or domain behind the name of the service is left out";
+            let why = "the namespace or domain after the name of the service is left out";
             system.note(text, why);
         }
     }
@@ -95,8 +94,7 @@ fn add_endpoints(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut 
         let place = id as usize;
         let service = service_of(id);
         if makes_load(id) {
-            let text =
-                "makes the load and is no part of the system: what it calls has a workload each";
+            let text = "is a load generator: each endpoint that it calls gets a workload";
             system.note(service, text);
             continue;
         }
@@ -191,7 +189,8 @@ fn limits(steps: &Steps<'_>, system: &mut System) {
         let name = &steps.services[service];
         system.service(name).cores = Some(cores);
         let text = format!(
-            "a CPU limit stops it: its callers wait as with {} cores, and {} of work for each request outside of its span",
+            "a CPU limit throttles it: its callers wait as with {} cores, and {} of work for each request outside of \
+             its span",
             digits(quota.cores),
             duration(quota.around as f64)
         );
@@ -263,7 +262,8 @@ fn add_queues(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut Sys
             });
         }
         workloads.add(PUBLISHER, name, *messages as f64, system);
-        let text = format!("no span shows who publishes: the service `{PUBLISHER}` does");
+        let text =
+            format!("no span shows the producer: the service `{PUBLISHER}` is a placeholder");
         system.note(name, text);
     }
 }

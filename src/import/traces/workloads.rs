@@ -74,7 +74,7 @@ impl Workloads<'_> {
             ),
             None => Known::new(
                 Rate::Constant(10.0),
-                Origin::assumed("one request says nothing of the rate: see --rate"),
+                Origin::assumed("a single request gives no rate: see --rate"),
             ),
         };
         let name = match self.names.has(endpoint) {

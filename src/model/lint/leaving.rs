@@ -14,8 +14,8 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let pre_stop = service.shutdown.pre_stop;
         if pre_stop < time && stops(graph.model, id) {
             let message = format!(
-                "an instance that is to stop refuses requests after `pre_stop: {pre_stop}`, but callers may need \
-                 {time} to learn of it: requests fail"
+                "a stopping instance refuses requests after `pre_stop: {pre_stop}`, but callers may need {time} to \
+                 learn of it: requests fail"
             );
             let path = format!("services.{}.discovery", service.name);
             let help = format!("set `shutdown: {{pre_stop: {time}}}` or more");

@@ -101,8 +101,7 @@ pub(super) fn beyond_quota(
             let work = answers.of[endpoint].work;
             if work > allowed * (1.0 + 1e-9) {
                 let message = format!(
-                    "`{}` computes for {}, but the quota allows only {} in each {}: every such request stands still \
-                     in between",
+                    "`{}` computes for {}, but the quota allows only {} in each {}: every such request is throttled",
                     graph.name(endpoint),
                     span(work),
                     span(allowed),
@@ -130,7 +129,7 @@ pub(super) fn past_the_peak(graph: &Graph<'_>, answers: &Answers, out: &mut Warn
         if only_computes && f64::from(service.workers) >= peak + 1.0 {
             let path = format!("services.{}.contention", service.name);
             let message = format!(
-                "`{}` gets most done with {peak:.0} requests at a time, and has {} workers",
+                "`{}` reaches its peak throughput with {peak:.0} requests at a time, and has {} workers",
                 service.name, service.workers
             );
             out.warn(&rules::PAST_THE_PEAK, &path, message, None);

@@ -40,7 +40,7 @@ rules! {
         "A service has more load than capacity: its utilization would be above 1, and its queue grows",
         "add instances or workers, use `threading: async` if requests mostly wait, reduce the work, or limit the load";
     BEYOND_QUOTA:
-        "A request computes for longer than the CPU quota allows in one period, so it always stands still in between",
+        "A request computes for longer than the CPU quota allows in one period, so it is always throttled",
         "raise `cores`, use a longer `period`, or reduce the work";
     PAST_THE_PEAK:
         "A service has more workers than its `contention` allows for: when all are busy, it serves less than with fewer",

@@ -27,7 +27,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let service = &graph.model.services[target.service];
         let name = &service.endpoints[target.endpoint].name;
         let message = match called[endpoint] {
-            true => "no workload reaches this endpoint: it is only called in a circle",
+            true => "no workload reaches this endpoint: it is only called from a cycle",
             false => "nothing calls this endpoint",
         };
         let path = format!("services.{}.endpoints.{name}", service.name);

@@ -47,7 +47,7 @@ fn help_is_a_sentence() {
     expect("replicas", "use `instances`: the number of things");
     expect(
         "startup_ms",
-        "use `startup`, with the unit behind the number, such as `5ms`: the number of things",
+        "use `startup`, with the unit after the number, such as `5ms`: the number of things",
     );
     expect(
         "cpu",

@@ -6,7 +6,7 @@ use super::{Counts, Group, Message, Place};
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum Violation {
     /// An event for a message that was never appended, or is settled for the group.
-    #[error("{} is not there for group {}", name(.place), .group.0)]
+    #[error("{} does not exist for group {}", name(.place), .group.0)]
     NotOpen {
         /// The message.
         place: Place,
@@ -32,7 +32,7 @@ pub enum Violation {
         group: Group,
     },
     /// A message became a dead letter before it was delivered as often as allowed.
-    #[error("{} died for group {} before its last delivery", name(.place), .group.0)]
+    #[error("{} was dead-lettered for group {} before its last delivery", name(.place), .group.0)]
     DiedEarly {
         /// The message.
         place: Place,
@@ -48,7 +48,7 @@ pub enum Violation {
         group: Group,
     },
     /// A message was dropped by a broker that never drops messages.
-    #[error("{} was dropped where none may be", name(.place))]
+    #[error("{} was dropped by a queue that must not drop", name(.place))]
     DroppedUnasked {
         /// The message.
         place: Place,
@@ -68,7 +68,7 @@ pub enum Violation {
         place: Place,
     },
     /// A message was accepted, and lost.
-    #[error("{} was promised to be kept and is lost for group {}", name(.place), .group.0)]
+    #[error("{} was confirmed but is lost for group {}", name(.place), .group.0)]
     Lost {
         /// The message.
         place: Place,
@@ -76,7 +76,7 @@ pub enum Violation {
         group: Group,
     },
     /// The broker stores a message that is settled, or was never appended.
-    #[error("{} is kept for group {} though it is over", name(.place), .group.0)]
+    #[error("{} is kept for group {} although it is finished", name(.place), .group.0)]
     Ghost {
         /// The message.
         place: Place,

@@ -29,7 +29,7 @@ impl foca::Identity for Identity {
 
 /// The bytes are no message of this codec, or there is no room for one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("not a message of gossip, or no room for one")]
+#[error("invalid gossip message, or buffer too small")]
 pub(super) struct Unreadable;
 
 /// The codec.

@@ -17,7 +17,7 @@ pub enum Violation {
         second: Node,
     },
     /// Two replicas reported different entries with the same index.
-    #[error("{node} was told another entry {index} than those before")]
+    #[error("{node} committed a different entry {index} than other replicas")]
     Disagreement {
         /// The index; for forgotten entries, the last of them.
         index: u64,
@@ -25,7 +25,7 @@ pub enum Violation {
         node: Node,
     },
     /// An acknowledged entry was replaced by another one.
-    #[error("{entry} was acknowledged as number {index}, which at {node} is another")]
+    #[error("{entry} was acknowledged as number {index}, but {node} has a different entry there")]
     AcknowledgedLost {
         /// The acknowledged entry.
         entry: Entry,
@@ -35,7 +35,7 @@ pub enum Violation {
         node: Node,
     },
     /// A replica skipped an entry, or reported one again without a crash.
-    #[error("{node} was told entry {index}; {due} was due")]
+    #[error("{node} committed entry {index}; expected {due}")]
     OutOfOrder {
         /// The replica.
         node: Node,
@@ -70,7 +70,7 @@ pub enum Violation {
     },
     /// A leader answered a read on its own, and missed entries that were acknowledged before the read began.
     #[error(
-        "{node} answered a read alone with {knew} entries; {acknowledged} were acknowledged before"
+        "{node} answered a read locally with {knew} entries; {acknowledged} were acknowledged before"
     )]
     LeaderReadMissed {
         /// The leader.

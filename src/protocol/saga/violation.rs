@@ -36,7 +36,7 @@ pub enum Violation {
     #[error("{0} was begun before the one before it")]
     DoneOutOfOrder(StepId),
     /// The decision on the saga was reversed.
-    #[error("{0} was decided, and later otherwise")]
+    #[error("{0} was decided twice, differently")]
     Reversal(Txn),
     /// A step was requested before the first record of the saga was stable.
     #[error("{0} was begun before the saga's record was stable")]
@@ -45,6 +45,6 @@ pub enum Violation {
     #[error("{0} committed before the commit record was stable")]
     CommitBeforeLog(Txn),
     /// A participant answered before the record of its answer was stable.
-    #[error("{0} was answered for before its record was stable")]
+    #[error("{0} was answered before its record was stable")]
     AnswerBeforeLog(StepId),
 }

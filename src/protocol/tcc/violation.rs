@@ -21,13 +21,13 @@ pub enum Violation {
     #[error("{0}: {1} has reserved for it after its end")]
     Hanging(Txn, Site),
     /// The decision on the transaction was reversed.
-    #[error("{0} was decided, and later otherwise")]
+    #[error("{0} was decided twice, differently")]
     Reversal(Txn),
     /// The reported ending contradicts the participants.
-    #[error("{0} was reported to end otherwise than it has ended")]
+    #[error("{0} was reported with the wrong outcome")]
     WrongEnding(Txn),
     /// The decision to confirm was reported before its record was stable.
-    #[error("{0}: {1} told the decision before it was stable")]
+    #[error("{0}: {1} sent the decision before it was stable")]
     ConfirmBeforeLog(Txn, Site),
     /// A participant answered before the record of its answer was stable.
     #[error("{0}: {1} answered before its record was stable")]

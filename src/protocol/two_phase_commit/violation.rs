@@ -16,7 +16,7 @@ pub enum Violation {
         aborted: Site,
     },
     /// AC2: a site reversed its decision.
-    #[error("{txn}: {site} decided to {first}, and later otherwise")]
+    #[error("{txn}: {site} decided to {first}, and later changed its decision")]
     Reversal {
         /// The transaction.
         txn: Txn,
@@ -26,7 +26,7 @@ pub enum Violation {
         first: Outcome,
     },
     /// AC3: a commit, although a participant had no stable prepared record and did not only read.
-    #[error("{txn}: committed, but {participant} is not bound by a yes")]
+    #[error("{txn}: committed, but {participant} has not voted yes")]
     CommitWithoutVote {
         /// The transaction.
         txn: Txn,

@@ -119,16 +119,13 @@ pub(crate) fn said(record: &Capacity, case: &Case) -> Vec<(Ink, String)> {
                 least.map_or_else(String::new, |least| format!(", {} included", load(least)));
             (
                 Ink::Bad,
-                format!("none: no load that was tried meets the objectives for sure{least}"),
+                format!("none: no tested load clearly meets the objectives{least}"),
             )
         }
     });
     if !case.limits.is_empty() {
         let limits: Vec<String> = case.limits.iter().map(|goal| words(record, goal)).collect();
-        said.push((
-            Ink::Plain,
-            format!("missed above it: {}", limits.join(", ")),
-        ));
+        said.push((Ink::Plain, format!("limited by: {}", limits.join(", "))));
     }
     if let (Outcome::Found, Some(low)) = (case.outcome, case.low)
         && let Some(share) = degraded_at(case, low)
@@ -144,7 +141,10 @@ pub(crate) fn said(record: &Capacity, case: &Case) -> Vec<(Ink, String)> {
     said.extend(fills.map(|one| (Ink::Plain, fills_up(one))));
     said.extend(reasons(case).into_iter().map(|text| (Ink::Plain, text)));
     if let Some(span) = case.left {
-        said.push((Ink::Plain, format!("{} of the load is left", shares(span))));
+        said.push((
+            Ink::Plain,
+            format!("{} of the capacity remains", shares(span)),
+        ));
     }
     if let Some(span) = case.headroom {
         let text = format!(
@@ -181,19 +181,19 @@ fn fills_up(one: &Bottleneck) -> String {
     };
     let busy = percent(one.busy);
     if let Some(call) = &one.call {
-        return format!("the connections of `{call}` fill up there: {busy} are in use");
+        return format!("the connections of `{call}` are the bottleneck: {busy} are in use");
     }
     let text = match one.waiting {
         waiting if waiting >= 1.0 && one.busy < 0.5 => format!(
-            "`{}` has no free {what} there: {busy} compute, the others wait for answers",
+            "`{}` runs out of {what}: {busy} compute, the others wait for answers",
             one.service
         ),
         _ if one.busy >= FULL || one.is_full => format!(
-            "`{}` fills up there: {busy} of its {what} are busy",
+            "`{}` is the bottleneck: {busy} of its {what} are busy",
             one.service
         ),
         _ => format!(
-            "no service is full there: `{}` is the busiest, with {busy} of its {what}",
+            "no service is saturated: `{}` is the busiest, with {busy} of its {what}",
             one.service
         ),
     };
@@ -231,8 +231,7 @@ fn reasons(case: &Case) -> Vec<String> {
         .collect();
     if !unaware.is_empty() {
         reasons.push(format!(
-            "callers send to instances of {} that are down until they find out, if `discovery` or \
-             `outlier_ejection` ever tells them",
+            "callers send to instances of {} that are down until `discovery` or `outlier_ejection` removes them",
             names(&unaware)
         ));
     }
@@ -438,14 +437,14 @@ fn method(record: &Capacity, style: &Style, out: &mut String) {
         .map(|one| u64::from(one.replications))
         .sum();
     let text = format!(
-        "{runs} replications of {} simulated time, all loads with the same draws · seed {}",
+        "{runs} replications of {} simulated time, all loads with the same random numbers · seed {}",
         crate::units::seconds(record.simulated_s),
         record.seed
     );
     style.lines(&text, Ink::Plain, 2, out);
     let text = format!(
-        "with {} each capacity lies between the two loads that are named: objectives are met for \
-         sure at the lower and missed for sure at the higher one; ± are 95 % intervals of single figures",
+        "with {} confidence, the objectives are met at the lower end of each capacity's interval and missed at the \
+         upper end; ± are 95 % intervals of single figures",
         percent(record.confidence)
     );
     style.lines(&text, Ink::Faint, 2, out);

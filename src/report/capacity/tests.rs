@@ -120,11 +120,11 @@ fn the_page_says_what_was_found() {
     let page = capacity_page(&record(), &Style::default());
     for says in [
         "Capacity of mm1 for users\n  ✓ 69.3/s (between 68.2/s and 70.1/s)\n",
-        "missed above it: p99 ≤ 150 ms",
-        "`server` fills up there: 70 % of its workers are busy",
+        "limited by: p99 ≤ 150 ms",
+        "`server` is the bottleneck: 70 % of its workers are busy",
         "2.31 times the model's own load of 30/s",
         "Without node:a-1\n  ✓ 34.65/s",
-        "50 % (49 % to 51 %) of the load is left",
+        "50 % (49 % to 51 %) of the capacity remains",
         "knee at 50/s (between 49/s and 51/s)",
         "· unclear",
         "! at 10/s: the warm-up",
@@ -207,7 +207,7 @@ fn nothing_found_is_said_in_words() {
     case.lost = vec!["db".into()];
     case.unaware = vec!["db".into(), "web".into()];
     let page = capacity_page(&none, &Style::default());
-    assert!(page.contains("✗ none: no load that was tried"), "{page}");
+    assert!(page.contains("✗ none: no tested load"), "{page}");
     assert!(page.contains("no instance of `db` is left"), "{page}");
     // Both are reasons, and only the second may be the one that counts.
     assert!(

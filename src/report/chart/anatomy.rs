@@ -38,7 +38,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
         title: title.to_owned(),
         about: per_window("", record)
             + if wasted {
-                " · dark: work for callers who had given up"
+                " · dark: work for callers that had given up"
             } else {
                 ""
             },

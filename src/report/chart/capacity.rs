@@ -32,7 +32,7 @@ pub(crate) fn pictures(record: &Capacity) -> Vec<Picture> {
         name,
         of: None,
         title: plot.title.clone(),
-        about: format!("{what} · ribbons: 95 % intervals · shaded: where the capacity lies"),
+        about: format!("{what} · ribbons: 95 % intervals · shaded: interval of the capacity"),
         source: record.model.clone(),
         body: Body::Column(vec![plot]),
     });
@@ -112,7 +112,7 @@ fn colored(record: &Capacity) -> impl Iterator<Item = (&Case, Ink)> {
 /// `as it is`, `without node:a-1`.
 fn name(case: &Case) -> String {
     match case.without.as_str() {
-        "" => "as it is".to_owned(),
+        "" => "full system".to_owned(),
         lost => format!("without {lost}"),
     }
 }

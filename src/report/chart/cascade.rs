@@ -29,7 +29,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let order = |row: &&Row<'_>| (row.spans[0].0, usize::MAX - graph.parts[row.part].depth);
     let first = rows.iter().min_by_key(order)?;
     let title = match rows.len() {
-        1 => format!("How the failure of {} went", first.name),
+        1 => format!("Failure of {} over time", first.name),
         _ => format!("How failures spread: {} first", first.name),
     };
     let series = &record.series;

@@ -17,7 +17,7 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
     };
     let what = match record.family {
         0 | 1 => "difference and its 95 % interval".to_owned(),
-        n => format!("differences with intervals that all hold together with 95 % ({n} of them)"),
+        n => format!("differences with simultaneous 95 % intervals ({n} of them)"),
     };
     let mut metrics: Vec<&str> = Vec::new();
     for difference in &record.differences {
@@ -49,7 +49,7 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         name: "differences",
         of: None,
         title,
-        about: format!("{what} · green: better, orange: worse{doubtful}, hollow: may be chance"),
+        about: format!("{what} · green: better, orange: worse{doubtful}, hollow: not significant"),
         source: String::new(),
         body: Body::Intervals(Intervals {
             rows: rest.iter().map(|name| (*name).to_owned()).collect(),

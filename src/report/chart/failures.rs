@@ -28,7 +28,7 @@ pub(crate) fn plot(record: &RunRecord, actors: &[Actor<'_>]) -> Option<Plot> {
     let y = y.named("failures per second");
     let title = format!("Failures {}", of_whom(actors));
     Some(Plot {
-        about: per_window("by kind, with each kind's share of all,", record),
+        about: per_window("by kind, with each kind's share of the total,", record),
         ..over_time::plot(&record.series, title, y, curves)
     })
 }

@@ -40,10 +40,10 @@ pub(crate) fn picture(record: &Stability) -> Picture {
         name: "stability",
         of: None,
         title: format!("Time to recover after {trigger}"),
-        about: "full: overloaded without a trigger · upright lines: hidden capacity".to_owned(),
+        about: "full: overloaded without a trigger · vertical lines: hidden capacity".to_owned(),
         source: record.model.clone(),
         body: Body::Maps(Maps {
-            down: "trigger lasts".to_owned(),
+            down: "trigger duration".to_owned(),
             across: format!("load of {}", record.workload),
             rows: triggers.iter().map(|(s, t)| name(record, s, t)).collect(),
             columns: record.loads.iter().map(|rate| load(*rate)).collect(),

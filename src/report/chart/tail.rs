@@ -57,7 +57,7 @@ pub(crate) fn by_percentile(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
     let ranks = std::iter::once(2.0).chain((1..=decades).map(|nines| 10f64.powi(nines)));
     let marks = ranks.map(|rank| (rank, ValueFormat::Quantile.text(rank)));
     let x = Axis::log(ValueFormat::Quantile, 1.0, 10f64.powi(decades))
-        .named("percentile, each nine as wide as the last")
+        .named("percentile, log scale")
         .marked(marks.collect());
     let y = Axis::of_latencies(values(&curves));
     Plot {

@@ -42,7 +42,8 @@ pub fn compare_page(record: &Comparison, style: &Style) -> String {
         style.lines(&format!("! {text}"), Ink::Warning, 0, &mut out);
     }
     if record.precise == Some(false) {
-        let text = "! the interval is wider than asked for after the most replications allowed";
+        let text =
+            "! the interval is still wider than requested at the maximum number of replications";
         style.lines(text, Ink::Bad, 0, &mut out);
     }
     let notes = record.missing.len() + record.warnings.len();
@@ -265,12 +266,12 @@ fn method(record: &Comparison, style: &Style, out: &mut String) {
         0 => "nothing could be tested".to_owned(),
         1 => "one difference was tested, at 95 %; ± is its interval".to_owned(),
         n => format!(
-            "{n} differences were tested: p is adjusted by {} so that with 95 % no verdict is \
-             wrong, and ± are intervals that hold together with 95 % (Bonferroni)",
+            "{n} differences were tested: p is adjusted by {} so that all verdicts hold with 95 % confidence, and ± are \
+             simultaneous 95 % intervals (Bonferroni)",
             record.correction.name(),
         ),
     };
-    let paired = "paired: how many times smaller the pairs make the variance of the difference";
+    let paired = "paired: the factor by which pairing reduces the variance of the difference";
     for text in [sure.as_str(), paired] {
         style.lines(text, Ink::Faint, 2, out);
     }

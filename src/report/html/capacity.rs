@@ -32,14 +32,14 @@ pub(super) fn report(record: &Capacity, about: &About) -> String {
         h3 { (name(case)) }
         (table(record, case, at))
     } };
-    sections.push(Section::new("loads", "Every load", tables));
+    sections.push(Section::new("loads", "All loads", tables));
     sections.extend(about.sources(None));
     page(&title, &head, &sections, &plots)
 }
 
 fn name(case: &Case) -> String {
     match case.without.as_str() {
-        "" => "As it is".to_owned(),
+        "" => "Full system".to_owned(),
         lost => format!("Without {lost}"),
     }
 }
@@ -79,7 +79,8 @@ fn notes(record: &Capacity) -> Markup {
         .iter()
         .any(|case| case.outcome == Outcome::Found);
     html! {
-        @if record.violations > 0 { p.note.bad { (count(record.violations)) " broken invariants of stormglass itself." } }
+        @if record.violations > 0 { p.note.bad { (count(record.violations)) " broken invariants: this is a bug in \
+            stormglass." } }
         @if let Some(stopped) = &record.stopped { p.note { (stopped) "." } }
         @for warning in &record.warnings { p.note { (warning) } }
         @if !record.precise && found {

@@ -81,7 +81,7 @@ fn verdict(
         (true, false) => ("better", "good"),
         (false, true) => ("worse", "bad"),
         (true, true) => ("better in some ways, worse in others", ""),
-        (false, false) => ("no difference that could be told from chance", ""),
+        (false, false) => ("no significant difference", ""),
     };
     html! {
         div.verdict.(class) {
@@ -119,9 +119,10 @@ fn mark(record: &Comparison, d: &Difference) -> Markup {
 
 fn notes(record: &Comparison) -> Markup {
     html! {
-        @if record.violations > 0 { p.note.bad { (count(record.violations)) " broken invariants of stormglass itself." } }
+        @if record.violations > 0 { p.note.bad { (count(record.violations)) " broken invariants: this is a bug in \
+            stormglass." } }
         @if record.precise == Some(false) {
-            p.note.bad { "The interval is wider than asked for after the most replications allowed." }
+            p.note.bad { "The interval is still wider than requested at the maximum number of replications." }
         }
         @for text in &record.missing { p.note { (text) ": not compared" } }
         @for text in &record.warnings { p.note { (text) } }
@@ -140,11 +141,8 @@ fn differences(
         .figures(first.name.as_str(), "the mean over pairs")
         .figures(setting.name.as_str(), "the mean over pairs")
         .figures("difference", "with half of its interval")
-        .figures("p", "adjusted so that with 95 % no verdict is wrong")
-        .figures(
-            "paired",
-            "how many times smaller the pairs make the variance",
-        )
+        .figures("p", "adjusted for multiple comparisons")
+        .figures("paired", "the factor by which pairing reduces the variance")
         .words("verdict");
     for d in of(record, setting) {
         let show = ValueFormat::from(d.unit);
@@ -171,9 +169,9 @@ fn method(record: &Comparison) -> Markup {
                 0 => "Nothing could be tested.",
                 1 => "One difference was tested, at 95 %; ± is its interval.",
                 n => { (n) " differences were tested: p is adjusted by " (record.correction.name())
-                    " so that with 95 % no verdict is wrong, and ± are intervals that hold together with 95 % (Bonferroni)." },
+                    " so that all verdicts hold with 95 % confidence, and ± are simultaneous 95 % intervals (Bonferroni)." },
             }
-            " Paired: how many times smaller the pairs make the variance of the difference."
+            " Paired: the factor by which pairing reduces the variance of the difference."
         }
     }
 }

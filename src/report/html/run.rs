@@ -45,8 +45,8 @@ pub(super) fn report(run: &RunFolder, about: &About) -> String {
     let topology = (!places.is_empty()).then(|| topology::draw(&places, &links));
     add("topology", "Topology", topology);
     if over_time::windows(&record.series) > 0 {
-        let help = "All charts have the same axis of time: read a moment from top to bottom. Drag over a chart to zoom, \
-                    double-click to zoom out, click a name to hide a curve.";
+        let help = "All charts share one time axis. Drag over a chart to zoom, double-click to zoom out, click a name \
+                    to hide a curve.";
         let timelines = timelines.map(|charts| html! { p.about { (help) } (charts) });
         add("anatomy", "Over time", timelines);
         add("tail", "Distribution of latency", tails);

@@ -56,7 +56,7 @@ pub(crate) fn page(title: &str, head: &Markup, sections: &[Section], plots: &Plo
                     }
                 } }
                 footer { "Made by stormglass " (env!("CARGO_PKG_VERSION"))
-                    ". This file is all there is: it asks for nothing over a network." }
+                    ". This file is self-contained and works offline." }
                 script #data type="application/json" { (PreEscaped(plots.data())) }
                 script { (PreEscaped(SCRIPT)) }
             }

@@ -23,21 +23,23 @@ pub(super) fn report(record: &Stability, about: &About) -> String {
     let head = html! {
         (facts(record))
         @for setting in &record.settings { (verdict(record, setting)) }
-        @if record.violations > 0 { p.note.bad { (count(record.violations)) " broken invariants of stormglass itself." } }
+        @if record.violations > 0 { p.note.bad { (count(record.violations)) " broken invariants: this is a bug in \
+            stormglass." } }
         @if let Some(stopped) = &record.stopped { p.note { (stopped) "." } }
         @for warning in &record.warnings { p.note { (warning) } }
     };
     let mut plots = Plots::default();
     let maps = html! {
         (picture::draw([&chart::of_stability(record)], &mut plots))
-        p.about { b { "Never" } ": the failure outlives its trigger until the end of the run." }
-        p.about { "Well: at least " (ValueFormat::Share.text(record.healthy)) " of the requests are answered"
+        p.about { b { "Never" } ": the failure continues after its trigger, until the end of the run." }
+        p.about { "Healthy: at least " (ValueFormat::Share.text(record.healthy)) " of the requests are answered"
             @if let Some(most) = record.slowest_ms { ", half of them within " (ValueFormat::Milliseconds.text(most)) }
-            ". The time to recover runs from the end of the trigger to the last window of " (seconds(record.window_s)) " that is not well." }
+            ". The time to recover runs from the end of the trigger to the last window of " (seconds(record.window_s)) " that \
+                is not healthy." }
     };
     let mut sections = vec![
         Section::new("map", "Map", maps),
-        Section::new("places", "Every place", places(record)),
+        Section::new("places", "All cells", places(record)),
     ];
     sections.extend(about.sources(None));
     page(&title, &head, &sections, &plots)
@@ -47,7 +49,8 @@ fn facts(record: &Stability) -> Markup {
     html! { div.facts {
         span { "model " b { (record.model) } }
         span { "trigger " b { (record.trigger.join(" and ")) } " at " b { (seconds(record.begins_s)) } }
-        span { b { (count(record.replications.into())) } @if record.replications == 1 { " replication of " } @else { " replications of " } b { (seconds(record.simulated_s)) } " for each place" }
+        span { b { (count(record.replications.into())) } @if record.replications == 1 { " replication of " } @else { " replications of " } b { (seconds(record.simulated_s)) } " for \
+            each cell" }
         span { "seed " b { (record.seed) } }
         span { "own load " b { (load(record.own_load)) } }
     } }
@@ -78,7 +81,7 @@ fn places(record: &Stability) -> Markup {
         sheet = sheet.words("setting");
     }
     sheet = sheet
-        .figures("trigger", "how long it lasts")
+        .figures("trigger", "duration of the trigger")
         .figures("load", "requests per second")
         .words("outcome")
         .figures("recovered", "replications")
@@ -86,7 +89,7 @@ fn places(record: &Stability) -> Markup {
         .figures("time to recover", "mean over those that recovered")
         .figures("longest", "")
         .figures("degraded", "share of the answers at the end of the run")
-        .words("tried for");
+        .words("tested for");
     for setting in &record.settings {
         for trigger in &setting.triggers {
             for cell in &trigger.cells {

@@ -35,7 +35,7 @@ pub(super) fn report(sweep: &SweepFolder, about: &About) -> String {
     };
     sections.push(Section::new("figures", "Charts", body));
     let body = cells(outline, record, &chosen);
-    sections.push(Section::new("cells", "Every cell", body));
+    sections.push(Section::new("cells", "All cells", body));
     sections.extend(about.sources(None));
     page(&about.title(&outline.name), &head, &sections, &plots)
 }
@@ -83,7 +83,7 @@ fn objectives(outline: &Outline, record: &SweepRecord) -> Markup {
             div.verdict.(class) {
                 strong { (met) " of " (outline.cells.len()) " cells meet the objectives" }
                 " · " (missed) " miss them"
-                @if unclear > 0 { " · " (unclear) " are too close to say" }
+                @if unclear > 0 { " · " (unclear) " are unclear" }
             }
         }
     }
@@ -102,7 +102,7 @@ fn ranges(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
     };
     html! {
         div.verdict {
-            strong { "What varied with it" }
+            strong { "Effect on the results" }
             ul { @for at in chosen {
                 @let means = (0..outline.cells.len()).filter_map(|cell| Some((estimate(record, cell, *at)?.mean?, cell)));
                 @let means: Vec<(f64, usize)> = means.collect();
@@ -133,9 +133,10 @@ fn notes(outline: &Outline, record: &SweepRecord) -> Markup {
     let broken: u64 = record.results.iter().map(|result| result.violations).sum();
     html! {
         @if let Some(stopped) = &outline.stopped { p.note { (stopped) "." } }
-        @if broken > 0 { p.note.bad { (count(broken)) " broken invariants of stormglass itself." } }
+        @if broken > 0 { p.note.bad { (count(broken)) " broken invariants: this is a bug in stormglass." } }
         @if imprecise > 0 {
-            p.note { "In " (imprecise) " of " (outline.cells.len()) " cells the interval is wider than asked for after the most replications allowed." }
+            p.note { "In " (imprecise) " of " (outline.cells.len()) " cells the interval is still wider than requested \
+                at the maximum number of replications." }
         }
         @for warning in warnings.iter().take(20) { p.note { (warning) } }
         @if warnings.len() > 20 { p.note { "… and " (warnings.len() - 20) " more warnings in the manifest." } }
@@ -178,7 +179,7 @@ fn distinct(outline: &Outline, axis: usize) -> Vec<&str> {
 }
 
 fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
-    let mut sheet = Sheet::new("sheet").figures("cell", "its place in the plan");
+    let mut sheet = Sheet::new("sheet").figures("cell", "the number of the cell");
     for axis in &outline.axes {
         sheet = match axis.kind {
             Kind::Text | Kind::Boolean => sheet.words(axis.path.as_str()),
@@ -222,7 +223,8 @@ fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
     }
     let more = record.figures.len() - chosen.len();
     html! {
-        p.about { "± is half of the 95 % interval over the replications of a cell. The last column copies the command that makes the cell's figures again." }
+        p.about { "± is half of the 95 % interval over the replications of a cell. The last column copies the command \
+                   that reproduces the cell." }
         (sheet.draw())
         @if more > 0 { p.about { "… and " (count(more as u64)) " more figures of each cell in sweep.csv." } }
     }

@@ -102,7 +102,7 @@ pub(crate) fn said(record: &Stability, setting: &SettingRecord) -> [(Ink, String
 fn found(setting: &SettingRecord) -> (Ink, String) {
     let boundary = setting.hidden_capacity;
     let text = format!(
-        "hidden capacity {}: below it every trigger that was tried is recovered from",
+        "hidden capacity {}: below it, the system recovers from every tested trigger",
         words(boundary)
     );
     let cells = setting.triggers.iter().flat_map(|trigger| &trigger.cells);
@@ -224,9 +224,8 @@ fn method(record: &Stability, style: &Style, out: &mut String) {
         format!(", half of them within {}", milliseconds(most))
     });
     let text = format!(
-        "well: at least {} of the requests are answered{slow}; the time to recover runs from the \
-         end of the trigger to the last window of {} that is not well; never: not until the end of \
-         the run",
+        "healthy: at least {} of the requests are answered{slow}; the time to recover runs from the end of the trigger \
+         to the last window of {} that is not healthy; never: no recovery within the run",
         percent(record.healthy),
         seconds(record.window_s)
     );
@@ -241,8 +240,7 @@ fn method(record: &Stability, style: &Style, out: &mut String) {
     // The bound of Clopper and Pearson if all n runs recovered: 1 - 0.05^(1/n).
     let missed = 1.0 - 0.05f64.powf(1.0 / f64::from(n.max(1)));
     let text = format!(
-        "where every replication recovered, with 95 % confidence no more than {} of such triggers \
-         are not recovered from",
+        "where all replications recovered, the probability of not recovering is at most {} (95 % confidence)",
         percent(missed)
     );
     style.lines(&text, Ink::Faint, 2, out);

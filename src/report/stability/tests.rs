@@ -145,7 +145,7 @@ fn a_boundary_that_was_not_searched_is_not_known() {
     ] {
         assert!(page.contains(says), "no {says:?} in\n{page}");
     }
-    assert!(!page.contains("recovered from"), "{page}");
+    assert!(!page.contains("recovers from"), "{page}");
 }
 
 #[test]

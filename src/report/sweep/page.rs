@@ -55,11 +55,11 @@ pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> Str
     }
     let within = |result: &CellResult| result.within.iter().flatten().flatten().next().is_some();
     if record.results.iter().any(within) {
-        let note = "± within the one replication of a cell, by the means of batches";
+        let note = "± within the one replication of a cell, from batch means";
         lines(note, Ink::Faint, style, &mut page);
     }
     if record.results.iter().any(is_by_value) {
-        let note = "objectives are judged by the value of the one replication alone where it has no interval";
+        let note = "objectives without an interval are judged by the value of a single replication";
         lines(note, Ink::Faint, style, &mut page);
     }
     if let Some(stopped) = &outline.stopped {
@@ -68,7 +68,7 @@ pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> Str
     let imprecise = record.imprecise();
     if imprecise > 0 {
         let note = format!(
-            "! in {imprecise} of {count} cells the interval is wider than asked for after `max` replications"
+            "! in {imprecise} of {count} cells the interval is still wider than requested after `max` replications"
         );
         lines(&note, Ink::Bad, style, &mut page);
     }

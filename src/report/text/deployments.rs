@@ -28,7 +28,7 @@ pub(super) fn write(deployments: &[Entry], style: &Style, out: &mut String) {
         ]);
         let notes = [
             ("held back", "held_back"),
-            ("overtaken by the next one", "overtaken"),
+            ("superseded", "overtaken"),
             ("rolled back", "rolled_back"),
             ("failed probes", "failed_probes"),
             ("given up", "given_up"),
@@ -127,6 +127,6 @@ mod tests {
         ]);
         assert!(page.contains("web version 2"), "{page}");
         assert!(page.contains("never"), "{page}");
-        assert!(page.contains("overtaken by the next one: 1"), "{page}");
+        assert!(page.contains("superseded: 1"), "{page}");
     }
 }

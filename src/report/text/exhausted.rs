@@ -27,10 +27,12 @@ pub(crate) fn words(exhausted: &Exhausted, record: &RunRecord) -> String {
     let Exhausted { service, .. } = exhausted;
     let what = match (exhausted.resource, &exhausted.call) {
         (Resource::Queue, _) => format!("the queue of {service} was full"),
-        (Resource::Connections, Some(call)) => format!("{service} ran out of places for {call}"),
+        (Resource::Connections, Some(call)) => {
+            format!("{service} ran out of bulkhead slots for {call}")
+        }
         (Resource::Connections, None) => {
             let pool = exhausted.pool.as_deref().unwrap_or_default();
-            format!("{service} ran out of connections of its pool {pool}")
+            format!("{service} ran out of connections in its pool {pool}")
         }
         (resource, _) => format!("{service} ran out of {resource}"),
     };

@@ -85,7 +85,7 @@ pub(super) fn write(record: &RunRecord, folder: Option<&str>, style: &Style, out
         return;
     }
     // The command must not be wrapped within a name that contains spaces, as users copy it.
-    let text = format!("{more}how this reached the users is shown by");
+    let text = format!("{more}to see how this reached the users, run");
     faint(&text, style, out);
     out.push_str(&format!("  {}\n", style.paint(Ink::Faint, &command)));
 }
@@ -147,13 +147,13 @@ fn burst(burst: &Burst, style: &Style, out: &mut String) {
     );
     heading(&style.letters(&title), style, out);
     for (at, root) in burst.roots.iter().take(MOST_ROOTS).enumerate() {
-        let name = if at == 0 { "root" } else { "also" };
+        let name = if at == 0 { "cause" } else { "also" };
         let ink = if at == 0 { Ink::Bad } else { Ink::Plain };
         entry(name, &origin(root, burst.failed), ink, style, out);
     }
     if let Some(after) = burst.root_to_user_s {
         let text = format!("the first request failed {} after it began", seconds(after));
-        entry("user", &text, Ink::Plain, style, out);
+        entry("first", &text, Ink::Plain, style, out);
     }
     way(burst, style, out);
     if !burst.blast.is_empty() {
@@ -166,7 +166,7 @@ fn burst(burst: &Burst, style: &Style, out: &mut String) {
             )
         });
         let text = hit.collect::<Vec<_>>().join(", ");
-        entry("hit", &text, Ink::Plain, style, out);
+        entry("affected", &text, Ink::Plain, style, out);
     }
     entry("peak", &worst(&burst.peak), Ink::Plain, style, out);
     entry("end", &ended(&burst.end), Ink::Plain, style, out);
@@ -185,7 +185,7 @@ pub(crate) fn origin(root: &Root, all: u64) -> String {
     let left = root.failed - root.direct;
     if left > 0 {
         text.push_str(&format!(
-            ", {} of them by what it left behind",
+            ", {} of them through the backlog it left",
             percent(ratio(left, root.failed))
         ));
     }
@@ -212,16 +212,16 @@ pub(crate) fn worst(peak: &Peak) -> String {
 pub(crate) fn ended(end: &End) -> String {
     match (end.recovered, end.after_root_s) {
         (true, Some(after)) if after > 0.0 => {
-            format!("well again {} after the root was over", seconds(after))
+            format!("recovered {} after the cause ended", seconds(after))
         }
-        (true, Some(after)) if after < 0.0 => "well again before the root was over".to_owned(),
-        (true, Some(_)) => "well again when the root was over".to_owned(),
-        (true, None) => "well again while the root lasted".to_owned(),
+        (true, Some(after)) if after < 0.0 => "recovered before the cause ended".to_owned(),
+        (true, Some(_)) => "recovered when the cause ended".to_owned(),
+        (true, None) => "recovered while the cause was still active".to_owned(),
         (false, Some(after)) if after > 0.0 => format!(
-            "not well again {} after the root was over, when the run ended",
+            "not recovered at the end of the run, {} after the cause ended",
             seconds(after)
         ),
-        (false, _) => "the run ended before it did".to_owned(),
+        (false, _) => "still failing at the end of the run".to_owned(),
     }
 }
 
@@ -230,7 +230,7 @@ fn way(burst: &Burst, style: &Style, out: &mut String) {
     let Some(root) = burst.roots.first() else {
         return;
     };
-    entry("way", &root.label, Ink::Plain, style, out);
+    entry("path", &root.label, Ink::Plain, style, out);
     for rung in &burst.ladder {
         self::rung(rung, style, out);
     }
@@ -296,7 +296,7 @@ fn chains(burst: &Burst, style: &Style, out: &mut String) {
         .map(|c| c.failed)
         .sum();
     if rest > 0 {
-        let text = format!("{} in other ways: --format json has all", count(rest));
+        let text = format!("{} for other reasons: --format json lists all", count(rest));
         entry("", &text, Ink::Faint, style, out);
     }
 }
@@ -305,14 +305,14 @@ fn outside(background: &Background, bursts: &[Burst], style: &Style, out: &mut S
     let whose = if bursts.is_empty() {
         ""
     } else {
-        " outside of them"
+        " at other times"
     };
     if background.requests == 0 {
         return;
     }
     if background.failed == 0 {
         let text = format!(
-            "No request of {} failed{whose}.",
+            "None of {} requests failed{whose}.",
             count(background.requests)
         );
         faint(&text, style, out);

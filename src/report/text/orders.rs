@@ -8,23 +8,23 @@ use study::record::Entry;
 
 /// The states in which orders end, the best first.
 const STATES: [(&str, Ink, &str); 9] = [
-    ("confirmed", Ink::Plain, "whole, and the client knows"),
+    ("confirmed", Ink::Plain, "complete, and reported as done"),
     (
         "unacknowledged",
         Ink::Warning,
-        "whole, but the client was told otherwise",
+        "complete, but reported as failed",
     ),
-    ("duplicated", Ink::Bad, "something was done twice"),
-    ("corrupt", Ink::Bad, "something was done wrongly"),
+    ("duplicated", Ink::Bad, "a step was applied twice"),
+    ("corrupt", Ink::Bad, "a step wrote wrong data"),
+    ("lost", Ink::Bad, "incomplete, but reported as done"),
+    ("stuck", Ink::Bad, "left half done"),
     (
-        "lost",
-        Ink::Bad,
-        "the client thinks it is done, and it is not",
+        "compensated",
+        Ink::Plain,
+        "rolled back, and reported as failed",
     ),
-    ("stuck", Ink::Bad, "half done, and so it stays"),
-    ("compensated", Ink::Plain, "undone, and the client knows"),
-    ("refused", Ink::Plain, "never begun, and the client knows"),
-    ("open", Ink::Plain, "still under way at the end"),
+    ("refused", Ink::Plain, "not started, and reported as failed"),
+    ("open", Ink::Plain, "still in progress at the end"),
 ];
 
 /// What went wrong with orders, in a line for the verdict: `3,059 of 90,261 orders are wrong: 3,059 corrupt`.

@@ -9,7 +9,7 @@ use study::Replay;
 pub fn replay(replay: &Replay, style: &Style) -> String {
     let mut out = String::new();
     let title = format!(
-        "{} · seed {}, replication {} · behind event {} at {:.9} s",
+        "{} · seed {}, replication {} · after event {} at {:.9} s",
         replay.model,
         replay.seed,
         replay.replication,
@@ -18,7 +18,7 @@ pub fn replay(replay: &Replay, style: &Style) -> String {
     );
     lines(&title, Ink::Heading, style, &mut out);
     if replay.ended_before {
-        let text = "! the run ended before the event that was asked for";
+        let text = "! the run ended before the requested event";
         lines(text, Ink::Warning, style, &mut out);
     }
     heading("What happened last", style, &mut out);
@@ -38,7 +38,7 @@ pub fn replay(replay: &Replay, style: &Style) -> String {
         lines(&violation(found), Ink::Bad, style, &mut out);
     }
     if replay.violations.is_empty() {
-        out.push_str("  none was broken until then\n");
+        out.push_str("  none was broken so far\n");
     }
     out
 }
@@ -87,6 +87,6 @@ mod tests {
             ..found()
         };
         let page = replay(&early, &Style::default());
-        assert!(page.contains("ended before the event"), "{page}");
+        assert!(page.contains("ended before the requested event"), "{page}");
     }
 }

@@ -16,10 +16,10 @@ pub(super) fn write(stores: &BTreeMap<String, Entry>, style: &Style, out: &mut S
     let columns = Columns::of(
         "stores",
         &[
-            ("reads of copies", "reads", Plain),
+            ("replica reads", "reads", Plain),
             ("stale", "stale_reads", Warning),
             ("", "stale_ratio", Plain),
-            ("behind mean", "staleness_ms.mean", Plain),
+            ("mean lag", "staleness_ms.mean", Plain),
             ("max", "staleness_ms.max", Plain),
         ],
     );

@@ -198,7 +198,7 @@ fn the_interval_within_one_run_is_shown_where_it_is_reliable() {
     let text = page(&record, &style);
     assert_eq!(text.matches("200 ms ±7%").count(), 1, "{text}");
     assert!(
-        text.contains("by the means of 22 batches of 25 s"),
+        text.contains("from the means of 22 batches of 25 s"),
         "{text}"
     );
     assert!(text.contains("missed (one replication)\n"), "{text}");

@@ -32,7 +32,7 @@ pub fn trace_page(traces: &Traces, style: &Style) -> String {
         text(&line, Ink::Plain, INDENT, style, &mut out);
     }
     if traces.traces.is_empty() {
-        let none = "there is no request to show: none ended after warm-up, or none was asked for";
+        let none = "there is no request to show: none ended after warm-up, or none was requested";
         text(none, Ink::Warning, INDENT, style, &mut out);
         return out;
     }
@@ -131,7 +131,7 @@ fn legend(traces: &Traces, style: &Style) -> Vec<String> {
         (Shade::Work, "work"),
         (Shade::Queue, "queue"),
         (Shade::Wait, "wait"),
-        (Shade::Below, "waits for what is below"),
+        (Shade::Below, "waits for its calls"),
         (Shade::Network, "network"),
         (Shade::Rest, "held back by a policy"),
         (Shade::Wasted, "caller gave up"),

@@ -121,7 +121,7 @@ fn join(row: &mut Row, span: &Span) {
     if let Some(by) = &span.refused_by {
         let short = match &**by {
             "a full queue" => "queue full",
-            "admission" => "not let in",
+            "admission" => "not admitted",
             _ => "dropped",
         };
         row.end = Some(short.to_owned());
@@ -145,7 +145,7 @@ fn row(span: &Span, above: Option<usize>, rows: &[Row]) -> Row {
                 let again = span.delivery.is_some_and(|delivery| delivery > 1);
                 let what = match (span.kind, again) {
                     (Kind::Consume, false) => "message",
-                    (Kind::Consume, true) => "message again",
+                    (Kind::Consume, true) => "redelivery",
                     _ => "part",
                 };
                 format!("{what} {service}-{instance} {endpoint}")

@@ -33,7 +33,7 @@ pub(super) fn where_it_went(trace: &Trace) -> String {
             .first()
             .and_then(|root| root.refused_by.as_ref());
         return match by {
-            Some(by) => format!("turned back at once by {by}"),
+            Some(by) => format!("rejected at once by {by}"),
             None => "it took no time".to_owned(),
         };
     }
@@ -72,9 +72,9 @@ fn on(spent: &Spent) -> String {
             layer => format!("held back by {layer}"),
         },
         Kind::Call | Kind::Attempt => format!("waiting for {place}, which did not answer"),
-        Kind::Publish => format!("handing over to the queue {place}"),
-        Kind::Transaction => format!("agreeing on {place}'s transaction"),
-        Kind::Replicate => format!("agreeing in {place}'s group"),
+        Kind::Publish => format!("publishing to the queue {place}"),
+        Kind::Transaction => format!("coordinating {place}'s transaction"),
+        Kind::Replicate => format!("replicating in {place}'s group"),
         Kind::Leader => format!("waiting for a leader of {place}"),
         Kind::Serve | Kind::Consume | Kind::Participate | Kind::Branch => format!("in {place}"),
     }

@@ -82,8 +82,7 @@ pub(super) fn torn(tested: &[MeasuredLoad], goals: &Goals) -> Option<String> {
     let met = of(Verdict::Met).reduce(f64::max)?;
     (met > missed).then(|| {
         format!(
-            "{missed}/s misses the objectives and {met}/s meets them: there is no one highest load, and \
-             what is said is one of several"
+            "{missed}/s misses the objectives and {met}/s meets them: the reported capacity is one of several boundaries"
         )
     })
 }

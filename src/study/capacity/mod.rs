@@ -178,7 +178,7 @@ fn about_period(model: &Model) -> Option<String> {
     let end = Instant::ZERO + model.run.duration;
     let is_open = last_fault(model).is_some_and(|over| over >= end);
     (model.slo.period.is_some() && is_open).then(|| {
-        "a fault ends with the run, so it counts for the whole `slo.period`: give `run.duration` more time"
+        "a fault ends with the run, so it counts for the whole `slo.period`: increase `run.duration`"
             .to_owned()
     })
 }

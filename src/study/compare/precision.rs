@@ -96,7 +96,9 @@ impl FromStr for Width {
             })
         });
         width.ok_or_else(|| {
-            format!("`{text}` is no half-width above zero, such as `0.1%`, `5ms`, `2/s` or `0.01`")
+            format!(
+                "`{text}` is not a half-width above zero, such as `0.1%`, `5ms`, `2/s` or `0.01`"
+            )
         })
     }
 }

@@ -162,11 +162,11 @@ impl View<'_> {
                 let timeout = timeout.and_then(words::timeout);
                 let words = match what {
                     CauseKind::Down => format!("{} is down", words::lost(place, label)),
-                    CauseKind::InVain => format!("{place} works for callers who had given up"),
+                    CauseKind::InVain => format!("{place} works for callers that had given up"),
                     CauseKind::Computing => match (kind, timeout) {
                         // The work is not slowed down.
                         (Some(RootKind::Surge | RootKind::Capacity | RootKind::ColdCache), _) => {
-                            format!("{place} has more to do than it can")
+                            format!("{place} is overloaded")
                         }
                         (Some(RootKind::Limit), _) => format!("{place} works on other requests"),
                         (_, Some(timeout)) => format!("callers of {place} give up after {timeout}"),
@@ -174,7 +174,7 @@ impl View<'_> {
                         _ if direct * 2 < failed
                             || label.is_some_and(|it| it.contains(" crash")) =>
                         {
-                            format!("{place} has more to do than it can")
+                            format!("{place} is overloaded")
                         }
                         _ => format!("work at {place} takes longer"),
                     },
@@ -221,7 +221,7 @@ impl View<'_> {
     fn puts_off_elections(&self, service: &str) -> Option<String> {
         let group = self.record.groups.get(service)?;
         (group.get("pre_vote") == Some(&Value::Flag(false))).then(|| {
-            "without `pre_vote`, replicas that can not win put off the election of one that can"
+            "without `pre_vote`, replicas that cannot win delay the election of one that can"
                 .to_owned()
         })
     }
@@ -229,7 +229,7 @@ impl View<'_> {
     /// Why callers keep sending to instances that are being replaced.
     fn leaves_unheard(&self, service: &str) -> Option<String> {
         self.record.discovery.get(service).map(|_| {
-            "a longer `shutdown.pre_stop` lets instances serve until callers know that they leave"
+            "a longer `shutdown.pre_stop` lets instances serve until callers know that they are stopping"
                 .to_owned()
         })
     }

@@ -63,7 +63,7 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
         };
     }
     let Some(last) = links.last() else {
-        return plain(RootKind::Unknown, "rarer ways to fail".to_owned());
+        return plain(RootKind::Unknown, "rarer causes".to_owned());
     };
     if let Some(service) = overloaded(record, links, window) {
         if let Some(surge) = surge(record, service, window) {
@@ -124,7 +124,7 @@ fn of_last(record: &RunRecord, last: &Cause, window: usize) -> Key {
         CauseKind::Computing | CauseKind::Sleeping | CauseKind::Waiting | CauseKind::Missed => {
             plain(
                 RootKind::SlowWork,
-                format!("{} takes its time", words::service(target)),
+                format!("{} is slow", words::service(target)),
             )
         }
         CauseKind::Failing | CauseKind::Failed => plain(
@@ -142,13 +142,14 @@ fn of_last(record: &RunRecord, last: &Cause, window: usize) -> Key {
         CauseKind::Leaderless | CauseKind::Replicating => {
             plain(RootKind::Leaderless, format!("{at} without a leader"))
         }
-        CauseKind::Conflict => plain(RootKind::Contention, format!("conflicts of writes of {at}")),
+        CauseKind::Conflict => plain(RootKind::Contention, format!("write conflicts at {at}")),
         CauseKind::Transaction | CauseKind::Aborted => {
             plain(RootKind::Contention, format!("transactions of {at}"))
         }
-        CauseKind::Publishing | CauseKind::QueueFull => {
-            plain(RootKind::QueueFull, format!("{at} takes no more messages"))
-        }
+        CauseKind::Publishing | CauseKind::QueueFull => plain(
+            RootKind::QueueFull,
+            format!("{at} accepts no more messages"),
+        ),
         CauseKind::Down | CauseKind::Paused => {
             plain(RootKind::Down, format!("instances of {at} are down"))
         }
@@ -285,7 +286,7 @@ fn demand(record: &RunRecord, service: &str, first: f64) -> Option<String> {
     };
     let (arrive, served) = (mean(&series.arrivals)?, mean(&series.completed)?);
     let mut text = format!(
-        "to {service} come {}/s, {}/s are served",
+        "{service} receives {}/s and serves {}/s",
         words::figure(arrive),
         words::figure(served)
     );

@@ -178,7 +178,7 @@ faults: [{at: 20s, for: 10s, slow: {service: back, factor: 15}}]
     assert!(
         burst.ladder[2]
             .words
-            .ends_with("for callers who had given up")
+            .ends_with("for callers that had given up")
     );
     let exhausted = &burst.ladder[3];
     assert_eq!(exhausted.words, "workers of middle exhausted");

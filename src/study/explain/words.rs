@@ -33,7 +33,7 @@ pub(super) fn ended(outcome: &str) -> &str {
         "error" => "failed",
         "aborted" => "was aborted",
         "conflict" => "lost a conflict",
-        "degraded" => "got a substitute",
+        "degraded" => "got a fallback answer",
         UNANSWERED => "was never answered",
         other => other,
     }
@@ -74,10 +74,10 @@ pub(super) fn link(cause: &Cause) -> String {
         CauseKind::Connection => format!("waiting for a connection of {at}"),
         CauseKind::NoConnection => format!("no connection of {at} free in time"),
         CauseKind::Admission => format!("admission of {at} refuses"),
-        CauseKind::InVain => "for a caller who had given up".to_owned(),
+        CauseKind::InVain => "for a caller that had given up".to_owned(),
         CauseKind::Missed => format!("{at} misses its cache"),
         CauseKind::Computing => format!("{at} computes{under}"),
-        CauseKind::Sleeping => format!("{at} waits by itself{under}"),
+        CauseKind::Sleeping => format!("{at} is in a wait step{under}"),
         CauseKind::Failing => format!("{at} fails{under}"),
         CauseKind::Conflict => format!("a write of {at} loses a conflict"),
         CauseKind::Down => format!("{} is down{under}", lost(at, due)),
@@ -92,7 +92,7 @@ pub(super) fn link(cause: &Cause) -> String {
         CauseKind::Transaction => format!("in a transaction of {at}"),
         CauseKind::Aborted => format!("a transaction of {at} is aborted"),
         CauseKind::Publishing => format!("publishing to {at}"),
-        CauseKind::QueueFull => format!("{at} takes no message"),
+        CauseKind::QueueFull => format!("{at} refuses a message"),
         CauseKind::Unknown => "nothing more is known".to_owned(),
     }
 }
@@ -105,7 +105,7 @@ pub(super) fn chain(outcome: &str, links: &[Cause]) -> String {
         words.push_str(&link(cause));
     }
     if links.is_empty() {
-        words.push_str(" ← in rarer ways");
+        words.push_str(" ← rarer causes");
     }
     words
 }

@@ -177,19 +177,19 @@ pub(super) fn declare(t: &mut Table<Call>) {
     t.given("bulkhead.places", "integer", |parts, edge| {
         Some(Value::Count(pool(parts, edge)?.all()))
     })
-    .help("Calls that may run at once, over as many caller instances as there may be");
+    .help("Slots for concurrent calls, summed over the maximum number of caller instances");
     t.mean("bulkhead.utilization", Ratio, Neither, |c| {
         c.bulkhead?.utilization
     })
-    .help("Places taken ÷ places, over time");
+    .help("Mean share of slots in use");
     t.mean("bulkhead.max", Count, Neither, |c| c.bulkhead?.max)
-        .help("The most places taken at once");
+        .help("Peak number of slots in use");
     t.sum_if("bulkhead.waited", Less, |c| Some(c.bulkhead?.waited))
-        .help("Calls that had to wait for a place");
+        .help("Calls that had to wait for a slot");
     t.mean("bulkhead.wait_ms", Milliseconds, Less, |c| c.bulkhead?.wait)
-        .help("How long these waited, in the mean");
+        .help("Mean wait of those that waited");
     t.sum_if("bulkhead.refused", Less, |c| Some(c.bulkhead?.refused))
-        .help("Calls that got no place: at once, or after `max_wait`");
+        .help("Calls that got no slot: at once, or after `max_wait`");
     t.from(first).only(
         "where a policy of the callers has a `bulkhead`, such as a connection pool",
         |parts, edge| pool(parts, edge).is_some(),

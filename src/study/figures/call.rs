@@ -64,7 +64,7 @@ pub(super) fn kind() -> Kind {
     t.sum("calls", Neither, |c| c.counts.calls)
         .help("Calls made");
     t.sum("attempts", Neither, |c| c.counts.attempts)
-        .help("Attempts sent for them; a call without a known instance has none");
+        .help("Attempts sent; a call without a known instance has none");
     t.share(
         "sent_to_dead",
         Less,
@@ -90,9 +90,9 @@ pub(super) fn kind() -> Kind {
         |c| c.counts.degraded(),
         |c| c.counts.all_ended(),
     )
-    .help("Of these, those with something missing or replaced");
+    .help("Answers with a missing part or a fallback value");
     t.sum("in_flight", Neither, |c| c.counts.in_flight())
-        .help("Calls that had not ended when the run did, those of crashed callers included");
+        .help("Calls unfinished at the end of the run, including those of crashed callers");
     t.failures("failed", |c| &c.counts.ended)
         .help("Calls that failed, by kind; kinds that did not occur are absent");
     bulkhead::declare(&mut t);

@@ -97,37 +97,37 @@ pub(super) fn kind() -> Kind {
     t.given("service", "string", |parts, change| {
         Some(Value::Word(name(parts, change)?.service.into()))
     })
-    .help("Whose version it is; `config`: a push of configuration");
+    .help("The service, or `config` for a configuration push");
     t.given("version", "integer", |parts, change| {
         Some(Value::Count(name(parts, change)?.version.into()))
     })
-    .help("Its number, counted from 1; the model's own is 0");
+    .help("Version number; the initial version is 0");
     t.sum("began", Neither, |d| d.began.is_some().into())
         .help("Replications in which it began");
     t.sum("detected", Neither, |d| d.alarm.is_some().into())
         .help("Replications with an alarm");
     t.sum("false_alarms", Less, |d| d.false_alarms)
-        .help("Alarms about a version that makes nothing worse");
+        .help("Alarms about a healthy version");
     t.sum("rolled_back", Neither, |d| d.over.is_some().into())
         .help("Replications in which the rollback ended");
     t.sum("given_up", Less, |d| d.given_up)
-        .help("Of these, how often what was put back failed its probes each time");
+        .help("Rollbacks abandoned because the restored version kept failing its probes");
     t.sum("held_back", Neither, |d| d.held_back)
         .help("How often it did not begin, because an earlier one was being rolled back");
     t.sum("failed_probes", Less, |d| d.failed_probes)
-        .help("How often what was put back failed its probes");
+        .help("How often the restored version failed its probes");
     t.mean("detected_s", Milliseconds, Less, |d| since_start(d.alarm))
-        .help("When the alarm came, in seconds of the run")
+        .help("Time of the alarm")
         .named("detected_at");
     t.mean("rolled_back_s", Milliseconds, Less, |d| {
         since_start(d.put_back.filter(|_| d.over.is_some()))
     })
-    .help("When all instances had again what they had before")
+    .help("Time at which all instances were restored")
     .named("rolled_back_at");
     t.mean("verified_s", Milliseconds, Less, |d| {
         since_start(d.over.filter(|_| d.verified))
     })
-    .help("When probes had confirmed it")
+    .help("Time at which probes confirmed the rollback")
     .named("verified_at");
     t.mean("detect_s", Milliseconds, Less, |d| {
         Deployment::time(d.began, d.alarm)
@@ -136,24 +136,23 @@ pub(super) fn kind() -> Kind {
     t.mean("react_s", Milliseconds, Less, |d| {
         Deployment::time(d.alarm, d.acts)
     })
-    .help("From the alarm to the first step of the rollback: what a person needs");
+    .help("From the alarm to the first step of the rollback: the operator's reaction time");
     t.mean("execute_s", Milliseconds, Less, |d| {
         Deployment::time(d.acts, d.put_back)
     })
     .help(
-        "From there until all instances had again what they had before, probes of all \
-             batches but the last included",
+        "From the first step until all instances were restored, including probes between batches",
     );
     t.mean("verify_s", Milliseconds, Less, |d| {
         Deployment::time(d.put_back, d.over)
     })
-    .help("From there until everything was over: the last probes, and the replay of queues");
+    .help("From the last restored instance to the end: final probes and replay of queues");
     declare_outcome(&mut t);
     Kind {
         key: "deployments",
         one: "deployment",
-        about: "A deployment, or a push of configuration that may be rolled back. It counts \
-             whenever it comes, the warm-up included; times are seconds",
+        about: "A deployment, or a configuration push that may be rolled back. It also counts during the warm-up; times \
+                are in seconds",
         rows: t.finish(),
         subjects: |parts| {
             let changes = changes(parts.model).into_iter().enumerate();
@@ -172,35 +171,34 @@ fn declare_outcome(t: &mut Table<Deployment>) {
     t.sum("wrong_writes", Less, |d| d.wrong_writes)
         .help("Wrong records that its instances wrote");
     t.sum("undone_writes", Less, |d| d.undone_writes)
-        .help("Writes that the restoring of stores undid");
+        .help("Writes undone by restoring stores");
     t.sum("lost_writes", Less, |d| {
         d.undone_writes - d.undone_wrong_writes
     })
-    .help("Of these, those that were right: lost, unless a queue brings them again");
+    .help("Correct writes that were undone; lost unless a queue replays them");
     t.given("restart", "boolean", |parts, change| {
         Some(Value::Flag(name(parts, change)?.restart.is_some()))
     })
-    .help("Whether the instances restart with the version that they have");
+    .help("Whether the instances restart with their current version");
     t.sum("everywhere", Neither, |d| d.everywhere.is_some().into())
-        .help("Replications in which all instances had it in the end");
+        .help("Replications in which it reached all instances");
     t.sum("overtaken", Neither, |d| d.overtaken)
-        .help("How often another deployment of the service took its place before that");
+        .help("How often another deployment of the service superseded it");
     t.mean("began_s", Milliseconds, Neither, |d| since_start(d.began))
-        .help("When it began, in seconds of the run")
+        .help("Start time")
         .named("began_at");
     t.mean("rollout_s", Milliseconds, Less, |d| {
         Deployment::time(d.began, d.everywhere)
     })
-    .help("From there until all instances had it");
+    .help("From the start until it reached all instances");
     t.sum("failed_requests", Less, Deployment::failed_meanwhile)
         .help(
-            "Requests of workloads that failed until all instances had it, it was rolled back, \
-             or another one took its place",
+            "Requests of workloads that failed before it was completed, rolled back or superseded",
         );
     t.given("label", "string", |parts, change| {
         Some(Value::Word(name(parts, change)?.label().into()))
     })
-    .help("What charts call it: `web version 1`, `web restart`");
+    .help("Label in charts: `web version 1`, `web restart`");
     t.mean("total_s", Milliseconds, Less, |d| {
         Deployment::time(d.began, d.over)
     })

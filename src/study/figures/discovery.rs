@@ -101,22 +101,19 @@ pub(super) fn kind() -> Kind {
     t.mean("known", Count, Neither, |d| d.known)
         .help("Instances that a caller knew of, mean over time and callers");
     t.sum("down_detected_ms.count", Neither, |d| d.counts.detected)
-        .help(
-            "How often a caller left out an instance that had crashed; one that was up again \
-             before does not count",
-        );
+        .help("How often a caller removed a crashed instance while it was still down");
     t.mean("down_detected_ms.mean", Milliseconds, Less, |d| {
         per(d.counts.detected_ns as f64, d.counts.detected as f64).map(|ns| ns / 1e6)
     })
-    .help("From the crash until then");
+    .help("Time from a crash to its detection");
     t.mean("down_detected_ms.max", Milliseconds, Less, |d| {
         (d.counts.detected > 0).then(|| d.counts.slowest_ns as f64 / 1e6)
     })
-    .help("The longest of these times");
+    .help("Longest time from a crash to its detection");
     t.sum("false_positives", Less, |d| d.counts.false_positives)
-        .help("How often a caller left out an instance that was up; a paused one is up");
+        .help("How often a caller removed an instance that was up or only paused");
     t.sum("messages", Less, |d| d.counts.messages)
-        .help("Messages sent for it: probes and answers, renewals, fetches and lists, gossip");
+        .help("Discovery messages: probes and answers, renewals, fetches and lists, gossip");
     Kind {
         key: "discovery",
         one: "discovery",

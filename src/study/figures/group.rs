@@ -145,7 +145,7 @@ pub(super) fn kind() -> Kind {
             replication(parts, group)?.protocol.name().into(),
         ))
     })
-    .help("As the model names it");
+    .help("The replication protocol");
     t.given("pre_vote", "boolean", |parts, group| {
         let replication = replication(parts, group)?;
         let is_raft = replication.protocol == ReplicationProtocol::Raft;
@@ -161,17 +161,16 @@ pub(super) fn kind() -> Kind {
         g.leaderless.map_or(0, |times| times.count)
     })
     .help(
-        "Times without a leader: no running instance took itself for one. The first begins with \
-         the run",
+        "Periods in which no running instance considered itself leader. The first begins with the run",
     );
     let quantiles = [LatencyQuantile::P50, LatencyQuantile::P90].map(Part::Quantile);
     let parts = [Part::Mean, quantiles[0], quantiles[1], Part::P99, Part::Max];
     t.times_of_all("leaderless_ms", &parts, |g| g.leaderless)
-        .help("How long they lasted");
+        .help("Duration of periods without a leader");
     t.of_all("leaderless_ms.total", Milliseconds, Less, |g| {
         Some(g.leaderless.map_or(0.0, |times| times.total))
     })
-    .help("All of them together");
+    .help("Total time without a leader");
     t.sum("buffered", Less, |g| g.counts.buffered)
         .help("Requests that waited for a leader, once for each instance at which they did");
     t.sum("refused", Less, |g| g.counts.refused)
@@ -181,7 +180,7 @@ pub(super) fn kind() -> Kind {
     t.times_of_all("staleness_ms", &[Part::Mean, Part::P99, Part::Max], |g| {
         g.staleness
     })
-    .help("How long ago the first write that they missed had been acknowledged");
+    .help("Staleness of stale reads: time since the first missed write was acknowledged");
     t.sum("messages", Less, |g| g.counts.messages)
         .help("Messages that the instances sent each other");
     t.sum("forced_writes", Less, |g| g.counts.forced_writes)
@@ -191,7 +190,7 @@ pub(super) fn kind() -> Kind {
     Kind {
         key: "groups",
         one: "group",
-        about: "A replicated service after the warm-up; times are of all replications together",
+        about: "A replicated service after the warm-up; times are pooled over replications",
         rows: t.finish(),
         subjects: |parts| {
             let services = parts.model.replicated();

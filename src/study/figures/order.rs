@@ -21,39 +21,33 @@ pub(super) fn kind() -> Kind {
             parts.model.workloads[workload].name.clone().into(),
         ))
     })
-    .help("Whose requests they are");
+    .help("The workload that places the orders");
     t.sum("placed", Neither, |orders| orders.iter().sum()).help(
-        "All orders. Each is in one of the states below: in `open`, `duplicated` or \
-             `corrupt`, in this order, where that fits, else in the first of the others that \
-             fits",
+        "All orders. Each has the first state that applies: `open`, `duplicated`, `corrupt`, then the others below",
     );
     t.sum("confirmed", More, |orders| orders[S::Confirmed as usize])
-        .help("Each effect is there once, and the client was told so");
+        .help("Each effect was applied once, and the client saw success");
     t.sum("unacknowledged", Less, |orders| {
         orders[S::Unacknowledged as usize]
     })
-    .help("Each effect is there once, but the client was told that it failed, or gave up");
+    .help("Each effect was applied once, but the client saw a failure or gave up");
     t.sum("duplicated", Less, |orders| orders[S::Duplicated as usize])
-        .help("An effect is there more than once");
+        .help("An effect was applied more than once");
     t.sum("corrupt", Less, |orders| orders[S::Corrupt as usize])
-        .help("An effect is there, and wrong");
+        .help("An effect wrote wrong data");
     t.sum("lost", Less, |orders| orders[S::Lost as usize])
-        .help("The client was told that it is done, and effects are missing");
+        .help("The client saw success, but effects are missing");
     t.sum("stuck", Less, |orders| orders[S::Stuck as usize])
-        .help(
-            "The client was told that it failed; some effects are there, others are not, and \
-             nothing will change that",
-        );
+        .help("The client saw a failure, and only some effects were applied, permanently");
     t.sum("compensated", Neither, |orders| {
         orders[S::Compensated as usize]
     })
-    .help("The client was told that it failed; effects were there, and are undone");
+    .help("The client saw a failure, and all effects were undone");
     t.sum("refused", Neither, |orders| orders[S::Refused as usize])
-        .help("The client was told that it failed, and there never was an effect");
+        .help("The client saw a failure, and no effect was applied");
     t.sum("open", Neither, |orders| orders[S::Open as usize])
         .help(
-            "The client still waited, or a call, a message or a transaction was still under way \
-             for it",
+            "The client was still waiting, or a call, message or transaction was still in progress",
         );
     t.mean("confirmed_ratio", Ratio, More, |orders| {
         per(
@@ -65,8 +59,7 @@ pub(super) fn kind() -> Kind {
     Kind {
         key: "orders",
         one: "orders",
-        about: "The orders of the whole run, its warm-up included, by the state that they were in \
-             at the end",
+        about: "The orders of the whole run, including the warm-up, by final state",
         rows: t.finish(),
         subjects: |parts| {
             let followed = parts.model.orders.iter();

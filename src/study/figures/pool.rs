@@ -12,15 +12,15 @@ pub(super) fn kind() -> Kind {
         let places = Places::of_pools(parts.model).nth(pool)?;
         Some(Value::Count(places.all()))
     })
-    .help("Connections, over as many instances as there may be");
+    .help("Connections, summed over the maximum number of instances");
     t.mean("utilization", Ratio, Neither, |p| p.utilization)
-        .help("Connections held ÷ connections, over time");
+        .help("Mean share of connections in use");
     t.mean("max", Count, Neither, |p| p.max)
-        .help("The most held at once");
+        .help("Peak number of connections in use");
     t.sum("waited", Less, |p| p.waited)
         .help("Requests that had to wait for a connection");
     t.mean("wait_ms", Milliseconds, Less, |p| p.wait)
-        .help("How long these waited, in the mean");
+        .help("Mean wait of those that waited");
     t.sum("refused", Less, |p| p.refused)
         .help("Requests that failed because no connection was free within `max_wait`");
     Kind {

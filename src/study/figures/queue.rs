@@ -203,13 +203,13 @@ pub(crate) struct Queue {
 pub(super) fn kind() -> Kind {
     let mut t = Table::<Queue>::new(|observed, q| observed.queues.get(q));
     t.sum("published", Neither, |q| q.counts.published)
-        .help("Messages that the broker took in; one that a producer sent twice counts twice");
+        .help("Messages that the broker accepted; one that a producer sent twice counts twice");
     t.sum("refused", Less, |q| q.counts.refused)
-        .help("Attempts to publish for which there was no room");
+        .help("Attempts to publish to a full queue");
     t.sum("delivered", Neither, |q| q.counts.delivered)
         .help("Deliveries to consumers");
     t.sum("acknowledged", Neither, |q| q.counts.acknowledged)
-        .help("Messages that a consumer has handled, and the broker knows");
+        .help("Messages whose acknowledgement reached the broker");
     t.sum("redelivered", Less, |q| q.counts.redelivered)
         .help("Deliveries except the first of each message");
     t.sum("duplicates", Less, |q| q.counts.duplicates)
@@ -227,20 +227,20 @@ pub(super) fn kind() -> Kind {
             parts.model.queues[q].expire_after < Duration::MAX
         });
     t.sum("replayed", Neither, |q| q.counts.replayed)
-        .help("Finished messages that a rollback put back");
+        .help("Finished messages that a rollback replayed");
     t.sum("in_queue", Less, |q| q.in_queue)
-        .help("Of these messages, those still in the queue or at a consumer at the end");
+        .help("Messages still in the queue or at a consumer at the end");
     t.mean("depth.mean", Count, Less, |q| q.depth_mean)
-        .help("Messages in the queue over time, whenever they were published");
+        .help("Mean number of messages in the queue, including those from the warm-up");
     t.mean("depth.max", Count, Less, |q| q.depth_max)
-        .help("The most at once");
+        .help("Peak number");
     t.mean("depth.end", Count, Less, |q| q.depth_end)
-        .help("Those at the end");
+        .help("Number at the end of the run");
     t.times("time_ms", &Part::ALL, |q| q.time)
         .help("From publication to acknowledgement");
     t.times("delay_ms", &Part::ALL, |q| q.delay).help(
-        "The same, and messages in the queue at the end, and expired ones, count with their age; \
-             objectives and the page use this",
+        "Like the delay, but expired messages and those left at the end count with their age; objectives and the page \
+         use this",
     );
     t.mean("drain.time_ms", Milliseconds, Less, |q| {
         q.drain.map(|(time, _)| time.as_millis_f64())
@@ -254,7 +254,7 @@ pub(super) fn kind() -> Kind {
     t.sum_if("drain.unfinished", Less, |q| {
         q.drain.map(|(_, done)| u64::from(!done))
     })
-    .help("Replications that ended before")
+    .help("Replications that ended before the queue drained")
     .only_measured("where messages ever had to wait");
     Kind {
         key: "queues",

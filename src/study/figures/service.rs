@@ -193,12 +193,11 @@ pub(super) fn kind() -> Kind {
         per(s.totals.busy as f64 / 1e6, s.totals.completed as f64)
     })
     .help(
-        "Busy time ÷ handlers that ended: how long a request keeps a worker busy in the mean, or a core \
-         with `processor_sharing`",
+        "Busy time ÷ handlers that ended: how long a request keeps a worker busy on average, or a core with \
+         `processor_sharing`",
     );
     t.sum("arrivals", Neither, |s| s.totals.arrived).help(
-        "Requests that reached an instance that was up, and serves them where the service is \
-             replicated",
+        "Requests that reached an instance that was up (in a replicated service: the one that serves them)",
     );
     t.sum("completed", Neither, |s| s.totals.completed)
         .help("Handlers that ended, successfully or not");
@@ -224,9 +223,9 @@ pub(super) fn kind() -> Kind {
     t.mean("queue_length.mean", Count, Less, |s| {
         s.over_time(s.totals.queue)
     })
-    .help("Requests waiting over time, over all instances");
+    .help("Mean number of waiting requests, over all instances");
     t.mean("queue_length.max", Count, Less, |s| s.extreme(|e| e.queue))
-        .help("The most that waited at once");
+        .help("Peak number of waiting requests");
     t.times("wait_ms", &[Part::Mean, Part::P99], |s| s.extremes?.wait)
         .help("Time until the first work of a request began. Requests that are stuck in a queue at the end count \
          with the time until then");
@@ -255,11 +254,11 @@ fn quota(t: &mut Table<Service>) {
         |s| s.totals.quota_used_up,
         |s| s.totals.quota_periods,
     )
-    .help("Of these, periods in which it used up its quota");
+    .help("Periods in which an instance used up its quota");
     t.mean("quota.throttled_time", Ratio, Less, |s| {
         per(s.totals.throttled as f64, s.totals.up as f64)
     })
-    .help("Share of the time in which the work of an instance was stopped for that reason");
+    .help("Share of the time in which an instance was throttled");
     let has_quota = |parts: &Parts<'_>, s: usize| parts.model.services[s].quota.is_some();
     t.from(first).only("with `quota`", has_quota);
 }
@@ -280,14 +279,14 @@ fn instances(t: &mut Table<Service>) {
     t.mean("instances.mean", Count, Less, |s| {
         s.over_time(s.totals.instances)
     })
-    .help("Instances over time; those that start count, those that stop do not");
+    .help("Mean number of instances, including starting but not stopping ones");
     t.mean("instances.max", Count, Less, |s| s.extreme(|e| e.instances))
-        .help("The most at once");
+        .help("Peak number");
     t.sum("instances.scaled_up", Neither, |s| s.totals.scaled_up)
-        .help("How often there became more")
+        .help("How often the service scaled up")
         .named("scaled_up");
     t.sum("instances.scaled_down", Neither, |s| s.totals.scaled_down)
-        .help("How often there became fewer")
+        .help("How often the service scaled down")
         .named("scaled_down");
     let is_scaled = |parts: &Parts<'_>, s: usize| parts.model.services[s].autoscale.is_some();
     t.from(first).only("with `autoscale`", is_scaled);

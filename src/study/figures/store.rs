@@ -49,9 +49,9 @@ impl StoreReads {
 pub(super) fn kind() -> Kind {
     let mut t = Table::<Store>::new(|observed, store| observed.stores.get(store));
     t.sum("reads", Neither, |s| s.reads)
-        .help("Reads at the copies of the store");
+        .help("Reads from replicas of the store");
     t.sum("stale_reads", Less, |s| s.stale)
-        .help("Of these, those that missed writes");
+        .help("Reads that missed writes");
     t.mean("stale_ratio", Ratio, Less, |s| {
         per(s.stale as f64, s.reads as f64)
     })
@@ -59,12 +59,11 @@ pub(super) fn kind() -> Kind {
     t.times_of_all("staleness_ms", &[Part::Mean, Part::P99, Part::Max], |s| {
         s.behind
     })
-    .help("How long ago the first write that they missed was made");
+    .help("Staleness of stale reads: time since the first missed write");
     Kind {
         key: "stores",
         one: "store",
-        about: "The copies of a store with `replicas` after the warm-up; times are of all \
-             replications together",
+        about: "The `replicas` of a store after the warm-up; times are pooled over replications",
         rows: t.finish(),
         subjects: |parts| {
             let stores = parts.model.stores.iter().enumerate();

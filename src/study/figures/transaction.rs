@@ -97,17 +97,17 @@ pub(super) fn kind() -> Kind {
     t.given("protocol", "string", |parts, step| {
         Some(Value::Word(parts.transactions[step].protocol.into()))
     })
-    .help("As in the model");
+    .help("The transaction protocol");
     t.sum("started", Neither, |tx| tx.counts.started)
-        .help("Transactions whose step was reached = committed + aborted + lost + in flight");
+        .help("Transactions started = committed + aborted + lost + in flight");
     t.sum("committed", More, |tx| tx.counts.committed)
-        .help("Those whose step learned that they committed");
+        .help("Transactions whose handler saw a commit");
     t.sum("aborted", Less, |tx| tx.counts.aborted)
-        .help("Those whose step learned that they aborted");
+        .help("Transactions whose handler saw an abort");
     t.sum("lost", Less, |tx| tx.counts.lost)
-        .help("Those whose handler crashed before it knew how they ended");
+        .help("Transactions whose handler crashed before it saw the outcome");
     t.sum("in_flight", Neither, |tx| tx.counts.in_flight())
-        .help("Those whose step did not know it when the run ended");
+        .help("Transactions whose handler was still waiting at the end of the run");
     t.mean("commit_rate", Ratio, More, |tx| {
         let Counts {
             committed, aborted, ..
@@ -116,7 +116,7 @@ pub(super) fn kind() -> Kind {
     })
     .help("Committed ÷ (committed + aborted)");
     t.times("latency_ms", &Part::ALL, |tx| tx.latency)
-        .help("Of committed ones, from the beginning of the step until it knew");
+        .help("Duration of the step for committed transactions");
     t.sum("in_doubt", Less, |tx| tx.in_doubt)
         .help("Participants that had voted and did not know the outcome when the run ended");
     t.times("in_doubt_ms", &[Part::Mean, Part::P99, Part::Max], |tx| {
@@ -125,9 +125,8 @@ pub(super) fn kind() -> Kind {
     .help("From the vote of a participant until it learned the outcome");
     t.times("lock_ms", &[Part::Mean, Part::P99], |tx| tx.locked)
         .help("How long participants held their keys");
-    t.sum("messages", Less, |tx| tx.counts.messages).help(
-        "All messages of the protocol, lost ones included; what stays within an instance is none",
-    );
+    t.sum("messages", Less, |tx| tx.counts.messages)
+        .help("Protocol messages between instances, including lost ones");
     t.sum("forced_writes", Less, |tx| tx.counts.forced_writes)
         .help("Records forced to a log");
     t.sum("compensations", Less, |tx| tx.counts.compensations)
@@ -139,7 +138,7 @@ pub(super) fn kind() -> Kind {
     Kind {
         key: "transactions",
         one: "transaction",
-        about: "The transactions of one step, those that began after the warm-up",
+        about: "The transactions of one step that began after the warm-up",
         rows: t.finish(),
         subjects: |parts| Subject::all(parts.transactions.iter().map(|step| &step.name)),
     }

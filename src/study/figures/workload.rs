@@ -31,11 +31,11 @@ pub(super) fn kind() -> Kind {
         |w| w.requests.degraded(),
         |w| w.requests.all_ended(),
     )
-    .help("Of these, those with something missing or replaced");
+    .help("Answers with a missing part or a fallback value");
     t.sum("in_flight", Neither, |w| w.requests.in_flight())
-        .help("Requests that had not ended when the run did");
+        .help("Requests unfinished at the end of the run");
     t.sum("unanswered", Less, |w| w.unanswered)
-        .help("Of these, those that count as failed, as they have waited for very long");
+        .help("Unfinished requests that have waited so long that they count as failed");
     t.failures("failed", |w| &w.requests.ended)
         .help("Requests that failed, by kind; kinds that did not occur are absent");
     t.mean("availability", Ratio, More, |w| {

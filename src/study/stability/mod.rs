@@ -250,8 +250,8 @@ fn about_time(
                     setting => format!("{setting}: "),
                 };
                 warnings.push(format!(
-                    "{of}recovery took up to {longest:.0} s of the {left:.0} s after the trigger: a \
-                     longer run may see more of it, and a higher hidden capacity"
+                    "{of}recovery took up to {longest:.0} s of the {left:.0} s after the trigger: a longer run may find \
+                     a higher hidden capacity"
                 ));
                 break;
             }

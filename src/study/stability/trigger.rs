@@ -49,13 +49,14 @@ pub(super) fn times(model: &Model) -> Result<Times, StudyError> {
     for fault in &model.faults {
         let name = fault.kind.label(model);
         if let FaultKind::Config { .. } = fault.kind {
-            let why = format!("`{name}` cannot be left out: its pushes are the configuration's");
+            let why =
+                format!("`{name}` cannot be left out: it is part of the configuration history");
             return Err(wrong(why));
         }
         let (begins, lasts) = match &fault.when {
             Occurrence::Once { at, lasts } => (*at, *lasts),
             Occurrence::Renewal { .. } => {
-                return Err(wrong(format!("`{name}` comes again and again")));
+                return Err(wrong(format!("`{name}` repeats")));
             }
         };
         let lasts = lasts.ok_or_else(|| wrong(format!("`{name}` never ends")))?;
@@ -71,7 +72,7 @@ pub(super) fn times(model: &Model) -> Result<Times, StudyError> {
     if times.ends.as_secs_f64() > LATEST * run.as_secs_f64() {
         let over = times.ends.since(Instant::ZERO);
         return Err(wrong(format!(
-            "the trigger is over at {over}, and the run at {run}: there is no time to recover"
+            "the trigger ends at {over}, and the run at {run}: there is no time to recover"
         )));
     }
     Ok(times)
@@ -111,10 +112,7 @@ mod tests {
         for (faults, says) in [
             ("[]", "no faults"),
             ("[{at: 20s, pause: {service: db}}]", "never ends"),
-            (
-                "[{mtbf: 9s, mttr: 1s, pause: {service: db}}]",
-                "again and again",
-            ),
+            ("[{mtbf: 9s, mttr: 1s, pause: {service: db}}]", "repeats"),
             (
                 "[{at: 20s, for: 70s, pause: {service: db}}]",
                 "no time to recover",

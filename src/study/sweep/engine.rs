@@ -101,7 +101,7 @@ pub fn sweep(
     let cells = cells.map(|(cell, _)| (*cell).clone()).collect();
     let stopped = (count < wanted.len()).then(|| {
         format!(
-            "stopped by the user after {count} of {} cells; the same command goes on with the others",
+            "stopped by the user after {count} of {} cells; run the same command to continue",
             wanted.len()
         )
     });

@@ -110,7 +110,7 @@ pub fn manifest(outline: &Outline, record: &SweepRecord) -> String {
             })
             .collect(),
     };
-    serde_json::to_string_pretty(&manifest).expect("plain data becomes JSON")
+    serde_json::to_string_pretty(&manifest).expect("plain data can be serialised")
 }
 
 /// The JSON Schema (2020-12) of what [`manifest`] writes.

@@ -14,10 +14,10 @@ pub enum MergeError {
     #[error("`{}` has no finished shard; `stormglass sweep FILE --shard I/N --out DIR` makes one", .0.display())]
     NoShard(PathBuf),
     /// A file that is no sound description of a shard.
-    #[error("`{}` can not be read; run that shard again", .0.display())]
+    #[error("`{}` cannot be read; run that shard again", .0.display())]
     Unreadable(PathBuf),
     /// Shards of two studies.
-    #[error("`{}` is not of the same study as `{}`: {what}", this.display(), first.display())]
+    #[error("`{}` is not from the same study as `{}`: {what}", this.display(), first.display())]
     OtherStudy {
         /// The file.
         this: PathBuf,
@@ -27,7 +27,7 @@ pub enum MergeError {
         what: String,
     },
     /// Two files for the same shard.
-    #[error("shard {shard} of {of} is there twice: `{}` and `{}`", one.display(), other.display())]
+    #[error("shard {shard} of {of} appears twice: `{}` and `{}`", one.display(), other.display())]
     Double {
         /// Its number, from 1.
         shard: u32,
@@ -49,7 +49,8 @@ pub enum MergeError {
         experiment: String,
     },
     /// A shard without the result of one of its cells.
-    #[error("shard {shard} of {of} in `{}` has no result of cell {cell}, or half of one; run that shard again: it makes what is missing", folder.display())]
+    #[error("shard {shard} of {of} in `{}` has no result of cell {cell}, or an incomplete one; run that shard again to \
+             complete it", folder.display())]
     NoCell {
         /// The cell.
         cell: usize,
@@ -138,11 +139,11 @@ fn same_study(
             other.program.version, other.program.hash, sweep.program.version, sweep.program.hash
         )
     } else if other.model.sha256 != sweep.model.sha256 {
-        "the model file was another one".to_owned()
+        "the model file differs".to_owned()
     } else if other.experiment.sha256 != sweep.experiment.sha256 {
-        "the experiment file was another one".to_owned()
+        "the experiment file differs".to_owned()
     } else if other.plan != sweep.plan {
-        "a file that the model reads was another one".to_owned()
+        "a file that the model reads differs".to_owned()
     } else if record.of != of {
         format!("it is one of {} shards, not of {of}", record.of)
     } else {

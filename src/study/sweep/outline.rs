@@ -168,7 +168,7 @@ impl Outline {
         bare.plan.clear();
         bare.experiment.file.clear();
         bare.model.file.clear();
-        digest(&serde_json::to_vec(&bare).expect("plain data becomes JSON"))
+        digest(&serde_json::to_vec(&bare).expect("plain data can be serialised"))
     }
 
     /// Whether it is unchanged since it was written.

@@ -72,7 +72,7 @@ impl CellStore {
     ///
     /// [`StudyError::Output`] if the file cannot be written.
     pub fn put(&self, result: &CellResult) -> Result<(), StudyError> {
-        let text = serde_json::to_string(result).expect("plain data becomes JSON");
+        let text = serde_json::to_string(result).expect("plain data can be serialised");
         write_files(&self.folder, &[(file_of_cell(&result.key), text + "\n")])?;
         Ok(())
     }
@@ -90,7 +90,7 @@ impl CellStore {
             of,
             sweep: sweep.clone(),
         };
-        let text = serde_json::to_string_pretty(&record).expect("plain data becomes JSON");
+        let text = serde_json::to_string_pretty(&record).expect("plain data can be serialised");
         let name = file_of_shard(shard, of);
         write_files(&self.folder, &[(name, text + "\n")])?;
         Ok(())

@@ -168,21 +168,21 @@ fn shards_that_do_not_fit_are_refused() {
         text[..99].to_owned(),
     ] {
         fs::write(&record, wrong).unwrap();
-        assert!(error(&[&b]).contains("can not be read"));
+        assert!(error(&[&b]).contains("cannot be read"));
     }
     fs::write(&record, text).unwrap();
 
     // Results of another study.
     let other = place.plan(&EXPERIMENT.replace("replications: 2", "replications: 3"));
     part(&other, &none, (2, 3));
-    assert!(error(&[&a, &none]).contains("the experiment file was another one"));
+    assert!(error(&[&a, &none]).contains("the experiment file differs"));
     fs::write(
         place.dir.path().join("m.yaml"),
         MODEL.replace("60/s", "61/s"),
     )
     .unwrap();
     part(&place.plan(EXPERIMENT), &none, (2, 3));
-    assert!(error(&[&a, &none]).contains("the model file was another one"));
+    assert!(error(&[&a, &none]).contains("the model file differs"));
     fs::write(place.dir.path().join("m.yaml"), MODEL).unwrap();
     let mut other = plan.clone();
     other.outline.program.hash = "other".into();

@@ -100,7 +100,7 @@ impl<'a> Tracer<'a> {
                 if let Some((tree, call)) = self.call(call)
                     && let Some(span) = call.span
                 {
-                    tree.note(now, call.span, &format!("turned back by {layer}"));
+                    tree.note(now, call.span, &format!("rejected by {layer}"));
                     tree.get(span).refused_by = Some(layer.to_owned());
                 }
             }
@@ -115,8 +115,8 @@ impl<'a> Tracer<'a> {
             SpanFact::Vanished { task } => {
                 if let Some((tree, task)) = self.task(task) {
                     let what = match task.left {
-                        None => "the request was lost on its way",
-                        Some(_) => "the answer was lost on its way",
+                        None => "the request was lost in the network",
+                        Some(_) => "the answer was lost in the network",
                     };
                     tree.note(now, task.attempt, what);
                 }
@@ -323,7 +323,7 @@ impl<'a> Tracer<'a> {
                 span.link = Some(parent);
             }
             Cause::Transaction { undoes: true, .. } => {
-                tree.note(now, Some(home), "undoes what was done");
+                tree.note(now, Some(home), "compensates");
             }
             _ => {}
         }
@@ -413,7 +413,7 @@ impl<'a> Tracer<'a> {
         let what = match what {
             Note::CacheHit => "cache hit",
             Note::CacheMiss => "cache miss",
-            Note::SkippedCall => "went without an optional call",
+            Note::SkippedCall => "skipped an optional call",
             Note::Transaction(number) => {
                 if let Some(step) = task.step {
                     let within = (task.tree, step);

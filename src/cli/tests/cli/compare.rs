@@ -105,7 +105,7 @@ fn a_precision_is_reached_or_the_exit_code_says_so() {
     };
     with("1ms", "100", 0);
     let page = with("1us", "12", 4);
-    assert!(page.contains("wider than asked for"), "{page}");
+    assert!(page.contains("wider than requested"), "{page}");
     assert!(page.contains("12 replications of each"), "{page}");
 }
 

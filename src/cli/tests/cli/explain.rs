@@ -37,10 +37,10 @@ fn a_burst_is_explained_from_its_cause_to_the_user() {
     assert_eq!(errors, "");
     assert!(page.starts_with("shop: one burst of failures\n"), "{page}");
     let places = [
-        "root      back slow x30, 0:20 – 0:30",
-        "user",
-        "way",
-        "hit",
+        "cause     back slow x30, 0:20 – 0:30",
+        "first",
+        "path",
+        "affected",
         "peak",
         "end",
     ];
@@ -83,5 +83,5 @@ fn a_folder_without_a_run_is_refused() {
     );
     assert!(error.contains("stormglass run"), "{error}");
     fs::create_dir(dir.path().join("empty")).unwrap();
-    assert!(refused("empty").contains("none of result.json"));
+    assert!(refused("empty").contains("no result.json"));
 }

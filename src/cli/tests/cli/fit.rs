@@ -35,7 +35,7 @@ fn a_value_is_found_and_judged_by_other_figures() {
     assert!((4.9..5.1).contains(&best), "{page}");
     assert!(page.contains("3 of 3 figures agree"), "{page}");
     assert!(
-        page.contains("Figures that the search has not seen"),
+        page.contains("Figures that were not used for fitting"),
         "{page}"
     );
     assert!(

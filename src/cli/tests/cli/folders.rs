@@ -192,5 +192,5 @@ fn report_shows_the_newest_result() {
     assert!(error.contains("`stormglass sweep`"), "{error}");
     stormglass(dir.path(), "trace shop.yaml --out traces", 0);
     let (_, error) = stormglass(dir.path(), "report traces", 2);
-    assert!(error.contains("traces of single requests"), "{error}");
+    assert!(error.contains("only request traces"), "{error}");
 }

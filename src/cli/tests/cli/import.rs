@@ -44,9 +44,9 @@ fn folders_are_read_with_those_inside_and_what_is_unknown_is_told() {
     assert!(!dir.path().join("-").exists());
     let unknown = "note: ./k8s/kustomization.yaml, ./postgres/postgresql.conf: left out: ";
     assert!(notes.contains(unknown), "{notes}");
-    let template = "note: ./chart/templates/web.yaml:1: left out: this is a template of Helm";
+    let template = "note: ./chart/templates/web.yaml:1: left out: this is a Helm template";
     assert!(notes.contains(template), "{notes}");
     // A file that is named must be known.
     let (_, error) = stormglass(dir.path(), "import k8s/kustomization.yaml k8s", 2);
-    assert!(error.contains("nothing in it is known"), "{error}");
+    assert!(error.contains("nothing in it is recognised"), "{error}");
 }

@@ -50,7 +50,7 @@ fn a_folder_without_a_result_is_refused() {
     let dir = with_model();
     for (folder, why) in [
         ("nowhere", "there is no such folder"),
-        (".", "none of result.json"),
+        (".", "no result.json"),
         ("tiny.yaml", "it is not a folder"),
     ] {
         let (_, complaint) = stormglass(dir.path(), &["report", folder], 2);

@@ -192,9 +192,6 @@ fn shards_of_two_studies_are_not_merged() {
     .unwrap();
     stormglass(dir.path(), &sweep("2/2", "b"), &[], &[0]);
     let printed = stormglass(dir.path(), &["merge", "a", "b", "--out", "all"], &[], &[2]);
-    assert!(
-        printed.contains("the experiment file was another one"),
-        "{printed}"
-    );
+    assert!(printed.contains("the experiment file differs"), "{printed}");
     assert!(!dir.path().join("all").exists());
 }

@@ -147,7 +147,7 @@ fn more_replications_until_the_interval_is_narrow() {
         counts.iter().all(|n| (2..=12).contains(n)) && counts.contains(&12),
         "{counts:?}"
     );
-    assert!(page.contains("wider than asked for"), "{page}");
+    assert!(page.contains("wider than requested"), "{page}");
 }
 
 #[test]

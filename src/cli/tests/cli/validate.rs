@@ -35,7 +35,10 @@ fn a_model_agrees_with_traces_or_does_not() {
     assert!(page.contains("+50.0 %"), "{page}");
     // So few requests cannot refute the p95 of a slower model.
     assert!(page.contains("users p95: too few requests"), "{page}");
-    assert!(error.contains("1 of 1 figures are out"), "{error}");
+    assert!(
+        error.contains("1 of 1 figures are outside their tolerance"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -63,5 +66,8 @@ fn few_requests_give_no_verdict_on_a_high_quantile() {
     // A model that is too fast is out, however few they are.
     fs::write(dir.path().join("shop.yaml"), model("5ms")).unwrap();
     let (_, error) = stormglass(dir.path(), &arguments, 1);
-    assert!(error.contains("2 of 2 figures are out"), "{error}");
+    assert!(
+        error.contains("2 of 2 figures are outside their tolerance"),
+        "{error}"
+    );
 }

@@ -30,7 +30,7 @@ const PIECES: u64 = 16;
 /// With what is wrong with it.
 pub(crate) fn read(text: &str) -> Result<Loaded, String> {
     model::read(text, "random.yaml", &Trace, &[])
-        .map_err(|report| format!("a model that can not be read:\n{report}\n{text}"))
+        .map_err(|report| format!("a model that cannot be read:\n{report}\n{text}"))
 }
 
 /// Runs a model within these limits, in parts and in one go.

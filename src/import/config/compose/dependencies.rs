@@ -85,7 +85,7 @@ impl Service {
                     continue;
                 }
                 if system.link(called, to, files.origin(self.file, depends)) {
-                    let text = format!("`{key}` says only {what}; it is taken for calls");
+                    let text = format!("`{key}` says only {what}; it is treated as calls");
                     system.note(files.place(self.file, depends), text);
                 }
             }
@@ -124,7 +124,7 @@ pub(super) fn ways(services: &[Service], system: &mut System) {
             .iter()
             .all(|service| service.links.is_empty())
     {
-        let text = "say only who can reach whom, and not who calls";
+        let text = "only show which services can reach each other, not their calls";
         system.note("networks", text);
     }
 }

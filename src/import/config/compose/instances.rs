@@ -47,7 +47,7 @@ pub(super) fn names(
             None if own::traefik_service(&services[first]).is_some() => {
                 "Traefik divides requests among them"
             }
-            None => "one image, told of the same others",
+            None => "same image and same dependencies",
         };
         let text = format!("are instances of one service, {called}: {why}");
         system.note(all.join(", "), text);
@@ -61,7 +61,7 @@ pub(super) fn names(
             name == stem && names[other] != names[at] && others.last() == told.last()
         };
         if *stem != services[at].name && told.last().is_some() && later.any(differs) {
-            let text = "has instances of one image that are told of different others: services of their own";
+            let text = "has containers with the same image but different dependencies: they become separate services";
             system.note(*stem, text);
         }
     }

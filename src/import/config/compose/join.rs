@@ -34,7 +34,8 @@ pub(super) fn joined(mut all: Vec<Service>, files: &Files, system: &mut System) 
             later.mark(service.file);
             known.node = merged(&known.node, &later, "");
         } else {
-            let text = "is in a file of another folder, too, which counts: import one application at a time";
+            let text =
+                "is overridden by a file in another folder: import one application at a time";
             system.note(place, text);
             *known = service;
         }

@@ -241,8 +241,7 @@ fn add_route(
         settings.add(Place::Breaker, text, files.origin(file, row));
     }
     if route.at("RateLimitOptions.EnableRateLimiting").is_true() {
-        let text =
-            "limits each client: how many clients there are is not written, so it is left out";
+        let text = "limits each client: the number of clients is unknown, so it is left out";
         system.note(files.place(file, route.get("RateLimitOptions")), text);
     }
     system.settings.push(settings);

@@ -146,8 +146,8 @@ pub(super) fn add_layers(
         .iter()
         .any(|key| !policy.get(key).entries().is_empty());
     if !is_standard {
-        let text = "these keys are the application's own: they are read by their names, with durations as hh:mm:ss. \
-                    Which of retry and breaker is outside stands in the code: here it is the retry";
+        let text = "these keys are the application's own: they are read by their names, with durations as hh:mm:ss. The \
+                    retry is assumed to wrap the breaker";
         system.note(files.place(file, policy), text);
     }
     let preset = if is_standard { "dotnet" } else { "polly" };
@@ -256,7 +256,8 @@ fn retry(
                 );
                 system.note(
                     files.place(file, power),
-                    "what `BackoffPower` means stands in the code: it is taken for so many seconds to the power of the attempt",
+                    "the meaning of `BackoffPower` depends on the application: it is read as that many seconds to the \
+                     power of the attempt",
                 );
             }
         }

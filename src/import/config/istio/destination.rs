@@ -35,7 +35,7 @@ impl Destinations {
             || self.subsets.iter().any(|(service, _, _)| *service == to)
         {
             let text = format!(
-                "another DestinationRule is for {to}: Istio merges them, and the first traffic policy that there is counts"
+                "another DestinationRule is for {to}: Istio merges them, and the first traffic policy applies"
             );
             system.note(files.place(file, rule), text);
         }
@@ -174,7 +174,7 @@ impl Destinations {
         }
         if weights.iter().all(|weight| *weight == 0) {
             let text = format!(
-                "divides requests among versions of {to} that are not there: it is left out"
+                "divides requests among versions of {to} that do not exist: it is left out"
             );
             system.note(place, text);
             return;
@@ -203,10 +203,7 @@ fn connections(file: usize, pool: &Node, to: &str, files: &Files, system: &mut S
         system.settings.push(settings);
     }
     for (key, why) in [
-        (
-            "tcp.connectTimeout",
-            "a model's connections are there at once",
-        ),
+        ("tcp.connectTimeout", "connecting takes no time in a model"),
         (
             "http.maxRequestsPerConnection",
             "a model's connections cost nothing",
@@ -222,7 +219,7 @@ fn connections(file: usize, pool: &Node, to: &str, files: &Files, system: &mut S
     }
     let retries = pool.at("http.maxRetries");
     if retries.is_there() {
-        let text = "`http.maxRetries` bounds the retries at the same time: it is the `budget` of the retries";
+        let text = "`http.maxRetries` limits concurrent retries: it is the `budget` of the retries";
         system.note(files.place(file, retries), text);
     }
 }
@@ -231,8 +228,8 @@ fn ejection(file: usize, detection: &Node, files: &Files, system: &mut System) -
     let mut keys = vec!["success_rate: none".to_owned()];
     let old = detection.get("consecutiveErrors");
     if old.is_there() {
-        let text = "`consecutiveErrors` once counted gateway errors, and is ignored since Istio 1.11: Envoy's five \
-                    failures in a row hold";
+        let text = "`consecutiveErrors` once counted gateway errors, and is ignored since Istio 1.11: Envoy's default \
+                    of five consecutive failures applies";
         system.note(files.place(file, old), text);
     }
     let gateway = detection.get("consecutiveGatewayErrors").whole();

@@ -101,7 +101,7 @@ fn of_cores(share: f64, service: &mut Service) -> (f64, String) {
         (_, Some(_)) => (share, String::new()),
         (Some(request), None) => {
             let cores = request.ceil().max(1.0);
-            let why = "no CPU limit is written: as many as are requested";
+            let why = "no CPU limit is set: the CPU request is used";
             service.cores = Some(Known::new(cores, Origin::assumed(why)));
             let comment = format!("; {}% of the request", digits(share * 100.0));
             (share * request / cores, comment)

@@ -48,7 +48,7 @@ impl Manifests {
                     if let Some(to) = to
                         && system.link(&name, to, origin)
                     {
-                        let text = "a container waits for this service before the others start: it is taken for a call";
+                        let text = "a container waits for this service before the others start: it is treated as a call";
                         system.note(files.place(workload.file, argument), text);
                     }
                 }

@@ -96,12 +96,12 @@ impl Reader<'_> {
                 let most = number("replenishRate").min(number("burstCapacity"));
                 let text = format!(
                     "limits each user to {most} requests a second by a bucket in Redis: see `rate_limit` with `keys` in \
-                     docs/model/policies.md; how many users there are is not written, so it is left out"
+                     docs/model/policies.md; the number of users is unknown, so it is left out"
                 );
                 system.note(self.files.place(self.file, filter), text);
             }
             "LocalResponseCache" => {
-                let text = "caches answers: the hit ratio is not written, so it is left out";
+                let text = "caches answers: the hit ratio is unknown, so it is left out";
                 system.note(self.files.place(self.file, filter), text);
             }
             _ => {}
@@ -171,7 +171,7 @@ impl Reader<'_> {
         let place = self.files.place(self.file, filter);
         if arguments.get("method").is_there() {
             let text =
-                "`method` is no argument of `Retry` (it is `methods`): GET, the default, holds";
+                "`method` is not an argument of `Retry` (use `methods`): the default, GET, applies";
             system.note(&place, text);
         }
         let methods = arguments.get("methods").items();

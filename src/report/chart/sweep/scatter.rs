@@ -50,8 +50,7 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
     });
     let body = Body::Panels(plots.collect());
     let about = [
-        "a point is a setting; r is the rank correlation, ± 1 where one follows the other"
-            .to_owned(),
+        "a point is a setting; r is the rank correlation, from -1 to 1".to_owned(),
         more,
         design.left_out(),
     ];

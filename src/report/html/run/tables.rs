@@ -41,11 +41,11 @@ pub(super) fn of(record: &RunRecord) -> Markup {
     let others = TABLES.into_iter();
     tables.extend(others.map(|(key, title)| (title, sheet(key, record, kind(key), |_| true))));
     html! {
-        p.about { "A click on a column's name sorts by it. ± is half of the 95 % interval." }
+        p.about { "Click a column header to sort. ± is half of the 95 % interval." }
         @for (title, sheet) in &tables { @if !sheet.is_empty() { h3 { (title) } (sheet.draw()) } }
         @let metrics = metrics(record);
         @if !metrics.is_empty() {
-            details { summary { "Every figure by the name that experiments use" } (metrics.draw()) }
+            details { summary { "All figures by metric name" } (metrics.draw()) }
         }
     }
 }

@@ -71,7 +71,7 @@ fn ended(series: &Series, workload: &WorkloadSeries) -> Plot {
         workload.issued.clone(),
     ));
     Plot {
-        about: "issued per second, and by how they ended".into(),
+        about: "issued per second, and by outcome".into(),
         ..plot(series, "Requests", y, curves)
     }
 }
@@ -100,7 +100,7 @@ fn under_way(series: &Series, name: &str) -> Option<Plot> {
     let curve = Curve::of(measure::UNDER_WAY, Kind::Area, edge.in_flight.clone());
     let y = Axis::from_zero(ValueFormat::Count, edge.in_flight.iter().copied());
     Some(Plot {
-        about: "waited for at once, mean of a window".into(),
+        about: "in flight, mean per window".into(),
         ..plot(series, "Concurrent requests", y, vec![curve])
     })
 }

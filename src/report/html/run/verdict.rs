@@ -75,7 +75,8 @@ fn tiles(record: &RunRecord) -> Markup {
     };
     let latency = |what, key| figure(what, key, ValueFormat::Milliseconds, milliseconds);
     html! {
-        @if record.workloads.len() > 1 { p.about { "Figures of " b { (name) } ", the workload that fares worst; all are in the tables." } }
+        @if record.workloads.len() > 1 { p.about { "Figures of " b { (name) } ", the worst workload; all are in the \
+            tables." } }
         div.tiles {
             (figure("availability", "availability", ValueFormat::Share, availability))
             (latency("p50", "latency_ms.p50"))
@@ -90,7 +91,7 @@ fn tiles(record: &RunRecord) -> Markup {
 fn notes(record: &RunRecord) -> Markup {
     html! {
         @if let Some(reason) = &record.stopped {
-            p.note { "Cut short: " (reason) "; what was measured until then follows." }
+            p.note { "Cut short: " (reason) "; the results below are partial." }
         }
         @for violation in record.violations.iter().take(20) {
             p.note.bad { "Broken invariant (" (violation.checker) "): " (violation.what) " (at " (seconds(violation.at_s))

@@ -34,14 +34,14 @@ fn burst(burst: &Burst, at: usize) -> Markup {
         h3 { (span(burst.from_s, burst.to_s)) ": " (count(burst.failed)) " of " (count(burst.requests)) " requests failed (" (percent(share)) ")" }
         dl.why {
             @for (at, root) in burst.roots.iter().take(4).enumerate() {
-                dt { @if at == 0 { "root" } @else { "also" } }
+                dt { @if at == 0 { "cause" } @else { "also" } }
                 dd { @if at == 0 { b { (origin(root, burst.failed)) } } @else { (origin(root, burst.failed)) } }
             }
             @if let Some(after) = burst.root_to_user_s {
-                dt { "user" } dd { "the first request failed " (seconds(after)) " after it began" }
+                dt { "first" } dd { "the first request failed " (seconds(after)) " after it began" }
             }
             @if !burst.ladder.is_empty() {
-                dt { "way" }
+                dt { "path" }
                 dd { ol.way {
                     @if let Some(root) = burst.roots.first() { li { b { (root.label) } } }
                     @for rung in &burst.ladder {
@@ -61,10 +61,10 @@ fn burst(burst: &Burst, at: usize) -> Markup {
 /// The affected services and workloads, in order of time.
 fn blast(burst: &Burst, at: usize) -> Markup {
     let mut sheet = Sheet::new(&format!("blast-{at}"))
-        .words("hit")
-        .words("what it is")
+        .words("affected")
+        .words("service or workload")
         .figures("since", "the first window in which over 5 % failed")
-        .figures("worst window", "share of what was asked of it that failed");
+        .figures("worst window", "share of its requests that failed");
     for hit in &burst.blast {
         sheet.row(vec![
             Cell::text(&hit.name),

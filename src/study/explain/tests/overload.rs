@@ -132,10 +132,7 @@ faults: [{at: 20s, for: 20s, crash: {zone: a}}]
     );
     let ladder = &it.bursts[0].ladder;
     let words: Vec<&str> = ladder.iter().map(|rung| &*rung.words).collect();
-    assert!(
-        words.contains(&"web has more to do than it can"),
-        "{words:?}"
-    );
+    assert!(words.contains(&"web is overloaded"), "{words:?}");
     let busy = |rung: &Rung| rung.note.as_ref().is_some_and(|note| note.contains("busy"));
     assert!(!ladder.iter().any(busy), "{ladder:?}");
 }
@@ -183,7 +180,12 @@ workloads:
   users: {target: front.get, arrivals: {poisson: {rate: 100/s}}}
 ",
     );
-    rooted(&it, RootKind::QueueFull, "jobs takes no more messages", 1.0);
+    rooted(
+        &it,
+        RootKind::QueueFull,
+        "jobs accepts no more messages",
+        1.0,
+    );
 }
 
 #[test]

@@ -247,7 +247,7 @@ fn an_open_transaction_starts_with_the_first_vote_or_ends() {
     assert_eq!(
         c.begin(NOW, TXN, &[A], &mut out),
         Err(AlreadyKnown(TXN)),
-        "a number is used once"
+        "transaction numbers are unique"
     );
     let wanted = [
         Action::Send(B, prepare()),
