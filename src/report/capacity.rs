@@ -1,18 +1,14 @@
 //! A capacity as files and charts: the answer in words, and the curve as a table, CSV and charts.
-//!
-//! `capacity.csv`, and the same as Parquet:
-//! `without,load,searched,replications,verdict,metric,unit,mean,low,high`, one row for each figure of each
-//! load. Numbers keep every digit; what was not measured is an empty cell.
 
 mod page;
 
 pub use page::capacity_page;
-pub(crate) use page::{load, said as capacity_answer, words as goal_words};
+pub(crate) use page::{answer, goal_words, imprecision, runs};
 
-use crate::columns::{Cells, Column, table_files};
+use crate::columns::{Cells, DataTable};
 use crate::{Error, File, chart};
 use study::Unit;
-use study::capacity::Capacity;
+use study::capacity::{Capacity, LoadRecord};
 use study::record::Estimate;
 
 /// The table and the charts of a capacity.
@@ -27,85 +23,47 @@ pub fn capacity_files(record: &Capacity) -> Result<Vec<File>, Error> {
     Ok(files)
 }
 
-/// A row of the table: a figure at one load.
-struct Row {
-    case: usize,
-    load: usize,
-    metric: String,
-    unit: Unit,
-    value: Estimate,
-}
-
-fn rows(record: &Capacity) -> Vec<Row> {
+/// A row for each figure of each load.
+fn tables(record: &Capacity) -> Result<Vec<File>, Error> {
     let mut rows = Vec::new();
-    for (case, found) in record.cases.iter().enumerate() {
-        for (load, one) in found.loads.iter().enumerate() {
-            let mut add = |metric: String, unit, value| {
-                let known =
-                    |row: &Row| (row.case, row.load) == (case, load) && row.metric == metric;
-                if !rows.iter().rev().take(16).any(known) {
-                    rows.push(Row {
-                        case,
-                        load,
-                        metric,
-                        unit,
-                        value,
-                    });
-                }
-            };
-            let own = |what: &str| format!("{}.{what}", record.workload);
-            let latency = one.latency_ms;
-            add(own("throughput"), Unit::PerSecond, one.throughput);
-            add(own("availability"), Unit::Ratio, one.availability);
-            if one.degraded.mean.is_some_and(|share| share > 0.0) {
-                add(own("degraded"), Unit::Ratio, one.degraded);
-            }
-            add(own("latency.mean"), Unit::Milliseconds, latency.mean);
-            add(own("latency.p50"), Unit::Milliseconds, latency.p50);
-            add(own("latency.p99"), Unit::Milliseconds, latency.p99);
-            for (goal, measured) in record.objectives.iter().zip(&one.objectives) {
-                let metric = format!("{}.{}", goal.workload, goal.objective);
-                add(metric, goal.unit, measured.value);
-            }
+    for case in &record.cases {
+        for load in &case.loads {
+            rows.extend(figures(record, load).into_iter().map(|f| (case, load, f)));
         }
     }
-    rows
+    let about = [("stormglass.workload", record.workload.clone())];
+    DataTable::of(&rows)
+        .text("without", |(case, ..)| &case.without)
+        .number("load", |(_, load, _)| Some(load.load))
+        .column("searched", |(_, load, _)| load.searched, Cells::boolean)
+        .integer("replications", |(_, load, _)| load.replications.into())
+        .text("verdict", |(_, load, _)| load.verdict.name())
+        .text("metric", |(.., (metric, ..))| metric)
+        .text("unit", |(.., (_, unit, _))| unit.name())
+        .estimate("mean", |(.., (.., value))| *value)
+        .files("capacity", &about)
 }
 
-fn tables(record: &Capacity) -> Result<Vec<File>, Error> {
-    let rows = rows(record);
-    let load = |row: &Row| &record.cases[row.case].loads[row.load];
-    fn text<'r>(rows: &'r [Row], of: impl Fn(&'r Row) -> &'r str) -> Cells<'r> {
-        Cells::Text(rows.iter().map(of).collect())
-    }
-    let number = |of: &dyn Fn(&Row) -> Option<f64>| Cells::Number(rows.iter().map(of).collect());
-    let columns = [
-        Column::new(
-            "without",
-            text(&rows, |row| record.cases[row.case].without.as_str()),
-        ),
-        Column::new("load", number(&|row| Some(load(row).load))),
-        Column::new(
-            "searched",
-            Cells::boolean(rows.iter().map(|row| load(row).searched).collect()),
-        ),
-        Column::new(
-            "replications",
-            Cells::Integer(
-                rows.iter()
-                    .map(|row| load(row).replications.into())
-                    .collect(),
-            ),
-        ),
-        Column::new("verdict", text(&rows, |row| load(row).verdict.name())),
-        Column::new("metric", text(&rows, |row| row.metric.as_str())),
-        Column::new("unit", text(&rows, |row| row.unit.name())),
-        Column::new("mean", number(&|row| row.value.mean)),
-        Column::new("low", number(&|row| row.value.low)),
-        Column::new("high", number(&|row| row.value.high)),
+/// The usual figures of the workload, then the others that have an objective.
+fn figures(record: &Capacity, one: &LoadRecord) -> Vec<(String, Unit, Estimate)> {
+    let own = |what: &str| format!("{}.{what}", record.workload);
+    let mut figures = vec![
+        (own("throughput"), Unit::PerSecond, one.throughput),
+        (own("availability"), Unit::Ratio, one.availability),
+        (own("latency.mean"), Unit::Milliseconds, one.latency_ms.mean),
+        (own("latency.p50"), Unit::Milliseconds, one.latency_ms.p50),
+        (own("latency.p99"), Unit::Milliseconds, one.latency_ms.p99),
     ];
-    let about = [("stormglass.workload", record.workload.clone())];
-    table_files("capacity", &columns, &about)
+    if one.degraded.mean > Some(0.0) {
+        figures.insert(2, (own("degraded"), Unit::Ratio, one.degraded));
+    }
+    for (goal, measured) in record.objectives.iter().zip(&one.objectives) {
+        let metric = format!("{}.{}", goal.workload, goal.objective);
+        if figures.iter().all(|(known, ..)| *known != metric) {
+            figures.push((metric, goal.unit, measured.value));
+        }
+    }
+    figures
 }
 
 #[cfg(test)]

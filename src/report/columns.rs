@@ -6,6 +6,7 @@
 use crate::csv_writer::CsvWriter;
 use crate::{Error, File};
 use std::borrow::Cow;
+use study::record::Estimate;
 
 /// A column: its name, and its values from the first row to the last.
 #[derive(Clone, PartialEq, Debug)]
@@ -33,14 +34,6 @@ pub(crate) enum Values {
     Boolean(Vec<bool>),
 }
 
-impl Cells<'_> {
-    /// Yes or no: `true` and `false` in CSV.
-    pub(crate) fn boolean(values: Vec<bool>) -> Self {
-        let word = |value: &bool| if *value { "true" } else { "false" };
-        Self::Typed(values.iter().map(word).collect(), Values::Boolean(values))
-    }
-}
-
 impl<'a> Column<'a> {
     pub(crate) fn new(name: impl Into<String>, cells: Cells<'a>) -> Self {
         Self {
@@ -51,6 +44,12 @@ impl<'a> Column<'a> {
 }
 
 impl Cells<'_> {
+    /// Yes or no: `true` and `false` in CSV.
+    pub(crate) fn boolean(values: Vec<bool>) -> Self {
+        let word = |value: &bool| if *value { "true" } else { "false" };
+        Self::Typed(values.iter().map(word).collect(), Values::Boolean(values))
+    }
+
     pub(crate) fn len(&self) -> usize {
         match self {
             Self::Integer(values) => values.len(),
@@ -71,31 +70,64 @@ impl Cells<'_> {
     }
 }
 
-/// The table as CSV and as Parquet, with `about` as the metadata of the latter.
-pub(crate) fn table_files(
-    name: &str,
-    columns: &[Column<'_>],
-    about: &[(&str, String)],
-) -> Result<Vec<File>, Error> {
-    Ok(vec![
-        File {
-            name: format!("{name}.csv"),
-            bytes: csv_table(columns)?,
-        },
-        File {
-            name: format!("{name}.parquet"),
-            bytes: crate::parquet_table::parquet_table(columns, about)?,
-        },
-    ])
+/// A table with a row for each `R`.
+pub(crate) struct DataTable<'a, R> {
+    rows: Vec<R>,
+    columns: Vec<Column<'a>>,
 }
 
-/// The table as CSV: a line of names, then one for each row.
-pub(crate) fn csv_table(columns: &[Column<'_>]) -> Result<Vec<u8>, Error> {
-    let mut writer = CsvWriter::new();
-    writer.write_record(columns.iter().map(|column| &column.name))?;
-    let rows = columns.first().map_or(0, |column| column.cells.len());
-    for row in 0..rows {
-        writer.write_record(columns.iter().map(|column| column.cells.shown(row)))?;
+impl<'a, R: Copy> DataTable<'a, R> {
+    /// A table without columns.
+    pub(crate) fn of(rows: impl IntoIterator<Item = R>) -> Self {
+        let (rows, columns) = (rows.into_iter().collect(), Vec::new());
+        Self { rows, columns }
     }
-    writer.finish()
+
+    /// Adds a column with a value for each row; `cells` says what type they have.
+    pub(crate) fn column<T>(
+        mut self,
+        name: &str,
+        value: impl Fn(R) -> T,
+        cells: impl Fn(Vec<T>) -> Cells<'a>,
+    ) -> Self {
+        let values = self.rows.iter().copied().map(value).collect();
+        self.columns.push(Column::new(name, cells(values)));
+        self
+    }
+
+    pub(crate) fn text(self, name: &str, value: impl Fn(R) -> &'a str) -> Self {
+        self.column(name, value, Cells::Text)
+    }
+
+    pub(crate) fn integer(self, name: &str, value: impl Fn(R) -> i64) -> Self {
+        self.column(name, value, Cells::Integer)
+    }
+
+    pub(crate) fn number(self, name: &str, value: impl Fn(R) -> Option<f64>) -> Self {
+        self.column(name, value, Cells::Number)
+    }
+
+    /// The mean under this name, then `low` and `high`.
+    pub(crate) fn estimate(self, name: &str, value: impl Fn(R) -> Estimate) -> Self {
+        self.number(name, |row| value(row).mean)
+            .number("low", |row| value(row).low)
+            .number("high", |row| value(row).high)
+    }
+
+    /// `NAME.csv`: a line of names, then one for each row.
+    pub(crate) fn csv(&self, name: &str) -> Result<File, Error> {
+        let mut writer = CsvWriter::new();
+        writer.write_record(self.columns.iter().map(|column| &column.name))?;
+        for row in 0..self.rows.len() {
+            writer.write_record(self.columns.iter().map(|column| column.cells.shown(row)))?;
+        }
+        Ok(File::new(&format!("{name}.csv"), writer.finish()?))
+    }
+
+    /// The table as CSV and as Parquet, with `about` as the metadata of the latter.
+    pub(crate) fn files(&self, name: &str, about: &[(&str, String)]) -> Result<Vec<File>, Error> {
+        let bytes = crate::parquet_table::parquet_table(&self.columns, about)?;
+        let parquet = File::new(&format!("{name}.parquet"), bytes);
+        Ok(vec![self.csv(name)?, parquet])
+    }
 }

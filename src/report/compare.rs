@@ -1,100 +1,23 @@
 //! A comparison as files: verdicts in words, their figures, tables and a chart.
-//!
-//! `differences.csv`: `setting,metric,unit,pairs,baseline,value,difference,low,high,half_width,
-//! detectable,p,p_adjusted,variance_ratio,verdict,full_answers,objectives,baseline_objectives`, where
-//! `full_answers` is the difference of an availability without degraded answers, and the last two say whether the
-//! setting and the first one meet the objectives of their models. `replications.csv`: `setting,replication,metric,
-//! value`. Numbers keep every digit; what was not measured is an empty cell.
 
 mod page;
 pub(crate) mod words;
 
 pub use page::compare_page;
-pub(crate) use page::open_objectives;
+pub(crate) use page::{by_importance, changes, differences, method, open_objectives, warnings};
 
-use crate::csv_writer::CsvWriter;
+use crate::columns::DataTable;
 use crate::{Error, File, chart};
-use study::compare::{Comparison, Verdict};
+use study::compare::{Comparison, SettingRecord, Verdict};
 
 /// The tables and the chart of a comparison.
 ///
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
 pub fn compare_files(record: &Comparison) -> Result<Vec<File>, Error> {
-    let mut files = vec![
-        File {
-            name: "differences.csv".into(),
-            bytes: differences(record)?,
-        },
-        File {
-            name: "replications.csv".into(),
-            bytes: replications(record)?,
-        },
-    ];
+    let mut files = vec![difference_table(record)?, replications(record)?];
     files.extend(chart::differences(record)?.files());
     Ok(files)
-}
-
-fn differences(record: &Comparison) -> Result<Vec<u8>, Error> {
-    let mut writer = CsvWriter::new();
-    writer.write_record([
-        "setting",
-        "metric",
-        "unit",
-        "pairs",
-        "baseline",
-        "value",
-        "difference",
-        "low",
-        "high",
-        "half_width",
-        "detectable",
-        "p",
-        "p_adjusted",
-        "variance_ratio",
-        "verdict",
-        "full_answers",
-        "objectives",
-        "baseline_objectives",
-    ])?;
-    let standing = |name: Option<&str>| {
-        let mut all = record.settings.iter();
-        let setting = all.find(|setting| Some(&*setting.name) == name);
-        let standing = setting.and_then(|setting| setting.objectives.as_ref());
-        standing
-            .map_or("", |standing| standing.verdict.name())
-            .to_owned()
-    };
-    let first = record.settings.first().map(|setting| &*setting.name);
-    for d in &record.differences {
-        let mut row = vec![
-            d.setting.clone(),
-            d.metric.clone(),
-            d.unit.name().to_owned(),
-            d.pairs.to_string(),
-        ];
-        row.extend(
-            [
-                d.baseline,
-                d.value,
-                d.mean,
-                d.low,
-                d.high,
-                d.half_width,
-                d.detectable,
-                d.p,
-                d.p_adjusted,
-                d.variance_ratio,
-            ]
-            .map(number),
-        );
-        row.push(verdict(d.verdict).to_owned());
-        row.push(number(d.full.map(|full| full.mean)));
-        row.push(standing(Some(&d.setting)));
-        row.push(standing(first));
-        writer.write_record(row)?;
-    }
-    writer.finish()
 }
 
 fn verdict(verdict: Verdict) -> &'static str {
@@ -109,29 +32,52 @@ fn verdict(verdict: Verdict) -> &'static str {
     }
 }
 
-fn replications(record: &Comparison) -> Result<Vec<u8>, Error> {
-    let mut writer = CsvWriter::new();
-    writer.write_record(["setting", "replication", "metric", "value"])?;
+fn replications(record: &Comparison) -> Result<File, Error> {
+    let mut rows = Vec::new();
     for (at, setting) in record.settings.iter().enumerate() {
         for replication in 0..record.replications as usize {
-            for (metric, values) in &record.values {
-                let Some(value) = values.get(at).and_then(|all| all.get(replication)) else {
-                    continue;
-                };
-                writer.write_record([
-                    setting.name.clone(),
-                    replication.to_string(),
-                    metric.clone(),
-                    number(*value),
-                ])?;
-            }
+            rows.extend(record.values.iter().filter_map(|(metric, values)| {
+                let value = *values.get(at)?.get(replication)?;
+                Some((setting, replication, metric, value))
+            }));
         }
     }
-    writer.finish()
+    DataTable::of(rows)
+        .text("setting", |(setting, ..)| &setting.name)
+        .integer("replication", |(_, replication, ..)| replication as i64)
+        .text("metric", |(.., metric, _)| metric)
+        .number("value", |(.., value)| value)
+        .csv("replications")
 }
 
-fn number(value: Option<f64>) -> String {
-    value.map_or_else(String::new, |value| value.to_string())
+fn difference_table(record: &Comparison) -> Result<File, Error> {
+    let setting = |name: &str| record.settings.iter().find(|setting| setting.name == name);
+    let objectives = |setting: Option<&SettingRecord>| {
+        let standing = setting.and_then(|setting| setting.objectives.as_ref());
+        standing.map_or("", |standing| standing.verdict.name())
+    };
+    DataTable::of(&record.differences)
+        .text("setting", |d| &d.setting)
+        .text("metric", |d| &d.metric)
+        .text("unit", |d| d.unit.name())
+        .integer("pairs", |d| d.pairs as i64)
+        .number("baseline", |d| d.baseline)
+        .number("value", |d| d.value)
+        .number("difference", |d| d.mean)
+        .number("low", |d| d.low)
+        .number("high", |d| d.high)
+        .number("half_width", |d| d.half_width)
+        .number("detectable", |d| d.detectable)
+        .number("p", |d| d.p)
+        .number("p_adjusted", |d| d.p_adjusted)
+        .number("variance_ratio", |d| d.variance_ratio)
+        .text("verdict", |d| verdict(d.verdict))
+        .number("full_answers", |d| d.full.map(|full| full.mean))
+        .text("objectives", |d| objectives(setting(&d.setting)))
+        .text("baseline_objectives", |_| {
+            objectives(record.settings.first())
+        })
+        .csv("differences")
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The page of `fit`: the values that were found, how sure they are, and the figures with them.
 
-use crate::style::{Ink, Style};
+use crate::page::Page;
+use crate::style::Style;
 use crate::table::Table;
 use crate::validation;
 use study::fit::{Fit, FittedValue};
@@ -15,20 +16,13 @@ pub fn page(fit: &Fit, style: &Style) -> String {
     if fit.stopped.is_some() {
         text = "stopped: these are the best values so far, without intervals\n\n".to_owned();
     }
-    let mut table = Table::new(&["value", "best", "95 % interval"]);
-    for found in &fit.found {
-        let interval = if fit.stopped.is_some() {
-            String::new()
-        } else {
-            interval(found)
-        };
-        table.row(vec![
-            (found.path.clone(), Ink::Plain),
-            (found.best.clone(), Ink::Plain),
-            (interval, Ink::Plain),
-        ]);
-    }
-    table.render(style, &mut text);
+    let table = Table::of(&fit.found)
+        .column("value", |found| found.path.clone())
+        .column("best", |found| found.best.clone())
+        .column("95 % interval", |found| {
+            fit.stopped.is_none().then(|| interval(found))
+        });
+    text += &Page::write(style, |page| table.write(page));
     text + "\n" + &validation::page(&fit.comparisons, style)
 }
 

@@ -19,8 +19,10 @@ mod sweep;
 mod topology;
 
 use crate::chart::plot::show;
+use crate::units::count;
 use maud::{Markup, html as markup};
 use shell::Section;
+use study::capacity::Verdict;
 use study::folder::Found;
 
 /// What a report contains beyond the records.
@@ -64,6 +66,26 @@ impl About {
 /// A command that reproduces the figures.
 fn command(text: &str) -> Markup {
     markup! { div.facts { span { code { (text) } " " (source::copied(text)) } } }
+}
+
+/// Whether objectives are met.
+fn verdict_mark(verdict: Option<Verdict>) -> Markup {
+    let (word, ink) = crate::style::verdict_mark(verdict);
+    markup! { span.(ink.class()) { (word) } }
+}
+
+/// The number of broken invariants, if there are any, and warnings.
+fn notes<'a>(violations: u64, warnings: impl IntoIterator<Item = &'a String>) -> Markup {
+    markup! {
+        @if violations > 0 { p.note.bad { (count(violations)) " broken invariants: this is a bug in stormglass." } }
+        @for warning in warnings { p.note { (warning) } }
+    }
+}
+
+fn capital(words: &str) -> String {
+    let mut letters = words.chars();
+    let first = letters.next().map(|c| c.to_uppercase().collect::<String>());
+    first.unwrap_or_default() + letters.as_str()
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The style of a page: its width, colours and characters. The caller finds out what the terminal supports.
 
-use crate::table::wrap;
+use crate::units::NOTHING;
+use study::capacity::Verdict;
 
 /// What the reader's terminal supports.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -35,6 +36,27 @@ pub(crate) enum Ink {
     Faint,
 }
 
+impl Ink {
+    /// The class of the same colour in HTML.
+    pub(crate) fn class(self) -> &'static str {
+        match self {
+            Self::Good => "good",
+            Self::Bad => "bad",
+            _ => "",
+        }
+    }
+}
+
+/// Whether objectives are met, as every page shows it.
+pub(crate) fn verdict_mark(verdict: Option<Verdict>) -> (&'static str, Ink) {
+    match verdict {
+        Some(Verdict::Met) => ("✓ met", Ink::Good),
+        Some(Verdict::Missed) => ("✗ missed", Ink::Bad),
+        Some(Verdict::Unclear) => ("· unclear", Ink::Plain),
+        None => (NOTHING, Ink::Faint),
+    }
+}
+
 impl Style {
     /// The number of columns to fill.
     pub(crate) fn columns(&self) -> usize {
@@ -53,17 +75,6 @@ impl Style {
             Ink::Faint => "2",
         };
         format!("\u{1b}[{code}m{text}\u{1b}[0m")
-    }
-
-    /// Adds wrapped lines; those after the first are indented by two more columns.
-    pub(crate) fn lines(&self, text: &str, ink: Ink, indent: usize, out: &mut String) {
-        let wrapped = wrap(&self.letters(text), self.columns() - indent - 2);
-        for (i, line) in wrapped.iter().enumerate() {
-            let more = if i > 0 { 2 } else { 0 };
-            out.push_str(&" ".repeat(indent + more));
-            out.push_str(&self.paint(ink, line));
-            out.push('\n');
-        }
     }
 
     /// A text of the program, in characters that the terminal supports.

@@ -1,255 +1,233 @@
 //! Tables for the terminal. If a table is too wide, names are shortened; if that is not enough, each row
 //! becomes a paragraph.
 
+use crate::page::Page;
 use crate::shorten::{clean, distinct, shorten};
 use crate::style::{Ink, Style};
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use crate::units::NOTHING;
+use unicode_width::UnicodeWidthStr;
 
-/// The number of spaces between two columns.
-const GAP: usize = 2;
+/// Between two columns.
+const GAP: &str = "  ";
 /// Names are not shortened below this length.
 const LEAST_NAME: usize = 8;
-/// What is not separated from the number before it.
-const UNITS: [&str; 8] = ["%", "ns", "µs", "us", "ms", "s", "min", "h"];
+
 /// The number of spaces before every line.
 const INDENT: usize = 2;
 
-/// A table whose first column has names, and whose other columns have figures, aligned right. Headings may have several
-/// lines.
-pub(crate) struct Table {
-    headings: Vec<String>,
-    rows: Vec<Row>,
+/// A table with a row for each `R`. Its first column has names; the others have figures, aligned right.
+#[derive(Clone)]
+pub(crate) struct Table<R> {
+    rows: Vec<R>,
+    grid: Grid,
 }
 
-struct Row {
-    cells: Vec<(String, Ink)>,
-    /// A remark below the row, indented.
-    note: Option<String>,
+#[derive(Clone, Default)]
+struct Grid {
+    /// Each with its heading, which may have several lines.
+    columns: Vec<(String, Vec<Cell>)>,
+    /// A remark below each row; may be empty.
+    notes: Vec<String>,
 }
 
-impl Table {
-    /// A table with these headings; the first is that of the names.
-    pub(crate) fn new(headings: &[&str]) -> Self {
-        Self {
-            headings: headings
-                .iter()
-                .map(|heading| (*heading).to_owned())
-                .collect(),
-            rows: Vec::new(),
+#[derive(Clone)]
+pub(crate) struct Cell(String, Ink);
+
+impl<T: Into<String>> From<(T, Ink)> for Cell {
+    fn from((text, ink): (T, Ink)) -> Self {
+        Self(text.into(), ink)
+    }
+}
+
+impl From<String> for Cell {
+    fn from(text: String) -> Self {
+        Self(text, Ink::Plain)
+    }
+}
+
+impl From<Option<String>> for Cell {
+    fn from(text: Option<String>) -> Self {
+        text.unwrap_or_else(|| NOTHING.into()).into()
+    }
+}
+
+impl<R: Copy> Table<R> {
+    /// A table without columns.
+    pub(crate) fn of(rows: impl IntoIterator<Item = R>) -> Self {
+        let (rows, grid) = (rows.into_iter().collect(), Grid::default());
+        Self { rows, grid }.notes(|_| None)
+    }
+
+    pub(crate) fn column<C: Into<Cell>>(mut self, heading: &str, cell: impl Fn(R) -> C) -> Self {
+        let cells = self.rows.iter().map(|row| cell(*row).into()).collect();
+        self.grid.columns.push((heading.to_owned(), cells));
+        self
+    }
+
+    /// Sets the remarks below each row.
+    pub(crate) fn notes<N: IntoIterator<Item = String>>(mut self, of: impl Fn(R) -> N) -> Self {
+        let note = |row: &R| Vec::from_iter(of(*row)).join(" · ");
+        self.grid.notes = self.rows.iter().map(note).collect();
+        self
+    }
+
+    /// Removes the columns with these headings, one after the other, until the table fits.
+    pub(crate) fn narrowed(mut self, headings: &[&str], style: &Style) -> Self {
+        for heading in headings {
+            if !self.fits(style) {
+                self.grid.columns.retain(|(own, _)| own != heading);
+            }
+        }
+        self
+    }
+
+    /// Adds a column for the first item, and for the next ones while the table fits. Also returns their number.
+    pub(crate) fn widened<T>(
+        mut self,
+        items: &[T],
+        style: &Style,
+        add: impl Fn(Self, &T) -> Self,
+    ) -> (usize, Self) {
+        for (added, item) in items.iter().enumerate() {
+            self = add(self, item);
+            if added > 0 && !self.fits(style) {
+                self.grid.columns.pop();
+                return (added, self);
+            }
+        }
+        (items.len(), self)
+    }
+
+    /// Whether the table fits if names are shortened as far as possible.
+    pub(crate) fn fits(&self, style: &Style) -> bool {
+        self.fits_with(LEAST_NAME, style)
+    }
+
+    /// Whether the table fits if names are shortened to this width.
+    pub(crate) fn fits_with(&self, name: usize, style: &Style) -> bool {
+        let widths = self.grid.widths(style);
+        INDENT + widths[0].min(name) + figures(&widths) <= style.columns()
+    }
+
+    /// Adds the lines of the table, none wider than the page.
+    pub(crate) fn write(&self, page: &mut Page) {
+        match self.fits(&page.style) {
+            true => self.grid.lines(page),
+            false => self.grid.paragraphs(page),
         }
     }
 
-    /// Adds a row with as many cells as there are headings.
-    pub(crate) fn row(&mut self, cells: Vec<(String, Ink)>) {
-        debug_assert_eq!(cells.len(), self.headings.len());
-        self.rows.push(Row { cells, note: None });
-    }
-
-    /// Adds a remark below the last row.
-    pub(crate) fn note(&mut self, note: String) {
-        if let Some(row) = self.rows.last_mut() {
-            row.note = Some(note);
+    /// Adds the table under a heading, unless it has no rows.
+    pub(crate) fn section(&self, heading: &str, page: &mut Page) {
+        if !self.rows.is_empty() {
+            page.heading(heading);
+            self.write(page);
         }
     }
+}
 
-    /// The width of the table if names are shortened as far as possible.
-    pub(crate) fn least_width(&self, style: &Style) -> usize {
-        self.width_with(LEAST_NAME, style)
-    }
-
-    /// The width of the table if names are shortened to this width.
-    pub(crate) fn width_with(&self, name: usize, style: &Style) -> usize {
-        let widths = self.widths(style);
-        INDENT + widths[0].min(name) + figures(&widths)
-    }
-
-    /// Adds the lines of the table, none wider than the style allows.
-    pub(crate) fn render(&self, style: &Style, out: &mut String) {
-        if self.least_width(style) > style.columns() {
-            self.paragraphs(style, out);
-            return;
+impl Grid {
+    fn lines(&self, page: &mut Page) {
+        let mut widths = self.widths(&page.style);
+        widths[0] = widths[0].min(page.style.columns() - INDENT - figures(&widths));
+        let headings = self.columns.iter().map(|(heading, _)| heading.lines());
+        for below in (0..headings.clone().map(Iterator::count).max().unwrap_or(0)).rev() {
+            let parts = headings.clone().map(|lines| lines.rev().nth(below));
+            let cells = parts.map(|part| (part.unwrap_or_default(), Ink::Faint).into());
+            line(&widths, cells, page);
         }
-        let mut widths = self.widths(style);
-        let room = style.columns().saturating_sub(INDENT + figures(&widths));
-        widths[0] = widths[0].min(room.max(LEAST_NAME));
-
-        let lines = self.headings.iter().map(|heading| heading.lines().count());
-        for below in (0..lines.max().unwrap_or(0)).rev() {
-            let headings = self.headings.iter().map(|heading| {
-                let part = heading.lines().rev().nth(below).unwrap_or_default();
-                (style.letters(part), Ink::Faint)
-            });
-            line(style, &widths, headings, out);
-        }
-        let names = self.names(widths[0], style);
-        for (row, name) in self.rows.iter().zip(names) {
-            let figures = row.cells[1..]
-                .iter()
-                .map(|(text, ink)| (style.letters(text), *ink));
-            let cells = [(name, row.cells[0].1)].into_iter().chain(figures);
-            line(style, &widths, cells, out);
-            row.write_note(style, out);
+        for (row, name) in self.names(widths[0], &page.style).into_iter().enumerate() {
+            let figures = self.columns[1..].iter().map(|(_, all)| all[row].clone());
+            line(&widths, [name].into_iter().chain(figures), page);
+            page.paragraph(Ink::Faint, INDENT + 2, &self.notes[row]);
         }
     }
 
     /// Writes each row as its name, and below it every figure with its heading.
-    fn paragraphs(&self, style: &Style, out: &mut String) {
+    fn paragraphs(&self, page: &mut Page) {
+        let style = page.style;
         let room = style.columns() - INDENT - 2;
-        let names = self.names(style.columns() - INDENT, style);
-        for (row, name) in self.rows.iter().zip(names) {
-            let Some(((_, ink), figures)) = row.cells.split_first() else {
-                continue;
-            };
-            out.push_str(&format!(
-                "{}{}\n",
-                " ".repeat(INDENT),
-                style.paint(*ink, &name)
-            ));
-            let (mut text, mut used) = (String::new(), 0);
-            for (heading, (figure, ink)) in self.headings[1..].iter().zip(figures) {
-                // The figure gets the space that it needs, at least half of the line; the heading gets the
-                // rest.
+        for (row, Cell(name, ink)) in self.names(room + 2, &style).iter().enumerate() {
+            page.line(*ink, INDENT, name);
+            let (mut parts, mut used) = (Vec::new(), 0);
+            for (heading, cells) in &self.columns[1..] {
+                // The figure gets up to half of the line, or more if the heading is short.
                 let heading = style.letters(&heading.replace('\n', ""));
                 let most = room.saturating_sub(heading.width() + 1).max(room / 2);
-                let figure = shorten(&style.letters(figure), most, style);
-                let heading = shorten(&heading, room - 1 - figure.width(), style);
+                let figure = shorten(&style.letters(&cells[row].0), most, &style);
+                let heading = shorten(&heading, room - 1 - figure.width(), &style);
                 let width = heading.width() + 1 + figure.width();
-                if used > 0 && used + GAP + width > room {
-                    out.push_str(&format!("{}{text}\n", " ".repeat(INDENT + 2)));
-                    (text, used) = (String::new(), 0);
-                }
-                if used > 0 {
-                    text.push_str(&" ".repeat(GAP));
-                    used += GAP;
+                if used > 0 && used + width > room {
+                    page.line(Ink::Plain, INDENT + 2, &parts.join(GAP));
+                    (parts, used) = (Vec::new(), 0);
                 }
                 let heading = style.paint(Ink::Faint, &heading);
-                text.push_str(&format!("{heading} {}", style.paint(*ink, &figure)));
-                used += width;
+                parts.push(format!("{heading} {}", style.paint(cells[row].1, &figure)));
+                used += width + GAP.len();
             }
-            out.push_str(&format!("{}{text}\n", " ".repeat(INDENT + 2)));
-            row.write_note(style, out);
+            page.line(Ink::Plain, INDENT + 2, &parts.join(GAP));
+            page.paragraph(Ink::Faint, INDENT + 2, &self.notes[row]);
         }
     }
 
     /// The names of all rows, with at most this width.
-    fn names(&self, width: usize, style: &Style) -> Vec<String> {
-        let names = self.rows.iter().map(|row| style.letters(&row.cells[0].0));
-        distinct(&names.collect::<Vec<_>>(), width, style)
+    fn names(&self, width: usize, style: &Style) -> Vec<Cell> {
+        let (_, cells) = &self.columns[0];
+        let names: Vec<_> = cells.iter().map(|cell| style.letters(&cell.0)).collect();
+        let names = distinct(&names, width, style).into_iter().zip(cells);
+        names.map(|(name, cell)| Cell(name, cell.1)).collect()
     }
 
     fn widths(&self, style: &Style) -> Vec<usize> {
-        (0..self.headings.len())
-            .map(|column| {
-                let cells = self.rows.iter().map(|row| row.cells[column].0.as_str());
-                cells
-                    .chain(self.headings[column].lines())
-                    .map(|text| clean(&style.letters(text)).width())
-                    .max()
-                    .unwrap_or(0)
-            })
-            .collect()
-    }
-}
-
-impl Row {
-    fn write_note(&self, style: &Style, out: &mut String) {
-        let note = self.note.as_deref().unwrap_or_default();
-        for wrapped in wrap(&style.letters(note), style.columns() - INDENT - 2) {
-            out.push_str(&" ".repeat(INDENT + 2));
-            out.push_str(&style.paint(Ink::Faint, &wrapped));
-            out.push('\n');
-        }
+        let widths = self.columns.iter().map(|(heading, cells)| {
+            let texts = cells.iter().map(|cell| &*cell.0).chain(heading.lines());
+            let widths = texts.map(|text| clean(&style.letters(text)).width());
+            widths.max().unwrap_or(0)
+        });
+        widths.collect()
     }
 }
 
 /// The width of all columns but the first, gaps included.
 fn figures(widths: &[usize]) -> usize {
-    widths[1..].iter().map(|w| w + GAP).sum()
+    widths[1..].iter().map(|w| w + GAP.len()).sum()
 }
 
-fn line(
-    style: &Style,
-    widths: &[usize],
-    cells: impl Iterator<Item = (String, Ink)>,
-    out: &mut String,
-) {
-    let mut text = " ".repeat(INDENT);
-    for (column, (cell, ink)) in cells.enumerate() {
-        let cell = shorten(&cell, widths[column], style);
+fn line(widths: &[usize], cells: impl Iterator<Item = Cell>, page: &mut Page) {
+    let (mut text, style) = (String::new(), page.style);
+    for (column, Cell(cell, ink)) in cells.enumerate() {
+        let cell = shorten(&style.letters(&cell), widths[column], &style);
         let padding = " ".repeat(widths[column].saturating_sub(cell.width()));
-        let painted = style.paint(ink, &cell);
-        if column == 0 {
-            text.push_str(&painted);
-            text.push_str(&padding);
-        } else {
-            text.push_str(&" ".repeat(GAP));
-            text.push_str(&padding);
-            text.push_str(&painted);
-        }
-    }
-    out.push_str(text.trim_end());
-    out.push('\n');
-}
-
-/// Wraps a text to lines of at most `width` columns, but not between a number and its unit.
-pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
-    let mut lines = Vec::new();
-    let mut current = String::new();
-    for word in words(&clean(text)) {
-        if !current.is_empty() && current.width() + 1 + word.width() > width {
-            lines.push(std::mem::take(&mut current));
-        }
-        if !current.is_empty() {
-            current.push(' ');
-        }
-        for letter in word.chars() {
-            if current.width() + letter.width().unwrap_or(0) > width {
-                lines.push(std::mem::take(&mut current));
-            }
-            current.push(letter);
-        }
-    }
-    if !current.is_empty() {
-        lines.push(current);
-    }
-    lines
-}
-
-/// The words of a text, each number with its unit, and with `≥` or `≤` before it.
-fn words(text: &str) -> Vec<String> {
-    let mut words: Vec<String> = Vec::new();
-    for word in text.split(' ').filter(|word| !word.is_empty()) {
-        let unit = word.trim_end_matches(|letter: char| letter != '%' && !letter.is_alphanumeric());
-        let belongs_to = |last: &String| {
-            let is_number = last.ends_with(|letter: char| letter.is_ascii_digit());
-            is_number && UNITS.contains(&unit) || last.ends_with(['≥', '≤', '='])
+        text += &match column {
+            0 => format!("{}{padding}", style.paint(ink, &cell)),
+            _ => format!("{GAP}{padding}{}", style.paint(ink, &cell)),
         };
-        match words.last_mut() {
-            Some(last) if belongs_to(last) => {
-                last.push(' ');
-                last.push_str(word);
-            }
-            _ => words.push(word.to_owned()),
-        }
     }
-    words
+    page.line(Ink::Plain, INDENT, text.trim_end());
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::page::wrap;
     use proptest::prelude::*;
+
+    fn table(headings: &[&str], rows: &[&[&str]], note: &str, style: &Style) -> String {
+        let mut table = Table::of(rows).notes(|_| [note.to_owned()]);
+        for (at, heading) in headings.iter().enumerate() {
+            table = table.column(heading, |row| row[at].to_owned());
+        }
+        Page::write(style, |page| table.write(page))
+    }
 
     #[test]
     fn figures_stand_right_and_names_left() {
-        let mut table = Table::new(&["service", "n"]);
-        table.row(vec![("a".into(), Ink::Plain), ("1".into(), Ink::Plain)]);
-        table.row(vec![
-            ("bb".into(), Ink::Plain),
-            ("1,000".into(), Ink::Plain),
-        ]);
-        let mut out = String::new();
-        table.render(&Style::default(), &mut out);
+        let out = table(
+            &["service", "n"],
+            &[&["a", "1"], &["bb", "1,000"]],
+            "",
+            &Style::default(),
+        );
         assert_eq!(
             out,
             "  service      n\n  a            1\n  bb       1,000\n"
@@ -268,14 +246,8 @@ mod tests {
 
     #[test]
     fn headings_of_several_lines_end_above_the_figures() {
-        let mut table = Table::new(&["cell", "users.\nlatency.p99", "runs"]);
-        table.row(
-            ["0", "12 ms", "4"]
-                .map(|text| (text.to_owned(), Ink::Plain))
-                .to_vec(),
-        );
-        let mut out = String::new();
-        table.render(&Style::default(), &mut out);
+        let headings = ["cell", "users.\nlatency.p99", "runs"];
+        let out = table(&headings, &[&["0", "12 ms", "4"]], "", &Style::default());
         assert_eq!(
             out,
             "             users.\n  cell  latency.p99  runs\n  0           12 ms     4\n"
@@ -284,16 +256,13 @@ mod tests {
 
     #[test]
     fn a_row_without_room_becomes_a_paragraph() {
-        let mut table = Table::new(&["service", "utilisation", "queue mean", "refused"]);
+        let headings = ["service", "utilisation", "queue mean", "refused"];
         let cells = ["gateway", "9.79 %", "2.35", "1,000"];
-        table.row(cells.map(|text| (text.to_owned(), Ink::Plain)).to_vec());
-        table.note("a word".into());
         let style = Style {
             width: 40,
             ..Style::default()
         };
-        let mut out = String::new();
-        table.render(&style, &mut out);
+        let out = table(&headings, &[&cells], "a word", &style);
         assert_eq!(
             out,
             "  gateway\n    utilisation 9.79 %  queue mean 2.35\n    refused 1,000\n    a word\n"
@@ -313,11 +282,8 @@ mod tests {
                 .take(cells.len())
                 .collect();
             prop_assume!(headings.len() == cells.len());
-            let mut table = Table::new(&headings);
-            table.row(cells.iter().map(|text| (text.clone(), Ink::Plain)).collect());
-            table.note(cells[0].clone());
-            let mut out = String::new();
-            table.render(&style, &mut out);
+            let row: Vec<&str> = cells.iter().map(String::as_str).collect();
+            let out = table(&headings, &[&row], row[0], &style);
             for line in out.lines() {
                 prop_assert!(line.width() <= style.columns(), "{line:?}");
             }

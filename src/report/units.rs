@@ -53,7 +53,6 @@ pub(crate) fn amount(value: f64) -> String {
 }
 
 /// The same with the half-width of its interval: `99.87 ± 0.012 %`.
-#[allow(dead_code, reason = "for the tables of sweeps and comparisons")]
 pub(crate) fn figure_within(value: f64, half: f64, unit: Unit, reference: Option<f64>) -> String {
     if !value.is_finite() || !half.is_finite() {
         return figure(value, unit, reference);
@@ -262,6 +261,58 @@ fn grouped(digits: &str) -> String {
         out.push(digit);
     }
     out
+}
+
+/// A load as it was tested, with four digits.
+pub(crate) fn load(per_second: f64) -> String {
+    if per_second >= 1e4 {
+        return rate(per_second);
+    }
+    let decimals = decimals_of(per_second.max(1e-6), 4) as usize;
+    format!("{}/s", trimmed(per_second, decimals))
+}
+
+/// A load with its interval: `771/s (between 759/s and 785/s)`.
+pub(crate) fn load_between(value: f64, low: f64, high: f64) -> String {
+    format!("{} (between {} and {})", load(value), load(low), load(high))
+}
+
+/// What is known of a load whose search was stopped.
+pub(crate) fn load_so_far(low: Option<f64>, high: Option<f64>) -> String {
+    match (low, high) {
+        (Some(low), _) => format!("not known yet: at least {}", load(low)),
+        (None, Some(high)) => format!("not known yet: less than {}", load(high)),
+        (None, None) => "not known yet".to_owned(),
+    }
+}
+
+/// `1 replication`, `1,024 replications`.
+pub(crate) fn plural(n: u64, noun: &str) -> String {
+    format!("{} {noun}{}", count(n), if n == 1 { "" } else { "s" })
+}
+
+/// A time of the run: `2:05`, `1:02:05`, `0:01.25`.
+pub(crate) fn clock(s: f64) -> String {
+    let millis = (s * 1e3).round() as u64;
+    let (hours, minutes, seconds) = (millis / 3_600_000, millis / 60_000 % 60, millis / 1000 % 60);
+    let rest = &trimmed((millis % 1000) as f64 / 1e3, 3)[1..];
+    match hours {
+        0 => format!("{minutes}:{seconds:02}{rest}"),
+        _ => format!("{hours}:{minutes:02}:{seconds:02}{rest}"),
+    }
+}
+
+/// What an objective is about: `availability`, `p99.9`, `delay p99`.
+pub(crate) fn objective(key: &str) -> String {
+    let name = key.replace("latency.", "").replace("delay.", "delay ");
+    name.replace('_', ".")
+}
+
+/// What an objective requires: `≥ 99.9 % over 30 days`, `≤ 400 ms`.
+pub(crate) fn bound(is_least: bool, value: f64, unit: Unit, period_s: Option<f64>) -> String {
+    let sign = if is_least { "≥" } else { "≤" };
+    let over = period_s.map(|s| format!(" over {}", period(s)));
+    format!("{sign} {}{}", target(value, unit), over.unwrap_or_default())
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Simulated figures beside known ones: a page for the terminal, and one for the documentation.
 
+use crate::page::Page;
 use crate::style::{Ink, Style};
 use crate::table::Table;
 use crate::units::{NOTHING, figure};
@@ -7,31 +8,23 @@ use study::validation::{Comparison, median_error};
 
 /// A table for each group, and the number of figures that agree.
 pub fn page(comparisons: &[Comparison], style: &Style) -> String {
-    let mut text = format!("{}\n", headline(comparisons));
-    for group in groups(comparisons) {
-        let mut table = Table::new(&["figure", "expected", "simulated", "error", ""]);
-        for comparison in group {
-            let (mark, ink) = match comparison.agrees() {
-                true => ("✓", Ink::Good),
-                false => ("✗", Ink::Bad),
-            };
-            let [expected, _, error] = cells(comparison);
-            // The space is better used for the name than for an interval.
-            let simulated = comparison
-                .simulated
-                .map_or(NOTHING.into(), |mean| figure(mean, comparison.unit, None));
-            table.row(vec![
-                (comparison.known.what.clone(), Ink::Plain),
-                (expected, Ink::Plain),
-                (simulated, Ink::Plain),
-                (error, ink),
-                (mark.into(), ink),
-            ]);
+    let mark = |c: &Comparison| match c.agrees() {
+        true => ("✓", Ink::Good),
+        false => ("✗", Ink::Bad),
+    };
+    Page::write(style, |page| {
+        page.line(Ink::Plain, 0, &headline(comparisons));
+        for group in groups(comparisons) {
+            Table::of(group)
+                .column("figure", |c| c.known.what.clone())
+                .column("expected", |c| cells(c)[0].clone())
+                // The space is better used for the name than for an interval.
+                .column("simulated", |c| Some(figure(c.simulated?, c.unit, None)))
+                .column("error", |c| (cells(c)[2].clone(), mark(c).1))
+                .column("", mark)
+                .section(title(&group[0].known.group), page);
         }
-        text += &format!("\n{}\n", title(&group[0].known.group));
-        table.render(style, &mut text);
-    }
-    text
+    })
 }
 
 /// The same as Markdown, with the sources.

@@ -1,16 +1,17 @@
 //! The page of a capacity: the answer for the system as it is and for each loss, then the curves.
 
 use crate::Style;
+use crate::chart::plot::show::half;
 use crate::compare::words::Amount;
+use crate::page::Page;
 use crate::style::Ink;
+use crate::style::verdict_mark;
 use crate::table::Table;
-use crate::units::{
-    NOTHING, availability, milliseconds, percent, period, rate, target, three_digits,
-};
+use crate::units::{availability, milliseconds, percent, three_digits};
+use crate::units::{bound, objective};
+use crate::units::{load, load_between, load_so_far, seconds};
 use study::Unit;
-use study::capacity::{
-    Bottleneck, Capacity, Case, Goal, LoadRecord, Outcome, Resource, Span, Verdict,
-};
+use study::capacity::{Bottleneck, Capacity, Case, Goal, Outcome, Resource, Verdict};
 use study::record::Estimate;
 
 /// Loads above this multiple of the capacity are only in the files.
@@ -21,159 +22,130 @@ const LEAST_DEGRADED: f64 = 0.01;
 const FULL: f64 = 0.7;
 /// The largest number of warnings on the page.
 const MOST_WARNINGS: usize = 5;
+/// The largest number of limits that get columns of their own, and that a sentence names.
+const MOST_COLUMNS: usize = 2;
+const MOST_NAMED: usize = 4;
 
 /// The page: the answers first, then the curve behind each, then how they were measured.
 pub fn capacity_page(record: &Capacity, style: &Style) -> String {
-    let mut out = String::new();
-    for case in &record.cases {
-        answer(record, case, style, &mut out);
-        out.push('\n');
-    }
-    if let Some(stopped) = &record.stopped {
-        style.lines(&format!("! {stopped}"), Ink::Warning, 0, &mut out);
-        out.push('\n');
-    }
-    for warning in record.warnings.iter().take(MOST_WARNINGS) {
-        style.lines(&format!("! {warning}"), Ink::Warning, 0, &mut out);
-    }
-    if record.warnings.len() > MOST_WARNINGS {
-        let more = record.warnings.len() - MOST_WARNINGS;
-        let text = format!("… and {more} more warnings in capacity.json");
-        style.lines(&text, Ink::Faint, 2, &mut out);
-    }
-    if !record.warnings.is_empty() {
-        out.push('\n');
-    }
-    for case in &record.cases {
-        let head = match case.without.as_str() {
-            "" => "Latency against load".to_owned(),
-            lost => format!("Latency against load without {lost}"),
-        };
-        style.lines(&head, Ink::Heading, 0, &mut out);
-        curve(record, case, style, &mut out);
-        out.push('\n');
-    }
-    method(record, style, &mut out);
-    out
+    Page::write(style, |page| {
+        let title = format!("Capacity of {} for {}", record.model, record.workload);
+        for case in &record.cases {
+            match case.without.as_str() {
+                "" => page.item(Ink::Heading, 0, &title),
+                lost => page.heading(&format!("Without {lost}")),
+            }
+            let ((ink, headline), details) = answer(record, case);
+            let sign = match ink {
+                _ if case.outcome == Outcome::Unfinished => "·",
+                Ink::Good => "✓",
+                Ink::Bad => "✗",
+                _ => "!",
+            };
+            page.item(ink, 2, &format!("{sign} {headline}"));
+            details
+                .iter()
+                .for_each(|text| page.item(Ink::Plain, 4, text));
+        }
+        let warnings = &record.warnings;
+        page.warnings(&record.stopped);
+        page.warnings(warnings.iter().take(MOST_WARNINGS));
+        page.more(warnings.len(), MOST_WARNINGS, "warnings in capacity.json");
+        for case in &record.cases {
+            match case.without.as_str() {
+                "" => page.heading("Latency against load"),
+                lost => page.heading(&format!("Latency against load without {lost}")),
+            }
+            curve(record, case, page);
+        }
+        page.blank();
+        method(record, page);
+    })
 }
 
-fn answer(record: &Capacity, case: &Case, style: &Style, out: &mut String) {
-    let head = match case.without.as_str() {
-        "" => format!("Capacity of {} for {}", record.model, record.workload),
-        lost => format!("Without {lost}"),
-    };
-    style.lines(&head, Ink::Heading, 0, out);
-    for (at, (ink, text)) in said(record, case).into_iter().enumerate() {
-        match (at, case.outcome) {
-            (0, _) if ink == Ink::Warning && case.outcome != Outcome::Unfinished => {
-                style.lines(&format!("! {text}"), ink, 2, out);
-            }
-            (0, Outcome::Below) => style.lines(&format!("✗ {text}"), ink, 2, out),
-            (0, Outcome::Unfinished) => style.lines(&format!("· {text}"), ink, 2, out),
-            (0, _) => style.lines(&format!("✓ {text}"), ink, 2, out),
-            _ => style.lines(&text, ink, 4, out),
-        }
-    }
-}
-
-/// The capacity in words, then what explains it.
-pub(crate) fn said(record: &Capacity, case: &Case) -> Vec<(Ink, String)> {
-    let mut said = Vec::new();
-    said.push(match (case.outcome, case.capacity, case.low, case.high) {
-        (Outcome::Found, Some(capacity), Some(low), Some(high)) => (
-            Ink::Good,
-            format!(
-                "{} (between {} and {})",
-                load(capacity),
-                load(low),
-                load(high)
-            ),
-        ),
-        (Outcome::Unfinished, ..) => (Ink::Warning, unfinished(case)),
-        (Outcome::Above, _, Some(low), _) => {
-            let text = format!(
-                "above {}: nothing limits the load up to {} times the model's own",
-                load(low),
-                three_digits(low / record.own_load)
-            );
-            match degraded_at(case, low) {
-                Some(share) => (
-                    Ink::Warning,
-                    format!(
-                        "{text}, but {} of the answers there are degraded",
-                        percent(share)
-                    ),
-                ),
-                None => (Ink::Good, text),
-            }
-        }
-        _ if case.loads.first().is_some_and(|one| one.verdict == Verdict::Unclear) => (
-            Ink::Warning,
-            "not known: even at low loads, the runs are too few or too short to tell whether the objectives are met \
-             (`--max-replications`, `--set run.duration=…`)"
-                .to_owned(),
-        ),
-        (.., high) => {
-            let least = case.loads.first().map(|one| one.load).or(high);
-            let least =
-                least.map_or_else(String::new, |least| format!(", {} included", load(least)));
-            (
-                Ink::Bad,
-                format!("none: no tested load clearly meets the objectives{least}"),
-            )
-        }
+/// The capacity in words, and what explains it.
+pub(crate) fn answer(record: &Capacity, case: &Case) -> ((Ink, String), Vec<String>) {
+    let limits = listed(record, &case.limits).map(|goals| format!("limited by: {goals}"));
+    let found = case.low.filter(|_| case.outcome == Outcome::Found);
+    let degraded = found.and_then(|low| {
+        let (share, load) = (degraded_at(case, low)?, load(low));
+        Some(format!("{share} of the answers at {load} are degraded"))
     });
-    if !case.limits.is_empty() {
-        let limits: Vec<String> = case.limits.iter().map(|goal| words(record, goal)).collect();
-        said.push((Ink::Plain, format!("limited by: {}", limits.join(", "))));
+    let busiest = case.bottleneck.as_ref().filter(|_| case.lost.is_empty());
+    let lost = quoted(&case.lost).map(|names| format!("no instance of {names} is left"));
+    let unaware = quoted(case.unaware.iter().filter(|one| !case.lost.contains(one))).map(|names| {
+        format!("callers send to instances of {names} that are down until `discovery` or `outlier_ejection` removes them")
+    });
+    let left = case.left.map(|span| {
+        let [value, low, high] = [span.value, span.low, span.high].map(percent);
+        format!("{value} ({low} to {high}) of the capacity remains")
+    });
+    let headroom = case.headroom.map(|span| {
+        let (times, own) = (three_digits(span.value), load(record.own_load));
+        format!("{times} times the model's own load of {own}")
+    });
+    let knee = case.knee.map(|knee| {
+        let load = load_between(knee.value, knee.low, knee.high);
+        format!("knee at {load}: beyond it latency rises faster than throughput")
+    });
+    let causes = [limits, degraded, busiest.map(bottleneck), lost, unaware];
+    let details = causes.into_iter().chain([left, headroom, knee]);
+    (headline(record, case), details.flatten().collect())
+}
+
+fn headline(record: &Capacity, case: &Case) -> (Ink, String) {
+    let lowest = case.loads.first();
+    match (case.outcome, case.capacity, case.low, case.high) {
+        (Outcome::Found, Some(capacity), Some(low), Some(high)) => {
+            (Ink::Good, load_between(capacity, low, high))
+        }
+        (Outcome::Unfinished, _, low, high) => (Ink::Warning, load_so_far(low, high)),
+        (Outcome::Above, _, Some(low), _) => {
+            let (top, times) = (load(low), three_digits(low / record.own_load));
+            let text =
+                format!("above {top}: nothing limits the load up to {times} times the model's own");
+            let but = |share| format!("{text}, but {share} of the answers there are degraded");
+            let degraded = degraded_at(case, low).map(but);
+            degraded.map_or((Ink::Good, text), |text| (Ink::Warning, text))
+        }
+        _ if lowest.is_some_and(|one| one.verdict == Verdict::Unclear) => {
+            let text = "not known: even at low loads, the runs are too few or too short to tell whether the objectives \
+                        are met (`--max-replications`, `--set run.duration=…`)";
+            (Ink::Warning, text.to_owned())
+        }
+        (.., high) => {
+            let least = lowest.map(|one| one.load).or(high).map(load);
+            let least = least.map_or_else(String::new, |least| format!(", not even {least}"));
+            let text = format!("none: no tested load clearly meets the objectives{least}");
+            (Ink::Bad, text)
+        }
     }
-    if let (Outcome::Found, Some(low)) = (case.outcome, case.low)
-        && let Some(share) = degraded_at(case, low)
-    {
-        let text = format!(
-            "{} of the answers at {} are degraded",
-            percent(share),
-            load(low)
-        );
-        said.push((Ink::Warning, text));
+}
+
+fn quoted<'a>(services: impl IntoIterator<Item = &'a String>) -> Option<String> {
+    let names = services.into_iter().map(|name| format!("`{name}`"));
+    names.reduce(|all, name| format!("{all}, {name}"))
+}
+
+/// The first of some objectives in words, and the number of the others.
+fn listed<'a>(record: &Capacity, goals: impl IntoIterator<Item = &'a Goal>) -> Option<String> {
+    let mut words = goals.into_iter().map(|goal| goal_words(record, goal));
+    let named = Vec::from_iter(words.by_ref().take(MOST_NAMED)).join(", ");
+    match words.count() {
+        0 => (!named.is_empty()).then_some(named),
+        more => Some(format!("{named} and {more} more")),
     }
-    let fills = case.bottleneck.as_ref().filter(|_| case.lost.is_empty());
-    said.extend(fills.map(|one| (Ink::Plain, fills_up(one))));
-    said.extend(reasons(case).into_iter().map(|text| (Ink::Plain, text)));
-    if let Some(span) = case.left {
-        said.push((
-            Ink::Plain,
-            format!("{} of the capacity remains", shares(span)),
-        ));
-    }
-    if let Some(span) = case.headroom {
-        let text = format!(
-            "{} times the model's own load of {}",
-            three_digits(span.value),
-            load(record.own_load)
-        );
-        said.push((Ink::Plain, text));
-    }
-    if let Some(knee) = case.knee {
-        let text = format!(
-            "knee at {} (between {} and {}): beyond it latency rises faster than throughput",
-            load(knee.value),
-            load(knee.low),
-            load(knee.high)
-        );
-        said.push((Ink::Plain, text));
-    }
-    said
 }
 
 /// The share of degraded answers at a load; `None` if it is negligible.
-fn degraded_at(case: &Case, load: f64) -> Option<f64> {
+fn degraded_at(case: &Case, load: f64) -> Option<String> {
     let one = case.loads.iter().find(|one| one.load == load)?;
-    one.degraded.mean.filter(|share| *share >= LEAST_DEGRADED)
+    let share = one.degraded.mean.filter(|share| *share >= LEAST_DEGRADED);
+    share.map(percent)
 }
 
 /// Which service reaches its limit at the capacity, and which of its resources is used up.
-fn fills_up(one: &Bottleneck) -> String {
+fn bottleneck(one: &Bottleneck) -> String {
     let what = match one.resource {
         Resource::Workers => "workers",
         Resource::Cores => "cores",
@@ -203,261 +175,96 @@ fn fills_up(one: &Bottleneck) -> String {
     }
 }
 
-/// What is missing from the answer because the search was stopped.
-fn unfinished(case: &Case) -> String {
-    let known = match (case.low, case.high) {
-        (Some(low), _) => format!(": at least {}", load(low)),
-        (None, Some(high)) => format!(": less than {}", load(high)),
-        (None, None) => String::new(),
-    };
-    format!("not known yet{known}")
-}
-
-/// Effects of a loss other than less capacity.
-fn reasons(case: &Case) -> Vec<String> {
-    let names = |services: &[String]| {
-        let names: Vec<String> = services.iter().map(|name| format!("`{name}`")).collect();
-        names.join(", ")
-    };
-    let mut reasons = Vec::new();
-    if !case.lost.is_empty() {
-        reasons.push(format!("no instance of {} is left", names(&case.lost)));
-    }
-    let unaware: Vec<String> = case
-        .unaware
-        .iter()
-        .filter(|one| !case.lost.contains(one))
-        .cloned()
-        .collect();
-    if !unaware.is_empty() {
-        reasons.push(format!(
-            "callers send to instances of {} that are down until `discovery` or `outlier_ejection` removes them",
-            names(&unaware)
-        ));
-    }
-    reasons
-}
-
-fn curve(record: &Capacity, case: &Case, style: &Style, out: &mut String) {
-    let mut all = vec![Shown::P50, Shown::P99, Shown::Available];
-    if (case.loads.iter()).any(|one| one.degraded.mean.is_some_and(|share| share > 0.0)) {
-        all.push(Shown::Degraded);
+fn curve(record: &Capacity, case: &Case, page: &mut Page) {
+    let far = case.capacity.map_or(f64::INFINITY, |load| load * FARTHEST);
+    let mut table = Table::of(case.loads.iter().filter(|one| one.load <= far))
+        .column("load", |one| load(one.load))
+        .column("p50", |one| latency(one.latency_ms.p50))
+        .column("p99", |one| latency(one.latency_ms.p99))
+        .column("available", |one| one.availability.mean.map(availability));
+    if case.loads.iter().any(|one| one.degraded.mean > Some(0.0)) {
+        table = table.column("degraded", |one| one.degraded.mean.map(percent));
     }
     // What limits the load is a column, whatever it is.
-    let has_column = |goal: &Goal| {
-        let known = ["latency.p50", "latency.p99", "availability", "degraded"];
-        goal.workload == record.workload && known.contains(&&*goal.objective)
-    };
-    let limits = case.limits.iter().filter(|goal| !has_column(goal));
-    let limits = limits.filter_map(|goal| record.objectives.iter().position(|one| one == goal));
-    all.extend(limits.take(MOST_LIMITS).map(Shown::Objective));
-    let without = |left_out: &[Shown]| -> Vec<Shown> {
-        let kept = all.iter().filter(|column| !left_out.contains(column));
-        kept.copied().chain([Shown::Verdict]).collect()
-    };
-    let widest = all.iter().copied().chain([Shown::Verdict, Shown::Runs]);
-    let columns = [
-        widest.collect(),
-        without(&[]),
-        without(&[Shown::P50]),
-        without(&[Shown::P50, Shown::Available]),
-        vec![Shown::P99, Shown::Verdict],
-    ];
-    // The widest table that fits; the files have all columns.
-    let tables = columns.iter().map(|columns| table(record, case, columns));
-    let fits = |table: &Table| table.least_width(style) <= style.columns();
-    if let Some(table) = tables.reduce(|best, next| if fits(&best) { best } else { next }) {
-        table.render(style, out);
-    }
-}
-
-/// The largest number of columns for limits that have none yet.
-const MOST_LIMITS: usize = 2;
-
-/// A column beside the loads.
-#[derive(Clone, Copy, PartialEq)]
-enum Shown {
-    P50,
-    P99,
-    Available,
-    Degraded,
-    /// By its number in the record.
-    Objective(usize),
-    Verdict,
-    Runs,
-}
-
-impl Shown {
-    fn head(self, record: &Capacity) -> String {
-        let head = match self {
-            Self::P50 => "p50",
-            Self::P99 => "p99",
-            Self::Available => "available",
-            Self::Degraded => "degraded",
-            Self::Objective(at) => return measured(record, &record.objectives[at]),
-            Self::Verdict => "objectives",
-            Self::Runs => "runs",
-        };
-        head.to_owned()
-    }
-
-    fn cell(self, one: &LoadRecord, record: &Capacity) -> (String, Ink) {
-        match self {
-            Self::Degraded => {
-                let share = one.degraded.mean.map_or(NOTHING.into(), percent);
-                (share, Ink::Plain)
-            }
-            Self::Objective(at) => {
-                let value = one
-                    .objectives
-                    .get(at)
-                    .map(|one| one.value)
-                    .unwrap_or_default();
-                let text = match record.objectives[at].unit {
-                    Unit::Ratio => value.mean.map_or(NOTHING.into(), percent),
-                    _ => amount(value),
-                };
-                (text, Ink::Plain)
-            }
-            Self::P50 => (amount(one.latency_ms.p50), Ink::Plain),
-            Self::P99 => (amount(one.latency_ms.p99), Ink::Plain),
-            Self::Available => (share(one.availability), Ink::Plain),
-            Self::Verdict => {
-                let (word, ink) = verdict(one);
-                (word.to_owned(), ink)
-            }
-            Self::Runs => (one.replications.to_string(), Ink::Faint),
-        }
-    }
-}
-
-fn table(record: &Capacity, case: &Case, columns: &[Shown]) -> Table {
-    let heads = columns.iter().map(|column| column.head(record));
-    let heads: Vec<String> = std::iter::once("load".to_owned()).chain(heads).collect();
-    let heads: Vec<&str> = heads.iter().map(String::as_str).collect();
-    let mut table = Table::new(&heads);
-    let far = case.capacity.map_or(f64::INFINITY, |load| load * FARTHEST);
-    for one in case.loads.iter().filter(|one| one.load <= far) {
-        let cells = columns.iter().map(|column| column.cell(one, record));
-        let first = std::iter::once((load(one.load), Ink::Plain));
-        table.row(first.chain(cells).collect());
-        let missed: Vec<String> = (record.objectives.iter().zip(&one.objectives))
-            .filter(|(goal, _)| goal.workload != record.workload)
-            .filter(|(_, found)| found.verdict == Verdict::Missed)
-            .map(|(goal, _)| words(record, goal))
-            .collect();
-        let missed = missed.join(", ");
-        let note = one.cut.clone().or((!missed.is_empty()).then_some(missed));
-        if let Some(note) = note {
-            table.note(note);
-        }
+    let usual = ["latency.p50", "latency.p99", "availability", "degraded"];
+    let is_own = |goal: &Goal| goal.workload == record.workload;
+    let limits: Vec<_> = (record.objectives.iter().enumerate())
+        .filter(|(_, goal)| case.limits.contains(goal))
+        .filter(|(_, goal)| !(is_own(goal) && usual.contains(&&*goal.objective)))
+        .map(|(at, goal)| (at, measured(record, goal), goal.unit))
+        .collect();
+    let mut optional = vec!["runs", "p50", "available", "degraded"];
+    for (at, heading, unit) in limits.iter().take(MOST_COLUMNS) {
+        optional.push(heading);
+        table = table.column(heading, |one| match (one.objectives.get(*at)?, unit) {
+            (found, Unit::Ratio) => found.value.mean.map(percent),
+            (found, _) => latency(found.value),
+        });
     }
     table
-}
-
-fn verdict(one: &LoadRecord) -> (&'static str, Ink) {
-    match one.verdict {
-        Verdict::Met => ("✓ met", Ink::Good),
-        Verdict::Missed => ("✗ missed", Ink::Bad),
-        Verdict::Unclear => ("· unclear", Ink::Plain),
-    }
+        .column("objectives", |one| verdict_mark(Some(one.verdict)))
+        .column("runs", |one| (one.replications.to_string(), Ink::Faint))
+        .notes(|one| {
+            let missed = (record.objectives.iter().zip(&one.objectives))
+                .filter(|(goal, found)| !is_own(goal) && found.verdict == Verdict::Missed)
+                .map(|(goal, _)| goal);
+            one.cut.clone().or(listed(record, missed))
+        })
+        .narrowed(&optional, &page.style)
+        .write(page);
 }
 
 /// A latency with the half-width of its interval.
-fn amount(value: Estimate) -> String {
-    let Some(mean) = value.mean else {
-        return NOTHING.into();
-    };
-    let half = value
-        .low
-        .zip(value.high)
-        .map(|(low, high)| (high - low) / 2.0);
-    match half {
-        Some(half) if half > 0.0 => Amount::of(Unit::Milliseconds, mean, Some(half)).size(),
-        _ => milliseconds(mean),
-    }
-}
-
-fn share(value: Estimate) -> String {
-    value.mean.map_or(NOTHING.into(), availability)
-}
-
-/// A load as it was tried, with four digits.
-pub(crate) fn load(per_second: f64) -> String {
-    if per_second >= 1e4 {
-        return rate(per_second);
-    }
-    let magnitude = per_second.abs().max(1e-6).log10().floor() as i32;
-    let decimals = (3 - magnitude).max(0) as usize;
-    let digits = format!("{per_second:.decimals$}");
-    let digits = if digits.contains('.') {
-        digits.trim_end_matches('0').trim_end_matches('.')
-    } else {
-        &digits
-    };
-    format!("{digits}/s")
-}
-
-fn shares(span: Span) -> String {
-    let [value, low, high] = [span.value, span.low, span.high].map(percent);
-    format!("{value} ({low} to {high})")
+fn latency(value: Estimate) -> Option<String> {
+    Some(match half(&value).filter(|half| *half > 0.0) {
+        None => milliseconds(value.mean?),
+        half => Amount::of(Unit::Milliseconds, value.mean?, half).size(),
+    })
 }
 
 /// `p99 ≤ 150 ms`, `robots: availability ≥ 99.9 % over 30 days`.
-pub(crate) fn words(record: &Capacity, goal: &Goal) -> String {
-    let bound = if goal.is_least() { "≥" } else { "≤" };
-    let target = target(goal.target, goal.unit);
-    let time = goal.period_s.map(|s| format!(" over {}", period(s)));
-    format!(
-        "{} {bound} {target}{}",
-        measured(record, goal),
-        time.unwrap_or_default()
-    )
+pub(crate) fn goal_words(record: &Capacity, goal: &Goal) -> String {
+    let bound = bound(goal.is_least(), goal.target, goal.unit, goal.period_s);
+    format!("{} {bound}", measured(record, goal))
 }
 
 /// `p99`, `robots: availability`.
 fn measured(record: &Capacity, goal: &Goal) -> String {
-    let whose = if record
-        .objectives
-        .iter()
-        .all(|o| o.workload == record.workload)
-    {
-        String::new()
-    } else {
-        format!("{}: ", goal.workload)
-    };
-    let what = goal.objective.replace("latency.", "").replace('_', ".");
-    let what = what.replace("delay.", "delay ");
-    format!("{whose}{what}")
+    let is_own = |goal: &Goal| goal.workload == record.workload;
+    match record.objectives.iter().all(is_own) {
+        true => objective(&goal.objective),
+        false => format!("{}: {}", goal.workload, objective(&goal.objective)),
+    }
 }
 
 /// How the figures were measured, and how certain they are.
-fn method(record: &Capacity, style: &Style, out: &mut String) {
-    let runs: u64 = (record.cases.iter().flat_map(|case| &case.loads))
-        .map(|one| u64::from(one.replications))
-        .sum();
+fn method(record: &Capacity, page: &mut Page) {
+    let (runs, time, seed) = (runs(record), seconds(record.simulated_s), record.seed);
     let text = format!(
-        "{runs} replications of {} simulated time, all loads with the same random numbers · seed {}",
-        crate::units::seconds(record.simulated_s),
-        record.seed
+        "{runs} replications of {time} simulated time, all loads with the same random numbers · seed {seed}"
     );
-    style.lines(&text, Ink::Plain, 2, out);
+    page.item(Ink::Plain, 2, &text);
     let text = format!(
         "with {} confidence, the objectives are met at the lower end of each capacity's interval and missed at the \
          upper end; ± are 95 % intervals of single figures",
         percent(record.confidence)
     );
-    style.lines(&text, Ink::Faint, 2, out);
-    let found = record
-        .cases
-        .iter()
-        .any(|case| case.outcome == Outcome::Found);
-    if !record.precise && found {
-        let text = format!(
-            "an interval is wider than {} of its load: more replications or longer runs narrow it \
-             (`--max-replications`, `--set run.duration=…`)",
-            percent(record.within)
-        );
-        style.lines(&text, Ink::Faint, 2, out);
-    }
+    page.item(Ink::Faint, 2, &text);
+    page.item(Ink::Faint, 2, &imprecision(record).unwrap_or_default());
+}
+
+/// The number of replications of all loads.
+pub(crate) fn runs(record: &Capacity) -> u64 {
+    let loads = record.cases.iter().flat_map(|case| &case.loads);
+    loads.map(|one| u64::from(one.replications)).sum()
+}
+
+pub(crate) fn imprecision(record: &Capacity) -> Option<String> {
+    let is_found = |case: &Case| case.outcome == Outcome::Found;
+    let text = format!(
+        "an interval is wider than {} of its load: more replications or longer runs narrow it \
+         (`--max-replications`, `--set run.duration=…`)",
+        percent(record.within)
+    );
+    (!record.precise && record.cases.iter().any(is_found)).then_some(text)
 }

@@ -5,7 +5,6 @@ use super::picture::{Body, Picture};
 use super::plot::{
     Axis, Band, Curve, Ink, Kind, Measure, Plot, Rule, Shade, ValueFormat, measure, values,
 };
-use crate::capacity_load;
 use crate::units;
 use study::Unit;
 use study::capacity::{Capacity, Case, LoadRecord, Outcome, Span};
@@ -152,7 +151,7 @@ fn cross(line: &Curve, knee: Span) -> Option<Curve> {
         false => 0.0,
     };
     let value = line.y[before] + share * (line.y[after] - line.y[before]);
-    let name = format!("knee at {}", capacity_load(knee.value));
+    let name = format!("knee at {}", units::load(knee.value));
     let cross = Curve::new(name, line.ink, Kind::Cross, vec![value]);
     value.is_finite().then(|| cross.at(vec![knee.value]))
 }
@@ -175,7 +174,7 @@ fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<R
         to: load,
         what: Shade::Line(ink),
     };
-    let today = format!("today {}", capacity_load(record.own_load));
+    let today = format!("today {}", units::load(record.own_load));
     let mut bands = vec![line(today, record.own_load, Ink::Black)];
     for (case, ink) in colored(record) {
         if let (Some(low), Some(high), Outcome::Found) = (case.low, case.high, case.outcome) {
@@ -191,7 +190,7 @@ fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<R
                 1 => "capacity".to_owned(),
                 _ => name(case),
             };
-            line(format!("{name} {}", capacity_load(capacity)), capacity, ink)
+            line(format!("{name} {}", units::load(capacity)), capacity, ink)
         }));
     }
     let loads = curves.iter().flat_map(|curve| curve.x.iter().flatten());

@@ -2,8 +2,8 @@
 //! to recover.
 
 use super::picture::{Body, Cell, Map, Maps, Picture};
-use crate::capacity_load as load;
-use crate::stability_words::{named, told};
+use crate::stability::{named, outcome};
+use crate::units::load;
 use crate::units::seconds;
 use paint::color::Rgb;
 use study::stability::{self, Boundary, Outcome, SettingRecord, Stability, TriggerRecord};
@@ -74,12 +74,15 @@ fn cell(cell: &stability::Cell, slowest: f64) -> Cell {
     let time = cell.time_to_recover_s.mean.unwrap_or(0.0);
     let (color, text) = match cell.outcome {
         // The first quarter of the range gets half of the colours, as recoveries differ by orders of magnitude.
-        Outcome::Recovers => (shade((time / slowest).clamp(0.0, 1.0).sqrt()), told(cell).0),
+        Outcome::Recovers => (
+            shade((time / slowest).clamp(0.0, 1.0).sqrt()),
+            outcome(cell).0,
+        ),
         Outcome::Sometimes => {
             let share = format!("{} of {}", cell.recovered, cell.replications);
             (SOMETIMES, share)
         }
-        Outcome::Metastable => (NEVER, told(cell).0),
+        Outcome::Metastable => (NEVER, outcome(cell).0),
         Outcome::Overloaded => (OVERLOADED, "full".to_owned()),
     };
     Cell {

@@ -1,5 +1,6 @@
 //! A difference in words, in the units that people use for it. The verdict itself comes from the record.
 
+use crate::units::NOTHING;
 use study::compare::{Comparison, Difference, Verdict};
 use study::{Unit, is_of_workload};
 
@@ -55,12 +56,10 @@ impl Amount {
 
     /// `+0.31 ± 0.04 points`.
     pub(crate) fn signed(&self) -> String {
-        let sign = if self.difference.starts_with('-') {
-            ""
-        } else {
-            "+"
-        };
-        self.with_unit(&format!("{sign}{}", self.difference))
+        match self.difference.starts_with('-') {
+            true => self.with_unit(&self.difference),
+            false => format!("+{}", self.size()),
+        }
     }
 
     fn with_unit(&self, number: &str) -> String {
@@ -175,8 +174,8 @@ pub(super) fn sentence(d: &Difference, several: bool) -> String {
     let size = amount.size();
     let up = d.mean.is_some_and(|mean| mean > 0.0);
     match d.verdict {
-        Verdict::Better if up => format!("gains {size} of {what}{}", by_degraded(d)),
-        Verdict::Worse if !up => format!("loses {size} of {what}{}", of_degraded(d)),
+        Verdict::Better if up => format!("gains {size} of {what}{}", degraded_part(d)),
+        Verdict::Worse if !up => format!("loses {size} of {what}{}", degraded_part(d)),
         Verdict::Better => format!("takes {size} off {what}"),
         Verdict::Worse => format!("adds {size} to {what}"),
         Verdict::More => format!("raises {what} by {size}"),
@@ -202,36 +201,6 @@ fn is_of_degraded_alone(d: &Difference) -> bool {
     })
 }
 
-/// The degraded answers in a loss, in words.
-fn of_degraded(d: &Difference) -> String {
-    if is_of_degraded_alone(d) {
-        return ", but only degraded answers".to_owned();
-    }
-    let lost = d.mean.zip(d.full).map(|(all, full)| full.mean - all);
-    match lost.filter(|degraded| *degraded > d.half_width.unwrap_or(0.0)) {
-        Some(degraded) => {
-            let size = Amount::of(d.unit, degraded, None).size();
-            format!(", {size} of them degraded answers")
-        }
-        None => String::new(),
-    }
-}
-
-/// The share of degraded answers in a gain, in words.
-fn by_degraded(d: &Difference) -> String {
-    if is_of_degraded_alone(d) {
-        return ", but only by degraded answers".to_owned();
-    }
-    let gained = d.mean.zip(d.full).map(|(all, full)| all - full.mean);
-    match gained.filter(|degraded| *degraded > d.half_width.unwrap_or(0.0)) {
-        Some(degraded) => {
-            let size = Amount::of(d.unit, degraded, None).size();
-            format!(", {size} of them by degraded answers")
-        }
-        None => String::new(),
-    }
-}
-
 /// A p-value: `0.012`, `<0.001`.
 pub(crate) fn p_value(p: f64) -> String {
     match p {
@@ -239,4 +208,25 @@ pub(crate) fn p_value(p: f64) -> String {
         p if p < 0.1 => format!("{p:.3}"),
         p => format!("{p:.2}"),
     }
+}
+
+/// How much of a gain or a loss is degraded answers, in words.
+fn degraded_part(d: &Difference) -> String {
+    let is_gain = d.verdict == Verdict::Better;
+    let (sign, by) = if is_gain { (1.0, "by ") } else { (-1.0, "") };
+    let part = d.mean.zip(d.full).map(|(all, of)| sign * (all - of.mean));
+    match part.filter(|part| *part > d.half_width.unwrap_or(0.0)) {
+        _ if is_of_degraded_alone(d) => format!(", but only {by}degraded answers"),
+        Some(part) => {
+            let size = Amount::of(d.unit, part, None).size();
+            format!(", {size} of them {by}degraded answers")
+        }
+        None => String::new(),
+    }
+}
+
+/// A difference for a table: `+0.31 ± 0.04 points`.
+pub(crate) fn signed(d: &Difference) -> String {
+    let amount = d.mean.map(|mean| Amount::of(d.unit, mean, d.half_width));
+    amount.map_or(NOTHING.into(), |amount| amount.signed())
 }

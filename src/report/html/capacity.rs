@@ -1,18 +1,17 @@
 //! The report of a capacity: the load that the system can carry, as it is and after each loss, and latency
 //! against load.
 
-use super::About;
 use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::ValueFormat;
-use crate::capacity::{capacity_answer, goal_words, load};
+use super::show::ValueFormat::{Milliseconds, Rate, Share};
+use super::{About, notes, verdict_mark};
+use crate::capacity::{answer, goal_words, imprecision, runs};
 use crate::chart;
-use crate::style::Ink;
-use crate::units::{count, seconds};
+use crate::units::{count, load, seconds};
 use maud::{Markup, html};
-use study::capacity::{Capacity, Case, Outcome, Verdict};
+use study::capacity::{Capacity, Case};
 
 /// The whole report of a capacity.
 pub(super) fn report(record: &Capacity, about: &About) -> String {
@@ -24,7 +23,7 @@ pub(super) fn report(record: &Capacity, about: &About) -> String {
     let head = html! {
         (facts(record))
         @for case in &record.cases { (verdict(record, case)) }
-        (notes(record))
+        (notes(record.violations, record.stopped.iter().chain(&record.warnings).chain(&imprecision(record))))
     };
     let body = picture::draw(&chart::of_capacity(record), &mut plots);
     let mut sections = vec![Section::new("curve", "Latency against load", body)];
@@ -45,11 +44,9 @@ fn name(case: &Case) -> String {
 }
 
 fn facts(record: &Capacity) -> Markup {
-    let runs = record.cases.iter().flat_map(|case| &case.loads);
-    let runs: u64 = runs.map(|one| u64::from(one.replications)).sum();
     html! { div.facts {
         span { "model " b { (record.model) } }
-        span { b { (count(runs)) } " replications of " b { (seconds(record.simulated_s)) } }
+        span { b { (count(runs(record))) } " replications of " b { (seconds(record.simulated_s)) } }
         span { "seed " b { (record.seed) } }
         span { "own load " b { (load(record.own_load)) } }
         span { "objectives " b { (record.objectives.iter().map(|goal| goal_words(record, goal)).collect::<Vec<_>>().join(", ")) } }
@@ -57,100 +54,42 @@ fn facts(record: &Capacity) -> Markup {
 }
 
 fn verdict(record: &Capacity, case: &Case) -> Markup {
-    let said = capacity_answer(record, case);
-    let class = match said.first() {
-        Some((Ink::Good, _)) => "good",
-        Some((Ink::Bad, _)) => "bad",
-        _ => "",
-    };
-    html! {
-        div.verdict.(class) {
-            strong { (name(case)) ": " @if let Some((_, first)) = said.first() { (first) } }
-            ul { @for (ink, text) in said.iter().skip(1) {
-                li.soft[*ink == Ink::Faint] { (text) }
-            } }
-        }
-    }
-}
-
-fn notes(record: &Capacity) -> Markup {
-    let found = record
-        .cases
-        .iter()
-        .any(|case| case.outcome == Outcome::Found);
-    html! {
-        @if record.violations > 0 { p.note.bad { (count(record.violations)) " broken invariants: this is a bug in \
-            stormglass." } }
-        @if let Some(stopped) = &record.stopped { p.note { (stopped) "." } }
-        @for warning in &record.warnings { p.note { (warning) } }
-        @if !record.precise && found {
-            p.note { "An interval is wider than " (ValueFormat::Share.text(record.within)) " of its load: more replications or longer runs narrow it." }
-        }
-    }
+    let ((ink, headline), details) = answer(record, case);
+    html! { div.verdict.(ink.class()) {
+        strong { (name(case)) ": " (headline) }
+        ul { @for text in details { li { (text) } } }
+    } }
 }
 
 fn table(record: &Capacity, case: &Case, at: usize) -> Markup {
-    let mut sheet = Sheet::new(&format!("loads-{at}"))
-        .figures("load", "requests per second")
-        .figures("throughput", "succeeded per second")
-        .figures("availability", "succeeded ÷ ended")
-        .figures("degraded", "share of the requests with a degraded answer")
-        .figures("mean", "of the latency")
-        .figures("p50", "")
-        .figures("p99", "");
-    for goal in &record.objectives {
-        sheet = sheet.words(goal_words(record, goal));
-    }
-    sheet = sheet
-        .words("objectives")
-        .figures("runs", "replications")
-        .words("note");
-    let target = |what: &str| {
+    let figure = |show, value, what: &str| {
         let mut goals = record.objectives.iter();
         let own = goals.find(|goal| goal.workload == record.workload && goal.objective == what);
-        own.map(|goal| goal.target)
+        Cell::estimate(show, &value, own.map(|goal| goal.target))
     };
-    for one in &case.loads {
-        let mut row = vec![
-            Cell::labelled(&load(one.load), Some(one.load)),
-            Cell::estimate(ValueFormat::Rate, &one.throughput),
-            Cell::beside(
-                ValueFormat::Share,
-                &one.availability,
-                target("availability"),
-            ),
-            Cell::beside(ValueFormat::Share, &one.degraded, target("degraded")),
-            Cell::estimate(ValueFormat::Milliseconds, &one.latency_ms.mean),
-            Cell::beside(
-                ValueFormat::Milliseconds,
-                &one.latency_ms.p50,
-                target("latency.p50"),
-            ),
-            Cell::beside(
-                ValueFormat::Milliseconds,
-                &one.latency_ms.p99,
-                target("latency.p99"),
-            ),
-        ];
-        row.extend(
-            one.objectives
-                .iter()
-                .map(|goal| Cell::markup(verdict_mark(goal.verdict))),
-        );
-        row.push(Cell::markup(verdict_mark(one.verdict)));
-        row.push(Cell::count(one.replications.into()));
-        row.push(Cell::text(one.cut.as_deref().unwrap_or("")));
-        sheet.row(row);
+    let latency = |value, what| figure(Milliseconds, value, &format!("latency.{what}"));
+    let mut sheet = Sheet::of(&case.loads)
+        .figures("load", "", |one| Cell::written(load, one.load))
+        .figures("throughput", "succeeded per second", |one| {
+            figure(Rate, one.throughput, "throughput")
+        })
+        .figures("availability", "succeeded ÷ ended", |one| {
+            figure(Share, one.availability, "availability")
+        })
+        .figures("degraded", "share of degraded answers", |one| {
+            figure(Share, one.degraded, "degraded")
+        })
+        .figures("mean", "latency", |of| latency(of.latency_ms.mean, "mean"))
+        .figures("p50", "", |one| latency(one.latency_ms.p50, "p50"))
+        .figures("p99", "", |one| latency(one.latency_ms.p99, "p99"));
+    for (at, goal) in record.objectives.iter().enumerate() {
+        sheet = sheet.words(&goal_words(record, goal), |one| {
+            verdict_mark(one.objectives.get(at).map(|found| found.verdict))
+        });
     }
-    sheet.draw()
-}
-
-/// Whether objectives are met.
-pub(super) fn verdict_mark(verdict: Verdict) -> Markup {
-    let (word, class) = match verdict {
-        Verdict::Met => ("✓ met", "good"),
-        Verdict::Missed => ("✗ missed", "bad"),
-        Verdict::Unclear => ("· unclear", ""),
-    };
-    html! { span.(class) { (word) } }
+    sheet
+        .words("objectives", |one| verdict_mark(Some(one.verdict)))
+        .figures("runs", "", |one| Cell::count(one.replications.into()))
+        .words("note", |one| one.cut.as_deref().unwrap_or_default())
+        .draw(&format!("loads-{at}"))
 }

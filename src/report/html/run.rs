@@ -12,7 +12,7 @@ use super::plot::Plots;
 use super::shell::{Section, page};
 use super::{picture, topology};
 use crate::chart::{self, over_time};
-use crate::units::{count, seconds};
+use crate::units::{count, plural, seconds};
 use maud::{Markup, html};
 use study::folder::RunFolder;
 use study::record::RunRecord;
@@ -64,10 +64,7 @@ pub(super) fn report(run: &RunFolder, about: &About) -> String {
 
 fn facts(run: &RunFolder) -> Markup {
     let record: &RunRecord = &run.record;
-    let times = match record.replications {
-        1 => "1 replication".to_owned(),
-        n => format!("{} replications", count(n.into())),
-    };
+    let times = plural(record.replications.into(), "replication");
     html! {
         div.facts {
             span { "model " b { (record.model) } }

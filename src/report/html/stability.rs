@@ -1,16 +1,14 @@
 //! The report of a stability: the load from which a failure persists after its trigger is over.
 
-use super::About;
 use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::ValueFormat;
-use crate::capacity_load as load;
+use super::show::ValueFormat::{Seconds, Share};
+use super::{About, capital, notes};
 use crate::chart;
-use crate::stability_words::{answer, named};
-use crate::style::Ink;
-use crate::units::{count, seconds};
+use crate::stability::{answer, cells, health, named};
+use crate::units::{load, plural, seconds};
 use maud::{Markup, html};
 use study::stability::{SettingRecord, Stability};
 
@@ -23,23 +21,16 @@ pub(super) fn report(record: &Stability, about: &About) -> String {
     let head = html! {
         (facts(record))
         @for setting in &record.settings { (verdict(record, setting)) }
-        @if record.violations > 0 { p.note.bad { (count(record.violations)) " broken invariants: this is a bug in \
-            stormglass." } }
-        @if let Some(stopped) = &record.stopped { p.note { (stopped) "." } }
-        @for warning in &record.warnings { p.note { (warning) } }
+        (notes(record.violations, record.stopped.iter().chain(&record.warnings)))
     };
     let mut plots = Plots::default();
     let maps = html! {
         (picture::draw([&chart::of_stability(record)], &mut plots))
-        p.about { b { "Never" } ": the failure continues after its trigger, until the end of the run." }
-        p.about { "Healthy: at least " (ValueFormat::Share.text(record.healthy)) " of the requests are answered"
-            @if let Some(most) = record.slowest_ms { ", half of them within " (ValueFormat::Milliseconds.text(most)) }
-            ". The time to recover runs from the end of the trigger to the last window of " (seconds(record.window_s)) " that \
-                is not healthy." }
+        p.about { (capital(&health(record))) "." }
     };
     let mut sections = vec![
         Section::new("map", "Map", maps),
-        Section::new("places", "All cells", places(record)),
+        Section::new("places", "All cells", table(record)),
     ];
     sections.extend(about.sources(None));
     page(&title, &head, &sections, &plots)
@@ -49,72 +40,40 @@ fn facts(record: &Stability) -> Markup {
     html! { div.facts {
         span { "model " b { (record.model) } }
         span { "trigger " b { (record.trigger.join(" and ")) } " at " b { (seconds(record.begins_s)) } }
-        span { b { (count(record.replications.into())) } @if record.replications == 1 { " replication of " } @else { " replications of " } b { (seconds(record.simulated_s)) } " for \
-            each cell" }
+        span { b { (plural(record.replications.into(), "replication")) } " of " b { (seconds(record.simulated_s)) } " for each cell" }
         span { "seed " b { (record.seed) } }
         span { "own load " b { (load(record.own_load)) } }
     } }
 }
 
 fn verdict(record: &Stability, setting: &SettingRecord) -> Markup {
-    let said = answer(record, setting);
-    let class = match said.last() {
-        Some((Ink::Good, _)) => "good",
-        Some((Ink::Bad, _)) => "bad",
-        _ => "",
-    };
-    html! {
-        div.verdict.(class) {
-            @if let Some(name) = named(record, setting) { strong { (name) } }
-            @else if let Some((_, last)) = said.last() { strong { (last) } }
-            ul { @for (at, (_, text)) in said.iter().enumerate() {
-                // The last text is the headline if nothing was varied.
-                @if at < 2 || record.vary.is_some() { li { (text) } }
-            } }
-        }
-    }
+    let [(_, hidden), (_, capacity), (ink, own_load)] = answer(record, setting);
+    let name = named(record, setting);
+    html! { div.verdict.(ink.class()) {
+        strong { (name.as_ref().unwrap_or(&own_load)) }
+        ul { li { (hidden) } li { (capacity) } @if name.is_some() { li { (own_load) } } }
+    } }
 }
 
-fn places(record: &Stability) -> Markup {
-    let mut sheet = Sheet::new("places-table");
+fn table(record: &Stability) -> Markup {
+    let mut sheet = Sheet::of(cells(record));
     if record.vary.is_some() {
-        sheet = sheet.words("setting");
+        sheet = sheet.words("setting", |(setting, ..)| &setting.setting);
     }
-    sheet = sheet
-        .figures("trigger", "duration of the trigger")
-        .figures("load", "requests per second")
-        .words("outcome")
-        .figures("recovered", "replications")
-        .figures("of", "replications")
-        .figures("time to recover", "mean over those that recovered")
-        .figures("longest", "")
-        .figures("degraded", "share of the answers at the end of the run")
-        .words("tested for");
-    for setting in &record.settings {
-        for trigger in &setting.triggers {
-            for cell in &trigger.cells {
-                let mut row = Vec::new();
-                if record.vary.is_some() {
-                    row.push(Cell::text(&setting.setting));
-                }
-                row.extend([
-                    Cell::labelled(&seconds(trigger.lasts_s), Some(trigger.lasts_s)),
-                    Cell::labelled(&load(cell.load), Some(cell.load)),
-                    Cell::text(cell.outcome.name()),
-                    Cell::count(cell.recovered.into()),
-                    Cell::count(cell.replications.into()),
-                    Cell::estimate(ValueFormat::Seconds, &cell.time_to_recover_s),
-                    Cell::number(ValueFormat::Seconds, cell.longest_s),
-                    Cell::number(ValueFormat::Share, cell.degraded),
-                    Cell::text(if cell.searched {
-                        "the boundary"
-                    } else {
-                        "the map"
-                    }),
-                ]);
-                sheet.row(row);
-            }
-        }
-    }
-    sheet.draw()
+    let purpose = |searched| if searched { "the boundary" } else { "the map" };
+    sheet
+        .figures("trigger", "", |(_, t, _)| Cell::written(seconds, t.lasts_s))
+        .figures("load", "", |(.., c)| Cell::written(load, c.load))
+        .words("outcome", |(.., c)| c.outcome.name())
+        .figures("recovered", "", |(.., c)| Cell::count(c.recovered.into()))
+        .figures("runs", "", |(.., c)| Cell::count(c.replications.into()))
+        .figures("time to recover", "mean of recovered runs", |(.., c)| {
+            Cell::estimate(Seconds, &c.time_to_recover_s, None)
+        })
+        .figures("longest", "", |(.., c)| Cell::number(Seconds, c.longest_s))
+        .figures("degraded", "share of answers at the end", |(.., c)| {
+            Cell::number(Share, c.degraded)
+        })
+        .words("tested for", |(.., c)| purpose(c.searched))
+        .draw("places-table")
 }

@@ -1,16 +1,15 @@
 //! The report of a sweep: what was varied, how figures depend on it, and for each cell the command that
 //! reproduces it.
 
-use super::About;
-use super::capacity::verdict_mark;
 use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
 use super::show::ValueFormat;
 use super::source::copied;
+use super::{About, notes, verdict_mark};
 use crate::chart;
-use crate::sweep::by_interest;
+use crate::sweep::{by_interest, warnings};
 use crate::units::count;
 use maud::{Markup, html};
 use study::capacity::Verdict;
@@ -26,7 +25,11 @@ pub(super) fn report(sweep: &SweepFolder, about: &About) -> String {
     let (outline, record) = (&sweep.outline, &sweep.record);
     let mut plots = Plots::default();
     let chosen = chosen(record);
-    let head = html! { (facts(outline, record)) (super::command(&outline.command())) (objectives(outline, record)) (ranges(outline, record, &chosen)) (notes(outline, record)) };
+    let head = html! {
+        (facts(outline, record)) (super::command(&outline.command()))
+        (objectives(outline, record)) (ranges(outline, record, &chosen))
+        (notes(record.results.iter().map(|result| result.violations).sum(), &warnings(outline, record, 20)))
+    };
     let mut sections = vec![Section::new("varied", "What was varied", varied(outline))];
     let pictures = chart::of_sweep(outline, record, MOST);
     let body = html! {
@@ -125,24 +128,6 @@ fn ranges(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
     }
 }
 
-fn notes(outline: &Outline, record: &SweepRecord) -> Markup {
-    let imprecise = record.imprecise();
-    let mut warnings: Vec<&String> = record.results.iter().flat_map(|r| &r.warnings).collect();
-    warnings.sort_unstable();
-    warnings.dedup();
-    let broken: u64 = record.results.iter().map(|result| result.violations).sum();
-    html! {
-        @if let Some(stopped) = &outline.stopped { p.note { (stopped) "." } }
-        @if broken > 0 { p.note.bad { (count(broken)) " broken invariants: this is a bug in stormglass." } }
-        @if imprecise > 0 {
-            p.note { "In " (imprecise) " of " (outline.cells.len()) " cells the interval is still wider than requested \
-                at the maximum number of replications." }
-        }
-        @for warning in warnings.iter().take(20) { p.note { (warning) } }
-        @if warnings.len() > 20 { p.note { "… and " (warnings.len() - 20) " more warnings in the manifest." } }
-    }
-}
-
 fn varied(outline: &Outline) -> Markup {
     html! {
         div.scroll { table {
@@ -179,53 +164,37 @@ fn distinct(outline: &Outline, axis: usize) -> Vec<&str> {
 }
 
 fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
-    let mut sheet = Sheet::new("sheet").figures("cell", "the number of the cell");
-    for axis in &outline.axes {
-        sheet = match axis.kind {
-            Kind::Text | Kind::Boolean => sheet.words(axis.path.as_str()),
-            _ => sheet.figures(axis.path.as_str(), ""),
-        };
+    let (cells, results) = (&outline.cells, &record.results);
+    let number = |cell: usize| Cell::count(cells[cell].index as u64);
+    let mut sheet = Sheet::of(0..results.len()).figures("cell", "", number);
+    for (at, axis) in outline.axes.iter().enumerate() {
+        let help = (!matches!(axis.kind, Kind::Text | Kind::Boolean)).then_some("");
+        sheet = sheet.column(&axis.path, help, &|cell| {
+            let label = &cells[cell].labels[at];
+            Cell::labelled(label, axis.kind.number(label))
+        });
     }
-    sheet = sheet.figures("runs", "replications");
-    let is_judged = record.results.iter().any(|r| r.standing.is_some());
-    if is_judged {
-        sheet = sheet.words("objectives");
+    let runs = |cell: usize| results[cell].values.len();
+    sheet = sheet.figures("runs", "replications", |cell| {
+        Cell::count(runs(cell) as u64).bad_if(results[cell].precise == Some(false))
+    });
+    let verdict = |cell: usize| Some(results[cell].standing.as_ref()?.verdict);
+    if results.iter().any(|result| result.standing.is_some()) {
+        sheet = sheet.words("objectives", |cell| verdict_mark(verdict(cell)));
     }
-    for at in chosen {
-        sheet = sheet.figures(record.figures[*at].name.as_str(), "");
+    for &at in chosen {
+        sheet = sheet.figures(&record.figures[at].name, "", |cell| {
+            let value = estimate(record, cell, at).unwrap_or_default();
+            Cell::estimate(record.figures[at].unit.into(), &value, None)
+        });
     }
-    sheet = sheet.words("run");
-    // The number of a cell is its place in the plan; some may be missing after a stop.
-    for (place, (cell, result)) in outline.cells.iter().zip(&record.results).enumerate() {
-        let mut row = vec![Cell::count(cell.index as u64)];
-        for (axis, label) in outline.axes.iter().zip(&cell.labels) {
-            row.push(Cell::labelled(label, axis.kind.number(label)));
-        }
-        let runs = Cell::count(result.values.len() as u64);
-        row.push(runs.bad_if(result.precise == Some(false)));
-        if is_judged {
-            row.push(match &result.standing {
-                Some(standing) => Cell::markup(verdict_mark(standing.verdict)),
-                None => Cell::text("–"),
-            });
-        }
-        for at in chosen {
-            let show = ValueFormat::from(record.figures[*at].unit);
-            row.push(match estimate(record, place, *at) {
-                Some(estimate) => Cell::estimate(show, &estimate),
-                None => Cell::number(show, None),
-            });
-        }
-        row.push(Cell::markup(copied(
-            &outline.run_command(cell, result.values.len()),
-        )));
-        sheet.row(row);
-    }
+    let command = |cell: usize| copied(&outline.run_command(&cells[cell], runs(cell)));
+    sheet = sheet.words("run", command);
     let more = record.figures.len() - chosen.len();
     html! {
         p.about { "± is half of the 95 % interval over the replications of a cell. The last column copies the command \
                    that reproduces the cell." }
-        (sheet.draw())
+        (sheet.draw("sheet"))
         @if more > 0 { p.about { "… and " (count(more as u64)) " more figures of each cell in sweep.csv." } }
     }
 }

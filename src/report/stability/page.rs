@@ -1,10 +1,11 @@
 //! The page of a stability: the boundaries first, then the map, a row for each load.
 
 use crate::Style;
-use crate::capacity_load as load;
+use crate::page::Page;
 use crate::style::Ink;
 use crate::table::Table;
 use crate::units::{NOTHING, milliseconds, percent, seconds};
+use crate::units::{load, load_between, load_so_far, plural};
 use study::stability::{Boundary, Cell, Outcome, SettingRecord, Stability, State};
 
 /// A smaller share of degraded answers is only in the files.
@@ -12,36 +13,26 @@ const LEAST_DEGRADED: f64 = 0.01;
 
 /// The page: the stable loads, then the outcome of every trigger, then how it was measured.
 pub fn stability_page(record: &Stability, style: &Style) -> String {
-    let mut out = String::new();
-    let head = format!("Stability of {} under {}", record.model, record.workload);
-    style.lines(&head, Ink::Heading, 0, &mut out);
-    let text = format!(
-        "trigger: {} at {}",
-        record.trigger.join(" and "),
-        seconds(record.begins_s)
-    );
-    style.lines(&text, Ink::Plain, 2, &mut out);
-    for setting in &record.settings {
-        out.push('\n');
-        answer(record, setting, style, &mut out);
-    }
-    out.push('\n');
-    if let Some(stopped) = &record.stopped {
-        style.lines(&format!("! {stopped}"), Ink::Warning, 0, &mut out);
-        out.push('\n');
-    }
-    for warning in &record.warnings {
-        style.lines(&format!("! {warning}"), Ink::Warning, 0, &mut out);
-    }
-    if !record.warnings.is_empty() {
-        out.push('\n');
-    }
-    for setting in record.settings.iter().filter(|s| !s.triggers.is_empty()) {
-        map(record, setting, style, &mut out);
-        out.push('\n');
-    }
-    method(record, style, &mut out);
-    out
+    Page::write(style, |page| {
+        let title = format!("Stability of {} under {}", record.model, record.workload);
+        page.item(Ink::Heading, 0, &title);
+        let (trigger, time) = (record.trigger.join(" and "), seconds(record.begins_s));
+        page.item(Ink::Plain, 2, &format!("trigger: {trigger} at {time}"));
+        for setting in &record.settings {
+            page.blank();
+            page.item(Ink::Heading, 2, &named(record, setting).unwrap_or_default());
+            for (ink, text) in answer(record, setting) {
+                page.item(ink, 2, &text);
+            }
+        }
+        page.warnings(&record.stopped);
+        page.warnings(&record.warnings);
+        for setting in record.settings.iter().filter(|s| !s.triggers.is_empty()) {
+            map(record, setting, page);
+        }
+        page.blank();
+        method(record, page);
+    })
 }
 
 /// The varied path with its value; `None` if nothing is varied.
@@ -51,17 +42,8 @@ pub(crate) fn named(record: &Stability, setting: &SettingRecord) -> Option<Strin
     Some(format!("{last} {}", setting.setting))
 }
 
-fn answer(record: &Stability, setting: &SettingRecord, style: &Style, out: &mut String) {
-    if let Some(name) = named(record, setting) {
-        style.lines(&name, Ink::Heading, 2, out);
-    }
-    for (ink, text) in said(record, setting) {
-        style.lines(&text, ink, 2, out);
-    }
-}
-
 /// The boundaries in words, and then what they mean for the model's own load.
-pub(crate) fn said(record: &Stability, setting: &SettingRecord) -> [(Ink, String); 3] {
+pub(crate) fn answer(record: &Stability, setting: &SettingRecord) -> [(Ink, String); 3] {
     let own = record.own_load;
     let is_open = |boundary: Boundary| record.stopped.is_some() && boundary.value.is_none();
     let below = |boundary: Boundary| boundary.low.is_some_and(|low| own <= low);
@@ -77,6 +59,7 @@ pub(crate) fn said(record: &Stability, setting: &SettingRecord) -> [(Ink, String
     } else {
         ("at a boundary", Ink::Warning)
     };
+    let unfinished = |boundary: Boundary| load_so_far(boundary.low, boundary.high);
     let hidden = match is_open(setting.hidden_capacity) {
         true => (
             Ink::Warning,
@@ -100,87 +83,52 @@ pub(crate) fn said(record: &Stability, setting: &SettingRecord) -> [(Ink, String
 
 /// The load up to which the system recovers, and how good its answers are then.
 fn found(setting: &SettingRecord) -> (Ink, String) {
-    let boundary = setting.hidden_capacity;
+    let (boundary, low) = (words(setting.hidden_capacity), setting.hidden_capacity.low);
     let text = format!(
-        "hidden capacity {}: below it, the system recovers from every tested trigger",
-        words(boundary)
+        "hidden capacity {boundary}: below it, the system recovers from every tested trigger"
     );
-    let cells = setting.triggers.iter().flat_map(|trigger| &trigger.cells);
-    let served = cells.filter(|cell| boundary.low.is_some_and(|low| cell.load <= low));
-    let degraded = served.filter_map(|cell| cell.degraded).fold(0.0, f64::max);
-    match degraded {
-        share if share >= LEAST_DEGRADED => (
-            Ink::Warning,
-            format!(
-                "{text}, but up to {} of the answers are degraded then",
-                percent(share)
-            ),
-        ),
-        _ => (Ink::Good, text),
-    }
+    let but = |share| format!("{text}, but up to {share} of the answers are degraded then");
+    let degraded = degraded(setting, |load| Some(load) <= low).map(but);
+    degraded.map_or((Ink::Good, text), |text| (Ink::Warning, text))
 }
 
-/// What is known of a boundary when the search for it was stopped.
-fn unfinished(boundary: Boundary) -> String {
-    match (boundary.low, boundary.high) {
-        (Some(low), _) => format!("not known yet: at least {}", load(low)),
-        (None, Some(high)) => format!("not known yet: less than {}", load(high)),
-        (None, None) => "not known yet".to_owned(),
-    }
+/// The highest share of degraded answers at some loads; `None` if it is negligible.
+fn degraded(setting: &SettingRecord, is_wanted: impl Fn(f64) -> bool) -> Option<String> {
+    let cells = setting.triggers.iter().flat_map(|trigger| &trigger.cells);
+    let wanted = cells.filter(|cell| is_wanted(cell.load));
+    let share = wanted.filter_map(|cell| cell.degraded).fold(0.0, f64::max);
+    (share >= LEAST_DEGRADED).then(|| percent(share))
 }
 
 fn words(boundary: Boundary) -> String {
     match (boundary.value, boundary.low, boundary.high) {
-        (Some(value), Some(low), Some(high)) => {
-            format!("{} (between {} and {})", load(value), load(low), load(high))
-        }
+        (Some(value), Some(low), Some(high)) => load_between(value, low, high),
         (_, Some(low), _) => format!("above {}", load(low)),
         (_, None, Some(high)) => format!("below {}", load(high)),
         (_, None, None) => NOTHING.to_owned(),
     }
 }
 
-fn map(record: &Stability, setting: &SettingRecord, style: &Style, out: &mut String) {
-    let head = match named(record, setting) {
-        Some(name) => format!("Time to recover, {name}"),
-        None => "Time to recover".to_owned(),
-    };
-    style.lines(&head, Ink::Heading, 0, out);
-    let build = |count: usize| {
-        let names: Vec<String> = (setting.triggers.iter().take(count))
-            .map(|trigger| format!("after {}", seconds(trigger.lasts_s)))
-            .collect();
-        let mut heads = vec!["load", "state"];
-        heads.extend(names.iter().map(String::as_str));
-        let mut table = Table::new(&heads);
-        for (at, (rate, state)) in record.loads.iter().zip(&setting.states).enumerate() {
-            let mut row = vec![(load(*rate), Ink::Plain), shown(*state)];
-            for trigger in setting.triggers.iter().take(count) {
-                let mut cells = trigger.cells.iter().filter(|cell| !cell.searched);
-                row.push(cells.nth(at).map_or((NOTHING.into(), Ink::Plain), told));
-            }
-            table.row(row);
-            let cells = setting.triggers.iter().flat_map(|trigger| &trigger.cells);
-            let own = cells.filter(|cell| cell.load == *rate);
-            let degraded = own.filter_map(|cell| cell.degraded).fold(0.0, f64::max);
-            if degraded >= LEAST_DEGRADED {
-                table.note(format!(
-                    "{} of the answers are degraded at the end",
-                    percent(degraded)
-                ));
-            }
-        }
-        table
-    };
-    // The largest number of triggers that fits; all are in the files.
-    let most = setting.triggers.len();
-    let fits = |count: &usize| build(*count).least_width(style) <= style.columns();
-    let count = (1..=most).rev().find(fits).unwrap_or(1);
-    build(count).render(style, out);
-    if count < most {
-        let text = format!("… and {} more triggers in stability.csv", most - count);
-        style.lines(&text, Ink::Faint, 2, out);
+fn map(record: &Stability, setting: &SettingRecord, page: &mut Page) {
+    match named(record, setting) {
+        Some(name) => page.heading(&format!("Time to recover, {name}")),
+        None => page.heading("Time to recover"),
     }
+    let table = Table::of(0..record.loads.len().min(setting.states.len()))
+        .column("load", |at| load(record.loads[at]))
+        .column("state", |at| shown(setting.states[at]))
+        .notes(|at| {
+            let share = degraded(setting, |load| load == record.loads[at])?;
+            Some(format!("{share} of the answers are degraded at the end"))
+        });
+    let (shown, table) = table.widened(&setting.triggers, &page.style, |table, trigger| {
+        table.column(&format!("after {}", seconds(trigger.lasts_s)), |at| {
+            let mut cells = trigger.cells.iter().filter(|cell| !cell.searched);
+            cells.nth(at).map_or((NOTHING.into(), Ink::Plain), outcome)
+        })
+    });
+    table.write(page);
+    page.more(setting.triggers.len(), shown, "triggers in stability.csv");
 }
 
 fn shown(state: State) -> (String, Ink) {
@@ -193,7 +141,7 @@ fn shown(state: State) -> (String, Ink) {
 }
 
 /// The outcome of a trigger.
-pub(crate) fn told(cell: &Cell) -> (String, Ink) {
+pub(crate) fn outcome(cell: &Cell) -> (String, Ink) {
     let time = cell.time_to_recover_s.mean.map(seconds);
     match cell.outcome {
         Outcome::Recovers => (time.unwrap_or(NOTHING.into()), Ink::Good),
@@ -207,41 +155,29 @@ pub(crate) fn told(cell: &Cell) -> (String, Ink) {
 }
 
 /// How the figures were measured, and how certain they are.
-fn method(record: &Stability, style: &Style, out: &mut String) {
-    let n = record.replications;
-    let text = format!(
-        "{n} {} of {} for each cell · seed {}",
-        if n == 1 {
-            "replication"
-        } else {
-            "replications"
-        },
-        seconds(record.simulated_s),
-        record.seed
-    );
-    style.lines(&text, Ink::Plain, 2, out);
-    let slow = record.slowest_ms.map_or_else(String::new, |most| {
-        format!(", half of them within {}", milliseconds(most))
-    });
-    let text = format!(
-        "healthy: at least {} of the requests are answered{slow}; the time to recover runs from the end of the trigger \
-         to the last window of {} that is not healthy; never: no recovery within the run",
-        percent(record.healthy),
-        seconds(record.window_s)
-    );
-    style.lines(&text, Ink::Faint, 2, out);
-    if record
-        .settings
-        .iter()
-        .all(|setting| setting.triggers.is_empty())
-    {
-        return;
+fn method(record: &Stability, page: &mut Page) {
+    let runs = plural(record.replications.into(), "replication");
+    let (time, seed) = (seconds(record.simulated_s), record.seed);
+    let text = format!("{runs} of {time} for each cell · seed {seed}");
+    page.item(Ink::Plain, 2, &text);
+    page.item(Ink::Faint, 2, &health(record));
+    if record.settings.iter().any(|s| !s.triggers.is_empty()) {
+        // The bound of Clopper and Pearson if all n runs recovered: 1 - 0.05^(1/n).
+        let most = percent(1.0 - 0.05f64.powf(1.0 / f64::from(record.replications.max(1))));
+        let text = format!(
+            "where all replications recovered, the probability of not recovering is at most {most} (95 % confidence)"
+        );
+        page.item(Ink::Faint, 2, &text);
     }
-    // The bound of Clopper and Pearson if all n runs recovered: 1 - 0.05^(1/n).
-    let missed = 1.0 - 0.05f64.powf(1.0 / f64::from(n.max(1)));
-    let text = format!(
-        "where all replications recovered, the probability of not recovering is at most {} (95 % confidence)",
-        percent(missed)
-    );
-    style.lines(&text, Ink::Faint, 2, out);
+}
+
+/// What it means to recover.
+pub(crate) fn health(record: &Stability) -> String {
+    let slow = record.slowest_ms.map(milliseconds);
+    let slow = slow.map_or_else(String::new, |most| format!(", half of them within {most}"));
+    let (share, window) = (percent(record.healthy), seconds(record.window_s));
+    format!(
+        "healthy: at least {share} of the requests are answered{slow}; the time to recover runs from the end of the \
+         trigger to the last window of {window} that is not healthy; never: no recovery within the run"
+    )
 }

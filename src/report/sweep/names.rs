@@ -1,32 +1,11 @@
 //! Short names for paths and settings, which stay distinct.
 
-use crate::Style;
-use crate::shorten::distinct;
 use study::sweep::Outline;
 
 /// The shortest end of each path that distinguishes it from the others.
 pub(crate) fn endings(outline: &Outline) -> Vec<String> {
     let paths: Vec<&str> = outline.axes.iter().map(|axis| &*axis.path).collect();
     paths.iter().map(|path| ending(path, &paths)).collect()
-}
-
-/// The same, with at most `letters` characters.
-pub(super) fn short_paths(outline: &Outline, letters: usize, style: &Style) -> Vec<String> {
-    distinct(&endings(outline), letters, style)
-}
-
-/// The settings of all cells, by axis: labels, or values. Long ones are shortened.
-pub(super) fn short_values(outline: &Outline, letters: usize, style: &Style) -> Vec<Vec<String>> {
-    (0..outline.axes.len())
-        .map(|axis| {
-            let all: Vec<String> = outline
-                .cells
-                .iter()
-                .map(|cell| cell.labels[axis].clone())
-                .collect();
-            distinct(&all, letters, style)
-        })
-        .collect()
 }
 
 fn ending(path: &str, all: &[&str]) -> String {

@@ -3,12 +3,16 @@
 //! otherwise the other metrics are in further tables below.
 
 use super::choice::by_interest;
-use super::names::{short_paths, short_values};
+use super::names::endings;
 use crate::Style;
+use crate::page::Page;
+use crate::shorten::distinct;
 use crate::style::Ink;
-use crate::table::{Table, wrap};
+use crate::style::verdict_mark;
+use crate::table::Table;
+use crate::units::plural;
 use crate::units::{NOTHING, figure, figure_within};
-use study::capacity::Verdict;
+use std::collections::BTreeSet;
 use study::sweep::{CellResult, Outline, SweepRecord};
 use unicode_width::UnicodeWidthStr;
 
@@ -20,81 +24,149 @@ const IN_A_PARAGRAPH: usize = 4;
 const LEAST_METRIC: usize = 24;
 /// Further tables are added while all have at most this many rows together.
 const MOST_ROWS: usize = 60;
+/// Settings are shortened to the first of these lengths with which a metric fits beside them.
+const LETTERS: [usize; 4] = [24, 16, 10, 6];
 
 /// The page of a sweep.
 pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> String {
-    let mut page = String::new();
-    // The metrics to show if there is room, and what to add if it is left.
+    Page::write(style, |page| {
+        let cells = plural(record.results.len() as u64, "cell");
+        page.paragraph(Ink::Plain, 0, &format!("{}: {cells}", outline.name));
+        tables(outline, record, page);
+        let any = |is: fn(&CellResult) -> bool| record.results.iter().any(is);
+        if any(|result| result.within.iter().flatten().flatten().next().is_some()) {
+            let note = "± within the one replication of a cell, from batch means";
+            page.item(Ink::Faint, 0, note);
+        }
+        if any(|result| result.standing.as_ref().is_some_and(|of| !of.sure)) {
+            let note =
+                "objectives without an interval are judged by the value of a single replication";
+            page.item(Ink::Faint, 0, note);
+        }
+        for text in warnings(outline, record, MOST_WARNINGS) {
+            page.warning(&text);
+        }
+    })
+}
+
+/// Whether the sweep is incomplete or imprecise, and at most this many warnings of its cells.
+pub(crate) fn warnings(outline: &Outline, record: &SweepRecord, most: usize) -> Vec<String> {
+    let mut all = Vec::from_iter(outline.stopped.clone());
+    if let (wide @ 1.., cells) = (record.imprecise(), record.results.len()) {
+        all.push(format!("in {wide} of {cells} cells the interval is still wider than requested after `max` replications"));
+    }
+    let of_cells = BTreeSet::from_iter(record.results.iter().flat_map(|r| &r.warnings));
+    all.extend(of_cells.iter().take(most).copied().cloned());
+    if let Some(more @ 1..) = of_cells.len().checked_sub(most) {
+        all.push(format!("… and {more} more warnings in the manifest"));
+    }
+    all
+}
+
+fn tables(outline: &Outline, record: &SweepRecord, page: &mut Page) {
+    let style = &{ page.style };
+    // All metrics, and how many of them are worth more than one table.
     let (order, wanted) = match outline.metrics.is_empty() {
         true => by_interest(record),
         false => ((0..record.figures.len()).collect(), record.figures.len()),
     };
-    let count = record.results.len();
-    let cells = if count == 1 { "cell" } else { "cells" };
-    page.push_str(&style.letters(&format!("{}: {count} {cells}\n\n", outline.name)));
-    let (mut shown, mut table) = first_table(outline, record, &order, wanted, style);
+    let settings = || {
+        LETTERS
+            .iter()
+            .map(|most| settings(outline, record, *most, style))
+    };
+    // Names of metrics are broken into lines unless all that are wanted fit without.
+    let first = settings().find_map(|table| {
+        let whole = widest(table.clone(), record, &order, false, style);
+        let whole = whole.filter(|(shown, _)| *shown >= wanted);
+        whole.or_else(|| widest(table, record, &order, true, style))
+    });
+    let longest = || self::settings(outline, record, LETTERS[0], style);
+    let (mut shown, table) = first.unwrap_or_else(|| paragraphs(longest(), record, &order));
+    let mut tables = vec![table];
     if shown < wanted
-        && let Some((cells, metrics)) = by_metric(outline, record, &order[..wanted], style)
+        && let Some(cells) = settings().find(|table| table.fits(style))
+        && let metrics = by_metric(outline, record, &order[..wanted])
+        && metrics.fits_with(LEAST_METRIC, style)
     {
-        cells.render(style, &mut page);
-        page.push('\n');
-        (shown, table) = (wanted, metrics);
+        (shown, tables) = (wanted, vec![cells, metrics]);
     }
-    table.render(style, &mut page);
-    let mut rows = 2 * count;
-    while shown < wanted && rows <= MOST_ROWS {
-        let (more, table) = next_table(outline, record, &order[shown..wanted], style);
-        page.push('\n');
-        table.render(style, &mut page);
+    while shown < wanted && (tables.len() + 1) * record.results.len() <= MOST_ROWS {
+        let next = &order[shown..wanted];
+        let (more, table) = widest(cell_numbers(outline), record, next, true, style)
+            .unwrap_or_else(|| paragraphs(cell_numbers(outline), record, next));
+        tables.push(table);
         shown += more;
-        rows += count;
+    }
+    for table in tables {
+        page.blank();
+        table.write(page);
     }
     if shown < order.len() {
-        let note = left_out(outline, record, &order[shown..]);
-        style.lines(&note, Ink::Faint, 2, &mut page);
+        page.item(Ink::Faint, 2, &left_out(outline, record, &order[shown..]));
     }
-    let within = |result: &CellResult| result.within.iter().flatten().flatten().next().is_some();
-    if record.results.iter().any(within) {
-        let note = "± within the one replication of a cell, from batch means";
-        lines(note, Ink::Faint, style, &mut page);
-    }
-    if record.results.iter().any(is_by_value) {
-        let note = "objectives without an interval are judged by the value of a single replication";
-        lines(note, Ink::Faint, style, &mut page);
-    }
-    if let Some(stopped) = &outline.stopped {
-        lines(&format!("! {stopped}"), Ink::Warning, style, &mut page);
-    }
-    let imprecise = record.imprecise();
-    if imprecise > 0 {
-        let note = format!(
-            "! in {imprecise} of {count} cells the interval is still wider than requested after `max` replications"
-        );
-        lines(&note, Ink::Bad, style, &mut page);
-    }
-    let mut warnings: Vec<&String> = record.results.iter().flat_map(|r| &r.warnings).collect();
-    warnings.sort_unstable();
-    warnings.dedup();
-    for warning in warnings.iter().take(MOST_WARNINGS) {
-        lines(&format!("! {warning}"), Ink::Plain, style, &mut page);
-    }
-    page
 }
 
-/// Whether the verdict on a cell compares values only, because their uncertainty is not known.
-fn is_by_value(result: &CellResult) -> bool {
-    let standing = result.standing.as_ref();
-    standing.is_some_and(|standing| !standing.sure)
+/// A table with a row for each metric and a column for each cell.
+fn by_metric(outline: &Outline, record: &SweepRecord, order: &[usize]) -> Table<usize> {
+    let name = |at: usize| record.figures[at].name.clone();
+    let mut table = Table::of(order.to_vec()).column("metric", name);
+    for (cell, of) in outline.cells.iter().enumerate() {
+        table = table.column(&format!("cell {}", of.index), |at| shown(record, cell, at));
+    }
+    table
 }
 
-/// Adds wrapped lines; those after the first are indented.
-fn lines(text: &str, ink: Ink, style: &Style, out: &mut String) {
-    let wrapped = wrap(&style.letters(text), style.columns() - 2);
-    for (at, line) in wrapped.iter().enumerate() {
-        out.push_str(if at == 0 { "" } else { "  " });
-        out.push_str(&style.paint(ink, line));
-        out.push('\n');
+/// The table with as many metrics as fit, and their number; `None` if not even one fits.
+fn widest(
+    table: Table<usize>,
+    record: &SweepRecord,
+    order: &[usize],
+    is_broken: bool,
+    style: &Style,
+) -> Option<(usize, Table<usize>)> {
+    let add = |table, at: &usize| with_metric(table, record, *at, is_broken);
+    Some(table.widened(order, style, add)).filter(|(_, table)| table.fits(style))
+}
+
+/// The same for a table that does not fit: each row becomes a paragraph, which has room for a few metrics.
+fn paragraphs(table: Table<usize>, record: &SweepRecord, order: &[usize]) -> (usize, Table<usize>) {
+    let few = order.iter().take(IN_A_PARAGRAPH);
+    let add = |table, at: &usize| with_metric(table, record, *at, false);
+    (few.len(), few.fold(table, add))
+}
+
+fn cell_numbers(outline: &Outline) -> Table<usize> {
+    let number = |cell: usize| (outline.cells[cell].index.to_string(), Ink::Faint);
+    Table::of(0..outline.cells.len()).column("cell", number)
+}
+
+/// The columns before the metrics: the cell, its settings, its replications and whether it meets the objectives.
+fn settings(outline: &Outline, record: &SweepRecord, most: usize, style: &Style) -> Table<usize> {
+    let mut table = cell_numbers(outline);
+    for (axis, path) in distinct(&endings(outline), most, style).iter().enumerate() {
+        let labels = outline.cells.iter().map(|cell| cell.labels[axis].clone());
+        let labels = distinct(&Vec::from_iter(labels), most, style);
+        table = table.column(path, |cell| labels[cell].clone());
     }
+    table = table.column("runs", |cell| {
+        let is_wide = record.results[cell].precise == Some(false);
+        let runs = record.results[cell].values.len().to_string();
+        (runs, if is_wide { Ink::Bad } else { Ink::Plain })
+    });
+    let verdict = |cell: usize| Some(record.results[cell].standing.as_ref()?.verdict);
+    match (0..record.results.len()).find_map(verdict) {
+        Some(_) => table.column("objectives", |cell| verdict_mark(verdict(cell))),
+        None => table,
+    }
+}
+
+fn with_metric(to: Table<usize>, record: &SweepRecord, at: usize, is_broken: bool) -> Table<usize> {
+    let figures = Vec::from_iter((0..record.results.len()).map(|cell| shown(record, cell, at)));
+    let width = figures.iter().map(|figure| figure.width()).max();
+    let width = width.filter(|_| is_broken).unwrap_or(usize::MAX);
+    let name = broken(&record.figures[at].name, width);
+    to.column(&name, |cell| figures[cell].clone())
 }
 
 /// How to see the metrics that are not on the page.
@@ -110,177 +182,6 @@ fn left_out(outline: &Outline, record: &SweepRecord, order: &[usize]) -> String 
     format!(
         "… and {count} more {metrics} in sweep.csv, or on a wider terminal: {}",
         names.join(", ")
-    )
-}
-
-/// The table with the settings and as many metrics as fit, and their number. Names of metrics are broken into
-/// lines unless all that are wanted fit without; settings are shortened further if not even one metric fits.
-fn first_table(
-    outline: &Outline,
-    record: &SweepRecord,
-    order: &[usize],
-    wanted: usize,
-    style: &Style,
-) -> (usize, Table) {
-    for letters in [24, 16, 10, 6] {
-        let settings = settings(outline, record, letters, style);
-        let whole = widest(&settings, record, order, false, style);
-        let table = match whole {
-            Some((columns, table)) if columns >= wanted => Some((columns, table)),
-            _ => widest(&settings, record, order, true, style),
-        };
-        if let Some(table) = table {
-            return table;
-        }
-    }
-    // Not even one fits: each row becomes a paragraph, which has room for a few.
-    let columns = order.len().min(IN_A_PARAGRAPH);
-    let settings = settings(outline, record, 24, style);
-    (columns, table(&settings, record, &order[..columns], false))
-}
-
-/// A table of the cells, and one with a row for each metric and a column for each cell; nothing if there are too many cells
-/// for readable names.
-fn by_metric(
-    outline: &Outline,
-    record: &SweepRecord,
-    order: &[usize],
-    style: &Style,
-) -> Option<(Table, Table)> {
-    let cells = [24, 16, 10, 6].into_iter().find_map(|letters| {
-        let cells = table(
-            &settings(outline, record, letters, style),
-            record,
-            &[],
-            false,
-        );
-        (cells.least_width(style) <= style.columns()).then_some(cells)
-    })?;
-    let numbers = outline
-        .cells
-        .iter()
-        .map(|cell| format!("cell {}", cell.index));
-    let heads: Vec<String> = ["metric".to_owned()].into_iter().chain(numbers).collect();
-    let heads: Vec<&str> = heads.iter().map(String::as_str).collect();
-    let mut metrics = Table::new(&heads);
-    for at in order {
-        let figures = (0..record.results.len()).map(|cell| shown(record, cell, *at));
-        let row = [record.figures[*at].name.clone()]
-            .into_iter()
-            .chain(figures);
-        metrics.row(row.map(|text| (text, Ink::Plain)).collect());
-    }
-    (metrics.width_with(LEAST_METRIC, style) <= style.columns()).then_some((cells, metrics))
-}
-
-/// A table with as many of these metrics as fit, and their number.
-fn next_table(
-    outline: &Outline,
-    record: &SweepRecord,
-    order: &[usize],
-    style: &Style,
-) -> (usize, Table) {
-    let cells = vec![cell_numbers(outline)];
-    widest(&cells, record, order, true, style).unwrap_or_else(|| {
-        let columns = order.len().min(IN_A_PARAGRAPH);
-        (columns, table(&cells, record, &order[..columns], false))
-    })
-}
-
-/// A heading, and what stands below it for each cell.
-type Column = (String, Vec<(String, Ink)>);
-
-/// The table with as many metrics as fit beside the first columns, and their number, at least one.
-fn widest(
-    first: &[Column],
-    record: &SweepRecord,
-    order: &[usize],
-    is_broken: bool,
-    style: &Style,
-) -> Option<(usize, Table)> {
-    let fitting = (1..=order.len()).map_while(|columns| {
-        let table = table(first, record, &order[..columns], is_broken);
-        (table.least_width(style) <= style.columns()).then_some((columns, table))
-    });
-    fitting.last()
-}
-
-fn table(first: &[Column], record: &SweepRecord, order: &[usize], is_broken: bool) -> Table {
-    let metrics: Vec<Column> = order
-        .iter()
-        .map(|at| metric(record, *at, is_broken))
-        .collect();
-    let columns: Vec<&Column> = first.iter().chain(&metrics).collect();
-    let heads: Vec<&str> = columns.iter().map(|(head, _)| &**head).collect();
-    let mut table = Table::new(&heads);
-    for cell in 0..record.results.len() {
-        table.row(
-            columns
-                .iter()
-                .map(|(_, cells)| cells[cell].clone())
-                .collect(),
-        );
-    }
-    table
-}
-
-fn cell_numbers(outline: &Outline) -> Column {
-    let numbers = outline
-        .cells
-        .iter()
-        .map(|cell| (cell.index.to_string(), Ink::Faint));
-    ("cell".to_owned(), numbers.collect())
-}
-
-/// The columns before the metrics: the cell, its settings, its replications and whether it meets the objectives.
-fn settings(outline: &Outline, record: &SweepRecord, letters: usize, style: &Style) -> Vec<Column> {
-    let plain = |texts: Vec<String>| texts.into_iter().map(|text| (text, Ink::Plain)).collect();
-    let mut columns = vec![cell_numbers(outline)];
-    let paths = short_paths(outline, letters, style);
-    let values = short_values(outline, letters, style);
-    columns.extend(paths.into_iter().zip(values.into_iter().map(plain)));
-    let runs = record.results.iter().map(|result| {
-        let is_wide = result.precise == Some(false);
-        (
-            result.values.len().to_string(),
-            if is_wide { Ink::Bad } else { Ink::Plain },
-        )
-    });
-    columns.push(("runs".to_owned(), runs.collect()));
-    if record
-        .results
-        .iter()
-        .any(|result| result.standing.is_some())
-    {
-        columns.push((
-            "objectives".to_owned(),
-            record.results.iter().map(verdict).collect(),
-        ));
-    }
-    columns
-}
-
-fn metric(record: &SweepRecord, at: usize, is_broken: bool) -> Column {
-    let figures: Vec<String> = (0..record.results.len())
-        .map(|cell| shown(record, cell, at))
-        .collect();
-    let name = &record.figures[at].name;
-    let width = figures
-        .iter()
-        .map(|figure| figure.width())
-        .max()
-        .unwrap_or(0);
-    let name = if is_broken {
-        broken(name, width)
-    } else {
-        name.clone()
-    };
-    (
-        name,
-        figures
-            .into_iter()
-            .map(|figure| (figure, Ink::Plain))
-            .collect(),
     )
 }
 
@@ -319,18 +220,6 @@ fn shown(record: &SweepRecord, cell: usize, at: usize) -> String {
         Some((low, high)) => figure_within(mean, (high - low) / 2.0, metric.unit, target),
         None => figure(mean, metric.unit, target),
     }
-}
-
-/// Whether a cell meets the objectives.
-fn verdict(result: &CellResult) -> (String, Ink) {
-    let standing = result.standing.as_ref();
-    let (word, ink) = match standing.map(|standing| standing.verdict) {
-        Some(Verdict::Met) => ("✓ met", Ink::Good),
-        Some(Verdict::Missed) => ("✗ missed", Ink::Bad),
-        Some(Verdict::Unclear) => ("· unclear", Ink::Plain),
-        None => (NOTHING, Ink::Faint),
-    };
-    (word.to_owned(), ink)
 }
 
 #[cfg(test)]

@@ -1,22 +1,17 @@
 //! A sweep as tidy tables: one with a row for each cell and metric, one with a row for each replication.
 
-use crate::columns::{Cells, Column, Values, table_files};
+use crate::columns::{Cells, DataTable, Values};
 use crate::{Error, File};
 use study::sweep::{Kind, Method, Outline, SweepRecord};
 
-/// The tables of a sweep whose cells are complete, as CSV and, if it was built in, as Parquet; and
+/// The tables of a sweep whose cells are complete, as CSV and Parquet; and
 /// its charts.
 ///
 /// # Errors
 /// When a table or a chart cannot be formed, which is a defect of this crate.
 pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
-    let about = about(outline);
-    let mut files = table_files("sweep", &cells(outline, record), &about)?;
-    files.extend(table_files(
-        "replications",
-        &replications(outline, record),
-        &about,
-    )?);
+    let mut files = cells(outline, record)?;
+    files.extend(replications(outline, record)?);
     for chart in crate::chart::sweep(outline, record)? {
         files.extend(chart.files());
     }
@@ -35,90 +30,65 @@ fn about(outline: &Outline) -> [(&'static str, String); 2] {
     ]
 }
 
-/// The first columns of both tables: the cell and its settings. `rows` are indices of cells.
-fn settings<'a>(outline: &'a Outline, rows: &[usize]) -> Vec<Column<'a>> {
-    let numbers = rows.iter().map(|cell| outline.cells[*cell].index as i64);
-    let numbers = numbers.collect();
-    let mut columns = vec![Column::new("cell", Cells::Integer(numbers))];
+/// A table that begins with the cell and its settings. A row is the index of a cell, and more.
+fn settings<T: Copy>(outline: &Outline, rows: Vec<(usize, T)>) -> DataTable<'_, (usize, T)> {
+    let cell = |(cell, _): (usize, T)| &outline.cells[cell];
+    let mut table = DataTable::of(rows).integer("cell", |row| cell(row).index as i64);
     for (at, axis) in outline.axes.iter().enumerate() {
-        let label = |cell: &usize| &*outline.cells[*cell].labels[at];
-        let texts: Vec<&str> = rows.iter().map(label).collect();
-        let values = match axis.kind {
-            Kind::Text => None,
-            Kind::Boolean => Some(Values::Boolean(
-                texts.iter().map(|text| *text == "true").collect(),
-            )),
-            // The values of an integer axis are all integers.
-            Kind::Integer => Some(Values::Integer(
-                texts.iter().filter_map(|text| text.parse().ok()).collect(),
-            )),
-            kind => Some(Values::Number(
-                texts.iter().map(|text| kind.number(text)).collect(),
-            )),
-        };
-        columns.push(Column::new(
-            &*axis.path,
-            match values {
-                Some(values) => Cells::Typed(texts, values),
-                None => Cells::Text(texts),
-            },
-        ));
+        let label = |row| &*cell(row).labels[at];
+        table = table.column(&axis.path, label, |labels| typed(axis.kind, labels));
     }
-    columns
+    table
 }
 
-fn cells<'a>(outline: &'a Outline, record: &'a SweepRecord) -> Vec<Column<'a>> {
-    let (mut rows, mut metrics, mut units, mut counts) = (vec![], vec![], vec![], vec![]);
-    let mut numbers = [vec![], vec![], vec![]];
-    let mut methods = vec![];
-    let mut verdicts = vec![];
+fn typed(kind: Kind, labels: Vec<&str>) -> Cells<'_> {
+    let texts = labels.iter();
+    let values = match kind {
+        Kind::Text => return Cells::Text(labels),
+        Kind::Boolean => Values::Boolean(texts.map(|text| *text == "true").collect()),
+        // The values of an integer axis are all integers.
+        Kind::Integer => Values::Integer(texts.filter_map(|text| text.parse().ok()).collect()),
+        kind => Values::Number(texts.map(|text| kind.number(text)).collect()),
+    };
+    Cells::Typed(labels, values)
+}
+
+fn cells(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
+    let mut rows = Vec::new();
     for (cell, result) in record.results.iter().enumerate() {
         for (at, figure) in record.figures.iter().enumerate() {
-            rows.push(cell);
-            metrics.push(&*figure.name);
-            units.push(figure.unit.name());
             let place = record.place(cell, at);
+            let runs = place.map_or(0, |place| result.observations(place).count() as i64);
             let estimate = place.map(|place| result.estimate(place));
-            counts.push(place.map_or(0, |place| result.observations(place).count() as i64));
             let method = place.and_then(|place| result.method(place));
-            methods.push(method.map_or("", Method::name));
-            let standing = result.standing.as_ref();
-            verdicts.push(standing.map_or("", |standing| standing.verdict.name()));
-            numbers[0].push(estimate.and_then(|estimate| estimate.mean));
-            numbers[1].push(estimate.and_then(|estimate| estimate.low));
-            numbers[2].push(estimate.and_then(|estimate| estimate.high));
+            rows.push((cell, (figure, runs, estimate.unwrap_or_default(), method)));
         }
     }
-    let mut columns = settings(outline, &rows);
-    columns.push(Column::new("metric", Cells::Text(metrics)));
-    columns.push(Column::new("unit", Cells::Text(units)));
-    columns.push(Column::new("replications", Cells::Integer(counts)));
-    for (name, values) in ["mean", "low", "high"].into_iter().zip(numbers) {
-        columns.push(Column::new(name, Cells::Number(values)));
-    }
-    columns.push(Column::new("method", Cells::Text(methods)));
-    columns.push(Column::new("objectives", Cells::Text(verdicts)));
-    columns
+    let verdict = |cell: usize| Some(record.results[cell].standing.as_ref()?.verdict.name());
+    settings(outline, rows)
+        .text("metric", |(_, (figure, ..))| &figure.name)
+        .text("unit", |(_, (figure, ..))| figure.unit.name())
+        .integer("replications", |(_, (_, runs, ..))| runs)
+        .estimate("mean", |(_, (.., estimate, _))| estimate)
+        .text("method", |(_, (.., by))| by.map_or("", Method::name))
+        .text("objectives", |(cell, _)| verdict(cell).unwrap_or_default())
+        .files("sweep", &about(outline))
 }
 
-fn replications<'a>(outline: &'a Outline, record: &'a SweepRecord) -> Vec<Column<'a>> {
-    let (mut rows, mut replications) = (vec![], vec![]);
-    let (mut metrics, mut units, mut numbers) = (vec![], vec![], vec![]);
+fn replications(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
+    let mut rows = Vec::new();
     for (cell, result) in record.results.iter().enumerate() {
-        for (replication, values) in result.values.iter().enumerate() {
+        for (replication, values) in (0..).zip(&result.values) {
             for (at, figure) in record.figures.iter().enumerate() {
-                rows.push(cell);
-                replications.push(replication as i64);
-                metrics.push(&*figure.name);
-                units.push(figure.unit.name());
-                numbers.push(record.place(cell, at).and_then(|place| values[place]));
+                let value = record.place(cell, at).and_then(|place| values[place]);
+                rows.push((cell, (replication, figure, value)));
             }
         }
     }
-    let mut columns = settings(outline, &rows);
-    columns.push(Column::new("replication", Cells::Integer(replications)));
-    columns.push(Column::new("metric", Cells::Text(metrics)));
-    columns.push(Column::new("unit", Cells::Text(units)));
-    columns.push(Column::new("value", Cells::Number(numbers)));
-    columns
+    settings(outline, rows)
+        .integer("replication", |(_, (replication, ..))| replication)
+        .text("metric", |(_, (_, figure, _))| &figure.name)
+        .text("unit", |(_, (_, figure, _))| figure.unit.name())
+        .number("value", |(_, (.., value))| value)
+        .files("replications", &about(outline))
 }

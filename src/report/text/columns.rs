@@ -1,68 +1,63 @@
-//! Tables of the page: figures selected by their keys, each written in its unit.
+//! Columns and notes of the page's tables: figures selected by their keys, each written in its unit.
 
-use super::{alone, plain};
 use crate::style::Ink;
 use crate::table::Table;
 use crate::units::{NOTHING, count, figure, seconds};
+use std::cmp::Reverse;
 use study::figures::{Kind, kind};
 use study::record::{Entry, Value};
 
-/// A column: its heading, the key of its figures, and the colour of counts that are not 0.
-type Column = (&'static str, &'static str, Ink);
+/// The name of a thing, and its figures.
+pub(super) type Named<'a> = (&'a String, &'a Entry);
 
-/// The columns of a table of things of one kind.
-pub(super) struct Columns<'a> {
-    kind: &'static Kind,
-    columns: &'a [Column],
+/// Counts that are highlighted unless they are 0.
+const ALARMING: [(&str, Ink); 7] = [
+    ("failed", Ink::Bad),
+    ("refused", Ink::Bad),
+    ("bulkhead.refused", Ink::Bad),
+    ("false_alarms", Ink::Bad),
+    ("false_positives", Ink::Bad),
+    ("stale_reads", Ink::Warning),
+    ("depth.end", Ink::Warning),
+];
+
+/// A table of things of one kind. `columns` has the heading and the key of each figure.
+pub(super) fn table<'a>(
+    (key, names): (&str, &str),
+    rows: impl IntoIterator<Item = Named<'a>>,
+    columns: &[(&str, &str)],
+) -> Table<Named<'a>> {
+    let mut table = Table::of(rows).column(names, |(name, _)| name.clone());
+    for (heading, figure) in columns {
+        table = table.column(heading, |(_, entry)| cell(kind(key), entry, figure));
+    }
+    table
 }
 
-impl<'a> Columns<'a> {
-    pub(super) fn of(key: &str, columns: &'a [Column]) -> Self {
-        let kind = kind(key);
-        Self { kind, columns }
-    }
-
-    /// A table without rows; `what` is the heading of the names.
-    pub(super) fn table(&self, what: &str) -> Table {
-        let heads = self.columns.iter().map(|(head, ..)| *head);
-        let heads: Vec<&str> = std::iter::once(what).chain(heads).collect();
-        Table::new(&heads)
-    }
-
-    pub(super) fn row(&self, name: &str, entry: &Entry) -> Vec<(String, Ink)> {
-        let cells = self
-            .columns
-            .iter()
-            .map(|(_, key, ink)| match entry.get(key) {
-                Some(Value::Count(n)) if *n > 0 => (count(*n), *ink),
-                _ => plain(shown(self.kind, entry, key)),
-            });
-        std::iter::once(plain(name)).chain(cells).collect()
-    }
-}
-
-/// The figure with this key, in readable form.
-fn shown(kind: &Kind, entry: &Entry, key: &str) -> String {
-    let unit = kind.row(key).unit;
-    let show = |value: f64| match key.ends_with("_s") {
-        true => seconds(value),
-        false => figure(value, unit, None),
+fn cell(kind: &Kind, entry: &Entry, key: &str) -> (String, Ink) {
+    let (text, size) = match (entry.get(key), entry.mean(key)) {
+        (Some(Value::Count(n)), _) => (count(*n), *n),
+        (Some(Value::Kinds(_)), _) => (count(entry.failed()), entry.failed()),
+        (Some(Value::Word(word)), _) => (word.replace('_', " "), 0),
+        (_, Some(mean)) if key.ends_with("_s") => (seconds(mean), 0),
+        (_, Some(mean)) => (figure(mean, kind.row(key).unit, None), mean as u64),
+        (_, None) => (NOTHING.into(), 0),
     };
-    match entry.get(key) {
-        Some(Value::Count(n)) => count(*n),
-        Some(Value::Estimate(estimate)) => alone(estimate, show),
-        Some(Value::Number(Some(number))) => show(*number),
-        Some(Value::Word(word)) => word.replace('_', " "),
-        _ => NOTHING.into(),
-    }
+    let alarm = ALARMING.iter().find(|(own, _)| *own == key && size > 0);
+    (text, alarm.map_or(Ink::Plain, |(_, ink)| *ink))
 }
 
 /// `redelivered: 12` for each count that is not 0.
-pub(super) fn counts<'a>(
-    entry: &'a Entry,
-    keys: &'a [(&str, &str)],
-) -> impl Iterator<Item = String> + 'a {
-    let counts = keys.iter().map(|(words, key)| (words, entry.count(key)));
-    let occurred = counts.filter(|(_, n)| *n > 0);
-    occurred.map(|(words, n)| format!("{words}: {}", count(n)))
+pub(super) fn counts(entry: &Entry, keys: &[(&str, &str)]) -> Vec<String> {
+    let occurred = keys.iter().filter(|(_, key)| entry.count(key) > 0);
+    let notes = occurred.map(|(words, key)| format!("{words}: {}", count(entry.count(key))));
+    notes.collect()
+}
+
+/// `failed: 1,203 timeout, 12 rejected`, most frequent first; `None` if nothing failed.
+pub(super) fn failures(entry: &Entry) -> Option<String> {
+    let mut kinds: Vec<_> = entry.kinds("failed")?.iter().collect();
+    kinds.sort_by_key(|(kind, n)| (Reverse(**n), *kind));
+    let words = kinds.iter().map(|(kind, n)| count(**n) + " " + kind);
+    (!kinds.is_empty()).then(|| format!("failed: {}", Vec::from_iter(words).join(", ")))
 }

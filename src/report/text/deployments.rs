@@ -1,52 +1,52 @@
 //! Deployments on the page: when they began, how long they took and what failed meanwhile. For those that went
 //! wrong: how long the rollback took, and what it cost.
 
-use super::columns::{Columns, counts};
-use super::explain::clock;
-use super::{alone, heading, plain};
-use crate::style::Ink::{Bad, Plain};
-use crate::style::Style;
-use crate::table::Table;
-use crate::units::{NOTHING, count, seconds};
+use super::columns::{counts, table};
+use crate::page::Page;
+use crate::style::Ink;
+use crate::units::{NOTHING, clock, count, seconds};
 use study::record::Entry;
 
 /// The tables of the changes; nothing if there are none.
-pub(super) fn write(deployments: &[Entry], style: &Style, out: &mut String) {
-    if deployments.is_empty() {
-        return;
-    }
-    heading("Deployments", style, out);
-    let mut table = Table::new(&["deployment", "began", "everywhere", "failed meanwhile"]);
-    for change in deployments {
-        let failed = change.count("failed_requests");
-        let ink = if failed > 0 { Bad } else { Plain };
-        table.row(vec![
-            plain(change.label()),
-            plain(alone(&change.estimate("began_s"), clock)),
-            plain(through(change)),
-            (count(failed), ink),
-        ]);
-        let notes = [
-            ("held back", "held_back"),
-            ("superseded", "overtaken"),
-            ("rolled back", "rolled_back"),
-            ("failed probes", "failed_probes"),
-            ("given up", "given_up"),
-            ("wrong writes", "wrong_writes"),
-            ("undone", "undone_writes"),
-            ("good writes lost", "lost_writes"),
-        ];
-        let notes: Vec<String> = counts(change, &notes).collect();
-        if !notes.is_empty() {
-            table.note(notes.join(" · "));
-        }
-    }
-    table.render(style, out);
-    alarms(deployments, style, out);
+pub(super) fn write(deployments: &[Entry], page: &mut Page) {
+    let labels: Vec<String> = deployments.iter().map(Entry::label).collect();
+    let (kind, rows) = (
+        ("deployments", "deployment"),
+        labels.iter().zip(deployments),
+    );
+    let notes = [
+        ("held back", "held_back"),
+        ("superseded", "overtaken"),
+        ("rolled back", "rolled_back"),
+        ("failed probes", "failed_probes"),
+        ("given up", "given_up"),
+        ("wrong writes", "wrong_writes"),
+        ("undone", "undone_writes"),
+        ("good writes lost", "lost_writes"),
+    ];
+    let failed = |n| (count(n), if n > 0 { Ink::Bad } else { Ink::Plain });
+    table(kind, rows.clone(), &[])
+        .column("began", |(_, d)| d.mean("began_s").map(clock))
+        .column("everywhere", |(_, d)| rollout(d))
+        .column("failed meanwhile", |(_, d)| {
+            failed(d.count("failed_requests"))
+        })
+        .notes(|(_, d)| counts(d, &notes))
+        .section("Deployments", page);
+    let columns = [
+        ("alarms", "detected"),
+        ("false", "false_alarms"),
+        ("to detect", "detect_s"),
+        ("to react", "react_s"),
+        ("execute", "execute_s"),
+        ("verify", "verify_s"),
+    ];
+    let alarmed = rows.filter(|(_, d)| d.count("detected") > 0);
+    table(kind, alarmed, &columns).section("Alarms and rollbacks", page);
 }
 
 /// How long it took until all instances had the change, or why that is not known.
-fn through(change: &Entry) -> String {
+fn rollout(change: &Entry) -> String {
     match change.mean("rollout_s") {
         Some(mean) => format!("after {}", seconds(mean)),
         None if change.count("began") == 0 => NOTHING.into(),
@@ -55,33 +55,10 @@ fn through(change: &Entry) -> String {
     }
 }
 
-/// The alarms of detectors, and how long rollbacks took.
-fn alarms(deployments: &[Entry], style: &Style, out: &mut String) {
-    let alarmed = deployments.iter().filter(|d| d.count("detected") > 0);
-    let columns = Columns::of(
-        "deployments",
-        &[
-            ("alarms", "detected", Plain),
-            ("false", "false_alarms", Bad),
-            ("to detect", "detect_s", Plain),
-            ("to react", "react_s", Plain),
-            ("execute", "execute_s", Plain),
-            ("verify", "verify_s", Plain),
-        ],
-    );
-    let mut table = columns.table("deployment");
-    for change in alarmed.clone() {
-        table.row(columns.row(&change.label(), change));
-    }
-    if alarmed.count() > 0 {
-        heading("Alarms and rollbacks", style, out);
-        table.render(style, out);
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Style;
     use study::record::{Estimate, Value};
 
     fn sure(mean: f64) -> Value {
@@ -92,10 +69,8 @@ mod tests {
     }
 
     fn page<const N: usize>(figures: [(&'static str, Value); N]) -> String {
-        let mut out = String::new();
         let change = Entry::from_iter(figures);
-        write(&[change], &Style::default(), &mut out);
-        out
+        Page::write(&Style::default(), |page| write(&[change], page))
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Resources that were used up, one line for each below the services: workers, cores, connections, queues.
 
-use crate::style::{Ink, Style};
-use crate::table::wrap;
+use crate::page::Page;
+use crate::style::Ink;
 use crate::units::{percent, seconds};
 use study::record::{Exhausted, Resource, RunRecord};
 
@@ -10,15 +10,11 @@ const MOST: usize = 6;
 /// Resources that were used up for a smaller share of the time are only in the files.
 const LEAST_TIME: f64 = 0.01;
 
-pub(super) fn write(record: &RunRecord, style: &Style, out: &mut String) {
+pub(super) fn write(record: &RunRecord, page: &mut Page) {
     let all = study::exhausted(record);
     let long = all.iter().filter(|e| e.time >= LEAST_TIME);
     for exhausted in long.take(MOST) {
-        let text = style.letters(&format!("! {}", words(exhausted, record)));
-        for (at, line) in wrap(&text, style.columns() - 4).iter().enumerate() {
-            let indent = if at == 0 { "  " } else { "    " };
-            out.push_str(&format!("{indent}{}\n", style.paint(Ink::Warning, line)));
-        }
+        page.item(Ink::Warning, 2, &format!("! {}", words(exhausted, record)));
     }
 }
 

@@ -1,13 +1,11 @@
 //! Why requests failed, for the terminal: each burst of failures with its root and the path to the user.
 //! [`study::explain`] finds the explanation.
 
-use super::heading;
+use crate::page::Page;
 use crate::style::{Ink, Style};
-use crate::table::wrap;
+use crate::units::clock;
 use crate::units::{count, percent, seconds};
-use study::explain::{
-    Background, Burst, DegradedAnswers, End, Explanation, Peak, Root, Rung, explain,
-};
+use study::explain::{Burst, DegradedAnswers, End, Explanation, Peak, Root, Rung, explain};
 use study::record::RunRecord;
 use unicode_width::UnicodeWidthStr;
 
@@ -24,70 +22,149 @@ const MOST_ROOTS: usize = 4;
 
 /// The complete explanation.
 pub fn explanation(it: &Explanation, style: &Style) -> String {
-    let mut out = String::new();
     let bursts = match it.bursts.len() {
         0 => "no burst of failures".to_owned(),
         1 => "one burst of failures".to_owned(),
         n => format!("{n} bursts of failures"),
     };
-    out.push_str(&style.paint(Ink::Heading, &format!("{}: {bursts}", it.model)));
-    out.push('\n');
-    for one in &it.bursts {
-        burst(one, style, &mut out);
+    Page::write(style, |page| {
+        page.line(Ink::Heading, 0, &format!("{}: {bursts}", it.model));
+        it.bursts.iter().for_each(|one| burst(one, page));
+        page.blank();
+        for (ink, text) in remarks(it) {
+            page.paragraph(ink, 2, &text);
+        }
+    })
+}
+
+/// What follows the bursts: other failures, degraded answers, and how counts were combined.
+pub(crate) fn remarks(it: &Explanation) -> Vec<(Ink, String)> {
+    let when = it.bursts.first().map_or("", |_| " at other times");
+    let (failed, all) = (it.background.failed, it.background.requests);
+    let mut remarks = Vec::new();
+    if all > 0 && failed == 0 {
+        let text = format!("None of {} requests failed{when}.", count(all));
+        remarks.push((Ink::Faint, text));
+    } else if all > 0 {
+        let (share, causes) = (percent(ratio(failed, all)), causes(&it.background.roots));
+        let text = format!("{}{when} ({share}): {causes}", failures(failed, all));
+        remarks.push((Ink::Plain, text));
     }
-    out.push('\n');
-    outside(&it.background, &it.bursts, style, &mut out);
-    if let Some(degraded) = &it.degraded {
-        plain(&self::degraded(degraded), style, &mut out);
+    remarks.extend(it.degraded.iter().map(|it| (Ink::Plain, degraded(it))));
+    if let n @ 2.. = it.replications {
+        let text = format!("Counts are sums over {n} replications; times are the earliest.");
+        remarks.push((Ink::Faint, text));
     }
-    if it.replications > 1 {
-        let text = format!(
-            "Counts are sums over {} replications; times of first failures are the earliest of them.",
-            it.replications
-        );
-        faint(&text, style, &mut out);
-    }
-    out
+    remarks
+}
+
+fn failures(failed: u64, all: u64) -> String {
+    format!("{} of {} requests failed", count(failed), count(all))
+}
+
+/// `2:00 – 2:30 3,387 of 5,990 requests failed (56.5 %)`.
+pub(crate) fn title(burst: &Burst) -> String {
+    let (failed, all) = (burst.failed, burst.requests);
+    let (time, share) = (span(burst.from_s, burst.to_s), percent(ratio(failed, all)));
+    format!("{time} {} ({share})", failures(failed, all))
 }
 
 /// One line for each burst, in the page of a run.
-pub(super) fn write(record: &RunRecord, folder: Option<&str>, style: &Style, out: &mut String) {
+pub(super) fn write(record: &RunRecord, folder: Option<&str>, page: &mut Page) {
     let it = explain(record);
-    if it.bursts.is_empty() {
-        if let Some(degraded) = &it.degraded {
-            heading("Why answers were degraded", style, out);
-            plain(&self::degraded(degraded), style, out);
-        }
-        return;
+    match (it.bursts.is_empty(), &it.degraded) {
+        (false, _) => page.heading("Why requests failed"),
+        (true, Some(_)) => page.heading("Why answers were degraded"),
+        (true, None) => {}
     }
-    heading("Why requests failed", style, out);
     for burst in it.bursts.iter().take(MOST_LINES) {
-        let text = format!(
-            "{}  {}: {} of {} requests failed",
-            span(burst.from_s, burst.to_s),
-            blamed(&burst.roots, burst.failed),
-            count(burst.failed),
-            count(burst.requests),
-        );
-        plain(&text, style, out);
+        let time = span(burst.from_s, burst.to_s);
+        let causes = blamed(&burst.roots, burst.failed);
+        let failures = failures(burst.failed, burst.requests);
+        page.paragraph(Ink::Plain, 2, &format!("{time} {causes}: {failures}"));
     }
-    if let Some(degraded) = &it.degraded {
-        plain(&self::degraded(degraded), style, out);
+    if let Some(answers) = &it.degraded {
+        page.paragraph(Ink::Plain, 2, &degraded(answers));
     }
-    let more = match it.bursts.len().checked_sub(MOST_LINES) {
-        Some(more) if more > 0 => format!("… and {more} more; "),
-        _ => String::new(),
+    let more = match it.bursts.len() {
+        0 => return,
+        1..=MOST_LINES => String::new(),
+        all => format!("… and {} more; ", all - MOST_LINES),
     };
     let command = format!("stormglass explain {}", folder.unwrap_or("DIR"));
     if command.matches(' ').count() == 2 {
         let text = format!("{more}{command} shows how this reached the users");
-        faint(&text, style, out);
-        return;
+        return page.paragraph(Ink::Faint, 2, &text);
     }
     // The command must not be wrapped within a name that contains spaces, as users copy it.
     let text = format!("{more}to see how this reached the users, run");
-    faint(&text, style, out);
-    out.push_str(&format!("  {}\n", style.paint(Ink::Faint, &command)));
+    page.paragraph(Ink::Faint, 2, &text);
+    page.line(Ink::Faint, 2, &command);
+}
+
+fn burst(burst: &Burst, page: &mut Page) {
+    page.heading(&title(burst));
+    for (at, root) in burst.roots.iter().take(MOST_ROOTS).enumerate() {
+        let (name, ink) = [("cause", Ink::Bad), ("also", Ink::Plain)][at.min(1)];
+        entry(name, &origin(root, burst.failed), ink, page);
+    }
+    if let Some(after) = burst.root_to_user_s {
+        entry("onset", &onset(after), Ink::Plain, page);
+    }
+    if let Some(root) = burst.roots.first() {
+        entry("path", &root.label, Ink::Plain, page);
+        burst.ladder.iter().for_each(|one| step(one, page));
+    }
+    let affected = burst.blast.iter().map(|hit| {
+        let (worst, since) = (percent(hit.worst), clock(hit.from_s));
+        format!("{} {worst} ({since})", hit.name)
+    });
+    let affected = Vec::from_iter(affected).join(", ");
+    entry("affected", &affected, Ink::Plain, page);
+    entry("peak", &worst(&burst.peak), Ink::Plain, page);
+    entry("end", &ended(&burst.end), Ink::Plain, page);
+    let several = burst.workloads.len() > 1;
+    let (chains, rest) = burst.chains.split_at(MOST_CHAINS.min(burst.chains.len()));
+    for (at, chain) in chains.iter().enumerate() {
+        let workload = if several { &chain.workload } else { "" };
+        let text = format!("{} × {workload} {}", count(chain.failed), chain.words);
+        entry(if at == 0 { "chains" } else { "" }, &text, Ink::Plain, page);
+    }
+    if let rest @ 1.. = rest.iter().map(|chain| chain.failed).sum::<u64>() {
+        let text = format!("{} for other reasons: --format json lists all", count(rest));
+        entry("", &text, Ink::Faint, page);
+    }
+}
+
+/// A step on the path from the cause to the user, with its count at the right.
+fn step(step: &Rung, page: &mut Page) {
+    let (arrow, number) = (page.style.letters("→ "), count(step.failed));
+    let indent = 2 + INDENT + arrow.width();
+    let taken = indent + 2 + number.width();
+    for (at, line) in page.wrapped(taken, &step.words).iter().enumerate() {
+        let gap = " ".repeat((page.style.columns() + 2).saturating_sub(taken + line.width()));
+        let first = format!("{arrow}{line}{gap}{number}");
+        match at {
+            0 => page.line(Ink::Plain, 2 + INDENT, &first),
+            _ => page.line(Ink::Plain, indent, line),
+        }
+    }
+    for line in page.wrapped(taken, step.note.as_deref().unwrap_or_default()) {
+        page.line(Ink::Faint, indent, &line);
+    }
+}
+
+/// A name at the left, and text beside it; nothing if the text is empty.
+fn entry(name: &str, text: &str, ink: Ink, page: &mut Page) {
+    for (at, line) in page.wrapped(INDENT + 2, text).iter().enumerate() {
+        let name = if at == 0 { name } else { "" };
+        let name = page.style.paint(Ink::Faint, &format!("{name:INDENT$}"));
+        page.line(Ink::Plain, 2, &(name + &page.style.paint(ink, line)));
+    }
+}
+
+pub(crate) fn onset(after_s: f64) -> String {
+    format!("first failure {} after the cause began", seconds(after_s))
 }
 
 /// The root of a burst, or those that share it: `api restart (65 %), the cache of api is cold (35 %)`.
@@ -106,14 +183,8 @@ fn blamed(roots: &[Root], failed: u64) -> String {
     all.collect::<Vec<_>>().join(", ")
 }
 
-fn plain(text: &str, style: &Style, out: &mut String) {
-    for line in wrap(&style.letters(text), style.columns() - 2) {
-        out.push_str(&format!("  {line}\n"));
-    }
-}
-
-/// `1,109 of 6,133 answers were degraded (18.1 %): 1,029 bank crash, 80 bank takes its time`.
-pub(crate) fn degraded(it: &DegradedAnswers) -> String {
+/// `1,109 of 6,133 answers were degraded (18.1 %): 1,029 bank crash, 80 bank is slow`.
+fn degraded(it: &DegradedAnswers) -> String {
     format!(
         "{} of {} requests got a degraded answer ({}): {}",
         count(it.degraded),
@@ -130,58 +201,12 @@ fn causes(roots: &[Root]) -> String {
     roots.collect::<Vec<_>>().join(", ")
 }
 
-fn faint(text: &str, style: &Style, out: &mut String) {
-    for line in wrap(&style.letters(text), style.columns() - 2) {
-        out.push_str(&format!("  {}\n", style.paint(Ink::Faint, &line)));
-    }
-}
-
-fn burst(burst: &Burst, style: &Style, out: &mut String) {
-    let share = ratio(burst.failed, burst.requests);
-    let title = format!(
-        "{}  {} of {} requests failed ({})",
-        span(burst.from_s, burst.to_s),
-        count(burst.failed),
-        count(burst.requests),
-        percent(share)
-    );
-    heading(&style.letters(&title), style, out);
-    for (at, root) in burst.roots.iter().take(MOST_ROOTS).enumerate() {
-        let name = if at == 0 { "cause" } else { "also" };
-        let ink = if at == 0 { Ink::Bad } else { Ink::Plain };
-        entry(name, &origin(root, burst.failed), ink, style, out);
-    }
-    if let Some(after) = burst.root_to_user_s {
-        let text = format!("the first request failed {} after it began", seconds(after));
-        entry("first", &text, Ink::Plain, style, out);
-    }
-    way(burst, style, out);
-    if !burst.blast.is_empty() {
-        let hit = burst.blast.iter().map(|hit| {
-            format!(
-                "{} {} ({})",
-                hit.name,
-                percent(hit.worst),
-                clock(hit.from_s)
-            )
-        });
-        let text = hit.collect::<Vec<_>>().join(", ");
-        entry("affected", &text, Ink::Plain, style, out);
-    }
-    entry("peak", &worst(&burst.peak), Ink::Plain, style, out);
-    entry("end", &ended(&burst.end), Ink::Plain, style, out);
-    chains(burst, style, out);
-}
-
 pub(crate) fn origin(root: &Root, all: u64) -> String {
     let mut text = root.label.clone();
     if let (Some(from), Some(to)) = (root.from_s, root.to_s) {
         text.push_str(&format!(", {}", span(from, to)));
     }
-    text.push_str(&format!(
-        ": {} of the failures",
-        percent(ratio(root.failed, all))
-    ));
+    text += &format!(": {} of the failures", percent(ratio(root.failed, all)));
     let left = root.failed - root.direct;
     if left > 0 {
         text.push_str(&format!(
@@ -198,10 +223,7 @@ pub(crate) fn origin(root: &Root, all: u64) -> String {
 pub(crate) fn worst(peak: &Peak) -> String {
     let mut text = format!("{}: {} failed", clock(peak.at_s), percent(peak.failed));
     if let Some(retries) = peak.retries {
-        text.push_str(&format!(
-            "; {} of all attempts were retries",
-            percent(retries)
-        ));
+        text += &format!("; {} of all attempts were retries", percent(retries));
     }
     if let Some(wasted) = peak.wasted {
         text.push_str(&format!(", {} of busy time was wasted", percent(wasted)));
@@ -225,146 +247,12 @@ pub(crate) fn ended(end: &End) -> String {
     }
 }
 
-/// The root, and the path from there as arrows, with counts at the right.
-fn way(burst: &Burst, style: &Style, out: &mut String) {
-    let Some(root) = burst.roots.first() else {
-        return;
-    };
-    entry("path", &root.label, Ink::Plain, style, out);
-    for rung in &burst.ladder {
-        self::rung(rung, style, out);
-    }
-}
-
-fn rung(rung: &Rung, style: &Style, out: &mut String) {
-    let number = count(rung.failed);
-    let room = style.columns() - INDENT - 2 - number.width() - 2;
-    let arrow = style.letters("→");
-    let gap = " ".repeat(arrow.width() + 1);
-    let lines = wrap(&style.letters(&rung.words), room - gap.width());
-    for (at, line) in lines.iter().enumerate() {
-        let lead = if at == 0 {
-            format!("{arrow} ")
-        } else {
-            gap.clone()
-        };
-        let text = format!("{lead}{line}");
-        let pad = if at == 0 {
-            room.saturating_sub(text.width())
-        } else {
-            0
-        };
-        let end = if at == 0 {
-            format!("{}  {number}", " ".repeat(pad))
-        } else {
-            String::new()
-        };
-        out.push_str(&format!("  {}{text}{end}\n", " ".repeat(INDENT)));
-    }
-    let note = rung.note.as_deref().unwrap_or("");
-    for line in wrap(&style.letters(note), room - gap.width())
-        .iter()
-        .filter(|l| !l.is_empty())
-    {
-        let text = style.paint(Ink::Faint, line);
-        out.push_str(&format!("  {}{gap}{text}\n", " ".repeat(INDENT)));
-    }
-}
-
-fn chains(burst: &Burst, style: &Style, out: &mut String) {
-    let shown = burst.chains.iter().take(MOST_CHAINS);
-    let several = burst.workloads.len() > 1;
-    for (at, chain) in shown.enumerate() {
-        let whose = if several {
-            format!("{} ", chain.workload)
-        } else {
-            String::new()
-        };
-        let text = format!("{} × {whose}{}", count(chain.failed), chain.words);
-        entry(
-            if at == 0 { "chains" } else { "" },
-            &text,
-            Ink::Plain,
-            style,
-            out,
-        );
-    }
-    let rest: u64 = burst
-        .chains
-        .iter()
-        .skip(MOST_CHAINS)
-        .map(|c| c.failed)
-        .sum();
-    if rest > 0 {
-        let text = format!("{} for other reasons: --format json lists all", count(rest));
-        entry("", &text, Ink::Faint, style, out);
-    }
-}
-
-fn outside(background: &Background, bursts: &[Burst], style: &Style, out: &mut String) {
-    let whose = if bursts.is_empty() {
-        ""
-    } else {
-        " at other times"
-    };
-    if background.requests == 0 {
-        return;
-    }
-    if background.failed == 0 {
-        let text = format!(
-            "None of {} requests failed{whose}.",
-            count(background.requests)
-        );
-        faint(&text, style, out);
-        return;
-    }
-    let text = format!(
-        "{} of {} requests failed{whose} ({}): {}",
-        count(background.failed),
-        count(background.requests),
-        percent(ratio(background.failed, background.requests)),
-        causes(&background.roots)
-    );
-    plain(&text, style, out);
-}
-
-/// A name at the left, and text beside it.
-fn entry(name: &str, text: &str, ink: Ink, style: &Style, out: &mut String) {
-    let lines = wrap(&style.letters(text), style.columns() - INDENT - 2);
-    for (at, line) in lines.iter().enumerate() {
-        let name = if at == 0 { name } else { "" };
-        let name = style.paint(Ink::Faint, &format!("{name:INDENT$}"));
-        out.push_str(format!("  {name}{}", style.paint(ink, line)).trim_end());
-        out.push('\n');
-    }
-}
-
 fn ratio(part: u64, of: u64) -> f64 {
-    if of == 0 {
-        0.0
-    } else {
-        part as f64 / of as f64
-    }
+    part as f64 / of.max(1) as f64
 }
 
-pub(crate) fn span(from: f64, to: f64) -> String {
+fn span(from: f64, to: f64) -> String {
     format!("{} – {}", clock(from), clock(to))
-}
-
-/// A time of the run: `2:05`, `1:02:05`, `0:01.25`.
-pub(crate) fn clock(s: f64) -> String {
-    let millis = (s * 1e3).round() as u64;
-    let (whole, rest) = (millis / 1000, millis % 1000);
-    let (hours, minutes, seconds) = (whole / 3600, whole / 60 % 60, whole % 60);
-    let rest = if rest > 0 {
-        format!(".{rest:03}").trim_end_matches('0').to_owned()
-    } else {
-        String::new()
-    };
-    match hours {
-        0 => format!("{minutes}:{seconds:02}{rest}"),
-        _ => format!("{hours}:{minutes:02}:{seconds:02}{rest}"),
-    }
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The page's table of orders: the states in which they ended, the best first.
 
-use super::{heading, plain};
-use crate::style::{Ink, Style};
+use crate::page::Page;
+use crate::style::Ink;
 use crate::table::Table;
 use crate::units::{count, percent};
 use study::record::Entry;
@@ -42,30 +42,25 @@ pub(crate) fn wrong(orders: &Entry) -> Option<String> {
 }
 
 /// A row for each state in which orders ended.
-pub(super) fn write(orders: Option<&Entry>, style: &Style, out: &mut String) {
+pub(super) fn write(orders: Option<&Entry>, page: &mut Page) {
     let Some(orders) = orders else {
         return;
     };
-    heading("Orders", style, out);
-    let mut table = Table::new(&[orders.word("workload"), "orders", "share", ""]);
-    for (state, ink, meaning) in STATES {
-        let n = orders.count(state);
-        if n == 0 {
-            continue;
-        }
-        table.row(vec![
-            plain(state),
-            (count(n), ink),
-            plain(percent(n as f64 / orders.count("placed") as f64)),
-            plain(meaning),
-        ]);
-    }
-    table.render(style, out);
+    let share = |state| percent(orders.count(state) as f64 / orders.count("placed") as f64);
+    Table::of(STATES.iter().filter(|(state, ..)| orders.count(state) > 0))
+        .column(orders.word("workload"), |(state, ..)| state.to_string())
+        .column("orders", |(state, ink, _)| {
+            (count(orders.count(state)), *ink)
+        })
+        .column("share", |(state, ..)| share(state))
+        .column("", |(.., meaning)| meaning.to_string())
+        .section("Orders", page);
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Style;
     use study::record::Value;
 
     #[test]
@@ -79,8 +74,7 @@ mod tests {
             ("lost", 7.into()),
             ("stuck", 0.into()),
         ]);
-        let mut page = String::new();
-        write(Some(&orders), &Style::default(), &mut page);
+        let page = Page::write(&Style::default(), |page| write(Some(&orders), page));
         assert!(
             page.lines().all(|line| line.chars().count() <= 80),
             "{page}"

@@ -1,7 +1,7 @@
 //! A run over time in a few lines: load, availability and p99 of each workload, the backlog of each message
 //! queue, and where the faults were.
 
-use super::heading;
+use crate::page::Page;
 use crate::share;
 use crate::shorten::shorten;
 use crate::sparkline::{Fold, fold, line, mark};
@@ -27,13 +27,13 @@ const NARROW: usize = 60;
 
 /// Where sparklines begin, and how long they are.
 #[derive(Clone, Copy)]
-struct Place {
+struct Layout {
     left: usize,
     columns: usize,
     narrow: bool,
 }
 
-impl Place {
+impl Layout {
     fn of(style: &Style, windows: usize) -> Self {
         let narrow = style.columns() < NARROW;
         let left = if narrow { 4 } else { LABELS };
@@ -45,30 +45,47 @@ impl Place {
         }
     }
 
-    /// A sparkline with its label and range.
-    fn write(self, drawn: &str, words: &str, style: &Style, out: &mut String) {
-        let before = " ".repeat(self.left);
+    /// A sparkline or a mark, with a label before it and a remark after it.
+    fn row(self, label: &str, drawn: &str, remark: &str, page: &mut Page) {
+        let (style, remark) = (page.style, page.style.letters(remark));
         if self.narrow {
-            let words = shorten(words, style.columns() - self.left, style);
-            let words = style.paint(Ink::Faint, &words);
-            out.push_str(&format!("{before}{drawn}\n{before}{words}\n"));
+            let words = format!("{label} {remark}");
+            let words = shorten(words.trim_start(), style.columns() - 4, &style);
+            page.line(Ink::Plain, 4, drawn);
+            page.line(Ink::Faint, 4, &words);
         } else {
-            out.push_str(&format!("{before}{drawn}  {words}\n"));
+            let remark = style.paint(Ink::Faint, &remark);
+            page.line(Ink::Plain, 4, &format!("{label:<13}{drawn}  {remark}"));
         }
+    }
+
+    /// A sparkline from 0 to the highest value.
+    fn sparkline(self, label: &str, values: &[f64], show: fn(f64) -> String, page: &mut Page) {
+        let (top, folded) = (highest(values), fold(values, self.columns, Fold::Highest));
+        let range = match top.is_finite() {
+            true => format!("0 … {}", show(top)),
+            false => "none succeeded".into(),
+        };
+        self.row(label, &line(&folded, (0.0, top), &page.style), &range, page);
     }
 }
 
-pub(super) fn write(record: &RunRecord, style: &Style, out: &mut String) {
+pub(super) fn write(record: &RunRecord, page: &mut Page) {
     let series = &record.series;
     let windows = series.workloads.values().map(|w| w.goodput.len()).max();
     let Some(windows) = windows.filter(|n| *n > 1 && series.window_s > 0.0) else {
         return;
     };
     let total = windows as f64 * series.window_s;
-    let place = Place::of(style, windows);
+    let layout = Layout::of(&page.style, windows);
 
-    heading("Over time", style, out);
-    out.push_str(&ruler(total, place, style));
+    page.heading("Over time");
+    let ruler = format!(
+        "0 s {:>1$}",
+        seconds(total),
+        layout.columns.saturating_sub(4)
+    );
+    page.line(Ink::Faint, layout.left, &ruler);
     let mut names: Vec<&String> = series.workloads.keys().collect();
     // The worst first if not all can be shown; otherwise in their order.
     if names.len() > MOST_WORKLOADS {
@@ -80,137 +97,74 @@ pub(super) fn write(record: &RunRecord, style: &Style, out: &mut String) {
         names.sort_by(|a, b| share(a).total_cmp(&share(b)).then(a.cmp(b)));
     }
     for name in names.iter().take(MOST_WORKLOADS) {
-        let name = name.as_str();
-        let shown = shorten(name, style.columns() - 4, style);
-        out.push_str(&format!("  {shown}\n"));
-        workload(&series.workloads[name], place, style, out);
+        title(name, page);
+        workload(&series.workloads[*name], layout, page);
     }
-    queues(record, place, style, out);
-    faults(record, total, place, style, out);
-    if names.len() > MOST_WORKLOADS {
-        let more = format!(
-            "… and {} more in timeseries.csv",
-            names.len() - MOST_WORKLOADS
-        );
-        let more = style.paint(Ink::Faint, &style.letters(&more));
-        out.push_str(&format!("  {more}\n"));
-    }
+    queues(record, layout, page);
+    faults(record, total, layout, page);
+    page.more(names.len(), MOST_WORKLOADS, "in timeseries.csv");
 }
 
-fn ruler(total: f64, place: Place, style: &Style) -> String {
-    let from = "0 s";
-    let to = seconds(total);
-    let gap = place.columns.saturating_sub(from.len() + to.len());
-    let left = " ".repeat(place.left);
-    let text = format!("{left}{from}{}{to}", " ".repeat(gap.max(1)));
-    format!("{}\n", style.paint(Ink::Faint, &text))
+fn title(name: &str, page: &mut Page) {
+    let name = shorten(name, page.style.columns() - 4, &page.style);
+    page.line(Ink::Plain, 2, &name);
 }
 
 /// The number of messages in each queue.
-fn queues(record: &RunRecord, place: Place, style: &Style, out: &mut String) {
+fn queues(record: &RunRecord, layout: Layout, page: &mut Page) {
     let queues = record.series.queues.iter();
     let mut longest: Vec<(f64, &String, &[f64])> = queues
         .map(|(name, series)| (highest(&series.depth), name, &*series.depth))
         .filter(|(longest, ..)| *longest > 0.0)
         .collect();
     longest.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
-    for (longest, name, depth) in longest.into_iter().take(MOST_QUEUES) {
-        let shown = shorten(&format!("queue {name}"), style.columns() - 4, style);
-        out.push_str(&format!("  {shown}\n"));
-        let folded = fold(depth, place.columns, Fold::Highest);
-        let drawn = line(&folded, (0.0, longest), style);
-        let range = format!("0 … {}", amount(longest));
-        row("backlog", &drawn, &range, place, style, out);
+    for (_, name, depth) in longest.into_iter().take(MOST_QUEUES) {
+        title(&format!("queue {name}"), page);
+        layout.sparkline("backlog", depth, amount, page);
     }
 }
 
 fn highest(values: &[f64]) -> f64 {
-    values.iter().copied().fold(0.0, f64::max)
+    values.iter().copied().fold(f64::NAN, f64::max)
 }
 
-fn workload(series: &WorkloadSeries, place: Place, style: &Style, out: &mut String) {
-    let most = highest(&series.issued);
-    let load = fold(&series.issued, place.columns, Fold::Highest);
-    let drawn = line(&load, (0.0, most), style);
-    row(
-        "load",
-        &drawn,
-        &format!("0 … {}", rate(most)),
-        place,
-        style,
-        out,
-    );
-
-    let shares = fold(&share::availability(series), place.columns, Fold::Lowest);
+fn workload(series: &WorkloadSeries, layout: Layout, page: &mut Page) {
+    layout.sparkline("load", &series.issued, rate, page);
+    let shares = fold(&share::availability(series), layout.columns, Fold::Lowest);
     let lowest = shares.iter().copied().fold(f64::NAN, f64::min);
-    let range = if lowest.is_finite() {
-        let floor = share::floor(lowest);
-        let spark = line(&shares, (floor, 1.0), style);
-        (spark, format!("{} … 100 %", percent_digits(floor)))
-    } else {
-        (line(&shares, (0.0, 1.0), style), "none ended".into())
+    let floor = share::floor(lowest);
+    let range = match lowest.is_finite() {
+        true => availability(floor).replace('%', "… 100 %"),
+        false => "none ended".into(),
     };
-    row("availability", &range.0, &range.1, place, style, out);
-
-    let p99 = fold(&series.p99_ms, place.columns, Fold::Highest);
-    let highest = p99.iter().copied().fold(f64::NAN, f64::max);
-    let range = if highest.is_finite() {
-        format!("0 … {}", milliseconds(highest))
-    } else {
-        "none succeeded".into()
-    };
-    row(
-        "p99",
-        &line(&p99, (0.0, highest), style),
-        &range,
-        place,
-        style,
-        out,
-    );
+    let drawn = line(&shares, (floor, 1.0), &page.style);
+    layout.row("availability", &drawn, &range, page);
+    layout.sparkline("p99", &series.p99_ms, milliseconds, page);
 }
 
-/// A share in percent, without the percent sign.
-fn percent_digits(share: f64) -> String {
-    availability(share).trim_end_matches(" %").to_owned()
-}
-
-fn row(label: &str, spark: &str, range: &str, place: Place, style: &Style, out: &mut String) {
-    let range = style.letters(range);
-    if place.narrow {
-        place.write(spark, &format!("{label} {range}"), style, out);
-    } else {
-        let range = style.paint(Ink::Faint, &range);
-        out.push_str(&format!("    {label:<13}{spark}  {range}\n"));
-    }
-}
-
-fn faults(record: &RunRecord, total: f64, place: Place, style: &Style, out: &mut String) {
-    let series = &record.series;
+fn faults(record: &RunRecord, total: f64, layout: Layout, page: &mut Page) {
+    let (series, style) = (&record.series, &{ page.style });
     if series.warmup_s > 0.0 {
-        let to = series.warmup_s.min(total);
-        let marks = mark(0.0, to, total, place.columns, style);
-        let marks = style.paint(Ink::Faint, &marks);
-        let words = style.paint(Ink::Faint, "warm-up");
-        match place.narrow {
-            true => place.write(&marks, "warm-up", style, out),
-            false => place.write(&marks, &words, style, out),
-        }
+        let marks = mark(
+            0.0,
+            series.warmup_s.min(total),
+            total,
+            layout.columns,
+            style,
+        );
+        layout.row("", &style.paint(Ink::Faint, &marks), "warm-up", page);
     }
     for fault in series.faults.iter().take(MOST_FAULTS) {
-        let marks = mark(fault.from_s, fault.to_s, total, place.columns, style);
+        let marks = mark(fault.from_s, fault.to_s, total, layout.columns, style);
         let label = style.letters(&fault.label);
-        if place.narrow {
-            place.write(&style.paint(Ink::Warning, &marks), &label, style, out);
+        if layout.narrow {
+            layout.row("", &style.paint(Ink::Warning, &marks), &label, page);
         } else {
-            let line = beside(&marks, &label, style.columns() - place.left, style);
-            out.push_str(&format!("{}{line}\n", " ".repeat(place.left)));
+            let line = beside(&marks, &label, style.columns() - layout.left, style);
+            page.line(Ink::Plain, layout.left, &line);
         }
     }
-    if series.faults.len() > MOST_FAULTS {
-        let more = format!("… and {} more faults", series.faults.len() - MOST_FAULTS);
-        let more = style.paint(Ink::Faint, &style.letters(&more));
-        out.push_str(&format!("{}{more}\n", " ".repeat(place.left)));
-    }
+    page.more(series.faults.len(), MOST_FAULTS, "faults");
 }
 
 /// A mark with its label. The label is at the end of the line if there is room, otherwise directly after or

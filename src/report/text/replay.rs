@@ -1,13 +1,13 @@
 //! The page of a replay: the events that led to a point of one replication.
 
-use super::{heading, lines, violation};
+use super::violation;
+use crate::page::Page;
 use crate::style::{Ink, Style};
 use crate::units::count;
 use study::Replay;
 
 /// The events that led to a point of one replication.
 pub fn replay(replay: &Replay, style: &Style) -> String {
-    let mut out = String::new();
     let title = format!(
         "{} · seed {}, replication {} · after event {} at {:.9} s",
         replay.model,
@@ -16,31 +16,26 @@ pub fn replay(replay: &Replay, style: &Style) -> String {
         count(replay.event),
         replay.at_s,
     );
-    lines(&title, Ink::Heading, style, &mut out);
-    if replay.ended_before {
-        let text = "! the run ended before the requested event";
-        lines(text, Ink::Warning, style, &mut out);
-    }
-    heading("What happened last", style, &mut out);
-    if replay.facts.is_empty() {
-        out.push_str("  nothing\n");
-    }
-    for (at, what) in &replay.facts {
-        lines(
-            &format!("  {at:>16.9} s  {what}"),
-            Ink::Plain,
-            style,
-            &mut out,
-        );
-    }
-    heading("Invariants", style, &mut out);
-    for found in &replay.violations {
-        lines(&violation(found), Ink::Bad, style, &mut out);
-    }
-    if replay.violations.is_empty() {
-        out.push_str("  none was broken so far\n");
-    }
-    out
+    Page::write(style, |page| {
+        page.item(Ink::Heading, 0, &title);
+        if replay.ended_before {
+            page.warning("the run ended before the requested event");
+        }
+        page.heading("What happened last");
+        if replay.facts.is_empty() {
+            page.line(Ink::Plain, 2, "nothing");
+        }
+        for (at, what) in &replay.facts {
+            page.item(Ink::Plain, 0, &format!("{at:.9} s {what}"));
+        }
+        page.heading("Invariants");
+        for found in &replay.violations {
+            page.item(Ink::Bad, 0, &violation(found));
+        }
+        if replay.violations.is_empty() {
+            page.line(Ink::Plain, 2, "none was broken so far");
+        }
+    })
 }
 
 #[cfg(test)]

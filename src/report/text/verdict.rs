@@ -1,18 +1,20 @@
 //! The first lines of the page: whether the objectives were met. The verdicts themselves come from the record.
 
 use super::orders;
+use crate::page::Page;
 use crate::shorten::distinct;
-use crate::style::{Ink, Style};
-use crate::table::wrap;
-use crate::units::{self, figure, percent, period, seconds, three_digits};
+use crate::style::Ink;
+use crate::style::verdict_mark;
+use crate::units::{self, figure, percent, seconds, three_digits};
 use study::Unit;
+use study::capacity::Verdict;
 use study::record::{Budget, Objective, RunRecord};
 use unicode_width::UnicodeWidthStr;
 
 /// If more objectives than this were met, the others are only counted.
 const MOST_MET: usize = 8;
 
-pub(super) fn write(record: &RunRecord, style: &Style, out: &mut String) {
+pub(super) fn write(record: &RunRecord, page: &mut Page) {
     let (idle, judged): (Vec<&Objective>, Vec<&Objective>) =
         record.slo.iter().partition(|o| is_without_data(record, o));
     let (met, missed): (Vec<&Objective>, Vec<&Objective>) = judged.into_iter().partition(|o| o.met);
@@ -22,46 +24,26 @@ pub(super) fn write(record: &RunRecord, style: &Style, out: &mut String) {
         Ink::Bad => "✗",
         _ => "·",
     };
-    let mut headline = format!("{sign} {}: {words}", record.model);
-    if !record.slo.is_empty() && record.replications == 1 {
-        headline.push_str(match record.within_run {
-            Some(_) => " (one replication)",
-            None => " (one replication: no interval)",
-        });
-    }
-    for line in wrap(&style.letters(&headline), style.columns()) {
-        out.push_str(&style.paint(ink, &line));
-        out.push('\n');
-    }
+    let headline = format!("{sign} {}: {words}{}", record.model, caveat(record));
+    page.paragraph(ink, 0, &headline);
 
-    let shown: Vec<&Objective> = missed
-        .into_iter()
-        .chain(met.iter().copied().take(MOST_MET))
-        .collect();
-    let names: Vec<String> = shown
-        .iter()
-        .map(|objective| objective.workload.clone())
-        .collect();
-    let names = distinct(&names, style.columns() / 2, style);
+    let shown = [&missed, &met[..met.len().min(MOST_MET)]].concat();
+    let names: Vec<String> = shown.iter().map(|o| o.workload.clone()).collect();
+    let names = distinct(&names, page.style.columns() / 2, &page.style);
     for (objective, name) in shown.iter().zip(names) {
-        let ink = if objective.met { Ink::Good } else { Ink::Bad };
-        line(objective, &name, ink, style, out);
+        line(objective, &name, page);
     }
     if !idle.is_empty() {
         let mut names: Vec<&str> = idle.iter().map(|o| &*o.workload).collect();
         names.dedup();
         let text = format!("· no requests to judge: {}", names.join(", "));
-        style.lines(&text, Ink::Plain, 2, out);
+        page.item(Ink::Plain, 2, &text);
     }
-    degraded(record, style, out);
+    degraded(record, page);
     if let Some(text) = record.orders.as_ref().and_then(orders::wrong) {
-        style.lines(&format!("! {text}"), Ink::Warning, 2, out);
+        page.item(Ink::Warning, 2, &format!("! {text}"));
     }
-    if met.len() > MOST_MET {
-        let more = format!("  … and {} more met", met.len() - MOST_MET);
-        out.push_str(&style.paint(Ink::Faint, &style.letters(&more)));
-        out.push('\n');
-    }
+    page.more(met.len(), MOST_MET, "met");
 }
 
 /// `2 of 3 objectives missed`.
@@ -98,48 +80,45 @@ pub(crate) fn is_without_data(record: &RunRecord, objective: &Objective) -> bool
     objective.value.is_none() && workload.is_some_and(|workload| workload.count("issued") == 0)
 }
 
-fn line(objective: &Objective, name: &str, ink: Ink, style: &Style, out: &mut String) {
-    let (sign, word) = if objective.met {
-        ("✓", "met")
-    } else {
-        ("✗", "missed")
-    };
+fn line(objective: &Objective, workload: &str, page: &mut Page) {
+    let (mark, ink) = mark(objective);
     let doubt = match &*objective.confidence {
         "unclear" => ", unclear",
         _ => "",
     };
-    let verdict = style.letters(&format!("{sign} {word:<6} "));
-    let rest = style.letters(&format!(
-        " {} {} (target {}{doubt})",
-        self::name(objective),
-        measured(objective),
-        target(objective),
-    ));
-    let room = style.columns() - 2 - verdict.width();
-    for (at, line) in wrap(&format!("{name}{rest}"), room).iter().enumerate() {
-        let before = if at == 0 {
-            style.paint(ink, &verdict)
-        } else {
-            "  ".to_owned()
-        };
-        out.push_str(&format!("  {before}{line}\n"));
+    let [name, measured, target] = [name, measured, target].map(|words| words(objective));
+    let text = format!("{workload} {name} {measured} (target {target}{doubt})");
+    let mark = page.style.letters(&format!("{mark:9}"));
+    for (at, line) in page.wrapped(2 + mark.width(), &text).iter().enumerate() {
+        match at {
+            0 => page.line(Ink::Plain, 2, &(page.style.paint(ink, &mark) + line)),
+            _ => page.line(Ink::Plain, 4, line),
+        }
     }
     if let Some(budget) = &objective.budget {
-        note(&spent(budget), style, out);
+        page.paragraph(Ink::Faint, 4, &spent(budget));
     }
 }
 
-/// A remark about the previous line, indented.
-fn note(text: &str, style: &Style, out: &mut String) {
-    for line in wrap(&style.letters(text), style.columns() - 4) {
-        out.push_str(&format!("    {}\n", style.paint(Ink::Faint, &line)));
+pub(crate) fn mark(objective: &Objective) -> (&'static str, Ink) {
+    verdict_mark(Some(match objective.met {
+        true => Verdict::Met,
+        false => Verdict::Missed,
+    }))
+}
+
+/// What follows the headline if the verdict rests on a single replication.
+pub(crate) fn caveat(record: &RunRecord) -> &'static str {
+    match record.within_run {
+        _ if record.slo.is_empty() || record.replications != 1 => "",
+        Some(_) => " (one replication)",
+        None => " (one replication: no interval)",
     }
 }
 
 /// `availability`, `p99`, `delay p99`.
 pub(crate) fn name(objective: &Objective) -> String {
-    let name = objective.objective.replace("latency.", "");
-    name.replace("p99_9", "p99.9").replace("delay.", "delay ")
+    units::objective(&objective.objective)
 }
 
 /// The measured value, with enough digits to distinguish it from the target. An availability is followed by the
@@ -156,13 +135,9 @@ pub(crate) fn measured(objective: &Objective) -> String {
 }
 
 /// `≥ 99.9 %`, `≥ 99.9 % over 30 days`, `≤ 400 ms`.
-pub(crate) fn target(objective: &Objective) -> String {
-    let bound = if objective.is_least() { "≥" } else { "≤" };
-    let target = units::target(objective.target, objective.unit());
-    match &objective.budget {
-        Some(budget) => format!("{bound} {target} over {}", period(budget.period_s)),
-        None => format!("{bound} {target}"),
-    }
+pub(crate) fn target(of: &Objective) -> String {
+    let period = of.budget.as_ref().map(|budget| budget.period_s);
+    units::bound(of.is_least(), of.target, of.unit(), period)
 }
 
 /// `error budget 43.2 min, or 518,000 requests; used 4.1 s, or 820: 0.16 %`.
@@ -181,7 +156,7 @@ pub(crate) fn spent(budget: &Budget) -> String {
 }
 
 /// Workloads with degraded answers, unless an objective above mentions them.
-fn degraded(record: &RunRecord, style: &Style, out: &mut String) {
+fn degraded(record: &RunRecord, page: &mut Page) {
     for (name, workload) in &record.workloads {
         let told = |o: &Objective| o.workload == *name && o.unit() == Unit::Ratio;
         let degraded = workload.count("degraded");
@@ -191,8 +166,6 @@ fn degraded(record: &RunRecord, style: &Style, out: &mut String) {
         let ended = workload.count("succeeded") + workload.failed();
         let share = degraded as f64 / ended as f64;
         let text = format!("! {name}: {} of the answers are degraded", percent(share));
-        for line in wrap(&style.letters(&text), style.columns() - 4) {
-            out.push_str(&format!("  {}\n", style.paint(Ink::Warning, &line)));
-        }
+        page.item(Ink::Warning, 2, &text);
     }
 }

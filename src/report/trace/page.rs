@@ -4,9 +4,9 @@
 use super::bars::{Axis, letter};
 use super::rows::{Row, Shade, folded, rows};
 use super::words::{chosen_from, headline, ms, where_it_went};
+use crate::page::Page;
 use crate::shorten::shorten;
 use crate::style::{Ink, Style};
-use crate::table::wrap;
 use crate::units::count;
 use study::trace::record::{Chosen, Trace, Traces};
 use unicode_width::UnicodeWidthStr;
@@ -19,22 +19,25 @@ const LABEL_SHARE: usize = 40;
 
 /// The page: how the requests were chosen, then each request.
 pub fn trace_page(traces: &Traces, style: &Style) -> String {
-    let mut out = String::new();
+    Page::write(style, |page| write(traces, page))
+}
+
+fn write(traces: &Traces, page: &mut Page) {
     let title = format!(
         "{} · seed {}, replication {} · fingerprint {}",
         traces.model, traces.seed, traces.replication, traces.fingerprint
     );
-    text(&title, Ink::Heading, 0, style, &mut out);
+    page.paragraph(Ink::Heading, 0, &title);
     if let Some(stopped) = &traces.stopped {
-        text(&format!("! {stopped}"), Ink::Warning, 0, style, &mut out);
+        page.paragraph(Ink::Warning, 0, &format!("! {stopped}"));
     }
     for line in chosen_from(traces) {
-        text(&line, Ink::Plain, INDENT, style, &mut out);
+        page.paragraph(Ink::Plain, INDENT, &line);
     }
     if traces.traces.is_empty() {
         let none = "there is no request to show: none ended after warm-up, or none was requested";
-        text(none, Ink::Warning, INDENT, style, &mut out);
-        return out;
+        page.paragraph(Ink::Warning, INDENT, none);
+        return;
     }
     let (mut slowest, mut failed) = (0, 0);
     for trace in &traces.traces {
@@ -43,22 +46,19 @@ pub fn trace_page(traces: &Traces, style: &Style) -> String {
             Chosen::Failed => &mut failed,
         };
         *rank += 1;
-        out.push('\n');
-        text(&headline(trace, *rank), Ink::Heading, 0, style, &mut out);
-        text(&where_it_went(trace), Ink::Plain, INDENT, style, &mut out);
-        waterfall(trace, style, &mut out);
+        page.blank();
+        page.paragraph(Ink::Heading, 0, &headline(trace, *rank));
+        page.paragraph(Ink::Plain, INDENT, &where_it_went(trace));
+        waterfall(trace, page);
     }
-    out.push('\n');
-    for line in legend(traces, style) {
-        out.push_str(&" ".repeat(INDENT));
-        out.push_str(&style.paint(Ink::Faint, &line));
-        out.push('\n');
+    page.blank();
+    for line in legend(traces, &page.style) {
+        page.line(Ink::Faint, INDENT, &line);
     }
-    out
 }
 
-fn waterfall(trace: &Trace, style: &Style, out: &mut String) {
-    let rows = rows(trace);
+fn waterfall(trace: &Trace, page: &mut Page) {
+    let (rows, style) = (rows(trace), &{ page.style });
     let (shown, hidden) = folded(&rows, MOST_ROWS);
     let most = |width: &dyn Fn(&Row) -> usize| shown.iter().map(|&row| width(&rows[row])).max();
     let room = style.columns() - INDENT;
@@ -70,8 +70,7 @@ fn waterfall(trace: &Trace, style: &Style, out: &mut String) {
     let axis = axis(trace, &rows, room - labels - 1 - times - ends - 1);
     let blank = " ".repeat(INDENT + labels + 1 + times + ends + 1);
     let marks = format!("{blank}{}", style.letters(&axis.labels()));
-    out.push_str(&style.paint(Ink::Faint, marks.trim_end()));
-    out.push('\n');
+    page.line(Ink::Faint, 0, marks.trim_end());
     for &index in &shown {
         let row = &rows[index];
         let label = format!("{}{}", "  ".repeat(row.depth), row.label);
@@ -94,20 +93,17 @@ fn waterfall(trace: &Trace, style: &Style, out: &mut String) {
         }
         line.push(' ');
         line.push_str(&style.letters(&bar));
-        out.push_str(line.trim_end());
-        out.push('\n');
+        page.line(Ink::Plain, 0, line.trim_end());
         if let Some((_, number)) = hidden.iter().find(|(behind, _)| *behind == index) {
             // The note is indented like the first of the hidden rows, which follows this one.
             let depth = "  ".repeat(rows[index + 1].depth);
             let text = style.letters(&format!("{depth}… {} more, shorter", count(*number as u64)));
-            out.push_str(&" ".repeat(INDENT));
-            out.push_str(&style.paint(Ink::Faint, &text));
-            out.push('\n');
+            page.line(Ink::Faint, INDENT, &text);
         }
     }
     if trace.dropped > 0 {
         let dropped = format!("… and {} spans that did not fit", count(trace.dropped));
-        text(&dropped, Ink::Faint, INDENT, style, out);
+        page.paragraph(Ink::Faint, INDENT, &dropped);
     }
 }
 
@@ -161,13 +157,4 @@ fn legend(traces: &Traces, style: &Style) -> Vec<String> {
         }
     }
     lines
-}
-
-/// Adds a text, wrapped and indented.
-fn text(text: &str, ink: Ink, indent: usize, style: &Style, out: &mut String) {
-    for line in wrap(&style.letters(text), style.columns() - indent) {
-        out.push_str(&" ".repeat(indent));
-        out.push_str(&style.paint(ink, &line));
-        out.push('\n');
-    }
 }

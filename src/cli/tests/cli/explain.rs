@@ -38,7 +38,7 @@ fn a_burst_is_explained_from_its_cause_to_the_user() {
     assert!(page.starts_with("shop: one burst of failures\n"), "{page}");
     let places = [
         "cause     back slow x30, 0:20 – 0:30",
-        "first",
+        "onset",
         "path",
         "affected",
         "peak",

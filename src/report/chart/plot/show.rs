@@ -1,6 +1,6 @@
 //! How a value is written, according to its unit. Text and the page's scripts use the same rules.
 
-use crate::text::explain::clock;
+use crate::units::clock;
 use crate::units::{
     NOTHING, availability, figure, milliseconds, percent, rate, seconds, three_digits,
 };

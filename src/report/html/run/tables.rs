@@ -42,40 +42,30 @@ pub(super) fn of(record: &RunRecord) -> Markup {
     tables.extend(others.map(|(key, title)| (title, sheet(key, record, kind(key), |_| true))));
     html! {
         p.about { "Click a column header to sort. ± is half of the 95 % interval." }
-        @for (title, sheet) in &tables { @if !sheet.is_empty() { h3 { (title) } (sheet.draw()) } }
+        @for (title, sheet) in &tables { @if !sheet.0.is_empty() { h3 { (title) } (sheet) } }
         @let metrics = metrics(record);
-        @if !metrics.is_empty() {
-            details { summary { "All figures by metric name" } (metrics.draw()) }
+        @if !metrics.0.is_empty() {
+            details { summary { "All figures by metric name" } (metrics) }
         }
     }
 }
 
 /// A row for each thing of a kind, and a column for each of the wanted figures that at least one of them has.
-fn sheet(id: &str, record: &RunRecord, kind: &Kind, is_wanted: impl Fn(&Row) -> bool) -> Sheet {
+fn sheet(id: &str, record: &RunRecord, kind: &Kind, is_wanted: impl Fn(&Row) -> bool) -> Markup {
     let entries = record.of(kind);
-    let has = |row: &&Row| {
-        entries
-            .iter()
-            .any(|(_, entry)| entry.get(&row.key).is_some())
-    };
-    let rows = kind.rows.iter().filter(|row| is_wanted(row));
-    let rows: Vec<&Row> = rows.filter(has).collect();
-    let mut sheet = Sheet::new(id).words(kind.one);
-    for row in &rows {
-        let head = row.name.replace(['.', '_'], " ").replace("p99 9", "p99.9");
-        let mut values = entries.iter().filter_map(|(_, entry)| entry.get(&row.key));
-        sheet = match values.next() {
-            Some(Value::Word(_) | Value::Flag(_)) => sheet.words(head),
-            _ => sheet.figures(head, row.meaning()),
+    let mut sheet = Sheet::of(&entries).words(kind.one, |(name, _)| name);
+    for row in kind.rows.iter().filter(|row| is_wanted(row)) {
+        let help = match entries.iter().find_map(|(_, entry)| entry.get(&row.key)) {
+            None => continue,
+            Some(Value::Word(_) | Value::Flag(_)) => None,
+            Some(_) => Some(row.meaning()),
         };
+        let heading = row.name.replace(['.', '_'], " ").replace("p99 9", "p99.9");
+        sheet = sheet.column(&heading, help.as_deref(), &|(name, entry)| {
+            cell(record, &kind.metric(name, row), row, entry)
+        });
     }
-    for (name, entry) in &entries {
-        let cells = rows
-            .iter()
-            .map(|row| cell(record, &kind.metric(name, row), row, entry));
-        sheet.row(std::iter::once(Cell::text(name)).chain(cells).collect());
-    }
-    sheet
+    sheet.draw(id)
 }
 
 /// A figure. If it has an objective, it has enough digits to see whether it was met, and is marked if not.
@@ -89,7 +79,7 @@ fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
             let mut objectives = record.slo.iter();
             let objective =
                 objectives.find(|o| format!("{}.{}", o.workload, o.objective) == metric);
-            let cell = Cell::beside(show, estimate, objective.map(|o| o.target));
+            let cell = Cell::estimate(show, estimate, objective.map(|o| o.target));
             cell.bad_if(objective.is_some_and(|o| !o.met))
         }
         Some(Value::Count(n)) => {
@@ -98,66 +88,41 @@ fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
         }
         Some(Value::Kinds(_)) => Cell::count(entry.failed()).bad_if(entry.failed() > 0),
         Some(Value::Number(number)) => Cell::number(show, *number),
-        Some(Value::Word(word)) => Cell::text(word),
-        Some(Value::Flag(flag)) => Cell::text(if *flag { "yes" } else { "no" }),
+        Some(Value::Word(word)) => Cell::labelled(word, None),
+        Some(Value::Flag(flag)) => Cell::labelled(if *flag { "yes" } else { "no" }, None),
         None => Cell::number(show, None),
     }
 }
 
 /// Workloads and calls with failures, a column for each kind of failure.
-fn failures(record: &RunRecord) -> Sheet {
+fn failures(record: &RunRecord) -> Markup {
     let all = record.workloads.iter().chain(&record.calls);
     let rows: Vec<_> = all.filter(|(_, entry)| entry.failed() > 0).collect();
     let kinds = rows.iter().filter_map(|(_, entry)| entry.kinds("failed"));
     let kinds: BTreeSet<&String> = kinds.flat_map(BTreeMap::keys).collect();
-    let mut sheet = Sheet::new("failures")
-        .words("workload or call")
-        .figures("failed", "")
-        .figures("share", "failed ÷ (succeeded + failed)");
-    for kind in &kinds {
-        sheet = sheet.figures(kind.as_str(), "");
+    let mut sheet = Sheet::of(rows)
+        .words("workload or call", |(name, _)| name)
+        .figures("failed", "", |(_, entry)| Cell::count(entry.failed()))
+        .figures("share", "failed ÷ (succeeded + failed)", |(_, entry)| {
+            let ended = (entry.failed() + entry.count("succeeded")) as f64;
+            Cell::number(ValueFormat::Share, Some(entry.failed() as f64 / ended))
+        });
+    for kind in kinds {
+        let of = |entry: &Entry| entry.kinds("failed")?.get(kind).copied();
+        sheet = sheet.figures(kind, "", |(_, entry)| Cell::count(of(entry).unwrap_or(0)));
     }
-    for (name, entry) in rows {
-        let failed = entry.failed();
-        let share = failed as f64 / (failed + entry.count("succeeded")) as f64;
-        let of_kind = |kind: &&String| {
-            entry
-                .kinds("failed")
-                .and_then(|all| all.get(*kind))
-                .copied()
-        };
-        let mut cells = vec![
-            Cell::text(name),
-            Cell::count(failed),
-            Cell::number(ValueFormat::Share, Some(share)),
-        ];
-        let kinds = kinds
-            .iter()
-            .map(|kind| Cell::count(of_kind(kind).unwrap_or(0)));
-        cells.extend(kinds);
-        sheet.row(cells);
-    }
-    sheet
+    sheet.draw("failures")
 }
 
-fn metrics(record: &RunRecord) -> Sheet {
-    let mut sheet = Sheet::new("metrics")
-        .words("metric")
-        .figures("mean", "")
-        .figures("low", "")
-        .figures("high", "");
-    for (name, estimate) in &record.metrics {
-        // Folders of older versions lack the units of metrics; the name is enough for most of them.
-        let declared = estimate.unit.map(ValueFormat::from);
-        let show = declared.unwrap_or_else(|| unit(name));
-        sheet.row(vec![
-            Cell::text(name),
-            Cell::number(show, estimate.mean),
-            Cell::number(show, estimate.low),
-            Cell::number(show, estimate.high),
-        ]);
-    }
-    sheet
+fn metrics(record: &RunRecord) -> Markup {
+    // Folders of format 1 lack the units of metrics; the name is enough for most of them.
+    let rows = record.metrics.iter();
+    Sheet::of(rows.map(|(name, of)| (name, of.unit.map_or_else(|| unit(name), Into::into), of)))
+        .words("metric", |(name, ..)| name)
+        .figures("mean", "", |(_, show, of)| Cell::number(show, of.mean))
+        .figures("low", "", |(_, show, of)| Cell::number(show, of.low))
+        .figures("high", "", |(_, show, of)| Cell::number(show, of.high))
+        .draw("metrics")
 }
 
 /// The unit that a metric's name implies.
@@ -168,20 +133,12 @@ fn unit(name: &str) -> ValueFormat {
         "availability" | "utilization" | "wasted" | "commit_rate" => ValueFormat::Share,
         "throughput" => ValueFormat::Rate,
         _ if before.ends_with("_s") || last.ends_with("_s") => ValueFormat::Seconds,
-        _ if [
-            "latency",
-            "wait",
-            "time",
-            "lock",
-            "in_doubt",
-            "leaderless",
-            "staleness",
-        ]
-        .contains(&before) =>
-        {
-            ValueFormat::Milliseconds
-        }
-        _ => ValueFormat::Count,
+        _ => match before {
+            "latency" | "wait" | "time" | "lock" | "in_doubt" | "leaderless" | "staleness" => {
+                ValueFormat::Milliseconds
+            }
+            _ => ValueFormat::Count,
+        },
     }
 }
 
@@ -201,7 +158,7 @@ mod tests {
         ]);
         record.discovery = BTreeMap::from([("pay".to_owned(), service)]);
         let sheet = sheet("discovery", &record, kind("discovery"), |_| true);
-        let text = sheet.draw().into_string();
+        let text = sheet.into_string();
         for part in ["kind", "known", "down detected count", "down detected mean"] {
             assert!(
                 text.contains(&format!(">{part}</button>")),

@@ -1,30 +1,25 @@
 //! The first part of the report: whether the objectives were met, and by how much.
 
+use crate::html::capital;
 use crate::html::show::ValueFormat;
 use crate::style::Ink;
 use crate::text::orders::wrong;
-use crate::text::verdict::{headline, is_without_data, measured, name, spent, target};
-use crate::units::{availability, count, milliseconds, rate, seconds};
+use crate::text::verdict::{
+    caveat, headline, is_without_data, mark, measured, name, spent, target,
+};
+use crate::text::violation;
+use crate::units::{availability, count, milliseconds, rate};
 use maud::{Markup, html};
 use study::record::{Entry, Objective, RunRecord};
 
 /// The verdict, the most important figures, and the warnings.
 pub(super) fn draw(record: &RunRecord) -> Markup {
     let (words, ink) = headline(record);
-    let class = match ink {
-        Ink::Good => "good",
-        Ink::Bad => "bad",
-        _ => "",
-    };
     let mut objectives: Vec<&Objective> = record.slo.iter().collect();
     objectives.sort_by_key(|o| o.met);
     html! {
-        div.verdict.(class) role="status" {
-            strong { (capital(&words)) }
-            @if record.replications == 1 && !record.slo.is_empty() {
-                @if record.within_run.is_some() { " (one replication)" }
-                @else { " (one replication: no interval)" }
-            }
+        div.verdict.(ink.class()) role="status" {
+            strong { (capital(&words)) } (caveat(record))
             @if !objectives.is_empty() { ul { @for objective in objectives { (line(objective, is_without_data(record, objective))) } } }
         }
         (tiles(record))
@@ -33,26 +28,19 @@ pub(super) fn draw(record: &RunRecord) -> Markup {
 }
 
 fn line(objective: &Objective, is_without_data: bool) -> Markup {
-    let (mark, class) = match objective.met {
-        _ if is_without_data => ("· no data", ""),
-        true => ("✓ met", "good"),
-        false => ("✗ missed", "bad"),
+    let (mark, ink) = match is_without_data {
+        true => ("· no data", Ink::Plain),
+        false => mark(objective),
     };
     html! {
         li {
-            span.mark.(class) { (mark) }
+            span.mark.(ink.class()) { (mark) }
             " " b { (objective.workload) } " " (name(objective)) " " b { (measured(objective)) }
             span.soft { " (objective " (target(objective)) ")" }
             @if objective.confidence == "unclear" { span.soft { " · unclear: the interval spans the objective" } }
             @if let Some(budget) = &objective.budget { span.soft { " · " (spent(budget)) } }
         }
     }
-}
-
-fn capital(words: &str) -> String {
-    let mut letters = words.chars();
-    let first = letters.next().map(|c| c.to_uppercase().collect::<String>());
-    first.unwrap_or_default() + letters.as_str()
 }
 
 /// Figures of the worst workload.
@@ -93,10 +81,7 @@ fn notes(record: &RunRecord) -> Markup {
         @if let Some(reason) = &record.stopped {
             p.note { "Cut short: " (reason) "; the results below are partial." }
         }
-        @for violation in record.violations.iter().take(20) {
-            p.note.bad { "Broken invariant (" (violation.checker) "): " (violation.what) " (at " (seconds(violation.at_s))
-                ", replication " (violation.replication) ", event " (count(violation.event)) ")" }
-        }
+        @for one in record.violations.iter().take(20) { p.note.bad { (violation(one)) } }
         @if record.violations.len() > 20 { p.note.bad { "… and " (record.violations.len() - 20) " more broken invariants." } }
         @if let Some(text) = record.orders.as_ref().and_then(wrong) { p.note { (text) } }
         @for warning in &record.warnings { p.note { (capital(warning)) } }

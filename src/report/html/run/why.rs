@@ -3,10 +3,11 @@
 
 use crate::html::sheet::{Cell, Sheet};
 use crate::html::show::ValueFormat;
-use crate::text::explain::{clock, degraded, ended, origin, span, worst};
-use crate::units::{count, percent, seconds};
+use crate::style::Ink;
+use crate::text::explain::{ended, onset, origin, remarks, title, worst};
+use crate::units::{clock, count};
 use maud::{Markup, html};
-use study::explain::{Background, Burst, Explanation, explain};
+use study::explain::{Burst, explain};
 use study::record::RunRecord;
 
 /// If there are more chains than this, the others are folded.
@@ -20,25 +21,20 @@ pub(super) fn draw(record: &RunRecord) -> Option<Markup> {
     }
     Some(html! {
         @for (at, burst) in it.bursts.iter().enumerate() { (self::burst(burst, at)) }
-        (outside(&it.background, &it))
-        @if let Some(it) = &it.degraded { p { (degraded(it)) "." } }
-        @if it.replications > 1 {
-            p.about { "Counts are sums over " (it.replications) " replications; times of first failures are the earliest of them." }
-        }
+        @for (ink, text) in remarks(&it) { p.about[ink == Ink::Faint] { (text) } }
     })
 }
 
 fn burst(burst: &Burst, at: usize) -> Markup {
-    let share = burst.failed as f64 / burst.requests.max(1) as f64;
     html! {
-        h3 { (span(burst.from_s, burst.to_s)) ": " (count(burst.failed)) " of " (count(burst.requests)) " requests failed (" (percent(share)) ")" }
+        h3 { (title(burst)) }
         dl.why {
             @for (at, root) in burst.roots.iter().take(4).enumerate() {
                 dt { @if at == 0 { "cause" } @else { "also" } }
                 dd { @if at == 0 { b { (origin(root, burst.failed)) } } @else { (origin(root, burst.failed)) } }
             }
             @if let Some(after) = burst.root_to_user_s {
-                dt { "first" } dd { "the first request failed " (seconds(after)) " after it began" }
+                dt { "onset" } dd { (onset(after)) }
             }
             @if !burst.ladder.is_empty() {
                 dt { "path" }
@@ -53,63 +49,34 @@ fn burst(burst: &Burst, at: usize) -> Markup {
             dt { "peak" } dd { (worst(&burst.peak)) }
             dt { "end" } dd { (ended(&burst.end)) }
         }
-        @if !burst.blast.is_empty() { (blast(burst, at)) }
+        (blast(burst, at))
         (chains(burst, at))
     }
 }
 
 /// The affected services and workloads, in order of time.
 fn blast(burst: &Burst, at: usize) -> Markup {
-    let mut sheet = Sheet::new(&format!("blast-{at}"))
-        .words("affected")
-        .words("service or workload")
-        .figures("since", "the first window in which over 5 % failed")
-        .figures("worst window", "share of its requests that failed");
-    for hit in &burst.blast {
-        sheet.row(vec![
-            Cell::text(&hit.name),
-            Cell::text(if hit.workload { "workload" } else { "service" }),
-            Cell::labelled(&clock(hit.from_s), Some(hit.from_s)),
-            Cell::number(ValueFormat::Share, Some(hit.worst)),
-        ]);
-    }
-    sheet.draw()
+    let kind = |is_workload| if is_workload { "workload" } else { "service" };
+    Sheet::of(&burst.blast)
+        .words("affected", |hit| &hit.name)
+        .words("kind", |hit| kind(hit.workload))
+        .figures("since", "first window in which over 5 % failed", |hit| {
+            Cell::written(clock, hit.from_s)
+        })
+        .figures("worst window", "share of its requests that failed", |hit| {
+            Cell::number(ValueFormat::Share, Some(hit.worst))
+        })
+        .draw(&format!("blast-{at}"))
 }
 
 fn chains(burst: &Burst, at: usize) -> Markup {
-    let mut sheet = Sheet::new(&format!("chains-{at}"))
-        .figures("failed", "requests that failed in this way")
-        .words("workload")
-        .words("chain of causes, from the user down");
-    for chain in &burst.chains {
-        sheet.row(vec![
-            Cell::count(chain.failed),
-            Cell::text(&chain.workload),
-            Cell::text(&chain.words),
-        ]);
-    }
-    let all = burst.chains.len();
-    html! {
-        @if all > MOST_CHAINS { details { summary { "all " (all) " chains of causes" } (sheet.draw()) } }
-        @else if all > 0 { (sheet.draw()) }
-    }
-}
-
-fn outside(background: &Background, it: &Explanation) -> Markup {
-    let whose = if it.bursts.is_empty() {
-        ""
-    } else {
-        " outside of bursts"
-    };
-    let share = background.failed as f64 / background.requests.max(1) as f64;
-    let roots = background.roots.iter().take(4);
-    let roots: Vec<String> = roots
-        .map(|root| format!("{} {}", count(root.failed), root.label))
-        .collect();
-    html! {
-        @if background.requests == 0 {}
-        @else if background.failed == 0 { p.about { "None of " (count(background.requests)) " requests failed" (whose) "." } }
-        @else { p { (count(background.failed)) " of " (count(background.requests)) " requests failed" (whose)
-            " (" (percent(share)) "): " (roots.join(", ")) } }
+    let sheet = Sheet::of(&burst.chains)
+        .figures("failed", "requests", |chain| Cell::count(chain.failed))
+        .words("workload", |chain| &chain.workload)
+        .words("chain of causes, from the user down", |chain| &chain.words)
+        .draw(&format!("chains-{at}"));
+    match burst.chains.len() {
+        ..=MOST_CHAINS => sheet,
+        all => html! { details { summary { "all " (all) " chains of causes" } (sheet) } },
     }
 }

@@ -1,0 +1,317 @@
+//! The page's table for each kind of component. A table without rows is left out.
+
+use super::columns::{Named, counts, failures, table};
+use crate::page::Page;
+use crate::units::{count, milliseconds, three_digits};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use study::record::{Entry, Value};
+
+type Entries = BTreeMap<String, Entry>;
+
+/// If there are more calls than this, the others are only in the files.
+const MOST_CALLS: usize = 12;
+
+/// The same for services; those with the highest peak of utilisation are shown.
+const MOST_SERVICES: usize = 50;
+
+pub(super) fn services(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("utilisation", "utilization"),
+        ("peak", "utilization_peak"),
+        ("queue mean", "queue_length.mean"),
+        ("max", "queue_length.max"),
+        ("wait p99", "wait_ms.p99"),
+        ("refused", "refused"),
+        ("wasted", "wasted"),
+    ];
+    let mut rows = Vec::from_iter(all);
+    if rows.len() > MOST_SERVICES {
+        // The bits of positive numbers are in their order.
+        rows.sort_by_cached_key(|(_, s)| Reverse(s.mean("utilization_peak").map(f64::to_bits)));
+        rows.truncate(MOST_SERVICES);
+    }
+    let scaling = |(_, s): Named<'_>| {
+        Some(format!(
+            "{} instances on average, {} at most; scaled up {}, down {} times",
+            three_digits(s.mean("instances.mean")?),
+            three_digits(s.mean("instances.max")?),
+            count(s.count("instances.scaled_up")),
+            count(s.count("instances.scaled_down")),
+        ))
+    };
+    let table = table(("services", "service"), rows, &columns);
+    table.notes(scaling).section("Services", page);
+    page.more(all.len(), MOST_SERVICES, "in summary.csv");
+}
+
+pub(super) fn calls(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("calls", "calls"),
+        ("attempts", "attempts"),
+        ("per call", "amplification"),
+        ("degraded", "degraded"),
+        ("failed", "failed"),
+    ];
+    let troubled = all.iter().filter(|(_, call)| {
+        call.failed() > 0 || call.count("degraded") > 0 || call.mean("amplification") > Some(1.0)
+    });
+    let (rows, all) = worst(troubled, |call| [call.failed(), call.count("attempts")]);
+    let dead = [("sent to dead instances", "sent_to_dead")];
+    table(("calls", "call"), rows, &columns)
+        .notes(|(_, call)| failures(call).into_iter().chain(counts(call, &dead)))
+        .section("Calls that failed, were retried or degraded", page);
+    page.more(all, MOST_CALLS, "in summary.csv");
+}
+
+pub(super) fn bulkheads(calls: &Entries, page: &mut Page) {
+    let columns = [
+        ("slots", "bulkhead.places"),
+        ("in use", "bulkhead.utilization"),
+        ("max", "bulkhead.max"),
+        ("waited", "bulkhead.waited"),
+        ("mean wait", "bulkhead.wait_ms"),
+        ("refused", "bulkhead.refused"),
+    ];
+    let has_one = |(_, call): &Named<'_>| call.get("bulkhead.places").is_some();
+    let trouble = |call: &Entry| ["bulkhead.refused", "bulkhead.waited"].map(|key| call.count(key));
+    let (rows, all) = worst(calls.iter().filter(has_one), trouble);
+    table(("calls", "call"), rows, &columns).section("Bulkheads and connection pools", page);
+    page.more(all, MOST_CALLS, "in summary.csv");
+}
+
+pub(super) fn pools(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("size", "size"),
+        ("in use", "utilization"),
+        ("max", "max"),
+        ("waited", "waited"),
+        ("mean wait", "wait_ms"),
+        ("refused", "refused"),
+    ];
+    let (rows, all) = worst(all, |pool| ["refused", "waited"].map(|key| pool.count(key)));
+    table(("pools", "pool"), rows, &columns).section("Connection pools", page);
+    page.more(all, MOST_CALLS, "in summary.csv");
+}
+
+/// The rows with most trouble, and the number of all rows.
+fn worst<'a>(
+    all: impl IntoIterator<Item = Named<'a>>,
+    trouble: fn(&Entry) -> [u64; 2],
+) -> (Vec<Named<'a>>, usize) {
+    let mut rows = Vec::from_iter(all);
+    rows.sort_by_cached_key(|(_, entry)| Reverse(trouble(entry)));
+    (rows.iter().take(MOST_CALLS).copied().collect(), rows.len())
+}
+
+pub(super) fn stores(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("replica reads", "reads"),
+        ("stale", "stale_reads"),
+        ("", "stale_ratio"),
+        ("mean lag", "staleness_ms.mean"),
+        ("max", "staleness_ms.max"),
+    ];
+    table(("stores", "store"), all, &columns).section("Stores", page);
+}
+
+pub(super) fn discovery(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("by", "kind"),
+        ("known", "known"),
+        ("noticed", "down_detected_ms.count"),
+        ("after", "down_detected_ms.mean"),
+        ("max", "down_detected_ms.max"),
+        ("wrongly", "false_positives"),
+        ("messages", "messages"),
+    ];
+    table(("discovery", "service"), all, &columns).section("Discovery", page);
+}
+
+pub(super) fn queues(all: &Entries, page: &mut Page) {
+    // Format 1 has no delay, which also counts messages that are still waiting.
+    let is_old = all.values().all(|q| q.mean("delay_ms.p50").is_none());
+    let time = if is_old { "time_ms" } else { "delay_ms" };
+    let columns = [
+        ("published", "published"),
+        ("acknowledged", "acknowledged"),
+        ("p50", &format!("{time}.p50")),
+        ("p99", &format!("{time}.p99")),
+        ("depth max", "depth.max"),
+        ("end", "depth.end"),
+    ];
+    let problems = [
+        ("redelivered", "redelivered"),
+        ("duplicates", "duplicates"),
+        ("recognized", "recognized"),
+        ("dead letters", "dead_lettered"),
+        ("dropped", "dropped"),
+        ("expired", "expired"),
+        ("refused", "refused"),
+        ("replayed", "replayed"),
+    ];
+    let drain = |q: &Entry| {
+        let time = milliseconds(q.mean("drain.time_ms")?);
+        Some(match q.count("drain.unfinished") {
+            0 => format!("drained {time} after its peak"),
+            _ => format!("not drained {time} after its peak, when the run ended"),
+        })
+    };
+    table(("queues", "queue"), all, &columns)
+        .notes(|(_, q)| drain(q).into_iter().chain(counts(q, &problems)))
+        .section("Queues", page);
+}
+
+pub(super) fn transactions(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("committed", "committed"),
+        ("aborted", "aborted"),
+        ("p99", "latency_ms.p99"),
+        ("in doubt p99", "in_doubt_ms.p99"),
+        ("longest", "in_doubt_ms.max"),
+        ("locked p99", "lock_ms.p99"),
+    ];
+    let problems = [
+        ("participants in doubt at the end", "in_doubt"),
+        ("lost with their handlers", "lost"),
+        ("in flight at the end", "in_flight"),
+        ("compensations", "compensations"),
+        ("anomalies", "anomalies"),
+    ];
+    let table = table(("transactions", "transaction"), all, &columns).notes(|(_, t)| {
+        let each = |key| three_digits(t.count(key) as f64 / t.count("started").max(1) as f64);
+        let costs = [
+            t.word("protocol").replace('_', "-"),
+            format!("{} messages each", each("messages")),
+            format!("{} forced writes each", each("forced_writes")),
+        ];
+        costs.into_iter().chain(counts(t, &problems))
+    });
+    table.section("Transactions", page);
+}
+
+pub(super) fn groups(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("elections", "elections"),
+        ("split", "split_votes"),
+        ("no leader", "leaderless_ms.count"),
+        ("longest", "leaderless_ms.max"),
+        ("total", "leaderless_ms.total"),
+        ("waited", "buffered"),
+        ("refused", "refused"),
+    ];
+    let table = table(("groups", "group"), all, &columns).notes(|(_, group)| {
+        let (protocol, number) = (group.word("protocol"), |key| count(group.count(key)));
+        let mut notes = vec![
+            format!("{protocol}: {} acknowledged", number("acknowledged")),
+            format!("{} messages", number("messages")),
+            format!("{} forced writes", number("forced_writes")),
+        ];
+        if let Some(most) = group.mean("staleness_ms.max") {
+            let (reads, most) = (number("stale_reads"), milliseconds(most));
+            notes.push(format!("{reads} stale reads, by {most} at most"));
+        }
+        let votes_at_once = group.get("pre_vote") == Some(&Value::Flag(false));
+        if votes_at_once && group.count("leaderless_ms.count") > 0 {
+            notes.push("`pre_vote: true` may shorten elections".to_owned());
+        }
+        notes
+    });
+    table.section("Replicated services", page);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Style, fixture};
+    use study::record::Estimate;
+
+    #[test]
+    fn it_fits_a_terminal_with_names_and_figures_of_a_usual_length() {
+        let record = |kind: &'static str, count: u64, mean: Estimate, max: Estimate| {
+            Entry::from_iter([
+                ("kind", Value::Word(kind.into())),
+                ("known", fixture::within(11.4, 0.01).into()),
+                ("down_detected_ms.count", count.into()),
+                ("down_detected_ms.mean", mean.into()),
+                ("down_detected_ms.max", max.into()),
+                ("false_positives", 12.into()),
+                ("messages", 1_234_567.into()),
+            ])
+        };
+        let nothing = Estimate::default();
+        let services = BTreeMap::from([
+            (
+                "recommendation".to_owned(),
+                record("health_check", 0, nothing, nothing),
+            ),
+            (
+                "catalogue".to_owned(),
+                record(
+                    "lease",
+                    1_204,
+                    fixture::within(213_000.0, 1.0),
+                    fixture::within(269_000.0, 1.0),
+                ),
+            ),
+        ]);
+        let page = Page::write(&Style::default(), |page| super::discovery(&services, page));
+        let wide = page.lines().filter(|line| line.chars().count() > 80);
+        assert_eq!(wide.collect::<Vec<_>>(), Vec::<&str>::new());
+        for word in ["health check", "1,204", "3.55 min", "4.48 min", "11.4"] {
+            assert!(page.contains(word), "{word} in\n{page}");
+        }
+    }
+
+    #[test]
+    fn pre_vote_is_proposed_where_a_leader_was_missing_without_it() {
+        let page = |pre_vote: bool| {
+            let group = Entry::from_iter([
+                ("protocol", Value::Word("raft".into())),
+                ("pre_vote", Value::Flag(pre_vote)),
+                ("leaderless_ms.count", Value::Count(3)),
+            ]);
+            let groups = BTreeMap::from([("db".to_owned(), group)]);
+            let out = Page::write(&Style::default(), |page| super::groups(&groups, page));
+            out.split_whitespace().collect::<Vec<_>>().join(" ")
+        };
+        let says = "`pre_vote: true` may shorten elections";
+        assert!(page(false).contains(says), "{}", page(false));
+        assert!(!page(true).contains("pre_vote"), "{}", page(true));
+    }
+
+    #[test]
+    fn it_fits_a_terminal_and_says_what_went_wrong() {
+        let mean = |mean| {
+            Value::Estimate(Estimate {
+                mean: Some(mean),
+                ..Estimate::default()
+            })
+        };
+        let record = Entry::from_iter([
+            ("published", Value::Count(1_203_411)),
+            ("acknowledged", Value::Count(1_203_000)),
+            ("redelivered", Value::Count(96_589)),
+            ("duplicates", Value::Count(12)),
+            ("dead_lettered", Value::Count(400)),
+            ("dropped", Value::Count(0)),
+            ("depth.max", mean(48_211.0)),
+            ("depth.end", mean(11.0)),
+            ("time_ms.p50", mean(12.0)),
+            ("time_ms.p99", mean(30_120.0)),
+            ("delay_ms.p50", mean(12.0)),
+            ("delay_ms.p99", mean(612_000.0)),
+            ("drain.time_ms", mean(90_000.0)),
+            ("drain.unfinished", Value::Count(0)),
+        ]);
+        let queues = BTreeMap::from([("shipments".to_owned(), record)]);
+        let style = Style::default();
+        let out = Page::write(&style, |page| super::queues(&queues, page));
+        assert!(out.lines().all(|line| line.chars().count() <= 80), "{out}");
+        let notes = "redelivered: 96,589 · duplicates: 12";
+        assert!(out.contains(notes), "{out}");
+        assert!(out.contains("drained 90 s after its peak"), "{out}");
+        assert!(out.contains("10.2 min"), "messages that wait count: {out}");
+        assert!(!out.contains("dropped"), "{out}");
+    }
+}

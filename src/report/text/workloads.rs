@@ -1,0 +1,73 @@
+//! The page's tables of workloads: their requests, and their latency.
+
+use super::columns::{counts, failures, table};
+use crate::interval::sure;
+use crate::page::Page;
+use crate::units::{NOTHING, count, figure};
+use study::Unit;
+use study::record::{Estimate, RunRecord};
+
+pub(super) fn write(record: &RunRecord, page: &mut Page) {
+    if record.workloads.is_empty() {
+        return;
+    }
+    let columns = ["issued", "succeeded", "degraded", "failed"].map(|key| (key, key));
+    table(("workloads", "requests"), &record.workloads, &columns)
+        .column("availability", |(name, _)| {
+            measured(record, name, "availability", Unit::Ratio).concat()
+        })
+        .notes(|(_, w)| {
+            let mut in_flight = counts(w, &[("in flight at the end", "in_flight")]);
+            if let (Some(text), n @ 1..) = (in_flight.last_mut(), w.count("unanswered")) {
+                *text += &format!(", of which {} count as failed", count(n));
+            }
+            failures(w).into_iter().chain(in_flight)
+        })
+        .section("Workloads", page);
+    page.blank();
+
+    let columns = [
+        ("throughput", "throughput", Unit::PerSecond),
+        ("mean", "latency_ms.mean", Unit::Milliseconds),
+        ("p50", "latency_ms.p50", Unit::Milliseconds),
+        ("p99", "latency_ms.p99", Unit::Milliseconds),
+        ("p99.9", "latency_ms.p99_9", Unit::Milliseconds),
+    ];
+    let mut short = table(("workloads", "latency"), &record.workloads, &[]);
+    let mut full = short.clone();
+    for (heading, key, unit) in columns {
+        let of = |name| measured(record, name, key, unit);
+        short = short.column(heading, |(name, _)| of(name)[0].clone());
+        full = full.column(heading, |(name, _)| of(name).concat());
+    }
+    // Intervals are shown if there is room; the files always have them.
+    if full.fits(&page.style) { full } else { short }.write(page);
+}
+
+/// A figure of a workload, and its interval.
+fn measured(record: &RunRecord, workload: &str, key: &str, unit: Unit) -> [String; 2] {
+    let (name, estimate) = (
+        key.replace("_ms", ""),
+        record.workloads[workload].estimate(key),
+    );
+    let estimate = sure(record, &format!("{workload}.{name}"), &estimate);
+    let mut objectives = record.slo.iter();
+    let objective = objectives.find(|o| o.workload == workload && o.objective == name);
+    let show = |mean| figure(mean, unit, objective.map(|o| o.target));
+    let mean = estimate.mean.map_or(NOTHING.into(), show);
+    [mean, interval(&estimate, unit).unwrap_or_default()]
+}
+
+/// ` ±0.02`, in percentage points, for a ratio; otherwise ` ±2%`, as a share of the mean.
+fn interval(estimate: &Estimate, unit: Unit) -> Option<String> {
+    let (mean, low, high) = (estimate.mean?, estimate.low?, estimate.high?);
+    let points = (high - mean).max(mean - low) * 100.0;
+    let share = points / mean.abs();
+    let (half, decimals, sign) = match unit {
+        Unit::Ratio if points == 0.0 => (points, 0, ""),
+        Unit::Ratio => (points, ((1.0 - points.log10().floor()) as usize).min(6), ""),
+        _ => (share, usize::from(share > 0.0 && share < 0.95), "%"),
+    };
+    half.is_finite()
+        .then(|| format!(" ±{half:.decimals$}{sign}"))
+}
