@@ -2,7 +2,7 @@
 //! will never learn the outcome, and whether this station's records are consistent.
 
 use super::Transactions;
-use super::transaction::{Agreement, Stage};
+use super::transaction::Stage;
 use crate::core::Core;
 use crate::core::messages::Address;
 use crate::limits::Violation;
@@ -17,28 +17,19 @@ use protocol::{saga, tcc};
 const FOR_EVER: u64 = 100;
 
 /// Follows all transactions.
-#[derive(Debug)]
-pub(crate) struct Watch {
-    pub(crate) checker: Checker,
+#[derive(Debug, Default)]
+pub(crate) struct Checkers {
+    pub(crate) two_phase: Checker,
     pub(crate) saga: saga::Checker,
     pub(crate) tcc: tcc::Checker,
     /// The number of their violations that were reported.
     reported: [usize; 3],
 }
 
-impl Watch {
-    pub(crate) fn new() -> Self {
-        Self {
-            checker: Checker::new(),
-            saga: saga::Checker::new(),
-            tcc: tcc::Checker::new(),
-            reported: [0; 3],
-        }
-    }
-
+impl Checkers {
     /// Nothing more will be reported about a transaction.
     pub(crate) fn forget(&mut self, txn: Txn) {
-        self.checker.forget(txn);
+        self.two_phase.forget(txn);
         self.saga.forget(txn);
         self.tcc.forget(txn);
     }
@@ -54,19 +45,19 @@ impl Transactions {
 
     /// Reports the violations that the checkers have found.
     pub(crate) fn report_violations(&mut self, core: &mut Core) {
-        let watch = &mut self.watch;
+        let checkers = &mut self.checkers;
         let found = [
-            watch.checker.violations().len(),
-            watch.saga.violations().len(),
-            watch.tcc.violations().len(),
+            checkers.two_phase.violations().len(),
+            checkers.saga.violations().len(),
+            checkers.tcc.violations().len(),
         ];
-        let reported = std::mem::replace(&mut watch.reported, found);
+        let reported = std::mem::replace(&mut checkers.reported, found);
         if reported == found {
             return;
         }
-        let atomic = watch.checker.violations()[reported[0]..].iter();
-        let saga = watch.saga.violations()[reported[1]..].iter();
-        let tcc = watch.tcc.violations()[reported[2]..].iter();
+        let atomic = checkers.two_phase.violations()[reported[0]..].iter();
+        let saga = checkers.saga.violations()[reported[1]..].iter();
+        let tcc = checkers.tcc.violations()[reported[2]..].iter();
         let new = atomic
             .map(ToString::to_string)
             .chain(saga.map(ToString::to_string))
@@ -90,20 +81,17 @@ impl Transactions {
             let plan = &self.plans[transaction.step as usize];
             let retry = plan.retry.as_nanos().saturating_mul(FOR_EVER);
             let patience = Duration::from_nanos(retry).saturating_add(plan.timeout);
-            let Agreement::TwoPhase(two_phase) = &transaction.agreement else {
-                continue;
-            };
+
             // A commit may wait for the disk.
-            let disk = &self.disks[two_phase.lead.coordinator.index()];
-            if transaction.messages > 0 || disk.is_busy() {
+            let disk = &self.disks[transaction.coordinator.index()];
+            if !transaction.is_two_phase() || transaction.messages > 0 || disk.is_busy() {
                 continue;
             }
-            let doubting = two_phase.sites.iter().filter(|site| site.outcome.is_none());
-            for site in doubting {
-                if let Some(voted) = site.voted
+            for (site, state) in transaction.sites.iter().filter(|(_, state)| !state.decided) {
+                if let Some(voted) = state.voted
                     && now.since(voted.max(calm)) > patience
                 {
-                    let (txn, site) = (transaction.txn, site.site);
+                    let txn = transaction.txn;
                     let what = format!("{txn}: site {site} has been in doubt since {voted}");
                     found.push(core.finding("participants in doubt learn the outcome", what));
                 }
@@ -144,12 +132,9 @@ impl Transactions {
     fn audit_marks(&self, core: &Core) -> Vec<String> {
         let mut expected = vec![Vec::new(); self.locks.len()];
         for transaction in self.ongoing.iter() {
-            let Agreement::Saga(saga) = &transaction.agreement else {
-                continue;
-            };
             let plan = &self.plans[transaction.step as usize];
-            let steps = saga.steps.iter().zip(&transaction.parts).zip(&plan.parts);
-            for ((_, part), place) in steps.filter(|((state, _), _)| state.marked) {
+            let steps = transaction.parts.iter().zip(&plan.parts);
+            for (part, place) in steps.filter(|(part, _)| part.marked) {
                 let keys = part.keys.iter().map(|&key| (key, transaction.txn));
                 expected[place.service as usize].extend(keys);
             }

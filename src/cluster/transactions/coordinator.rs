@@ -1,76 +1,75 @@
 //! The coordinator of a transaction and the handler that waits for it, which may be at different instances.
 
 use super::events::Reason;
-use super::transaction::Agreement;
+use super::machines::Input;
 use super::{Body, Transactions, Txn};
 use crate::core::Core;
 use crate::facts::TransactionFact;
+use model::TransactionProtocol;
 use policy::Outcome;
 use protocol::transaction::Outcome as Agreed;
 
 impl Transactions {
-    /// The coordinator begins.
-    pub(crate) fn begin_at_coordinator(&mut self, core: &mut Core, txn: Txn) {
-        let transaction = self.ongoing.get(txn);
-        match transaction.map(|transaction| &transaction.agreement) {
-            Some(Agreement::TwoPhase(_)) => self.ask_for_votes(core, txn),
-            Some(Agreement::Saga(_)) => self.begin_saga(core, txn),
-            Some(Agreement::Tcc(_)) => self.begin_tcc(core, txn),
-            None => {}
+    /// The handler's instance begins a transaction. Only in two-phase commit can the coordinator be elsewhere.
+    pub(super) fn begin(&mut self, core: &mut Core, txn: Txn) {
+        let (transaction, checkers) = (&mut self.ongoing[txn], &mut self.checkers);
+        let (handler, sites) = (transaction.handler, transaction.participants());
+        match transaction.protocol {
+            TransactionProtocol::TwoPhaseCommit { .. } => checkers.two_phase.begun(txn, &sites),
+            TransactionProtocol::Saga => checkers.saga.begun(txn, sites.len()),
+            TransactionProtocol::Tcc { .. } => checkers.tcc.begun(txn, &sites),
+        }
+        if transaction.coordinator == handler {
+            self.asked_to_begin(core, txn);
+        } else if transaction.site(handler).is_some() {
+            self.enlist(core, txn, handler);
+            self.work_at(core, txn, handler);
+        } else {
+            self.ask_coordinator_to_begin(core, txn);
         }
     }
 
     /// The handler's instance asks the coordinator at another instance to begin, and repeats this until it
     /// learns the outcome.
     pub(crate) fn ask_coordinator_to_begin(&mut self, core: &mut Core, txn: Txn) {
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
-        let (handler, step) = (transaction.handler, transaction.step);
-        let to = transaction.lead().coordinator;
-        let again = core.now + self.plans[step as usize].retry;
+        let transaction = &self.ongoing[txn];
+        let (handler, to) = (transaction.handler, transaction.coordinator);
+        let again = core.now + self.plans[transaction.step as usize].retry;
         self.send(core, txn, handler, to, Body::Begin);
-        self.set_timer(core, again, txn, handler, Reason::Ask);
+        self.set_timer(core, again, (txn, handler), Reason::Ask);
     }
 
     /// The coordinator is asked to begin. It does so once; afterwards it answers with its decision.
     pub(crate) fn asked_to_begin(&mut self, core: &mut Core, txn: Txn) {
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
-        let handler = transaction.handler;
-        let lead = transaction.lead();
-        match (lead.begun, lead.outcome) {
-            (false, _) => self.begin_at_coordinator(core, txn),
-            (true, Some(outcome)) => {
-                let from = lead.coordinator;
-                self.send(core, txn, from, handler, Body::Outcome(outcome));
-            }
-            (true, None) => {}
+        let transaction = &mut self.ongoing[txn];
+        let (site, handler) = (transaction.coordinator, transaction.handler);
+        if !std::mem::replace(&mut transaction.progress.begun, true) {
+            let participants = transaction.participants();
+            self.input(core, txn, site, Input::Begin(participants));
+        } else if let Some(outcome) = transaction.progress.outcome {
+            self.send(core, txn, site, handler, Body::Outcome(outcome));
         }
     }
 
-    /// The coordinator of a saga, or of TCC, has decided. It runs at the handler's own instance.
+    /// The coordinator has decided. It tells the handler, unless that learns it as a participant.
     pub(crate) fn coordinator_decided(&mut self, core: &mut Core, txn: Txn, outcome: Agreed) {
-        if let Some(transaction) = self.ongoing.get_mut(txn) {
-            transaction.lead().outcome = Some(outcome);
-            self.conclude(core, txn, outcome);
+        let transaction = &mut self.ongoing[txn];
+        let (site, handler) = (transaction.coordinator, transaction.handler);
+        transaction.progress.outcome = Some(outcome);
+        if !transaction.concluded && (site == handler || transaction.site(handler).is_none()) {
+            self.send(core, txn, site, handler, Body::Outcome(outcome));
         }
     }
 
     /// The step of a transaction learns the outcome; the handler continues, if it still waits.
     pub(crate) fn conclude(&mut self, core: &mut Core, txn: Txn, outcome: Agreed) {
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
+        let transaction = &mut self.ongoing[txn];
         if std::mem::replace(&mut transaction.concluded, true) {
             return;
         }
         let (waiting, handler) = (transaction.waiting, transaction.handler);
         let committed = outcome == Agreed::Commit;
-        let fact = TransactionFact::Ended { committed };
-        core.observer
-            .transaction(transaction.step as usize, transaction.started, fact);
+        transaction.report(core, TransactionFact::Ended { committed });
         let outcome = if committed {
             Outcome::Success
         } else {

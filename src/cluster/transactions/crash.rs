@@ -2,25 +2,17 @@
 //! timers and the part of its log that is not stable. It keeps the rest of the log, and the locks of
 //! participants that have voted.
 
+use super::{Transactions, Txn, saga, tcc, two_phase};
 use crate::core::Core;
 use crate::core::id::{InstanceId, StepId};
 use crate::facts::TransactionFact;
 use crate::stations::Station;
 use crate::transactions::disk::Record;
-use crate::transactions::transaction::Agreement;
-use crate::transactions::two_phase::{Machines, Role, coordinator_config, participant_config};
-use crate::transactions::{Transactions, Txn};
+use model::TransactionProtocol;
 use policy::Outcome as CallOutcome;
 use protocol::ordered_map::OrderedMap;
-use protocol::two_phase_commit::{Coordinator, Outcome, Participant, Record as LogRecord, Site};
-
-/// The stable part of an instance's log for one step, by protocol. A step uses only one.
-#[derive(Default)]
-struct Logs {
-    two_phase: Vec<LogRecord>,
-    saga: Vec<protocol::saga::Record>,
-    tcc: Vec<protocol::tcc::Record>,
-}
+use protocol::saga::Record as SagaRecord;
+use protocol::transaction::Outcome;
 
 impl Station for Transactions {
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
@@ -34,10 +26,8 @@ impl Station for Transactions {
         }
         for step in 0..self.plans.len() as u32 {
             self.machines.remove(&(id, step));
-            self.sagas.remove(&(id, step));
-            self.tccs.remove(&(id, step));
         }
-        let all = self.ongoing.all();
+        let all = Vec::from_iter(self.ongoing.iter().map(|transaction| transaction.txn));
         for &txn in &all {
             self.handler_down(core, txn, id);
             self.site_down(core, txn, id);
@@ -53,30 +43,16 @@ impl Station for Transactions {
         if self.plans.is_empty() || std::mem::replace(&mut self.disks[id.index()].recovered, true) {
             return;
         }
-        let mut by_step: OrderedMap<u32, Logs> = OrderedMap::new();
+        let mut by_step: OrderedMap<u32, Vec<Record>> = OrderedMap::new();
         for (txn, record) in self.disks[id.index()].stable() {
             if let Some(transaction) = self.ongoing.get(txn) {
-                let logs = by_step.get_or_default(transaction.step);
-                match record {
-                    Record::TwoPhase(record) => logs.two_phase.push(record),
-                    Record::Saga(record) => logs.saga.push(record),
-                    Record::Tcc(record) => logs.tcc.push(record),
-                }
+                by_step.get_or_default(transaction.step).push(record);
             }
         }
-        for (&step, logs) in by_step.iter() {
-            if !logs.two_phase.is_empty() {
-                self.recover(core, id, step, &logs.two_phase);
-            }
-            if !logs.saga.is_empty() {
-                self.recover_saga(core, id, step, &logs.saga);
-            }
-            if !logs.tcc.is_empty() {
-                self.recover_tcc(core, id, step, &logs.tcc);
-            }
+        while let Some((step, log)) = by_step.pop_first() {
+            self.recover(core, id, step, log);
         }
         let concerned: Vec<Txn> = self.disks[id.index()].transactions().collect();
-        self.do_requests(core);
         for txn in concerned {
             self.settle(core, txn);
         }
@@ -102,17 +78,13 @@ impl Station for Transactions {
 impl Transactions {
     /// The handler of a transaction is lost with this instance, if it was there.
     fn handler_down(&mut self, core: &mut Core, txn: Txn, id: InstanceId) {
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
+        let transaction = &mut self.ongoing[txn];
         let timers = std::mem::take(&mut transaction.timers).into_iter();
         let (gone, left): (Vec<_>, Vec<_>) = timers.partition(|timer| timer.site == id);
         transaction.timers = left;
         if transaction.handler == id && !transaction.concluded {
             transaction.concluded = true;
-            let (step, started) = (transaction.step as usize, transaction.started);
-            core.observer
-                .transaction(step, started, TransactionFact::Lost);
+            transaction.report(core, TransactionFact::Lost);
             self.tell_balancers(core, txn, CallOutcome::Unavailable);
         }
         for timer in gone {
@@ -122,62 +94,40 @@ impl Transactions {
 
     /// Whatever a transaction had at this instance is lost, except for what is stable.
     fn site_down(&mut self, core: &mut Core, txn: Txn, id: InstanceId) {
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
-        match transaction.agreement {
-            Agreement::TwoPhase(_) => {}
-            Agreement::Saga(_) => return self.saga_down(core, txn, id),
-            Agreement::Tcc(_) => return self.tcc_down(core, txn, id),
+        let transaction = &mut self.ongoing[txn];
+        let (is_saga, progress) = (transaction.is_saga(), &mut transaction.progress);
+        let is_committed = progress.outcome == Some(Outcome::Commit);
+        if transaction.coordinator == id && progress.begun && !is_committed {
+            // It forgets the transaction, which then aborts. Only a saga that it has logged is taken up again.
+            let is_begun = |r: &Record| matches!(r, Record::Saga(SagaRecord::Begun { .. }));
+            progress.outcome = Some(Outcome::Abort);
+            progress.ended |= !self.disks[id.index()].stable_of(txn).any(is_begun);
         }
-        let two_phase = transaction.two_phase();
-        if two_phase.lead.coordinator == id
-            && two_phase.lead.begun
-            && two_phase.lead.outcome != Some(Outcome::Commit)
-        {
-            // Without a stable commit record, it answers every inquiry with abort.
-            two_phase.lead.outcome = Some(Outcome::Abort);
-            two_phase.lead.ended = true;
-        }
-        let Some(state) = two_phase.site(id) else {
-            return;
-        };
-        let disk = &self.disks[id.index()];
-        let prepared = disk
-            .stable_of(txn)
-            .any(|record| matches!(record, Record::TwoPhase(LogRecord::Prepared { .. })));
-        if state.enlisted && !prepared {
-            state.over = true;
-            self.release_parts(core, txn, id);
+        if let Some(state) = transaction.site(id) {
+            (state.running, state.failed) = (0, false);
+            if is_saga || state.open && !state.prepared {
+                self.close_site(core, txn, id);
+            }
         }
     }
 
-    /// Recovers the state machines of an instance for one step, from the stable part of its log.
-    fn recover(&mut self, core: &mut Core, id: InstanceId, step: u32, log: &[LogRecord]) {
-        let plan = &self.plans[step as usize];
-        let (coordinator, participant) = (coordinator_config(plan), participant_config(plan));
-        let mut out = std::mem::take(&mut self.out);
-        let coordinator = Coordinator::recover(coordinator, core.now, log, &mut out);
-        self.note(id, Role::Coordinator, &mut out);
-        let mut out = std::mem::take(&mut self.out);
-        let participant =
-            Participant::recover(Site(id.into()), participant, core.now, log, &mut out);
-        self.note(id, Role::Participant, &mut out);
-        let (Ok(coordinator), Ok(participant)) = (coordinator, participant) else {
-            unreachable!("intervals of a checked model are above 0");
-        };
-        for txn in participant.in_doubt() {
-            if let Some(transaction) = self.ongoing.get_mut(txn)
-                && let Some(state) = transaction.two_phase().site(id)
-            {
-                // An abort whose record was lost in the crash is requested again.
-                state.over = false;
+    /// Creates the state machines of an instance for one step, from the stable part of its log.
+    pub(super) fn recover(&mut self, core: &Core, id: InstanceId, step: u32, log: Vec<Record>) {
+        let (plan, now, out) = (&self.plans[step as usize], core.now, &mut self.out);
+        let (machines, in_doubt) = match plan.protocol {
+            TransactionProtocol::Saga => (saga::recover(plan, now, log, out), Vec::new()),
+            TransactionProtocol::Tcc { .. } => (tcc::recover(plan, now, log, out), Vec::new()),
+            TransactionProtocol::TwoPhaseCommit { .. } => {
+                two_phase::recover((id.into(), plan), now, log, out)
             }
-        }
-        let machines = Machines {
-            coordinator,
-            participant,
         };
         self.machines.insert((id, step), machines);
+        self.actions.extend(out.drain(..).map(|a| (id, a)));
+        for txn in in_doubt {
+            if let Some(state) = self.ongoing[txn].site(id) {
+                // An abort whose record was lost in the crash is requested again.
+                state.open = true;
+            }
+        }
     }
 }

@@ -16,8 +16,8 @@ pub(super) enum Body {
     Begin,
     /// From that coordinator: the outcome.
     Outcome(Agreed),
-    /// Between its state machines, with the stamp of its checker.
-    TwoPhase(two_phase_commit::Message, two_phase_commit::Stamp),
+    /// Between its state machines, with the stamp of its checker unless it stays within a site.
+    TwoPhase(two_phase_commit::Message, Option<two_phase_commit::Stamp>),
     /// Between those of a saga.
     Saga(protocol::saga::Message),
     /// Between those of TCC.

@@ -2,7 +2,8 @@
 //!
 //! `plan` has the participating services, `transaction` the state of each transaction. `coordinator` connects the
 //! handler with the coordinator, and `work` runs the handlers of participants; `locks` and `disk` are shared by
-//! all. Each protocol has a file of its own. `crash` handles crashes and restarts, and `audit` checks the records.
+//! all. Each protocol has a file of its own, behind `machines`. `crash` handles crashes and restarts, and `audit`
+//! checks the records.
 
 mod audit;
 mod coordinator;
@@ -10,6 +11,7 @@ mod crash;
 mod disk;
 pub(crate) mod events;
 mod locks;
+mod machines;
 mod plan;
 mod saga;
 mod tcc;
@@ -22,38 +24,21 @@ use crate::core::id::{InstanceId, StepId};
 use crate::core::messages::Address;
 use crate::facts::TransactionFact;
 use crate::span::{self, Note, SpanFact};
-use audit::Watch;
+use audit::Checkers;
 use clock::Instant;
 use disk::{Disk, Forced};
 use engine::Keyed;
 use events::{Body, Job, JobKind, Message, Reason, Timer};
 use locks::Locks;
-use model::{Model, TransactionProtocol};
-use plan::Plan;
+use machines::{Action, Input, Machines};
+use model::Model;
 pub use plan::TransactionStep;
+use plan::{Plan, purpose};
 use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
 use protocol::transaction::{Outcome as Agreed, Txn};
-use protocol::two_phase_commit::{self, Action};
-use saga::Saga;
 use std::collections::VecDeque;
-use tcc::Tcc;
-use transaction::{Agreement, OpenTransactions, SiteTimer, Transaction};
-use two_phase::{Machines, Role, TwoPhase};
-
-/// An action that the state machine of a site requests.
-#[derive(Debug)]
-struct Request {
-    site: InstanceId,
-    action: MachineAction,
-}
-
-#[derive(Debug)]
-enum MachineAction {
-    TwoPhase(Role, Action),
-    Saga(protocol::saga::Action),
-    Tcc(protocol::tcc::Action),
-}
+use transaction::{OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
 
 const WRITTEN: crate::events::Timer = crate::events::Timer::Transaction(Timer::Disk);
 
@@ -68,16 +53,13 @@ pub(crate) struct Transactions {
     locks: Vec<Locks>,
     /// By instance.
     disks: Vec<Disk>,
-    /// For two-phase commit, by instance and step. A crash clears them.
-    machines: OrderedMap<(InstanceId, u32), Machines>,
-    /// The same for sagas and for TCC.
-    sagas: OrderedMap<(InstanceId, u32), saga::Machines>,
-    tccs: OrderedMap<(InstanceId, u32), tcc::Machines>,
-    /// The actions that state machines have requested, the oldest first; empty between events.
-    requests: VecDeque<Request>,
+    /// By instance and step. A crash clears them.
+    machines: OrderedMap<(InstanceId, u32), Box<dyn Machines>>,
+    /// What state machines have asked for, the oldest first; empty between events.
+    actions: VecDeque<(InstanceId, Action)>,
     /// A buffer, empty between calls.
     out: Vec<Action>,
-    watch: Watch,
+    checkers: Checkers,
 }
 
 impl Transactions {
@@ -97,22 +79,10 @@ impl Transactions {
             locks: (0..services).map(|_| Locks::default()).collect(),
             disks: (0..instances).map(|_| Disk::default()).collect(),
             machines: OrderedMap::new(),
-            sagas: OrderedMap::new(),
-            tccs: OrderedMap::new(),
-            requests: VecDeque::new(),
+            actions: VecDeque::new(),
             out: Vec::new(),
-            watch: Watch::new(),
+            checkers: Checkers::default(),
         }
-    }
-
-    /// Collects the actions that a state machine of two-phase commit requests.
-    fn note(&mut self, site: InstanceId, role: Role, out: &mut Vec<Action>) {
-        let requests = out.drain(..).map(|action| Request {
-            site,
-            action: MachineAction::TwoPhase(role, action),
-        });
-        self.requests.extend(requests);
-        self.out = std::mem::take(out);
     }
 
     /// A task waits at the `transaction` step of this number.
@@ -144,15 +114,10 @@ impl Transactions {
             core.end_step(waiting, Outcome::Aborted);
             return;
         };
-        let sites = parts.iter().map(|part| part.instance);
-        let agreement = match plan.protocol {
-            TransactionProtocol::TwoPhaseCommit { .. } => {
-                Agreement::TwoPhase(TwoPhase::new(coordinator, sites))
-            }
-            TransactionProtocol::Saga => Agreement::Saga(Saga::new(coordinator, parts.len())),
-            TransactionProtocol::Tcc { .. } => Agreement::Tcc(Tcc::new(coordinator, sites)),
-        };
-        let is_two_phase = matches!(agreement, Agreement::TwoPhase(_));
+        let sites = parts.iter().map(|p| (p.instance, SiteState::default()));
+        let mut sites = Vec::from_iter(sites);
+        sites.sort_unstable_by_key(|(site, _)| *site);
+        sites.dedup_by_key(|(site, _)| *site);
         let txn = self.ongoing.insert(|txn| Transaction {
             txn,
             step,
@@ -165,130 +130,106 @@ impl Transactions {
             messages: 0,
             parts,
             timers: Vec::new(),
-            agreement,
+            protocol: plan.protocol,
+            coordinator,
+            progress: Progress::default(),
+            sites,
         });
         if core.observer.details {
             let (task, what) = (waiting.task, Note::Transaction(txn.0));
             core.observer.span(SpanFact::Notes { task, what });
         }
-        if is_two_phase {
-            self.begin_two_phase(core, txn);
-        } else {
-            self.begin_at_coordinator(core, txn);
-        }
+        self.begin(core, txn);
         self.settle(core, txn);
     }
 
     pub(crate) fn message(&mut self, core: &mut Core, way: (Address, Address), message: Message) {
-        let Message { txn, body } = message;
-        self.message_gone(txn);
+        self.ongoing[message.txn].messages -= 1;
         if let (Address::Instance(from), Address::Instance(to)) = way {
-            match body {
-                Body::Begin => self.asked_to_begin(core, txn),
-                Body::Outcome(outcome) => self.conclude(core, txn, outcome),
-                Body::TwoPhase(message, stamp) => {
-                    let checker = &mut self.watch.checker;
-                    checker.received(two_phase_commit::Site(to.into()), &message, stamp);
-                    self.two_phase_message(core, from, to, message);
-                }
-                Body::Saga(message) => self.saga_message(core, from, to, message),
-                Body::Tcc(message) => self.tcc_message(core, from, to, message),
-            }
+            self.receive(core, message.txn, from, to, message.body);
         }
-        self.settle(core, txn);
+        self.settle(core, message.txn);
+    }
+
+    fn receive(&mut self, core: &mut Core, txn: Txn, from: InstanceId, to: InstanceId, body: Body) {
+        match &body {
+            Body::Begin => return self.asked_to_begin(core, txn),
+            Body::Outcome(outcome) => return self.conclude(core, txn, *outcome),
+            Body::TwoPhase(message, stamp) => {
+                if let Some(stamp) = stamp {
+                    self.checkers.two_phase.received(to.into(), message, *stamp);
+                }
+                self.before_message(core, to, message);
+            }
+            Body::Saga(_) | Body::Tcc(_) => {}
+        }
+        self.input(core, txn, to, Input::Message(from.into(), body));
     }
 
     /// A message has reached a machine that is down.
     pub(crate) fn unread(&mut self, core: &mut Core, message: &Message) {
-        self.message_gone(message.txn);
+        self.ongoing[message.txn].messages -= 1;
         self.settle(core, message.txn);
     }
 
-    fn message_gone(&mut self, txn: Txn) {
-        if let Some(transaction) = self.ongoing.get_mut(txn) {
-            transaction.messages -= 1;
-        }
-    }
-
-    /// A site sends a message to another one.
+    /// A site sends a message: over the network, or directly to itself, which does not count.
     fn send(&mut self, core: &mut Core, txn: Txn, from: InstanceId, to: InstanceId, body: Body) {
-        let message = crate::events::Message::Transaction(Message { txn, body });
-        let (from, to) = (Address::Instance(from), Address::Instance(to));
-        let on_its_way = core.send(from, to, message);
-        if let Some(transaction) = self.ongoing.get_mut(txn) {
-            transaction.messages += u32::from(on_its_way);
-            let fact = TransactionFact::Message;
-            core.observer
-                .transaction(transaction.step as usize, transaction.started, fact);
+        if from == to {
+            return self.receive(core, txn, from, to, body);
         }
+        let message = crate::events::Message::Transaction(Message { txn, body });
+        let in_transit = core.send(Address::Instance(from), Address::Instance(to), message);
+        self.ongoing[txn].messages += u32::from(in_transit);
+        self.ongoing[txn].report(core, TransactionFact::Message);
     }
 
     pub(crate) fn timer(&mut self, core: &mut Core, owner: Address, timer: Timer) {
         let Address::Instance(site) = owner else {
             return;
         };
-        let txn = match timer {
-            Timer::Disk => self.disk_done(core, site),
-            Timer::Transaction(txn, reason) => {
-                if let Some(transaction) = self.ongoing.get_mut(txn) {
-                    transaction.take_timer(site, reason);
-                }
+        match timer {
+            Timer::Disk if let Some(txn) = self.disk_done(core, site) => self.settle(core, txn),
+            Timer::Transaction(txn, reason) if self.ongoing.get(txn).is_some() => {
+                self.ongoing[txn].take_timer(site, reason);
                 match reason {
-                    Reason::TwoPhase(wait) => self.two_phase_timer(core, txn, site, wait),
-                    Reason::Saga(wait) => self.saga_timer(core, txn, site, wait),
-                    Reason::Tcc(wait) => self.tcc_timer(core, txn, site, wait),
-                    Reason::Work => self.work_late(core, txn, site),
+                    Reason::Work => self.work_timed_out(core, txn, site),
                     Reason::Ask => self.ask_coordinator_to_begin(core, txn),
+                    _ => self.input(core, txn, site, Input::Timer(reason)),
                 }
-                Some(txn)
+                self.settle(core, txn);
             }
-        };
-        if let Some(txn) = txn {
-            self.settle(core, txn);
+            _ => {}
         }
     }
 
     /// Sets a timer at a site, which replaces one that is set for the same reason.
-    fn set_timer(
-        &mut self,
-        core: &mut Core,
-        at: Instant,
-        txn: Txn,
-        site: InstanceId,
-        reason: Reason,
-    ) {
+    fn set_timer(&mut self, core: &mut Core, at: Instant, of: (Txn, InstanceId), reason: Reason) {
+        let (txn, site) = of;
         self.cancel_timer(core, txn, site, reason);
-        if let Some(transaction) = self.ongoing.get_mut(txn) {
-            let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, reason));
-            transaction.timers.push(SiteTimer {
-                site,
-                reason,
-                handle: core.set_timer(at, Address::Instance(site), timer),
-            });
-        }
+        let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, reason));
+        self.ongoing[txn].timers.push(SiteTimer {
+            site,
+            reason,
+            handle: core.set_timer(at, Address::Instance(site), timer),
+        });
     }
 
     fn cancel_timer(&mut self, core: &mut Core, txn: Txn, site: InstanceId, reason: Reason) {
-        let transaction = self.ongoing.get_mut(txn);
-        if let Some(handle) = transaction.and_then(|one| one.take_timer(site, reason)) {
+        if let Some(handle) = self.ongoing[txn].take_timer(site, reason) {
             core.cancel_timer(handle);
         }
     }
 
-    /// A site forces a record of a transaction; `key` separates its draw from the others of the transaction.
-    fn force(&mut self, core: &mut Core, site: InstanceId, txn: Txn, key: u64, forced: Forced) {
-        let Some(transaction) = self.ongoing.get(txn) else {
-            return;
-        };
-        let fact = TransactionFact::Forced;
-        core.observer
-            .transaction(transaction.step as usize, transaction.started, fact);
+    /// A site forces a record. `key` separates its draw from the others of the transaction: a number for the kind of
+    /// record, and its site or step.
+    fn force(&mut self, core: &mut Core, site: InstanceId, key: (u64, u32), forced: Forced) {
+        let transaction = &self.ongoing[forced.txn()];
+        transaction.report(core, TransactionFact::Forced);
+        let key = Keyed::child(purpose::FORCE + key.0, key.1.into());
         let mut bits = Keyed::new(Keyed::child(transaction.key, key));
-        let time = self.plans[transaction.step as usize]
-            .force
-            .sample(&mut bits);
+        let plan = &self.plans[transaction.step as usize];
         let disk = &mut self.disks[site.index()];
-        if let Some(time) = disk.force(txn, forced, time) {
+        if let Some(time) = disk.force(transaction.txn, forced, plan.force.sample(&mut bits)) {
             disk.timer = core.force(time, Address::Instance(site), WRITTEN);
             if disk.timer.is_none() {
                 self.disk_done(core, site);
@@ -296,7 +237,18 @@ impl Transactions {
         }
     }
 
-    /// The current forced write at a site is complete; returns its transaction.
+    /// Tells the state machines of a site what has happened, and collects their actions.
+    fn input(&mut self, core: &Core, txn: Txn, site: InstanceId, input: Input) {
+        let step = self.ongoing[txn].step;
+        let Some(machines) = self.machines.get_mut(&(site, step)) else {
+            self.recover(core, site, step, Vec::new());
+            return self.input(core, txn, site, input);
+        };
+        machines.handle(core.now, txn, input, &mut self.out);
+        self.actions.extend(self.out.drain(..).map(|a| (site, a)));
+    }
+
+    /// The current forced write at a site is complete; returns its transaction, if that is still open.
     fn disk_done(&mut self, core: &mut Core, site: InstanceId) -> Option<Txn> {
         let disk = &mut self.disks[site.index()];
         disk.timer = None;
@@ -307,68 +259,42 @@ impl Transactions {
             // One that takes no time ends after what follows from this one.
             disk.timer = Some(timer.unwrap_or_else(|| core.set_timer(core.now, owner, WRITTEN)));
         }
-        let txn = forced.txn();
-        match forced {
-            Forced::TwoPhase(record, token) => self.two_phase_forced(core, site, &record, token),
-            Forced::Saga(record, token) => self.saga_forced(core, site, &record, token),
-            Forced::Tcc(record, token) => self.tcc_forced(core, site, &record, token),
+        let txn = self.ongoing.get(forced.txn())?.txn;
+        match &forced {
+            Forced::TwoPhase(record, _) => self.two_phase_forced(site, record),
+            Forced::Saga(record, _) => self.saga_forced(core, record),
+            Forced::Tcc(record, _) => self.tcc_forced(site, record),
         }
+        self.input(core, txn, site, Input::Forced(forced));
         Some(txn)
-    }
-
-    /// Carries out the actions that state machines have requested, and those that follow from them.
-    fn do_requests(&mut self, core: &mut Core) {
-        while let Some(Request { site, action }) = self.requests.pop_front() {
-            match action {
-                MachineAction::TwoPhase(role, action) => {
-                    self.do_two_phase(core, site, role, action);
-                }
-                MachineAction::Saga(action) => self.do_saga(core, site, action),
-                MachineAction::Tcc(action) => self.do_tcc(core, site, action),
-            }
-        }
-    }
-
-    /// Reports a fact about a transaction.
-    fn state(&self, core: &mut Core, txn: Txn, fact: TransactionFact) {
-        if let Some(transaction) = self.ongoing.get(txn) {
-            core.observer
-                .transaction(transaction.step as usize, transaction.started, fact);
-        }
     }
 
     /// Handles the consequences of what has just happened to a transaction, and drops it if it is over.
     fn settle(&mut self, core: &mut Core, txn: Txn) {
-        self.do_requests(core);
+        while let Some((site, action)) = self.actions.pop_front() {
+            match action {
+                Action::TwoPhase(role, action) => self.do_two_phase(core, (site, role), action),
+                Action::Saga(action) => self.do_saga(core, site, action),
+                Action::Tcc(action) => self.do_tcc(core, site, action),
+            }
+        }
         self.report_violations(core);
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
+        let Some(transaction) = self.ongoing.get(txn).filter(|one| one.is_over()) else {
             return;
         };
-        if transaction.messages > 0 || !transaction.concluded || !transaction.is_over() {
-            return;
-        }
-        let timers = std::mem::take(&mut transaction.timers);
-        let step = transaction.step;
-        let sites = transaction.sites();
-        for timer in timers {
+        for timer in &transaction.timers {
             core.cancel_timer(timer.handle);
         }
-        for site in sites {
-            if let Some(machines) = self.machines.get_mut(&(site, step)) {
-                machines.participant.forget(txn);
-            }
-            if let Some(machines) = self.sagas.get_mut(&(site, step)) {
-                machines.forget(txn);
-            }
-            if let Some(machines) = self.tccs.get_mut(&(site, step)) {
+        let sites = transaction.sites.iter().map(|(site, _)| *site);
+        for site in sites.chain([transaction.coordinator]) {
+            if let Some(machines) = self.machines.get_mut(&(site, transaction.step)) {
                 machines.forget(txn);
             }
             self.disks[site.index()].cut(txn);
         }
-        self.watch.forget(txn);
-        let transaction = self.ongoing.get_mut(txn);
-        let outcome = transaction.and_then(|transaction| transaction.lead().outcome);
-        core.orders.settle(txn, outcome == Some(Agreed::Commit));
+        self.checkers.forget(txn);
+        let committed = transaction.progress.outcome == Some(Agreed::Commit);
+        core.orders.settle(txn, committed);
         self.ongoing.remove(txn);
     }
 }

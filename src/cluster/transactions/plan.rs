@@ -198,9 +198,7 @@ pub(crate) fn pick_at(
 impl Transactions {
     /// Informs the balancers of the outcome for all participants of a transaction.
     pub(crate) fn tell_balancers(&mut self, core: &mut Core, txn: Txn, outcome: policy::Outcome) {
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
+        let transaction = &mut self.ongoing[txn];
         let time = core.now.since(transaction.started);
         for part in &mut transaction.parts {
             let peers = std::mem::replace(&mut part.peers, PeersId::NONE);

@@ -1,16 +1,17 @@
-//! A transaction in progress: the handler that began it, its participants, and what is in transit. How the
-//! participants agree is in [`Agreement`].
+//! A transaction in progress: the handler that began it, its participants, and what is in transit.
 
 use super::events::Reason;
+use crate::core::Core;
 use crate::core::id::{InstanceId, PeersId, StepId};
 use crate::core::messages::TimerHandle;
 use crate::core::slab::Slab;
 use crate::core::state::Origin;
-use crate::transactions::saga::Saga;
-use crate::transactions::tcc::Tcc;
-use crate::transactions::two_phase::TwoPhase;
+use crate::facts::TransactionFact;
 use clock::Instant;
+use model::TransactionProtocol;
+use protocol::transaction::Site;
 use protocol::transaction::{Outcome, Txn};
+use std::ops::{Index, IndexMut};
 
 /// A transaction in progress.
 #[derive(Debug)]
@@ -34,45 +35,42 @@ pub(crate) struct Transaction {
     pub(crate) parts: Vec<Part>,
     /// Timers that are set.
     pub(crate) timers: Vec<SiteTimer>,
-    pub(crate) agreement: Agreement,
-}
-
-/// How the participants agree, and their progress.
-#[derive(Debug)]
-pub(crate) enum Agreement {
-    TwoPhase(TwoPhase),
-    Saga(Saga),
-    Tcc(Tcc),
-}
-
-/// The coordinator of a transaction, and its progress.
-#[derive(Debug)]
-pub(crate) struct Coordination {
+    pub(crate) protocol: TransactionProtocol,
     pub(crate) coordinator: InstanceId,
-    /// Whether the coordinator has learned of it. That happens only once, so that a number is not used twice: a
-    /// coordinator that has lost a transaction answers with abort.
+    pub(crate) progress: Progress,
+    /// The participating instances, each once and in order.
+    pub(crate) sites: Vec<(InstanceId, SiteState)>,
+}
+
+/// The progress of a coordinator.
+#[derive(Debug, Default)]
+pub(crate) struct Progress {
+    /// Whether it has learned of the transaction. That happens only once: a coordinator that has lost a transaction
+    /// answers with abort.
     pub(crate) begun: bool,
-    /// The decision of the coordinator, as far as it survives a crash.
+    /// Two-phase commit: whether it has asked a site for its vote.
+    pub(crate) asked: bool,
+    /// Its decision, as far as that survives a crash.
     pub(crate) outcome: Option<Outcome>,
-    /// Whether the coordinator has finished it.
     pub(crate) ended: bool,
 }
 
-impl Coordination {
-    /// Nothing has happened yet.
-    pub(crate) const fn new(coordinator: InstanceId) -> Self {
-        Self {
-            coordinator,
-            begun: false,
-            outcome: None,
-            ended: false,
-        }
-    }
-
-    /// Whether the coordinator has nothing left to do, or never had.
-    pub(crate) const fn is_over(&self) -> bool {
-        !self.begun || self.ended
-    }
+/// The state of a transaction at one of its sites. Sagas need none: all their work is acknowledged before they end.
+#[derive(Debug, Default)]
+pub(crate) struct SiteState {
+    /// Whether there may be something left to do here.
+    pub(crate) open: bool,
+    /// Since when it has been in doubt.
+    pub(crate) voted: Option<Instant>,
+    /// Whether its vote or its reservation is stable.
+    pub(crate) prepared: bool,
+    /// Two-phase commit: whether *Prepare* has arrived, or the work was begun without it.
+    pub(crate) enlisted: bool,
+    /// Two-phase commit: whether it has learned the outcome.
+    pub(crate) decided: bool,
+    /// TCC: the jobs in progress for the current confirm or cancel, and whether one has failed.
+    pub(crate) running: u32,
+    pub(crate) failed: bool,
 }
 
 /// A participant, and the progress of its work.
@@ -89,6 +87,10 @@ pub(crate) struct Part {
     /// When it got the first one.
     pub(crate) held_since: Instant,
     pub(crate) stage: Stage,
+    /// The number of its compensations or confirmations, successful or not.
+    pub(crate) rounds: u32,
+    /// Sagas: its work is done and not undone, so its keys are marked.
+    pub(crate) marked: bool,
 }
 
 /// The progress of a participant's work.
@@ -144,16 +146,9 @@ impl OpenTransactions {
             .filter(|transaction| transaction.txn == txn)
     }
 
-    pub(crate) fn get_mut(&mut self, txn: Txn) -> Option<&mut Transaction> {
-        let transaction = self.slots[slot(txn)].as_mut();
-        transaction.filter(|transaction| transaction.txn == txn)
-    }
-
     pub(crate) fn remove(&mut self, txn: Txn) {
-        if self.get(txn).is_some() {
-            self.slots[slot(txn)] = None;
-            self.slots.remove(slot(txn));
-        }
+        self.slots[slot(txn)] = None;
+        self.slots.remove(slot(txn));
     }
 
     /// In the order of their slots.
@@ -162,10 +157,21 @@ impl OpenTransactions {
             .ids()
             .filter_map(|slot| self.slots[slot].as_ref())
     }
+}
 
-    /// Their numbers, in the same order.
-    pub(crate) fn all(&self) -> Vec<Txn> {
-        self.iter().map(|transaction| transaction.txn).collect()
+/// A transaction is removed only after an event. Code that handles an event checks once that it exists.
+impl Index<Txn> for OpenTransactions {
+    type Output = Transaction;
+
+    fn index(&self, txn: Txn) -> &Transaction {
+        self.get(txn).expect("the transaction is open")
+    }
+}
+
+impl IndexMut<Txn> for OpenTransactions {
+    fn index_mut(&mut self, txn: Txn) -> &mut Transaction {
+        let open = self.slots[slot(txn)].as_mut().filter(|one| one.txn == txn);
+        open.expect("the transaction is open")
     }
 }
 
@@ -175,29 +181,44 @@ fn slot(txn: Txn) -> u32 {
 }
 
 impl Transaction {
-    pub(crate) fn lead(&mut self) -> &mut Coordination {
-        match &mut self.agreement {
-            Agreement::TwoPhase(two_phase) => &mut two_phase.lead,
-            Agreement::Saga(saga) => &mut saga.lead,
-            Agreement::Tcc(tcc) => &mut tcc.lead,
-        }
-    }
-
-    /// Whether no site needs it any more, once nothing is in transit.
+    /// Whether nothing is in transit, and neither its handler nor a site needs it any more.
     pub(crate) fn is_over(&self) -> bool {
-        match &self.agreement {
-            Agreement::TwoPhase(two_phase) => two_phase.is_over(),
-            // All work is acknowledged before the end of a saga.
-            Agreement::Saga(saga) => saga.lead.is_over(),
-            Agreement::Tcc(tcc) => tcc.is_over(),
+        let is_coordinated = self.progress.begun && !self.progress.ended;
+        let is_open = self.sites.iter().any(|(_, state)| state.open);
+        self.messages == 0 && self.concluded && !is_coordinated && !is_open
+    }
+
+    pub(crate) fn is_saga(&self) -> bool {
+        matches!(self.protocol, TransactionProtocol::Saga)
+    }
+
+    pub(crate) fn is_two_phase(&self) -> bool {
+        matches!(self.protocol, TransactionProtocol::TwoPhaseCommit { .. })
+    }
+
+    pub(crate) fn site(&mut self, site: InstanceId) -> Option<&mut SiteState> {
+        let found = self.sites.iter_mut().find(|(own, _)| *own == site);
+        found.map(|(_, state)| state)
+    }
+
+    /// The participants as the protocol knows them: one for each step of a saga, otherwise each site once.
+    pub(crate) fn participants(&self) -> Vec<Site> {
+        match self.is_saga() {
+            true => self.parts.iter().map(|part| part.instance.into()).collect(),
+            false => self.sites.iter().map(|&(site, _)| site.into()).collect(),
         }
     }
 
-    /// All instances that may still know it, some of them more than once.
-    pub(crate) fn sites(&mut self) -> Vec<InstanceId> {
-        let coordinator = self.lead().coordinator;
-        let parts = self.parts.iter().map(|part| part.instance);
-        parts.chain([coordinator]).collect()
+    /// A site has voted yes. A repeated vote changes nothing.
+    pub(crate) fn voted(&mut self, core: &mut Core, site: InstanceId) {
+        if let Some(state) = self.site(site).filter(|state| state.voted.is_none()) {
+            state.voted = Some(core.now);
+            self.report(core, TransactionFact::Prepared);
+        }
+    }
+
+    pub(crate) fn report(&self, core: &mut Core, fact: TransactionFact) {
+        (core.observer).transaction(self.step as usize, self.started, fact);
     }
 
     /// Removes a timer from the list.
@@ -208,10 +229,9 @@ impl Transaction {
     }
 
     /// The numbers of the participants at a site.
-    pub(crate) fn parts_at(&self, site: InstanceId) -> impl Iterator<Item = u32> {
-        let parts = self.parts.iter().enumerate();
-        let here = parts.filter(move |(_, part)| part.instance == site);
-        here.map(|(number, _)| number as u32)
+    pub(crate) fn parts_at(&self, site: InstanceId) -> Vec<u32> {
+        let is_here = |part: &u32| self.parts[*part as usize].instance == site;
+        (0..self.parts.len() as u32).filter(is_here).collect()
     }
 }
 
@@ -224,6 +244,8 @@ impl Part {
             held: 0,
             held_since: Instant::ZERO,
             stage: Stage::Idle,
+            rounds: 0,
+            marked: false,
         }
     }
 

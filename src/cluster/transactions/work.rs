@@ -3,8 +3,9 @@
 
 use super::events::Reason;
 use super::locks::Claim;
+use super::machines::Input;
 use super::plan::purpose;
-use super::transaction::{Agreement, Stage};
+use super::transaction::Stage;
 use super::{Job, JobKind, Transactions, Txn};
 use crate::core::Core;
 use crate::core::id::InstanceId;
@@ -14,22 +15,15 @@ use crate::span::Cause;
 use engine::Keyed;
 use model::OnConflict;
 use policy::Outcome;
-use protocol::two_phase_commit::Vote;
 
 impl Transactions {
     /// The work of all participants at a site begins. It must not wait forever for locks: the vote is no if it
     /// takes longer than the time for all votes.
     pub(crate) fn work_at(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
-        let Some(transaction) = self.ongoing.get(txn) else {
-            return;
-        };
-        let parts: Vec<u32> = transaction.parts_at(site).collect();
-        self.work_until_late(core, txn, site);
-        for part in parts {
+        self.limit_work(core, txn, site);
+        for part in self.ongoing[txn].parts_at(site) {
             self.begin_part(core, (txn, part));
-            let transaction = self.ongoing.get(txn);
-            let stage = transaction.map(|transaction| transaction.parts[part as usize].stage);
-            if stage == Some(Stage::Done(false)) {
+            if self.ongoing[txn].parts[part as usize].stage == Stage::Done(false) {
                 // A single no is enough: the others need not begin.
                 return;
             }
@@ -37,33 +31,27 @@ impl Transactions {
     }
 
     /// Sets the timer for the maximum duration of the work at a site.
-    pub(crate) fn work_until_late(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
-        if let Some(transaction) = self.ongoing.get(txn) {
-            let late = core.now + self.plans[transaction.step as usize].timeout;
-            self.set_timer(core, late, txn, site, Reason::Work);
-        }
+    pub(crate) fn limit_work(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+        let late = core.now + self.plans[self.ongoing[txn].step as usize].timeout;
+        self.set_timer(core, late, (txn, site), Reason::Work);
     }
 
     /// The work at a site has taken too long.
-    pub(crate) fn work_late(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
-        match self
-            .ongoing
-            .get(txn)
-            .map(|transaction| &transaction.agreement)
-        {
-            Some(Agreement::TwoPhase(_)) => self.vote(core, txn, site, Vote::No),
-            Some(Agreement::Saga(_)) => self.step_late(core, txn, site),
-            Some(Agreement::Tcc(_)) => self.site_tried(core, txn, site, false),
-            None => {}
+    pub(crate) fn work_timed_out(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+        if !self.ongoing[txn].is_saga() {
+            return self.input(core, txn, site, Input::Done(JobKind::Work, 0, false));
+        }
+        for step in self.ongoing[txn].parts_at(site) {
+            if let Stage::Waiting | Stage::Working = self.ongoing[txn].parts[step as usize].stage {
+                self.input(core, txn, site, Input::Done(JobKind::Work, step, false));
+            }
         }
     }
 
     /// The work of a participant begins.
     pub(crate) fn begin_part(&mut self, core: &mut Core, claim: Claim) {
         let (txn, number) = claim;
-        let Some(transaction) = self.ongoing.get(txn) else {
-            return;
-        };
+        let transaction = &self.ongoing[txn];
         let part = &transaction.parts[number as usize];
         let plan = &self.plans[transaction.step as usize];
         let locks = &self.locks[plan.parts[number as usize].service as usize];
@@ -72,15 +60,13 @@ impl Transactions {
             self.part_done(core, claim, false);
             return;
         }
-        self.lock_on(core, claim);
+        self.lock_and_work(core, claim);
     }
 
     /// A participant locks its keys one after the other, and then works.
-    fn lock_on(&mut self, core: &mut Core, claim: Claim) {
+    fn lock_and_work(&mut self, core: &mut Core, claim: Claim) {
         let (txn, number) = claim;
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
+        let transaction = &mut self.ongoing[txn];
         let place = self.plans[transaction.step as usize].parts[number as usize];
         let locks = &mut self.locks[place.service as usize];
         let part = &mut transaction.parts[number as usize];
@@ -104,17 +90,8 @@ impl Transactions {
     }
 
     /// A participant runs the handler that begins at operation `entry`.
-    pub(crate) fn run_job(
-        &self,
-        core: &mut Core,
-        (txn, part): Claim,
-        kind: JobKind,
-        entry: u32,
-        key: u64,
-    ) {
-        let Some(transaction) = self.ongoing.get(txn) else {
-            return;
-        };
+    fn run_job(&self, core: &mut Core, (txn, part): Claim, kind: JobKind, entry: u32, key: u64) {
+        let transaction = &self.ongoing[txn];
         let undoes = kind == JobKind::Undo;
         core.run_job(NewJob {
             job: crate::events::Job::Transaction(Job { txn, part, kind }),
@@ -134,82 +111,67 @@ impl Transactions {
         });
     }
 
-    /// The work of a participant has ended.
+    /// A job of a participant has ended. Nothing happens if the transaction no longer waits for it.
     pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
-        let claim = (job.txn, job.part);
-        if job.kind != JobKind::Work {
-            self.undone_or_confirmed(core, claim, job.kind, outcome.is_success());
-            self.settle(core, job.txn);
-            return;
-        }
-        // Nothing happens if the transaction or the instance no longer waits for it.
-        let transaction = self.ongoing.get(job.txn);
-        let stage = transaction.map(|transaction| transaction.parts[job.part as usize].stage);
-        if stage == Some(Stage::Working) {
-            self.part_done(core, claim, outcome.is_success());
-            self.settle(core, job.txn);
-        }
-    }
-
-    /// A compensation or confirmation is done, or could not be.
-    fn undone_or_confirmed(
-        &mut self,
-        core: &mut Core,
-        (txn, part): Claim,
-        kind: JobKind,
-        well: bool,
-    ) {
+        let (Job { txn, part, kind }, ok) = (job, outcome.is_success());
         let Some(transaction) = self.ongoing.get(txn) else {
             return;
         };
-        let site = transaction.parts[part as usize].instance;
-        match transaction.agreement {
-            Agreement::TwoPhase(_) => {}
-            Agreement::Saga(_) => self.step_undone(txn, part, site, well),
-            Agreement::Tcc(_) => self.site_settled(core, (txn, site), kind, well),
+        let state = &transaction.parts[part as usize];
+        let (site, done) = (state.instance, |ok| Input::Done(kind, part, ok));
+        match kind {
+            JobKind::Work if state.stage == Stage::Working => self.part_done(core, (txn, part), ok),
+            JobKind::Work => return,
+            _ if transaction.is_saga() => self.input(core, txn, site, done(ok)),
+            _ => {
+                if let Some(all) = self.part_settled(txn, site, ok) {
+                    self.input(core, txn, site, done(all));
+                }
+            }
+        }
+        self.settle(core, txn);
+    }
+
+    /// A participant begins a compensation or a confirmation. Returns `false` if it has no handler for that.
+    pub(super) fn undo_or_confirm(&mut self, core: &mut Core, claim: Claim, kind: JobKind) -> bool {
+        let (transaction, part) = (&mut self.ongoing[claim.0], claim.1 as usize);
+        let plan = &self.plans[transaction.step as usize];
+        let (entry, purpose) = match kind {
+            JobKind::Confirm => (plan.confirm[part], purpose::CONFIRM),
+            _ => (plan.undo[part], purpose::UNDO),
+        };
+        let key = Keyed::child(transaction.key ^ purpose, part as u64);
+        let key = Keyed::child(key, transaction.parts[part].rounds.into());
+        transaction.parts[part].rounds += 1;
+        if let Some(entry) = entry {
+            self.run_job(core, claim, kind, entry, key);
+        }
+        entry.is_some()
+    }
+
+    /// A participant has done its work, or cannot. Except in a saga, its site votes once all have, or one cannot.
+    fn part_done(&mut self, core: &mut Core, (txn, number): Claim, ok: bool) {
+        let transaction = &mut self.ongoing[txn];
+        transaction.parts[number as usize].stage = Stage::Done(ok);
+        let site = transaction.parts[number as usize].instance;
+        let mut here = transaction.parts.iter().filter(|p| p.instance == site);
+        if !ok || transaction.is_saga() || here.all(|part| part.stage == Stage::Done(true)) {
+            self.cancel_timer(core, txn, site, Reason::Work);
+            self.input(core, txn, site, Input::Done(JobKind::Work, number, ok));
         }
     }
 
-    /// A participant has done its work, or cannot do it.
-    fn part_done(&mut self, core: &mut Core, (txn, number): Claim, well: bool) {
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
-        let part = &mut transaction.parts[number as usize];
-        part.stage = Stage::Done(well);
-        let site = part.instance;
-        match transaction.agreement {
-            Agreement::TwoPhase(_) | Agreement::Tcc(_) => self.site_worked(core, txn, site, well),
-            Agreement::Saga(_) => self.step_worked(core, txn, number, site, well),
+    /// A site has nothing left to do for a transaction.
+    pub(super) fn close_site(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+        if let Some(state) = self.ongoing[txn].site(site) {
+            state.open = false;
         }
-    }
-
-    /// A participant at a site has done its work, or cannot. The site votes once all have, or one cannot.
-    pub(crate) fn site_worked(&mut self, core: &mut Core, txn: Txn, site: InstanceId, well: bool) {
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
-        let mut here = transaction
-            .parts
-            .iter()
-            .filter(|part| part.instance == site);
-        let all = here.all(|part| part.stage == Stage::Done(true));
-        if well && !all {
-            return;
-        }
-        match transaction.agreement {
-            Agreement::Tcc(_) => self.site_tried(core, txn, site, well),
-            _ => self.vote(core, txn, site, if well { Vote::Yes } else { Vote::No }),
-        }
+        self.release_parts(core, txn, site);
     }
 
     /// All participants at a site release their keys.
     pub(crate) fn release_parts(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
-        let Some(transaction) = self.ongoing.get(txn) else {
-            return;
-        };
-        let parts: Vec<u32> = transaction.parts_at(site).collect();
-        for part in parts {
+        for part in self.ongoing[txn].parts_at(site) {
             self.release_part(core, (txn, part));
         }
     }
@@ -217,9 +179,7 @@ impl Transactions {
     /// A participant releases its keys, whatever it is doing; what it still does has no effect.
     pub(crate) fn release_part(&mut self, core: &mut Core, claim: Claim) {
         let (txn, number) = claim;
-        let Some(transaction) = self.ongoing.get_mut(txn) else {
-            return;
-        };
+        let transaction = &mut self.ongoing[txn];
         let place = self.plans[transaction.step as usize].parts[number as usize];
         let locks = &mut self.locks[place.service as usize];
         let part = &mut transaction.parts[number as usize];
@@ -236,20 +196,10 @@ impl Transactions {
             .flat_map(|&key| locks.release(key))
             .collect();
         let time = core.now.since(part.held_since);
-        let fact = TransactionFact::Locked(time);
-        core.observer
-            .transaction(transaction.step as usize, transaction.started, fact);
+        transaction.report(core, TransactionFact::Locked(time));
         for claim in granted {
-            self.granted(core, claim);
-        }
-    }
-
-    /// A participant has got the key that it was waiting for.
-    fn granted(&mut self, core: &mut Core, claim: Claim) {
-        let (txn, number) = claim;
-        if let Some(transaction) = self.ongoing.get_mut(txn) {
-            transaction.parts[number as usize].has_key(core.now);
-            self.lock_on(core, claim);
+            self.ongoing[claim.0].parts[claim.1 as usize].has_key(core.now);
+            self.lock_and_work(core, claim);
         }
     }
 }
