@@ -128,6 +128,7 @@ impl Sampler {
             Self::Lognormal { mu, sigma } if let Some(z) = quick_normal(first) => {
                 exp(mu + sigma * z)
             }
+            Self::Constant(ns) => return Duration::from_nanos(ns.min(LONGEST)),
             _ => return self.draw_any(bits),
         };
         rounded(ns)
@@ -135,7 +136,10 @@ impl Sampler {
 
     #[inline(never)]
     fn draw_any(&self, mut bits: Keyed) -> Duration {
-        self.sample(&mut bits)
+        match self {
+            Self::Mixture(mixture) => mixture.choose(&mut bits).draw(bits),
+            _ => self.sample(&mut bits),
+        }
     }
 
     /// The mean in nanoseconds, by closed form. Only that of Pareto takes the longest draw into
@@ -189,7 +193,7 @@ impl Sampler {
                 let mean = if bits.unit() < p { mean1 } else { mean2 };
                 mean * exp1(bits)
             }
-            Self::Mixture(ref mixture) => mixture.draw(bits),
+            Self::Mixture(ref mixture) => mixture.choose(bits).other(bits),
             Self::Empirical(ref values) => empirical(values, bits),
         }
     }
@@ -214,14 +218,13 @@ impl Mixture {
         Self { parts }
     }
 
-    fn draw<B: Bits>(&self, bits: &mut B) -> f64 {
-        // A walk, because a mixture has few parts.
+    #[inline]
+    fn choose(&self, bits: &mut impl Bits) -> &Sampler {
+        // Counted, not searched: a mixture has few parts, and the end of a search cannot be predicted.
         let u = bits.unit();
-        let chosen = self.parts.iter().find(|(below, _)| u < *below);
-        match chosen.or(self.parts.last()) {
-            Some((_, part)) => part.other(bits),
-            None => 0.0,
-        }
+        let passed = self.parts.iter().filter(|(below, _)| u >= *below).count();
+        let chosen = self.parts.get(passed).or(self.parts.last());
+        chosen.map_or(&Sampler::Constant(0), |(_, part)| part)
     }
 
     fn mean(&self) -> f64 {

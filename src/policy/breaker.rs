@@ -189,6 +189,7 @@ impl CircuitBreaker {
     }
 
     /// The state that a call would meet now: an open breaker whose time has passed is half-open.
+    #[inline]
     pub fn state(&mut self, now: Instant) -> BreakerState {
         self.advance(now);
         match self.state {

@@ -56,6 +56,7 @@ mod rolling;
 #[cfg(test)]
 mod schedules;
 mod scoped;
+mod shortcut;
 mod slices;
 mod timeout;
 mod token_bucket;
@@ -78,6 +79,7 @@ pub use driver::{Action, Actions, Attempt, Env, Pushback, Sink, TimerId, Token};
 pub use frame::Frame;
 pub use outcome::{Outcome, OutcomeSet};
 pub use outlier::OutlierDetector;
+pub use shortcut::Shortcut;
 pub use pipeline::Pipeline;
 pub use queue::{Popped, Queue, Verdict};
 pub use rate_limit::{KeyedRateLimiter, RateLimiter};

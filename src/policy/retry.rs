@@ -60,17 +60,34 @@ impl RetryLayer {
             // Records the target, so that a retry knows which instances the call has tried.
             root.target(env);
         }
-        if let Some(budget) = &mut self.budget {
-            budget.call_started(now);
-        }
-        *frame = Frame::default();
-        let mut call = CallMut(frame);
-        call.begin_run(root.sent());
-        if self.take_token(id, now, &mut call, out) {
+self.count_start(now); *frame = Self::first_run(root.sent());
+        if self.take_token(id, now, &mut CallMut(frame), out) {
             Descend::Pass
         } else {
             Descend::Wait
         }
+    }
+
+    #[inline(always)]
+    pub(crate) fn count_start(&mut self, now: Instant) {
+        if let Some(budget) = &mut self.budget { budget.call_started(now); }
+    }
+
+    /// The frame of a call that enters the layer after so many attempts.
+    #[inline]
+    pub(crate) fn first_run(sent: u16) -> Frame {
+        let mut frame = Frame::default();
+        CallMut(&mut frame).begin_run(sent);
+        frame
+    }
+
+    /// Whether the budget needs the starts of calls, and their successes; `None` if the layer has more to do then.
+    pub(crate) fn budget_events(&self) -> Option<[bool; 2]> {
+        let budget = self.config.budget;
+        let is_ratio = matches!(budget, Some(crate::config::RetryBudget::Ratio { .. }));
+        let successes = budget.is_some() && (!is_ratio || self.config.deposit_on_success);
+        let is_plain = self.limiter.is_none() && self.config.repicks == 0;
+        is_plain.then_some([budget.is_some(), successes])
     }
 
     #[allow(clippy::too_many_arguments)]
@@ -255,7 +272,7 @@ impl RetryLayer {
     }
 
     #[inline(always)]
-    fn end(&mut self, now: Instant, outcome: Outcome, frame: &mut Frame) -> Ascend {
+    pub(crate) fn end(&mut self, now: Instant, outcome: Outcome, frame: &mut Frame) -> Ascend {
         if let Some(budget) = &mut self.budget {
             budget.call_ended_at(now, outcome, CallMut(frame).drawn());
         }

@@ -141,7 +141,7 @@ impl RetryBudget {
     }
 
     /// A call starts, and with it its first attempt.
-    #[inline]
+    #[inline(always)]
     pub fn call_started(&mut self, now: Instant) {
         match &mut self.0 {
             Kind::Ratio(budget) => budget.deposit(now, Payers::Calls),

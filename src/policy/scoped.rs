@@ -7,7 +7,7 @@ use crate::frame::Root;
 /// One `T`, or one for each target instance.
 #[derive(Clone, Debug)]
 pub(crate) struct Scoped<T> {
-    per_instance: bool,
+    pub(crate) per_instance: bool,
     states: Vec<T>,
 }
 

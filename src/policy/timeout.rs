@@ -39,9 +39,13 @@ impl TimeoutLayer {
             Span::Constant(span) => span,
             Span::Sampled(source) => env.sample(source),
         };
-        frame.state = ARMED;
+        *frame = Self::armed();
         out.push(Action::SetTimer(id, now + span));
     }
+
+    /// The frame of a call whose timer is set.
+    #[inline]
+    pub(crate) fn armed() -> Frame { Frame { state: ARMED, ..Frame::default() } }
 
     /// What is inside ended, or is given up.
     #[inline]

@@ -236,6 +236,12 @@ impl Histogram {
     /// Which bucket: the value itself below 2^(BITS+1), then its BITS+1 leading bits.
     #[inline]
     const fn index(value: u64) -> usize {
+        // A float has the position of the leading bit beside the bits that follow it, and is quicker to make.
+        if value >= OCTAVE as u64 && value < 1 << f64::MANTISSA_DIGITS {
+            let leading = (value as i64 as f64).to_bits() >> (f64::MANTISSA_DIGITS - 1 - BITS);
+            return leading as usize - ((1022 + BITS as usize) << BITS);
+        }
+        std::hint::cold_path();
         let shift = 63 - BITS - (value | OCTAVE as u64).leading_zeros();
         ((shift as usize) << BITS) + (value >> shift) as usize
     }

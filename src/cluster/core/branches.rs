@@ -106,36 +106,37 @@ impl Core {
         self.leave_family(root);
     }
 
-    /// Whether the task was a round of a `repeat`, and goes on with the next one.
+    /// Whether the task was a round of a `repeat`, and goes on with the next one. Other bodies release what they held.
     fn next_round(&mut self, id: TaskId, parent: TaskId, outcome: Outcome) -> bool {
-        let above = &self.tasks[parent];
-        let (times, body) = match self.program.ops[above.pc as usize] {
-            Op::Repeat { times, body } => (times, body),
-            Op::Hold { pool, .. } => {
-                self.give_back(above.instance, pool);
-                return false;
-            }
-            Op::Join { .. } => {
-                self.miss_ended(parent, id, outcome);
-                return false;
-            }
-            _ => return false,
-        };
-        let fork = &mut self.forks[above.fork()];
-        fork.rounds -= 1;
-        if fork.rounds == 0 || outcome != Outcome::Success {
-            return false;
+        if outcome == Outcome::Success && self.rewind(id) {
+            self.agenda.push(Todo::Resume(id));
+            return true;
         }
-        let key = Keyed::child(
-            step_key(above.key, above.pc),
-            u64::from(times - fork.rounds),
-        );
-        let task = &mut self.tasks[id];
-        task.key = key;
-        task.pc = body;
-        task.doing = Doing::Pending;
-        self.agenda.push(Todo::Resume(id));
-        true
+        let above = &self.tasks[parent];
+        match self.program.ops[above.pc as usize] {
+            Op::Hold { pool, .. } => self.give_back(above.instance, pool),
+            Op::Join { .. } => self.miss_ended(parent, id, outcome),
+            _ => {}
+        }
+        false
+    }
+
+    /// Sets a task below another one to the start of its next round, if it is in a `repeat` that has one.
+    #[inline(always)]
+    pub(super) fn rewind(&mut self, id: TaskId) -> bool {
+        let parent = self.tasks[id].parent;
+if parent != TaskId::NONE && let above = &self.tasks[parent]
+            && let Op::Repeat { times, body } = self.program.ops[above.pc as usize]
+            && let fork = &mut self.forks[above.fork()]
+            && fork.rounds > 1
+        {
+            fork.rounds -= 1;
+            let key = Keyed::child(step_key(above.key, above.pc), (times - fork.rounds).into());
+            let task = &mut self.tasks[id];
+            (task.key, task.pc, task.doing) = (key, body, Doing::Pending);
+            return true;
+        }
+        false
     }
 
     /// A branch or the last round of `parent` has ended: continues the parent, if it can.

@@ -39,7 +39,8 @@ struct Request {
     started: Instant,
     /// When it began to wait, or got its worker.
     since: Instant,
-    due: Instant,
+    /// Nanoseconds: how long its step computes while it waits for a worker, and then when the step ends.
+    demand_or_due: u64,
     stamp: Stamp,
     pc: Pc,
     instance: InstanceId,
@@ -153,7 +154,8 @@ impl Compact {
             self.workers[request.instance.index()].blocking,
         );
         (task.call, task.root, task.sent) = (call_of(id), id, request.started);
-        (task.stamp, task.due, task.admitted) = (request.stamp, request.due, request.admitted);
+        (task.stamp, task.admitted) = (request.stamp, request.admitted);
+task.due = Instant::from_nanos(request.demand_or_due);
         task.doing = Doing::Computing(ShareId::NONE);
     }
 

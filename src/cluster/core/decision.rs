@@ -197,6 +197,15 @@ fn report_layers(
     }
 }
 
+/// Reports whether circuit breakers of a caller have changed their state since the last report.
+pub(super) fn report_breakers(observer: &mut Monitor, channel: &mut Channel) {
+    let state = channel.pipeline.breaker_state().unwrap_or_default();
+    let before = std::mem::replace(&mut channel.reported, state);
+    if state != before {
+        observer.breakers(channel.edge as usize, before, state);
+    }
+}
+
 /// Reports what has changed at the bulkheads of a caller since the last report.
 fn report_bulkheads(observer: &mut Monitor, channel: &mut Channel) {
     let counts = channel.pipeline.bulkhead_counts().unwrap_or_default();
@@ -220,7 +229,7 @@ impl Core {
     }
 
     /// The first half of that. Timers are set and cancelled at once.
-    #[inline(always)]
+    #[inline(never)]
     pub(super) fn ask_policy(&mut self, call: CallId, event: PolicyEvent) -> Decision {
         let record = &mut self.calls[call];
         let channel = &mut self.channels[record.channel];
@@ -280,13 +289,7 @@ impl Core {
         }
         let picked = send.and_then(|attempt| channel.pipeline.target(frames, attempt));
         if channel.breakers {
-            let state = channel.pipeline.breaker_state().unwrap_or_default();
-            if state != channel.reported {
-                self.observer
-                    .breakers(channel.edge as usize, channel.reported, state);
-                channel.reported = state;
-            }
-        }
+report_breakers(&mut self.observer, channel);        }
         if channel.bulkheads {
             report_bulkheads(&mut self.observer, channel);
         }

@@ -171,6 +171,13 @@ impl Core {
     fn fast_step<const NETWORK: bool>(&mut self, id: TaskId) -> Next {
         let task = &self.tasks[id];
         match self.program.ops[task.pc as usize] {
+            Op::End if task.root != id => {
+                if self.steps_left < 2 || !self.rewind(id) {
+                    return self.general(|core| core.task_ended(id, Outcome::Success));
+                }
+                (self.steps_left, self.depth) = (self.steps_left - 1, 0);
+                Next::Walk(id)
+            }
             Op::End => self.fast_end::<NETWORK>(id),
             Op::Call { site, optional } if !optional || self.instances[task.instance].open => {
                 self.fast_call::<NETWORK>(self.call_of(id, site))

@@ -133,10 +133,17 @@ pub(crate) struct RateProcess {
     /// Work until the next request, as of `since`.
     left: f64,
     since: Instant,
+    /// The work of the request after that. Drawn early, so that the processor need not wait for it.
+    ahead: Option<f64>,
     /// The last segment that began at or before `since`.
     segment: usize,
     /// Nanoseconds per request, where the rate never changes.
     steady: Option<f64>,
+}
+
+#[cold]
+fn first_work(stream: &mut Stream) -> f64 {
+    engine::standard_exponential(stream)
 }
 
 impl RateProcess {
@@ -150,7 +157,7 @@ impl RateProcess {
             even,
             left: 0.0,
             since: Instant::ZERO,
-            segment: 0,
+ahead: None, segment: 0,
             steady,
         }
     }
@@ -160,7 +167,9 @@ impl RateProcess {
         self.left = if self.even {
             1.0
         } else {
-            engine::standard_exponential(stream)
+            let work = self.ahead.unwrap_or_else(|| first_work(stream));
+            self.ahead = Some(engine::standard_exponential(stream));
+            work
         };
         self.since = now;
         // A rate that never changes is the common case, and has a shortcut.

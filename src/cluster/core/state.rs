@@ -489,6 +489,8 @@ pub(crate) struct Channel {
     pub(crate) mode: CallMode,
     /// By slot: the class of its timer, where that is a timeout of a constant span.
     pub(crate) timers: Box<[Option<TimerClass>]>,
+    /// For the fast path, with the class of its timer.
+    pub(crate) shortcut: Option<(policy::Shortcut, TimerClass)>,
     /// Index into the world's peers.
     pub(crate) peers: PeersId,
     /// Whether the service has a single instance.

@@ -60,6 +60,24 @@ impl BreakerLayer {
         let Some(index) = self.breakers.select(root, env) else {
             return Descend::Pass;
         };
+        self.admit_at(index, now, frame)
+    }
+
+    /// Whether there is one breaker for all instances.
+    pub(crate) fn is_single(&self) -> bool {
+        !self.breakers.per_instance
+    }
+
+    /// Admits a call if that one is closed, and has been since the last event.
+    #[inline]
+    pub(crate) fn admit_if_closed(&mut self, now: Instant, frame: &mut Frame) -> bool {
+        self.counts() == (0, 0)
+            && self.watch(0, |breaker| breaker.state(now)) == BreakerState::Closed
+            && self.admit_at(0, now, frame) == Descend::Pass
+    }
+
+    #[inline(always)]
+    fn admit_at(&mut self, index: u32, now: Instant, frame: &mut Frame) -> Descend {
         let Ok(permit) = self.watch(index, |breaker| breaker.admit(now)) else {
             return Descend::Refuse;
         };

@@ -11,7 +11,7 @@ use crate::core::program::{Op, Program};
 use crate::core::state::{ONLY, Origin};
 use crate::core::workload::Workload;
 use crate::counters::{CallCounters, Latencies, ServiceCounters};
-use clock::Instant;
+use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp};
 use policy::Outcome;
 
@@ -61,7 +61,7 @@ impl Compact {
             key: 0,
             started: Instant::ZERO,
             since: Instant::ZERO,
-            due: Instant::ZERO,
+            demand_or_due: 0,
             stamp: Stamp::NONE,
             pc: 0,
             instance: InstanceId::NONE,
@@ -125,6 +125,15 @@ impl Compact {
     }
 }
 
+impl Request {
+    /// Draws the demand of its step. For one that has to wait, the result is there long before it is needed.
+    #[inline(always)]
+    fn draw(&mut self, demands: &[Sampler]) {
+        let bits = Keyed::new(step_key(self.key, self.pc));
+self.demand_or_due = demands[self.pc as usize].draw(bits).as_nanos();
+    }
+}
+
 impl Loop<'_> {
     #[inline(always)]
     fn arrive(&mut self, w: u32) {
@@ -167,6 +176,7 @@ impl Loop<'_> {
         let service = &mut self.services[workers.service as usize];
         service.arrived += u64::from(is_new);
         request.since = self.now;
+        request.draw(self.demands);
         if workers.idle > 0 {
             workers.idle -= 1;
             service.busy.rise(self.now.as_nanos());
@@ -209,9 +219,8 @@ impl Loop<'_> {
     #[inline(always)]
     fn compute(&mut self, id: TaskId) {
         let request = &mut self.requests[id.index()];
-        let time =
-            self.demands[request.pc as usize].draw(Keyed::new(step_key(request.key, request.pc)));
-        (request.due, request.admitted) = (self.now + time, true);
+        let time = Duration::from_nanos(request.demand_or_due);
+(request.demand_or_due, request.admitted) = ((self.now + time).as_nanos(), true);
         request.stamp = self.engine.schedule_in(time, Event::Finish(id));
     }
 
@@ -248,7 +257,7 @@ impl Loop<'_> {
                     pc = self.program.alternative(table, Keyed::new(key).unit())
                 }
                 Op::Jump { to } => pc = to,
-                _ if workers.blocking => return self.compute(id),
+                _ if workers.blocking => { request.draw(self.demands); return self.compute(id); }
                 _ => return self.acquire(id, on, false),
             }
         }

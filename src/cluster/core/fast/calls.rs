@@ -4,7 +4,7 @@ use super::Next;
 use crate::core::Core;
 use crate::core::attempt::purpose;
 use crate::core::client::NewCall;
-use crate::core::decision::{Decision, PolicyEvent};
+use crate::core::decision::{Decision, PolicyEvent, report_breakers};
 use crate::core::event::Event;
 use crate::core::handler::step_bits;
 use crate::core::id::{CallId, TaskId};
@@ -29,7 +29,8 @@ impl Core {
         let call = self.calls.take_free();
         let (mode, peers) = self.open_call(call, new);
         let mut picked = NONE;
-        if mode == CallMode::Pipeline {
+        if mode == CallMode::Pipeline && !self.start_by_shortcut(call) {
+            std::hint::cold_path();
             let decision = self.ask_policy(call, PolicyEvent::Start);
             if decision.send != Some(0) || !self.is_all(decision) {
                 return self.general(|core| core.carry_out(call, PolicyEvent::Start, decision));
@@ -66,6 +67,21 @@ impl Core {
         }
         self.depth += 1;
         self.fast_deliver::<NETWORK>(root)
+    }
+
+    /// Starts the policy of a call and sets its timer, if the policy has a shortcut that is open.
+    #[inline(always)]
+    fn start_by_shortcut(&mut self, call: CallId) -> bool {
+        let channel = &mut self.channels[self.calls[call].channel];
+        let first = call.index() * self.stride;
+        if let Some((shortcut, class)) = &channel.shortcut
+            && shortcut.start(&mut channel.pipeline, self.now, &mut self.frames[first..])
+        {
+            let slot = first + usize::from(shortcut.timer());
+            self.timers[slot] = self.engine.arm(*class, Event::Timer(slot as u32));
+            return true;
+        }
+        false
     }
 
     /// Whether a policy wants nothing but to send one attempt, or to end its call.
@@ -133,11 +149,21 @@ impl Core {
         self.tasks.remove(root);
         let record = &mut self.calls[call];
         record.attempts = TaskId::NONE;
-        let mode = record.mode;
+        let (mode, channel) = (record.mode, record.channel);
         if record.peers != ONLY && self.peers[record.peers].listens {
             self.tell_peers(call, root, Outcome::Success, true);
         }
-        if mode == CallMode::Pipeline {
+        let (channel, first) = (&mut self.channels[channel], call.index() * self.stride);
+        if let Some((shortcut, _)) = &channel.shortcut {
+            self.timers[first + usize::from(shortcut.timer())] = Stamp::NONE;
+            if shortcut.counts_successes()
+                && shortcut.succeed(&mut channel.pipeline, self.now, &mut self.frames[first..])
+            {
+                report_breakers(&mut self.observer, channel);
+                return self.general(|core| core.end_call(call, Outcome::Success));
+            }
+        } else if mode == CallMode::Pipeline {
+            std::hint::cold_path();
             let event = PolicyEvent::Ended(attempt, Outcome::Success);
             let decision = self.ask_policy(call, event);
             if decision.finish != Some(Outcome::Success) || !self.is_all(decision) {

@@ -106,15 +106,13 @@ impl Core {
         true
     }
 
-    /// As [`Self::task_ended`] with success.
+    /// As [`Self::request_served`] with success.
     #[inline(always)]
     pub(super) fn fast_end<const NETWORK: bool>(&mut self, id: TaskId) -> Next {
         let task = &self.tasks[id];
         let instance = &self.instances[task.instance];
         let service = instance.service as usize;
-        let is_usual = task.root == id
-            && task.family == 0
-            && task.call != CallId::NONE
+        let is_usual = task.family == 0 && task.call != CallId::NONE
             && !task.degraded
             && instance.plain
             && (NETWORK || self.may_go_deeper());
