@@ -24,7 +24,7 @@ const PAYLOAD_FACTOR: u64 = 0xBF58_476D_1CE4_E5B9;
 /// The current time and the scheduled events. Events run in the order of their times, and at the same
 /// time in the order in which they were scheduled or armed.
 pub struct Engine<E: Payload> {
-    list: Box<Wheel>,
+    list: Wheel,
     now: u64,
     seq: u64,
     events: u64,
@@ -37,7 +37,7 @@ impl<E: Payload> Engine<E> {
     /// An engine at time zero in which nothing is scheduled.
     pub fn new() -> Self {
         Self {
-            list: Box::default(),
+            list: Wheel::default(),
             now: 0,
             seq: 0,
             events: 0,
@@ -64,11 +64,9 @@ impl<E: Payload> Engine<E> {
     /// The same for a time from now, as a part of its caller: for the few places that schedule most events.
     #[inline(always)]
     pub fn schedule_in(&mut self, delay: Duration, event: E) -> Stamp {
-        self.add(
-            self.now.saturating_add(delay.as_nanos()),
-            event,
-            Wheel::push,
-        )
+let (time, is_never) = self.now.overflowing_add(delay.as_nanos());
+if is_never { std::hint::cold_path(); return self.schedule(Instant::NEVER, event); }
+self.add(time, event, Wheel::push)
     }
 
     /// Like [`schedule`](Self::schedule), for events of which each schedules the next, such as the arrivals

@@ -1,29 +1,25 @@
 //! The exponential function for random draws: the same bits on every machine, in half the time of `libm`.
 
-/// `2^(i/16)`.
-const ROOTS: [f64; 16] = [
-    1.0,
-    1.044_273_782_427_413_8,
-    1.090_507_732_665_257_7,
-    1.138_788_634_756_691_6,
-    1.189_207_115_002_721,
-    1.241_857_812_073_484,
-    1.296_839_554_651_009_6,
-    1.354_255_546_936_892_7,
-    std::f64::consts::SQRT_2,
-    1.476_826_145_939_499_3,
-    1.542_210_825_407_940_7,
-    1.610_490_331_949_254_3,
-    1.681_792_830_507_429,
-    1.756_252_160_373_299_5,
-    1.834_008_086_409_342_4,
-    1.915_206_561_397_147_4,
-];
+/// The steps from one power of two to the next.
+const STEPS: usize = 256;
+/// A step, `ln 2 / 256`, in two parts: products of the first with whole numbers up to 2^21 are exact.
+const STEP: f64 = 0.693_147_180_369_123_8 / STEPS as f64;
+const STEP_REST: f64 = 1.908_214_929_270_587_7e-10 / STEPS as f64;
 
-const STEPS: f64 = ROOTS.len() as f64;
-/// A step, `ln 2 / 16`, in two parts: products of the first with whole numbers up to 2^21 are exact.
-const STEP: f64 = 0.043_321_698_773_070_24;
-const STEP_REST: f64 = 1.192_634_330_794_117_3e-11;
+/// `2^(i/256)`, computed with 63 binary places.
+static ROOTS: [f64; STEPS] = {
+    const ONE: u128 = 1 << 63;
+    let (mut root, mut i) = (2 * ONE, 1);
+    while i < STEPS {
+        (root, i) = ((root * ONE).isqrt(), 2 * i);
+    }
+    let (mut roots, mut power, mut i) = ([0.0; STEPS], ONE, 0);
+    while i < STEPS {
+        roots[i] = power as f64 / ONE as f64;
+        (power, i) = (power * root / ONE, i + 1);
+    }
+    roots
+};
 
 /// With this added, a number has no room for a fraction, and its lowest bits are a whole number.
 const ROUND: f64 = 1.5 * (1_u64 << 52) as f64;
@@ -31,21 +27,19 @@ const ROUND: f64 = 1.5 * (1_u64 << 52) as f64;
 /// `e^x`, at most 2^-51 of it away.
 #[inline(always)]
 pub(crate) fn exp(x: f64) -> f64 {
-    if !(-700.0..700.0).contains(&x) {
+    // x = k steps + rest, with at most half a step as the rest.
+    let steps = x * (STEPS as f64 / std::f64::consts::LN_2) + ROUND;
+    // Counted from 2^-1022, where the exponents of floats begin.
+    let k = (steps.to_bits()).wrapping_sub(ROUND.to_bits() - 1022 * STEPS as u64);
+    if k >= 2045 * STEPS as u64 {
         std::hint::cold_path();
         return libm::exp(x);
     }
-    // x = k steps + rest, with at most half a step as the rest.
-    let steps = x * (STEPS / std::f64::consts::LN_2) + ROUND;
-    let (k, whole) = (steps.to_bits() as i32, steps - ROUND);
-    let rest = x - whole * STEP - whole * STEP_REST;
-    // Taylor's series: the next term is below 2^-59.
-    let tail = 1.0 / 24.0 + rest * (1.0 / 120.0 + rest * (1.0 / 720.0 + rest * (1.0 / 5040.0)));
-    let square = rest * rest;
-    let beyond = rest + square * (0.5 + rest * (1.0 / 6.0)) + square * square * tail;
-    let root = ROOTS[(k & 15) as usize];
-    let power = f64::from_bits(((1023 + (k >> 4)) as u64) << 52);
-    (root + root * beyond) * power
+    let rest = x - (steps - ROUND) * STEP - (steps - ROUND) * STEP_REST;
+    // Taylor's series: the next term is below 2^-54.
+    let beyond = rest + rest * rest * (0.5 + rest * (1.0 / 6.0 + rest * (1.0 / 24.0)));
+    let power = ROOTS[k as usize % STEPS] * f64::from_bits((k / STEPS as u64 + 1) << 52);
+    power + power * beyond
 }
 
 #[cfg(test)]

@@ -241,17 +241,24 @@ impl Mixture {
 /// Rounded nanoseconds, limited to 0 and [`LONGEST`]; NaN becomes 0.
 #[inline(always)]
 fn rounded(ns: f64) -> Duration {
+    quickly_rounded(ns).unwrap_or_else(|| Duration::from_nanos(((ns + 0.5) as u64).min(LONGEST)))
+}
+
+/// Nanoseconds from 0 to 13 days, with halves rounded up; `None` for others.
+#[inline(always)]
+pub fn quickly_rounded(ns: f64) -> Option<Duration> {
     // From here on a float has no fraction, so that the sum with it is rounded, and has the result in its lowest bits.
     const WHOLE: f64 = (1_u64 << 52) as f64;
-    let sum = ns + WHOLE;
+    // With its last bit set, a half is a little more than that.
+    let sum = f64::from_bits(ns.to_bits() | 1) + WHOLE;
     let nearest = sum.to_bits().wrapping_sub(WHOLE.to_bits());
-    // But that rounds halves to even numbers.
-    if nearest < 1 << 50 && (ns - (sum - WHOLE)).abs() < 0.499 {
-        return Duration::from_nanos(nearest);
+    if nearest >= 1 << 50 {
+        std::hint::cold_path();
+        return None;
     }
-    std::hint::cold_path();
-    Duration::from_nanos(((ns + 0.5) as u64).min(LONGEST))
+    Some(Duration::from_nanos(nearest))
 }
+
 
 /// `x^y` for x >= 0, three times as fast as `libm::pow`, and precise enough for a random draw.
 fn power(x: f64, y: f64) -> f64 {

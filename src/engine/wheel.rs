@@ -26,6 +26,13 @@ fn is_nothing(key: u128) -> bool {
     key::payload(key) == u32::MAX
 }
 
+/// Half by half, because the compiler makes a jump of `u128::min`, which the processor cannot predict.
+#[inline(always)]
+fn lesser(a: u128, b: u128) -> u128 {
+    let half = |shift: u32| select_unpredictable(a < b, (a >> shift) as u64, (b >> shift) as u64);
+    u128::from(half(64)) << 64 | u128::from(half(0))
+}
+
 pub(crate) struct Wheel {
     /// The least key of the wheel, which is in no slot: it is at hand when the next event is wanted.
     first: u128,
@@ -36,7 +43,7 @@ pub(crate) struct Wheel {
     /// A bit for each group with a key, and in `taken` for each of its slots.
     groups: u64,
     taken: [u64; GROUP],
-    slots: [u128; SLOTS],
+    slots: Box<[u128; SLOTS]>,
     ladder: Ladder,
     /// The least key of the ladder.
     ladder_first: u128,
@@ -56,7 +63,7 @@ impl Default for Wheel {
             now: 0,
             groups: 0,
             taken: [0; GROUP],
-            slots: [0; SLOTS],
+            slots: Box::new([0; SLOTS]),
             ladder: Ladder::default(),
             ladder_first: NOTHING,
             aside: NOTHING,
@@ -74,9 +81,8 @@ impl FutureEventList for Wheel {
             self.first = key;
             return;
         }
-        let is_first = key < self.first;
-        let later = select_unpredictable(is_first, self.first, key);
-        self.first = select_unpredictable(is_first, key, self.first);
+let later = key ^ self.first ^ lesser(key, self.first);
+self.first = lesser(key, self.first);
         self.put_into_slot(later);
     }
 

@@ -2,10 +2,11 @@
 //!
 //! This is our own implementation, because results must not change with the machine's mathematics library
 //! or with features of other crates: the tables are computed by the compiler with additions
-//! and multiplications only, and the rare paths use `libm`. One draw of 64 bits decides 98.9 % of
+//! and multiplications only, and the rare paths use `libm` and our own `exp`. One draw of 64 bits decides 98.9 % of
 //! the exponential and 99.3 % of the normal variates: 8 bits choose the layer, one the sign, and 53
 //! the place in the layer.
 
+use crate::exp::exp;
 use crate::random::Bits;
 
 /// Where the exponential's tail begins, and the area of each of its layers, for 256 layers.
@@ -22,6 +23,8 @@ struct Layers {
     x: [f64; 257],
     /// The density at `x`; at the top it is 1.
     f: [f64; 257],
+    /// By layer: the number of places that are left of `x[i + 1]`, and the width of one.
+    inner: [(u64, f64); 256],
 }
 
 static EXP: Layers = layers(EXP_R, EXP_V, false);
@@ -38,8 +41,8 @@ impl Layers {
     /// The place that a draw chooses, if all of the layer is under the density there.
     #[inline(always)]
     fn inside(&self, draw: u64) -> Option<f64> {
-        let (layer, x) = self.place(draw);
-        (x < self.x[layer + 1]).then_some(x)
+        let (places, width) = self.inner[usize::from(draw as u8)];
+        (draw >> 11 < places).then_some((draw >> 11) as i64 as f64 * width)
     }
 }
 
@@ -92,7 +95,7 @@ fn exp1_rare(bits: &mut impl Bits, draw: u64) -> f64 {
             base += EXP_R;
         } else {
             let (low, high) = (EXP.f[layer], EXP.f[layer + 1]);
-            if low + (high - low) * bits.unit() < libm::exp(-x) {
+            if low + (high - low) * bits.unit() < exp(-x) {
                 return base + x;
             }
         }
@@ -119,7 +122,7 @@ fn normal_rare(bits: &mut impl Bits, draw: u64) -> f64 {
             }
         }
         let (low, high) = (NORMAL.f[layer], NORMAL.f[layer + 1]);
-        if low + (high - low) * bits.unit() < libm::exp(-0.5 * x * x) {
+        if low + (high - low) * bits.unit() < exp(-0.5 * x * x) {
             return x;
         }
         (layer, x) = NORMAL.place(bits.next_u64());
@@ -150,7 +153,15 @@ const fn layers(r: f64, v: f64, normal: bool) -> Layers {
     }
     x[256] = 0.0;
     f[256] = 1.0;
-    Layers { x, f }
+    let (mut inner, mut i) = ([(0, 0.0); 256], 0);
+    while i < 256 {
+        let width = x[i] / (1_u64 << 53) as f64;
+        let mut places = ((x[i + 1] / width) as u64).saturating_sub(4);
+        while places as f64 * width < x[i + 1] { places += 1; }
+        inner[i] = (places, width);
+        i += 1;
+    }
+    Layers { x, f, inner }
 }
 
 const fn density(x: f64, normal: bool) -> f64 {

@@ -32,7 +32,7 @@ impl<T: Copy + Default + AddAssign + SubAssign> Slices<T> {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn add(&mut self, now: Instant, amount: T) {
         self.advance(now);
         self.slots[self.running] += amount;

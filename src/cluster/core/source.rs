@@ -133,18 +133,15 @@ pub(crate) struct RateProcess {
     /// Work until the next request, as of `since`.
     left: f64,
     since: Instant,
-    /// The work of the request after that. Drawn early, so that the processor need not wait for it.
-    ahead: Option<f64>,
+    /// The work of the requests after that, the last one first: draws are quicker in batches.
+    ahead: Vec<f64>,
     /// The last segment that began at or before `since`.
     segment: usize,
     /// Nanoseconds per request, where the rate never changes.
     steady: Option<f64>,
 }
 
-#[cold]
-fn first_work(stream: &mut Stream) -> f64 {
-    engine::standard_exponential(stream)
-}
+
 
 impl RateProcess {
     pub(crate) fn new(profile: RateProfile, even: bool) -> Self {
@@ -157,30 +154,35 @@ impl RateProcess {
             even,
             left: 0.0,
             since: Instant::ZERO,
-ahead: None, segment: 0,
+ahead: Vec::new(), segment: 0,
             steady,
         }
     }
 
     #[inline(always)]
     fn next(&mut self, now: Instant, surge: f64, stream: &mut Stream) -> Option<Instant> {
-        self.left = if self.even {
-            1.0
-        } else {
-            let work = self.ahead.unwrap_or_else(|| first_work(stream));
-            self.ahead = Some(engine::standard_exponential(stream));
-            work
-        };
+self.left = self.ahead.pop().unwrap_or_else(|| self.draw_ahead(stream));
         self.since = now;
         // A rate that never changes is the common case, and has a shortcut.
         if let Some(gap) = self.steady
             && surge == 1.0
         {
-            // A signed number is quicker to make, and large enough for what ever happens.
-            let gap = (self.left * gap + 0.5) as i64;
-            return Some(now + Duration::from_nanos(gap as u64));
+let gap = self.left * gap;
+let long = || Duration::from_nanos((gap + 0.5) as u64);
+return Some(now + engine::quickly_rounded(gap).unwrap_or_else(long));
         }
         self.next_in_profile(surge)
+    }
+
+    /// Draws the work of the next requests, and returns that of the first.
+    #[cold]
+    fn draw_ahead(&mut self, stream: &mut Stream) -> f64 {
+        const BATCH: usize = 64;
+        self.ahead.resize(BATCH, 1.0);
+        if !self.even {
+            for work in self.ahead.iter_mut().rev() { *work = engine::standard_exponential(stream); }
+        }
+        self.ahead.swap_remove(BATCH - 1)
     }
 
     #[inline(never)]
