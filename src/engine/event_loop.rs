@@ -25,7 +25,6 @@ const PAYLOAD_FACTOR: u64 = 0xBF58_476D_1CE4_E5B9;
 /// time in the order in which they were scheduled or armed.
 pub struct Engine<E: Payload> {
     list: Wheel,
-    now: u64,
     seq: u64,
     events: u64,
     trajectory: u64,
@@ -38,7 +37,6 @@ impl<E: Payload> Engine<E> {
     pub fn new() -> Self {
         Self {
             list: Wheel::default(),
-            now: 0,
             seq: 0,
             events: 0,
             trajectory: 0,
@@ -51,7 +49,7 @@ impl<E: Payload> Engine<E> {
     /// found nothing more.
     #[inline]
     pub fn now(&self) -> Instant {
-        Instant::from_nanos(self.now)
+        Instant::from_nanos(self.list.now)
     }
 
     /// Schedules `event` for `at`, which must not be in the past (it would run at once). Events from
@@ -64,9 +62,12 @@ impl<E: Payload> Engine<E> {
     /// The same for a time from now, as a part of its caller: for the few places that schedule most events.
     #[inline(always)]
     pub fn schedule_in(&mut self, delay: Duration, event: E) -> Stamp {
-let (time, is_never) = self.now.overflowing_add(delay.as_nanos());
-if is_never { std::hint::cold_path(); return self.schedule(Instant::NEVER, event); }
-self.add(time, event, Wheel::push)
+        let (time, is_never) = self.list.now.overflowing_add(delay.as_nanos());
+        if is_never {
+            std::hint::cold_path();
+            return self.schedule(Instant::NEVER, event);
+        }
+        self.add(time, event, Wheel::push)
     }
 
     /// Like [`schedule`](Self::schedule), for events of which each schedules the next, such as the arrivals
@@ -78,8 +79,8 @@ self.add(time, event, Wheel::push)
 
     #[inline(always)]
     fn time_of(&self, at: Instant) -> u64 {
-        debug_assert!(at.as_nanos() >= self.now, "scheduled in the past");
-        at.as_nanos().max(self.now)
+        debug_assert!(at.as_nanos() >= self.list.now, "scheduled in the past");
+        at.as_nanos().max(self.list.now)
     }
 
     #[inline(always)]
@@ -113,7 +114,7 @@ self.add(time, event, Wheel::push)
         debug_assert!(bits < RESERVED, "kind 15 belongs to the engine");
         let seq = self.take_number();
         let fifo = &mut self.fifos[class.0 as usize];
-        let due = self.now.saturating_add(fifo.timeout.as_nanos());
+        let due = self.list.now.saturating_add(fifo.timeout.as_nanos());
         if due < TIME_END {
             let key = key::pack(due, seq, bits);
             if fifo.is_empty() {
@@ -135,7 +136,7 @@ self.add(time, event, Wheel::push)
         until: Instant,
         live: impl Fn(E, Stamp) -> bool + Copy,
     ) -> Option<(E, Stamp)> {
-        while let Some(key) = self.list.pop() {
+        while let Some(key) = self.list.take() {
             if key::time(key) > until.as_nanos() {
                 std::hint::cold_path();
                 put(&mut self.list, key);
@@ -156,7 +157,7 @@ self.add(time, event, Wheel::push)
     #[inline]
     pub fn advance(&mut self, to: Instant) {
         if to.as_nanos() < TIME_END {
-            self.now = self.now.max(to.as_nanos());
+            self.list.now = self.list.now.max(to.as_nanos());
         }
     }
 
@@ -200,8 +201,8 @@ self.add(time, event, Wheel::push)
     #[inline]
     fn dispatch(&mut self, key: u128) -> (E, Stamp) {
         let (time, bits) = (key::time(key), key::payload(key));
-        debug_assert!(time >= self.now, "time runs backwards");
-        self.now = time;
+        debug_assert!(time >= self.list.now, "time runs backwards");
+        self.list.now = time;
         self.events += 1;
         // Each step is a bijection of the old value, so that two runs that differ once stay different
         // when the same events follow.

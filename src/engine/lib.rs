@@ -27,6 +27,6 @@ mod ziggurat;
 pub use event::{Payload, Stamp};
 pub use event_loop::Engine;
 pub use random::{Bits, Keyed, Stream, stream_key};
-pub use sampler::{quickly_rounded, Mixture, Sampler};
+pub use sampler::{Mixture, Sampler, quickly_rounded};
 pub use timers::TimerClass;
 pub use ziggurat::exp1 as standard_exponential;

@@ -259,7 +259,6 @@ pub fn quickly_rounded(ns: f64) -> Option<Duration> {
     Some(Duration::from_nanos(nearest))
 }
 
-
 /// `x^y` for x >= 0, three times as fast as `libm::pow`, and precise enough for a random draw.
 fn power(x: f64, y: f64) -> f64 {
     exp(y * libm::log(x))

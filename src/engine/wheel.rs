@@ -38,8 +38,8 @@ pub(crate) struct Wheel {
     first: u128,
     /// A slot spans 2^`shift` nanoseconds.
     shift: u32,
-    /// The latest time that came out. The wheel begins with its group.
-    now: u64,
+    /// Never falls, and no key in a slot is earlier. The wheel begins with its group.
+    pub(crate) now: u64,
     /// A bit for each group with a key, and in `taken` for each of its slots.
     groups: u64,
     taken: [u64; GROUP],
@@ -81,27 +81,13 @@ impl FutureEventList for Wheel {
             self.first = key;
             return;
         }
-let later = key ^ self.first ^ lesser(key, self.first);
-self.first = lesser(key, self.first);
+        let later = key ^ self.first ^ lesser(key, self.first);
+        self.first = lesser(key, self.first);
         self.put_into_slot(later);
     }
 
-    #[inline(always)]
     fn pop(&mut self) -> Option<u128> {
-        if self.first < self.others_first {
-            let key = self.first;
-            self.first = self.take_from_slots();
-            self.now = self.now.max(key::time(key));
-            return Some(key);
-        }
-        let key = self.others_first;
-        if self.aside < self.ladder_first {
-            (self.aside, self.others_first) = (NOTHING, self.ladder_first);
-        } else if is_nothing(key) {
-            return None;
-        } else {
-            self.remove_from_ladder();
-        }
+        let key = self.take()?;
         self.now = self.now.max(key::time(key));
         Some(key)
     }
@@ -116,6 +102,25 @@ self.first = lesser(key, self.first);
 }
 
 impl Wheel {
+    /// Removes the least key, and leaves it to the caller to move `now`.
+    #[inline(always)]
+    pub(crate) fn take(&mut self) -> Option<u128> {
+        if self.first < self.others_first {
+            let key = self.first;
+            self.first = self.take_from_slots();
+            return Some(key);
+        }
+        let key = self.others_first;
+        if self.aside < self.ladder_first {
+            (self.aside, self.others_first) = (NOTHING, self.ladder_first);
+        } else if is_nothing(key) {
+            return None;
+        } else {
+            self.remove_from_ladder();
+        }
+        Some(key)
+    }
+
     #[inline(always)]
     fn put_into_slot(&mut self, key: u128) {
         let time = key::time(key);

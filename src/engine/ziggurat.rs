@@ -157,7 +157,9 @@ const fn layers(r: f64, v: f64, normal: bool) -> Layers {
     while i < 256 {
         let width = x[i] / (1_u64 << 53) as f64;
         let mut places = ((x[i + 1] / width) as u64).saturating_sub(4);
-        while places as f64 * width < x[i + 1] { places += 1; }
+        while places as f64 * width < x[i + 1] {
+            places += 1;
+        }
         inner[i] = (places, width);
         i += 1;
     }

@@ -60,7 +60,8 @@ impl RetryLayer {
             // Records the target, so that a retry knows which instances the call has tried.
             root.target(env);
         }
-self.count_start(now); *frame = Self::first_run(root.sent());
+        self.count_start(now);
+        *frame = Self::first_run(root.sent());
         if self.take_token(id, now, &mut CallMut(frame), out) {
             Descend::Pass
         } else {
@@ -70,7 +71,9 @@ self.count_start(now); *frame = Self::first_run(root.sent());
 
     #[inline(always)]
     pub(crate) fn count_start(&mut self, now: Instant) {
-        if let Some(budget) = &mut self.budget { budget.call_started(now); }
+        if let Some(budget) = &mut self.budget {
+            budget.call_started(now);
+        }
     }
 
     /// The frame of a call that enters the layer after so many attempts.

@@ -29,14 +29,22 @@ pub struct Shortcut {
 impl Pipeline {
     /// `None` if the layers allow no shortcut.
     pub fn shortcut(&self) -> Option<Shortcut> {
-        let [mut timeout, mut retry, mut breaker, mut starts, mut successes] = [ABSENT; 5];
+        let [
+            mut timeout,
+            mut retry,
+            mut breaker,
+            mut starts,
+            mut successes,
+        ] = [ABSENT; 5];
         for (at, layer) in (0..=ABSENT).zip(&self.layers) {
             let position = match layer {
                 Layer::Fallback(_) => continue,
                 Layer::Timeout(layer) if layer.constant().is_some() => &mut timeout,
                 Layer::CircuitBreaker(layer) if layer.is_single() => &mut breaker,
                 Layer::Retry(layer) => {
-                    [starts, successes] = layer.budget_events()?.map(|is| if is { at } else { ABSENT });
+                    [starts, successes] = layer
+                        .budget_events()?
+                        .map(|is| if is { at } else { ABSENT });
                     &mut retry
                 }
                 _ => return None,
@@ -46,7 +54,13 @@ impl Pipeline {
             }
         }
         let fits = timeout != ABSENT && !self.is_hedged() && self.layers.len() < ABSENT.into();
-        fits.then_some(Shortcut { timeout, retry, breaker, starts, successes })
+        fits.then_some(Shortcut {
+            timeout,
+            retry,
+            breaker,
+            starts,
+            successes,
+        })
     }
 }
 

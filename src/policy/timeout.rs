@@ -45,7 +45,12 @@ impl TimeoutLayer {
 
     /// The frame of a call whose timer is set.
     #[inline]
-    pub(crate) fn armed() -> Frame { Frame { state: ARMED, ..Frame::default() } }
+    pub(crate) fn armed() -> Frame {
+        Frame {
+            state: ARMED,
+            ..Frame::default()
+        }
+    }
 
     /// What is inside ended, or is given up.
     #[inline]

@@ -24,6 +24,8 @@ pub struct Histogram {
     sum: u128,
     min: u64,
     max: u64,
+    /// The first, and the number, of the values from `min` to `max` whose bucket a float can tell.
+    usual: (u64, u64),
 }
 
 impl Default for Histogram {
@@ -42,16 +44,19 @@ impl Histogram {
             sum: 0,
             min: u64::MAX,
             max: 0,
+            usual: (0, 0),
         }
     }
 
     /// Counts one value.
     #[inline(always)]
     pub fn record(&mut self, value: u64) {
-        if value < self.min || value > self.max {
+        if value.wrapping_sub(self.usual.0) >= self.usual.1 {
             return self.record_times(value, 1);
         }
-        self.counts[Self::index(value) - self.base] += 1;
+        // As `index`, but quicker: a float has the position of the leading bit beside the bits that follow it.
+        let leading = (value as i64 as f64).to_bits() >> (f64::MANTISSA_DIGITS - 1 - BITS);
+        self.counts[leading as usize - ((1022 + BITS as usize) << BITS) - self.base] += 1;
         self.count += 1;
         self.sum += value as u128;
     }
@@ -67,8 +72,14 @@ impl Histogram {
         self.counts[index - self.base] += times;
         self.count += times;
         self.sum += u128::from(value) * u128::from(times);
-        self.min = self.min.min(value);
-        self.max = self.max.max(value);
+        self.include(value, value);
+    }
+
+    fn include(&mut self, min: u64, max: u64) {
+        (self.min, self.max) = (self.min.min(min), self.max.max(max));
+        let first = self.min.max(OCTAVE as u64);
+        let end = self.max.min(1 << f64::MANTISSA_DIGITS) + 1;
+        self.usual = (first, end.saturating_sub(first));
     }
 
     /// Adds the values of `other`.
@@ -86,8 +97,7 @@ impl Histogram {
         }
         self.count += other.count;
         self.sum += other.sum;
-        self.min = self.min.min(other.min);
-        self.max = self.max.max(other.max);
+        self.include(other.min, other.max);
     }
 
     /// Forgets all values, and keeps the memory.
@@ -101,6 +111,7 @@ impl Histogram {
         );
         self.counts[first..=last].fill(0);
         (self.count, self.sum, self.min, self.max) = (0, 0, u64::MAX, 0);
+        self.usual = (0, 0);
     }
 
     /// How many values.
@@ -236,12 +247,6 @@ impl Histogram {
     /// Which bucket: the value itself below 2^(BITS+1), then its BITS+1 leading bits.
     #[inline]
     const fn index(value: u64) -> usize {
-        // A float has the position of the leading bit beside the bits that follow it, and is quicker to make.
-        if value >= OCTAVE as u64 && value < 1 << f64::MANTISSA_DIGITS {
-            let leading = (value as i64 as f64).to_bits() >> (f64::MANTISSA_DIGITS - 1 - BITS);
-            return leading as usize - ((1022 + BITS as usize) << BITS);
-        }
-        std::hint::cold_path();
         let shift = 63 - BITS - (value | OCTAVE as u64).leading_zeros();
         ((shift as usize) << BITS) + (value >> shift) as usize
     }

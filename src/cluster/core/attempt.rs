@@ -167,18 +167,31 @@ impl Core {
 
     /// The paths of a request and of its answer, if they are known without a search, and not disturbed.
     #[inline(always)]
-    pub(super) fn paths_of(&self, root: &Task) -> Option<[PathId; 2]> {
-        let Site { there, back, .. } = self.sites[self.calls[root.call].site];
+    fn paths_of(&self, root: &Task) -> Option<[PathId; 2]> {
+        let call = &self.calls[root.call];
+        let from = match call.parent {
+            TaskId::NONE => InstanceId::NONE,
+            parent => self.tasks[parent].instance,
+        };
+        self.paths_between(&self.sites[call.site], from, root.instance)
+    }
+
+    /// The same from an instance, or from none for a workload, whose paths never depend on zones.
+    #[inline(always)]
+    pub(super) fn paths_between(
+        &self,
+        site: &Site,
+        from: InstanceId,
+        to: InstanceId,
+    ) -> Option<[PathId; 2]> {
+        let Site { there, back, .. } = *site;
         if there == NONE || back == NONE || self.network.is_disturbed() {
             return None;
         }
         if there != BY_ZONES && back != BY_ZONES {
             return Some([there, back]);
         }
-        let by_zones = path_by_zones(
-            self.caller_location(root.call),
-            self.instances[root.instance].location,
-        );
+        let by_zones = path_by_zones(self.instances[from].location, self.instances[to].location);
         let known = |path| if path == BY_ZONES { by_zones } else { path };
         Some([known(there), known(back)])
     }

@@ -125,7 +125,8 @@ impl Core {
     #[inline(always)]
     pub(super) fn rewind(&mut self, id: TaskId) -> bool {
         let parent = self.tasks[id].parent;
-if parent != TaskId::NONE && let above = &self.tasks[parent]
+        if parent != TaskId::NONE
+            && let above = &self.tasks[parent]
             && let Op::Repeat { times, body } = self.program.ops[above.pc as usize]
             && let fork = &mut self.forks[above.fork()]
             && fork.rounds > 1

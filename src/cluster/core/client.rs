@@ -7,12 +7,13 @@
 use crate::core::attempt::GiveUpReason;
 use crate::core::decision::PolicyEvent;
 use crate::core::event::Event;
-use crate::core::id::{CallId, PeersId, SiteId, TaskId};
+use crate::core::id::{CallId, ChannelId, SiteId, TaskId};
 use crate::core::program::Op;
 use crate::core::slab::NONE;
 use crate::core::state::{Call, CallMode, Channel, Doing, NO_ORDER, ONLY, Origin};
 use crate::core::{Core, Todo};
 use crate::span::SpanFact;
+use clock::Instant;
 use engine::Stamp;
 use policy::{Frame, Outcome};
 
@@ -35,6 +36,17 @@ pub(crate) struct EndedRequest {
     pub(crate) key: u64,
 }
 
+impl Call {
+    /// Fills a slot field by field: copying a value that was just built would stall the processor.
+    #[inline(always)]
+    pub(super) fn begin(&mut self, now: Instant, new: NewCall, id: ChannelId, channel: &Channel) {
+        (self.key, self.started, self.parent) = (new.key, now, new.parent);
+        (self.site, self.channel, self.mode) = (new.site, id, channel.mode);
+        self.peers = if channel.only { ONLY } else { channel.peers };
+        (self.attempts, self.draws, self.origin) = (TaskId::NONE, 0, new.origin);
+    }
+}
+
 impl Core {
     /// Begins a call.
     pub(crate) fn start_call(&mut self, new: NewCall) {
@@ -50,7 +62,11 @@ impl Core {
                 self.frames.resize(end, Frame::default());
             }
         }
-        let (mode, _) = self.open_call(call, new);
+        let mode = self.fill_call(call, new);
+        if let CallMode::TimeoutOnly(class) = mode {
+            let slot = call.index() * self.stride;
+            self.timers[slot] = self.engine.arm(class, Event::Timer(slot as u32));
+        }
         if self.observer.details {
             let by = (parent != TaskId::NONE).then_some(parent);
             let edge = self.sites[site].edge;
@@ -68,41 +84,15 @@ impl Core {
         }
     }
 
-    /// Fills the slot of a new call, and sets its timer if a timeout is all of its policy.
+    /// Fills the slot of a new call, for which its parent now waits.
     #[inline(always)]
-    pub(super) fn open_call(&mut self, call: CallId, new: NewCall) -> (CallMode, PeersId) {
-        let (mode, peers) = self.fill_call(call, new);
-        if let CallMode::TimeoutOnly(class) = mode {
-            let slot = u32::from(call) * self.stride as u32;
-            self.timers[slot as usize] = self.engine.arm(class, Event::Timer(slot));
-        }
-        (mode, peers)
-    }
-
-    /// The same without the timer.
-    #[inline(always)]
-    pub(super) fn fill_call(&mut self, call: CallId, new: NewCall) -> (CallMode, PeersId) {
+    pub(super) fn fill_call(&mut self, call: CallId, new: NewCall) -> CallMode {
         let channel = self.sites[new.site].channels + new.local;
-        let Channel {
-            mode, peers, only, ..
-        } = self.channels[channel];
-        let peers = if only { ONLY } else { peers };
-        // Written field by field: copying a value that was just built would stall the processor.
-        let record = &mut self.calls[call];
-        record.key = new.key;
-        record.started = self.now;
-        record.parent = new.parent;
-        record.site = new.site;
-        record.channel = channel;
-        record.peers = peers;
-        record.mode = mode;
-        record.attempts = TaskId::NONE;
-        record.draws = 0;
-        record.origin = new.origin;
+        self.calls[call].begin(self.now, new, channel, &self.channels[channel]);
         if new.parent != TaskId::NONE {
             self.tasks[new.parent].doing = Doing::Calling(call);
         }
-        (mode, peers)
+        self.calls[call].mode
     }
 
     /// A timer of a call's policy has come due.

@@ -29,6 +29,8 @@ pub(crate) struct Compact {
     routes: Vec<Route>,
     /// By operation: the demand of those that compute.
     demands: Vec<Sampler>,
+    /// Whether every request is one compute step at a given instance, without a timeout.
+    single_steps: bool,
 }
 
 /// See [`Task`] and [`Call`] for the fields of the same names.
@@ -93,6 +95,13 @@ impl Compact {
             }
             _ => None,
         });
+        let routes = core.sites.iter().map(|site| Route::of(site, core));
+        let routes: Vec<Route> = routes.collect::<Option<_>>()?;
+        let is_single = |route: &Route| {
+            matches!(core.program.ops[route.entry as usize + 1], Op::End)
+                && route.peers == ONLY
+                && route.timeout.is_none()
+        };
         Some(Self {
             requests: Vec::new(),
             free: TaskId::NONE,
@@ -101,11 +110,8 @@ impl Compact {
                 .iter()
                 .map(Workers::of)
                 .collect::<Option<_>>()?,
-            routes: core
-                .sites
-                .iter()
-                .map(|site| Route::of(site, core))
-                .collect::<Option<_>>()?,
+            single_steps: routes.iter().all(is_single),
+            routes,
             demands: demands.collect::<Option<_>>()?,
         })
     }
@@ -155,7 +161,7 @@ impl Compact {
         );
         (task.call, task.root, task.sent) = (call_of(id), id, request.started);
         (task.stamp, task.admitted) = (request.stamp, request.admitted);
-task.due = Instant::from_nanos(request.demand_or_due);
+        task.due = Instant::from_nanos(request.demand_or_due);
         task.doing = Doing::Computing(ShareId::NONE);
     }
 
@@ -207,7 +213,7 @@ impl Workers {
         fits.then_some(Self {
             idle: instance.workers,
             first: TaskId::NONE,
-            last: TaskId::NONE,
+            last: TaskId::from(0),
             service: instance.service,
             local: instance.local,
             blocking: instance.blocking,

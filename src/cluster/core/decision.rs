@@ -289,7 +289,8 @@ impl Core {
         }
         let picked = send.and_then(|attempt| channel.pipeline.target(frames, attempt));
         if channel.breakers {
-report_breakers(&mut self.observer, channel);        }
+            report_breakers(&mut self.observer, channel);
+        }
         if channel.bulkheads {
             report_bulkheads(&mut self.observer, channel);
         }

@@ -10,12 +10,13 @@ mod calls;
 mod workers;
 
 use super::event::Event;
+use super::handler::step_bits;
 use super::id::TaskId;
 use super::program::Op;
 use super::state::Doing;
 use super::{Core, Todo};
 use clock::Instant;
-use engine::{Engine, Stamp};
+use engine::{Bits, Engine, Stamp};
 use policy::Outcome;
 
 /// Why the fast path has returned.
@@ -181,6 +182,14 @@ impl Core {
             Op::End => self.fast_end::<NETWORK>(id),
             Op::Call { site, optional } if !optional || self.instances[task.instance].open => {
                 self.fast_call::<NETWORK>(self.call_of(id, site))
+            }
+            Op::Choose { table } => {
+                self.tasks[id].pc = self.program.alternative(table, step_bits(task).unit());
+                Next::Walk(id)
+            }
+            Op::Jump { to } => {
+                self.tasks[id].pc = to;
+                Next::Walk(id)
             }
             _ => self.general(|core| core.walk(id)),
         }

@@ -227,8 +227,10 @@ impl Core {
             [Some(class)] => CallMode::TimeoutOnly(class),
             _ => CallMode::Pipeline,
         };
-let with_class = |way: policy::Shortcut| Some((way, timers[usize::from(way.timer())]?));
-        Channel { shortcut: pipeline.shortcut().and_then(with_class), timers,
+        let with_class = |way: policy::Shortcut| Some((way, timers[usize::from(way.timer())]?));
+        Channel {
+            shortcut: pipeline.shortcut().and_then(with_class),
+            timers,
             breakers: pipeline.breaker_state().is_some(),
             bulkheads: pipeline.bulkhead_counts().is_some(),
             hedged: pipeline.is_hedged(),

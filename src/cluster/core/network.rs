@@ -16,7 +16,8 @@ use std::hint::select_unpredictable;
 #[derive(Debug)]
 struct Path {
     latency: Sampler,
-    loss: f64,
+    /// The probability, in units of 2^-53.
+    loss: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -78,7 +79,7 @@ impl Network {
     pub(crate) fn new(model: &Model) -> Self {
         let path = |link: &model::Link| Path {
             latency: sampler::lower(&link.latency),
-            loss: link.loss,
+            loss: (link.loss * (1_u64 << 53) as f64).ceil() as u64,
         };
         let links = model.network.links.iter();
         let mut links: Vec<_> = links.rev().collect(); // among equally close rules, the later one
@@ -99,14 +100,13 @@ impl Network {
             ideal: false,
             loses: false,
         };
-        network.loses = network.paths.iter().any(|path| path.loss > 0.0);
+        network.loses = network.paths.iter().any(|path| path.loss > 0);
         network.ideal = network.is_ideal();
         network
     }
 
     fn is_ideal(&self) -> bool {
-        let instant =
-            |path: &Path| path.loss == 0.0 && matches!(path.latency, Sampler::Constant(0));
+        let instant = |path: &Path| path.loss == 0 && matches!(path.latency, Sampler::Constant(0));
         self.rules.is_empty() && self.disturbances.is_empty() && self.paths.iter().all(instant)
     }
 
@@ -118,7 +118,7 @@ impl Network {
 
     /// Whether no fault disturbs the network, and most messages arrive.
     pub(crate) fn is_calm(&self) -> bool {
-        let most = |path: &Path| path.loss <= 0.5;
+        let most = |path: &Path| path.loss <= 1 << 52;
         self.disturbances.is_empty() && self.paths.iter().all(most)
     }
 
@@ -156,11 +156,11 @@ impl Network {
         let mut bits = Keyed::new(key);
         let path = &self.paths[path as usize];
         if self.loses {
-            if bits.unit() < path.loss {
+            if bits.next_u64() >> 11 < path.loss {
                 return None;
             }
             // A path without loss uses up no draw.
-            bits = select_unpredictable(path.loss > 0.0, bits, Keyed::new(key));
+            bits = select_unpredictable(path.loss > 0, bits, Keyed::new(key));
         }
         Some((&path.latency, bits))
     }

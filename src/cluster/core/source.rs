@@ -141,8 +141,6 @@ pub(crate) struct RateProcess {
     steady: Option<f64>,
 }
 
-
-
 impl RateProcess {
     pub(crate) fn new(profile: RateProfile, even: bool) -> Self {
         let steady = match profile.0[..] {
@@ -154,22 +152,23 @@ impl RateProcess {
             even,
             left: 0.0,
             since: Instant::ZERO,
-ahead: Vec::new(), segment: 0,
+            ahead: Vec::new(),
+            segment: 0,
             steady,
         }
     }
 
     #[inline(always)]
     fn next(&mut self, now: Instant, surge: f64, stream: &mut Stream) -> Option<Instant> {
-self.left = self.ahead.pop().unwrap_or_else(|| self.draw_ahead(stream));
+        self.left = self.ahead.pop().unwrap_or_else(|| self.draw_ahead(stream));
         self.since = now;
         // A rate that never changes is the common case, and has a shortcut.
         if let Some(gap) = self.steady
             && surge == 1.0
         {
-let gap = self.left * gap;
-let long = || Duration::from_nanos((gap + 0.5) as u64);
-return Some(now + engine::quickly_rounded(gap).unwrap_or_else(long));
+            let gap = self.left * gap;
+            let long = || Duration::from_nanos((gap + 0.5) as u64);
+            return Some(now + engine::quickly_rounded(gap).unwrap_or_else(long));
         }
         self.next_in_profile(surge)
     }
@@ -180,7 +179,9 @@ return Some(now + engine::quickly_rounded(gap).unwrap_or_else(long));
         const BATCH: usize = 64;
         self.ahead.resize(BATCH, 1.0);
         if !self.even {
-            for work in self.ahead.iter_mut().rev() { *work = engine::standard_exponential(stream); }
+            for work in self.ahead.iter_mut().rev() {
+                *work = engine::standard_exponential(stream);
+            }
         }
         self.ahead.swap_remove(BATCH - 1)
     }

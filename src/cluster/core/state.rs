@@ -466,7 +466,7 @@ pub(crate) struct ServiceState {
 }
 
 /// A place in the model that calls: a workload, or a call step of a handler.
-#[derive(Debug)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) struct Site {
     pub(crate) edge: u32,
     /// Instance 0 of the service that it calls; the others follow.

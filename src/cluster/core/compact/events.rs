@@ -14,9 +14,12 @@ use crate::counters::{CallCounters, Latencies, ServiceCounters};
 use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp};
 use policy::Outcome;
+use std::hint::select_unpredictable;
 
 /// What the loop works on. As a local variable with slices, it tells the compiler that no list moves or grows.
-struct Loop<'a> {
+///
+/// It is compiled twice: with `CALLS`, and for [single steps](Compact::single_steps).
+struct Loop<'a, const CALLS: bool> {
     engine: &'a mut Engine<Event>,
     now: Instant,
     requests: &'a mut [Request],
@@ -48,7 +51,11 @@ impl Compact {
                 }
                 self.add_slot(core);
             }
-            match self.run_while_there_is_room(core, until) {
+            let exit = match self.single_steps {
+                true => self.run_while_there_is_room::<false>(core, until),
+                false => self.run_while_there_is_room::<true>(core, until),
+            };
+            match exit {
                 Exit::Handled if core.engine.events() < core.limits.events => {}
                 exit => return exit,
             }
@@ -75,10 +82,14 @@ impl Compact {
     }
 
     #[inline(never)]
-    fn run_while_there_is_room(&mut self, core: &mut Core, until: Instant) -> Exit {
+    fn run_while_there_is_room<const CALLS: bool>(
+        &mut self,
+        core: &mut Core,
+        until: Instant,
+    ) -> Exit {
         let (limits, mut steps_left) = (core.limits, core.steps_left);
         let counters = &mut core.observer.counters;
-        let mut run = Loop {
+        let mut run = Loop::<CALLS> {
             engine: &mut core.engine,
             now: core.now,
             requests: &mut self.requests,
@@ -130,11 +141,11 @@ impl Request {
     #[inline(always)]
     fn draw(&mut self, demands: &[Sampler]) {
         let bits = Keyed::new(step_key(self.key, self.pc));
-self.demand_or_due = demands[self.pc as usize].draw(bits).as_nanos();
+        self.demand_or_due = demands[self.pc as usize].draw(bits).as_nanos();
     }
 }
 
-impl Loop<'_> {
+impl<const CALLS: bool> Loop<'_, CALLS> {
     #[inline(always)]
     fn arrive(&mut self, w: u32) {
         let workload = &mut self.workloads[w as usize];
@@ -151,12 +162,12 @@ impl Loop<'_> {
         let calls = &mut self.calls[route.edge as usize];
         calls.begins(self.now);
         calls.attempts[usize::from(self.now >= self.from)] += 1;
-        if let Some(class) = route.timeout {
+        if CALLS && let Some(class) = route.timeout {
             let slot = id.index() * self.stride;
             self.timers[slot] = self.engine.arm(class, Event::Timer(slot as u32));
         }
         let mut on = route.first_instance;
-        if route.peers != ONLY {
+        if CALLS && route.peers != ONLY {
             on = on + self.peers[(route.peers + local).index()].pick(self.now, key, Origin::new(0));
         }
         let request = &mut self.requests[id.index()];
@@ -187,10 +198,10 @@ impl Loop<'_> {
         } else {
             service.queue.rise(self.now.as_nanos());
             (request.next, request.admitted) = (TaskId::NONE, !is_new);
-            match workers.first {
-                TaskId::NONE => workers.first = id,
-                _ => self.requests[workers.last.index()].next = id,
-            }
+            // Without a jump, which could not be predicted.
+            let is_empty = workers.first == TaskId::NONE;
+            let behind_last = &mut self.requests[workers.last.index()].next;
+            *select_unpredictable(is_empty, &mut workers.first, behind_last) = id;
             workers.last = id;
         }
     }
@@ -211,7 +222,7 @@ impl Loop<'_> {
         );
         self.compute(id);
         self.services[service].queue.fall(self.now.as_nanos());
-        if !admitted {
+        if !CALLS || !admitted {
             self.services[service].served(self.now, arrived, self.from);
         }
     }
@@ -220,13 +231,17 @@ impl Loop<'_> {
     fn compute(&mut self, id: TaskId) {
         let request = &mut self.requests[id.index()];
         let time = Duration::from_nanos(request.demand_or_due);
-(request.demand_or_due, request.admitted) = ((self.now + time).as_nanos(), true);
+        (request.demand_or_due, request.admitted) = ((self.now + time).as_nanos(), true);
         request.stamp = self.engine.schedule_in(time, Event::Finish(id));
     }
 
     /// A compute step is over: runs the handler, and those that wait for its answer, until one has to wait.
     #[inline(always)]
     fn finish(&mut self, mut id: TaskId) {
+        if !CALLS {
+            self.end(id);
+            return;
+        }
         let Request {
             instance, mut pc, ..
         } = self.requests[id.index()];
@@ -257,7 +272,10 @@ impl Loop<'_> {
                     pc = self.program.alternative(table, Keyed::new(key).unit())
                 }
                 Op::Jump { to } => pc = to,
-                _ if workers.blocking => { request.draw(self.demands); return self.compute(id); }
+                _ if workers.blocking => {
+                    request.draw(self.demands);
+                    return self.compute(id);
+                }
                 _ => return self.acquire(id, on, false),
             }
         }
@@ -269,7 +287,7 @@ impl Loop<'_> {
         let on = self.requests[id.index()].instance;
         let workers = &self.workers[on.index()];
         self.services[workers.service as usize].completed += 1;
-        if workers.blocking {
+        if !CALLS || workers.blocking {
             self.release(on);
         }
         let request = &mut self.requests[id.index()];
@@ -284,11 +302,11 @@ impl Loop<'_> {
             &self.routes[site.index()],
             usize::from(started >= self.from),
         );
-        if route.timeout.is_some() {
+        if CALLS && route.timeout.is_some() {
             self.timers[id.index() * self.stride] = Stamp::NONE;
         }
         self.calls[route.edge as usize].ends(self.now, phase, Outcome::Success);
-        if parent == TaskId::NONE {
+        if !CALLS || parent == TaskId::NONE {
             self.latencies[site.index()].record(self.now, phase, started);
         }
         parent

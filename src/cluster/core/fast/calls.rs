@@ -7,7 +7,8 @@ use crate::core::client::NewCall;
 use crate::core::decision::{Decision, PolicyEvent, report_breakers};
 use crate::core::event::Event;
 use crate::core::handler::step_bits;
-use crate::core::id::{CallId, TaskId};
+use crate::core::id::{CallId, InstanceId, TaskId};
+use crate::core::network::PathId;
 use crate::core::program::Op;
 use crate::core::slab::NONE;
 use crate::core::state::{CallMode, Doing, NO_ORDER, ONLY};
@@ -19,17 +20,29 @@ impl Core {
     #[inline(always)]
     pub(super) fn fast_call<const NETWORK: bool>(&mut self, new: NewCall) -> Next {
         let now = self.now;
-        let site = &self.sites[new.site];
-        let (edge, first, entry) = (site.edge as usize, site.first_instance, site.entry);
+        let site = self.sites[new.site];
+        let (edge, first) = (site.edge as usize, site.first_instance);
         let has_room = !self.calls.free_slots().is_empty() && !self.tasks.free_slots().is_empty();
         if !has_room || site.led || !NETWORK && !self.may_go_deeper() {
             return self.general(move |core| core.start_call(NewCall { ..new }));
         }
+        let (call, id) = (self.calls.take_free(), site.channels + new.local);
+        let (record, channel) = (&mut self.calls[call], &mut self.channels[id]);
+        let mut from = InstanceId::NONE;
+        if new.parent != TaskId::NONE {
+            let parent = &mut self.tasks[new.parent];
+            (parent.doing, from) = (Doing::Calling(call), parent.instance);
+        }
+        record.begin(now, new, id, channel);
+        let (peers, frames, mut picked) = (record.peers, call.index() * self.stride, NONE);
         self.observer.counters.call_started(now, edge);
-        let call = self.calls.take_free();
-        let (mode, peers) = self.open_call(call, new);
-        let mut picked = NONE;
-        if mode == CallMode::Pipeline && !self.start_by_shortcut(call) {
+        if let Some((shortcut, class)) = &channel.shortcut
+            && (channel.mode != CallMode::Pipeline
+                || shortcut.start(&mut channel.pipeline, now, &mut self.frames[frames..]))
+        {
+            let slot = frames + usize::from(shortcut.timer());
+            self.timers[slot] = self.engine.arm(*class, Event::Timer(slot as u32));
+        } else if channel.mode == CallMode::Pipeline {
             std::hint::cold_path();
             let decision = self.ask_policy(call, PolicyEvent::Start);
             if decision.send != Some(0) || !self.is_all(decision) {
@@ -56,32 +69,22 @@ impl Core {
         if self.down != 0 && !self.instances[on].is_up() {
             self.observer.counters.sent_to_dead(now, edge);
         }
+        let paths = if NETWORK {
+            self.paths_between(&site, from, on)
+        } else {
+            None
+        };
         let root = self.tasks.take_free();
         self.calls[call].attempts = root;
         let task = &mut self.tasks[root];
-        task.begin(new.key, on, entry);
+        task.begin(new.key, on, site.entry);
         (task.call, task.root, task.attempt) = (call, root, 0);
         (task.doing, task.sent, task.origin) = (Doing::Travelling, now, new.origin);
         if NETWORK {
-            return self.fast_send(root);
+            return self.fast_send(root, paths);
         }
         self.depth += 1;
         self.fast_deliver::<NETWORK>(root)
-    }
-
-    /// Starts the policy of a call and sets its timer, if the policy has a shortcut that is open.
-    #[inline(always)]
-    fn start_by_shortcut(&mut self, call: CallId) -> bool {
-        let channel = &mut self.channels[self.calls[call].channel];
-        let first = call.index() * self.stride;
-        if let Some((shortcut, class)) = &channel.shortcut
-            && shortcut.start(&mut channel.pipeline, self.now, &mut self.frames[first..])
-        {
-            let slot = first + usize::from(shortcut.timer());
-            self.timers[slot] = self.engine.arm(*class, Event::Timer(slot as u32));
-            return true;
-        }
-        false
     }
 
     /// Whether a policy wants nothing but to send one attempt, or to end its call.
@@ -95,8 +98,8 @@ impl Core {
     /// A draw is a long chain of operations, each of which waits for the one before. So the three that most requests need
     /// are made here, where the processor works on them at the same time.
     #[inline(always)]
-    fn fast_send(&mut self, root: TaskId) -> Next {
-        if let Some([there, back]) = self.paths_of(&self.tasks[root])
+    fn fast_send(&mut self, root: TaskId, paths: Option<[PathId; 2]>) -> Next {
+        if let Some([there, back]) = paths
             && let task = &mut self.tasks[root]
             && let Some(time) = self.network.carry_on(there, task.key ^ purpose::REQUEST)
         {
@@ -169,8 +172,6 @@ impl Core {
             if decision.finish != Some(Outcome::Success) || !self.is_all(decision) {
                 return self.general(|core| core.carry_out(call, event, decision));
             }
-        } else if mode != CallMode::NoPolicy {
-            self.timers[call.index() * self.stride] = Stamp::NONE;
         }
 
         let record = &self.calls[call];

@@ -112,7 +112,8 @@ impl Core {
         let task = &self.tasks[id];
         let instance = &self.instances[task.instance];
         let service = instance.service as usize;
-        let is_usual = task.family == 0 && task.call != CallId::NONE
+        let is_usual = task.family == 0
+            && task.call != CallId::NONE
             && !task.degraded
             && instance.plain
             && (NETWORK || self.may_go_deeper());
