@@ -108,7 +108,8 @@ fn read_experiment(file: &Path) -> Result<Experiment, Ending> {
 
 fn run_all(args: &SweepArgs, plan: &SweepPlan, place: &Place) -> Result<Ending, Ending> {
     let swept = run_cells(args, plan, &CellStore::new(place.folder()), |_| true)?;
-    let ending = finish(&swept.outline, swept.finished, place)?;
+    let pool = work::pool(args.threads.threads)?;
+    let ending = pool.install(|| finish(&swept.outline, swept.finished, place))?;
     Ok(match swept.outline.stopped {
         Some(_) => Ending::Interrupted(None),
         None => ending,
@@ -173,12 +174,12 @@ pub(crate) fn finish(
     place: &Place,
 ) -> Result<Ending, Ending> {
     let record = SweepRecord::new(outline, results);
-    terminal::print(&report::sweep_page(outline, &record, &terminal::style()));
+    let print = || terminal::print(&report::sweep_page(outline, &record, &terminal::style()));
+    let ((), files) = rayon::join(print, || report::sweep_files(outline, &record));
     let (name, text) = study::folder::sweep_file(outline);
     let manifest = study::sweep::manifest(outline, &record) + "\n";
     let own = [(name, text), ("manifest.json", manifest)];
     let own = own.map(|(name, text)| (name, text.into()));
-    let files = report::sweep_files(outline, &record);
     keep(place, Format::Text, files, own)?;
     let is_precise = record.imprecise() == 0;
     Ok(after_result(violations(&record.results), false, is_precise))

@@ -241,4 +241,17 @@ mod tests {
         let normal_base = NORMAL_R * NORMAL.f[1] + tail;
         assert!((normal_base / NORMAL_V - 1.0).abs() < 1e-12);
     }
+
+    #[test]
+    fn the_inner_part_of_a_layer_ends_at_the_edge_of_the_next() {
+        for layers in [&EXP, &NORMAL] {
+            for (layer, (places, _)) in (0..).zip(layers.inner) {
+                for place in [0, places.saturating_sub(1), places] {
+                    let draw = place << 11 | layer;
+                    let (layer, x) = layers.place(draw);
+                    assert_eq!(layers.inside(draw), (x < layers.x[layer + 1]).then_some(x));
+                }
+            }
+        }
+    }
 }

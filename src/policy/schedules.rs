@@ -1,7 +1,7 @@
 //! Random pipelines under random drivers: whatever happens in whatever order, each call ends once,
 //! every timer is accounted for, and nothing stays held.
 
-mod strategies;
+pub(crate) mod strategies;
 
 use crate::config::*;
 use crate::custom::erratic;

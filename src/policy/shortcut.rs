@@ -122,3 +122,79 @@ fn layer(pipeline: &mut Pipeline, position: u8) -> Option<&mut Layer> {
 fn frame(position: u8) -> usize {
     position.wrapping_add(1).into()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::{LayerConfig, PolicyConfig, Span};
+    use crate::driver::{Action, Env, Sink};
+    use clock::Duration;
+    use proptest::prelude::*;
+
+    impl Sink for Vec<Action> {
+        fn push(&mut self, action: Action) {
+            Vec::push(self, action);
+        }
+    }
+
+    struct Fixed;
+
+    impl Env for Fixed {
+        fn random(&mut self) -> u64 {
+            1 << 63
+        }
+        fn sample(&mut self, _: u32) -> Duration {
+            Duration::ZERO
+        }
+        fn target(&mut self) -> u32 {
+            0
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn it_does_what_the_layers_would(
+            random in crate::schedules::strategies::layers(),
+            calls in prop::collection::vec((0..20_u64, any::<bool>()), 1..30),
+        ) {
+            // Of the random layers, all that leave a shortcut.
+            let timeout = Duration::from_nanos(50);
+            let mut layers = vec![LayerConfig::Timeout(Span::Constant(timeout))];
+            let of = |layers: &[LayerConfig]| Pipeline::new(&PolicyConfig { layers: layers.to_vec() }, 3);
+            for (number, layer) in random.into_iter().enumerate() {
+                layers.insert(number % 2, layer);
+                if of(&layers).shortcut().is_none() {
+                    layers.remove(number % 2);
+                }
+            }
+            let (mut long, mut now) = (of(&layers), Instant::ZERO);
+            let shortcut = long.shortcut().unwrap();
+            for (gap, succeeds) in calls {
+                now += Duration::from_nanos(gap);
+                let (mut short, mut out) = (long.clone(), Vec::new());
+                let mut frames = vec![Frame::default(); long.frames()];
+                let mut short_frames = frames.clone();
+                long.start(now, 0, &mut frames, &mut Fixed, &mut out);
+                if shortcut.start(&mut short, now, &mut short_frames) {
+                    prop_assert_eq!(&out, &[Action::SetTimer(shortcut.timer(), now + timeout), Action::Send(0)]);
+                } else {
+                    short.start(now, 0, &mut short_frames, &mut Fixed, &mut Vec::new());
+                }
+                prop_assert_eq!((format!("{short:?}"), &short_frames), (format!("{long:?}"), &frames));
+
+                let is_sent = std::mem::take(&mut out).contains(&Action::Send(0));
+                let outcome = if succeeds { Outcome::Success } else { Outcome::Error };
+                long.on_attempt_end(now, 0, &mut frames, 0, outcome, &mut Fixed, &mut out);
+                if is_sent && succeeds {
+                    let before = short.breaker_state();
+                    let changed = shortcut.counts_successes() && shortcut.succeed(&mut short, now, &mut short_frames);
+                    prop_assert_eq!(out, [Action::CancelTimer(shortcut.timer()), Action::Finish(outcome)]);
+                    prop_assert_eq!(changed, long.breaker_state() != before);
+                    prop_assert_eq!(format!("{short:?}"), format!("{long:?}"));
+                } else {
+                    long.abandon(now, 0, &mut frames, &mut out);
+                }
+            }
+        }
+    }
+}

@@ -26,6 +26,7 @@ mod traffic;
 
 use crate::{Error, File};
 pub(crate) use picture::Picture;
+use rayon::prelude::*;
 use study::capacity::Capacity;
 use study::compare::Comparison;
 use study::record::RunRecord;
@@ -125,7 +126,7 @@ pub fn stability(record: &Stability) -> Result<Chart, Error> {
 /// When one cannot be drawn, which is a defect of this crate.
 pub fn sweep(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error> {
     let pictures = of_sweep(outline, record, SLIDES);
-    pictures.iter().map(slide::draw).collect()
+    pictures.par_iter().map(slide::draw).collect()
 }
 
 /// The metrics of a sweep that have slides; pages have room for more.

@@ -49,6 +49,9 @@ impl CsvWriter {
 
 /// The cell as it is written.
 fn guarded(cell: &str) -> Cow<'_, str> {
+    if let [b'0'..=b'9' | b'a'..=b'z', ..] = cell.as_bytes() {
+        return cell.into();
+    }
     let is_number = || cell.parse::<f64>().is_ok_and(f64::is_finite);
     match cell.trim_start_matches('\'').starts_with(FORMULA) && !is_number() {
         true => format!("'{cell}").into(),

@@ -131,7 +131,9 @@ impl Pages {
         let mut values = Vec::new();
         match cells {
             Cells::Integer(all) | Cells::Typed(_, Values::Integer(all)) => {
-                values.extend(all[part].iter().flat_map(|n| n.to_le_bytes()));
+                for n in &all[part] {
+                    values.extend_from_slice(&n.to_le_bytes());
+                }
             }
             Cells::Typed(_, Values::Boolean(all)) => {
                 packed(all[part].iter().map(|is| u32::from(*is)), 1, &mut values);
@@ -143,7 +145,9 @@ impl Pages {
                 hybrid(&there, 1, &mut values);
                 let length = values.len() as u32;
                 values.splice(..0, length.to_le_bytes());
-                values.extend(all.iter().flatten().flat_map(|n| n.to_le_bytes()));
+                for n in all.iter().flatten() {
+                    values.extend_from_slice(&n.to_le_bytes());
+                }
             }
             Cells::Text(all) => {
                 let (texts, numbers) = distinct(&all[part]);

@@ -7,8 +7,8 @@
 /// An octave has 2^`BITS` buckets.
 const BITS: u32 = 9;
 const OCTAVE: usize = 1 << BITS;
-/// Buckets that are looked at together, as most of them are empty.
-const GROUP: usize = 16;
+/// Buckets that are looked at together: as many as a word has bits.
+const GROUP: usize = 64;
 
 /// Counts of `u64` values in 512 buckets per octave.
 ///
@@ -229,10 +229,20 @@ impl Histogram {
     fn filled(&self) -> impl Iterator<Item = (usize, u64)> + '_ {
         let (groups, _) = self.counts.as_chunks::<GROUP>();
         let groups = (self.base..).step_by(GROUP).zip(groups);
-        groups
-            .filter(|(_, group)| group.iter().fold(0, |all, count| all | count) != 0)
-            .flat_map(|(first, group)| (first..).zip(group.iter().copied()))
-            .filter(|(_, count)| *count > 0)
+        // By bits, because the processor cannot predict which buckets are empty.
+        groups.flat_map(|(first, group)| {
+            let mut filled = 0_u64;
+            if group.iter().fold(0, |all, count| all | count) != 0 {
+                filled = group
+                    .iter()
+                    .rfold(0, |bits, n| 2 * bits + u64::from(*n != 0));
+            }
+            (0..filled.count_ones()).map(move |_| {
+                let at = filled.trailing_zeros() as usize;
+                filled &= filled - 1;
+                (first + at, group[at])
+            })
+        })
     }
 
     /// ⌈q·n⌉ in 1..=n.
@@ -435,5 +445,16 @@ mod tests {
                 prop_assert_eq!(share, above as f64 / values.len() as f64);
             }
         }
+    }
+
+    #[test]
+    fn a_value_has_the_same_bucket_inside_the_known_range_and_outside() {
+        let [mut quick, mut plain] = [Histogram::new(), Histogram::new()];
+        let edges = (0..64).flat_map(|bit| [(1 << bit) - 1, 1 << bit, (1 << bit) + 1, 3 << bit]);
+        for value in [0, u64::MAX].into_iter().chain(edges) {
+            quick.record(value);
+            plain.record_times(value, 1);
+        }
+        assert!(quick == plain);
     }
 }

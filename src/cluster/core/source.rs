@@ -5,7 +5,7 @@
 
 use crate::core::sampler;
 use clock::{Duration, Instant, SECOND};
-use engine::{Sampler, Stream};
+use engine::{Sampler, Stream, quickly_rounded, standard_exponential};
 use model::{MmppState, RateProfile};
 use std::collections::VecDeque;
 
@@ -133,8 +133,9 @@ pub(crate) struct RateProcess {
     /// Work until the next request, as of `since`.
     left: f64,
     since: Instant,
-    /// The work of the requests after that, the last one first: draws are quicker in batches.
-    ahead: Vec<f64>,
+    /// The work of the requests after that and their gaps at the steady rate, the last one first.
+    /// Draws are quicker in batches.
+    ahead: Vec<(f64, Duration)>,
     /// The last segment that began at or before `since`.
     segment: usize,
     /// Nanoseconds per request, where the rate never changes.
@@ -160,28 +161,29 @@ impl RateProcess {
 
     #[inline(always)]
     fn next(&mut self, now: Instant, surge: f64, stream: &mut Stream) -> Option<Instant> {
-        self.left = self.ahead.pop().unwrap_or_else(|| self.draw_ahead(stream));
-        self.since = now;
+        let (work, gap) = self.ahead.pop().unwrap_or_else(|| self.draw_ahead(stream));
+        (self.left, self.since) = (work, now);
         // A rate that never changes is the common case, and has a shortcut.
-        if let Some(gap) = self.steady
-            && surge == 1.0
-        {
-            let gap = self.left * gap;
-            let long = || Duration::from_nanos((gap + 0.5) as u64);
-            return Some(now + engine::quickly_rounded(gap).unwrap_or_else(long));
+        if self.steady.is_some() && surge.to_bits() == 1.0_f64.to_bits() {
+            return Some(now + gap);
         }
         self.next_in_profile(surge)
     }
 
     /// Draws the work of the next requests, and returns that of the first.
     #[cold]
-    fn draw_ahead(&mut self, stream: &mut Stream) -> f64 {
+    fn draw_ahead(&mut self, stream: &mut Stream) -> (f64, Duration) {
         const BATCH: usize = 64;
-        self.ahead.resize(BATCH, 1.0);
-        if !self.even {
-            for work in self.ahead.iter_mut().rev() {
-                *work = engine::standard_exponential(stream);
-            }
+        let (even, mean) = (self.even, self.steady.unwrap_or(0.0));
+        self.ahead.resize(BATCH, Default::default());
+        for (work, gap) in self.ahead.iter_mut().rev() {
+            *work = if even {
+                1.0
+            } else {
+                standard_exponential(stream)
+            };
+            let long = || Duration::from_nanos((*work * mean + 0.5) as u64);
+            *gap = quickly_rounded(*work * mean).unwrap_or_else(long);
         }
         self.ahead.swap_remove(BATCH - 1)
     }
@@ -339,7 +341,7 @@ impl Mmpp {
     fn next(&mut self, now: Instant, surge: f64, stream: &mut Stream) -> Option<Instant> {
         self.flow(now, surge);
         if !std::mem::take(&mut self.asks_again) {
-            self.left = engine::standard_exponential(stream);
+            self.left = standard_exponential(stream);
         }
         self.due(surge)
     }

@@ -14,7 +14,7 @@ use std::ops::Range;
 const NUMBERS: usize = 256;
 
 /// Any layers, a hedge among them or not.
-pub(super) fn layers() -> impl Strategy<Value = Vec<LayerConfig>> {
+pub(crate) fn layers() -> impl Strategy<Value = Vec<LayerConfig>> {
     let numbers = proptest::collection::vec(any::<u64>(), NUMBERS);
     numbers.prop_map(|numbers| Choices(numbers.into_iter()).layers())
 }

@@ -1,18 +1,20 @@
 //! A sweep as tidy tables: one with a row for each cell and metric, one with a row for each replication.
 
 use crate::columns::{Cells, DataTable, Values};
-use crate::{Error, File};
+use crate::{Error, File, chart};
 use study::sweep::{Kind, Method, Outline, SweepRecord};
 
 /// The tables of a sweep whose cells are complete, as CSV and Parquet; and
-/// its charts.
+/// its charts. They are made on the current rayon pool.
 ///
 /// # Errors
 /// When a table or a chart cannot be formed, which is a defect of this crate.
 pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
-    let mut files = cells(outline, record)?;
-    files.extend(replications(outline, record)?);
-    for chart in crate::chart::sweep(outline, record)? {
+    let tables = || rayon::join(|| cells(outline, record), || replications(outline, record));
+    let ((cells, replications), charts) = rayon::join(tables, || chart::sweep(outline, record));
+    let mut files = cells?;
+    files.extend(replications?);
+    for chart in charts? {
         files.extend(chart.files());
     }
     Ok(files)

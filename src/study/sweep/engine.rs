@@ -64,6 +64,8 @@ pub fn sweep(
     let results: Vec<Result<Option<CellResult>, StudyError>> = wanted
         .par_iter()
         .zip(found)
+        // Any cell can go to another thread, so that all finish together.
+        .with_max_len(1)
         .enumerate()
         .map(|(at, (cell, found))| {
             if found.is_some() {
