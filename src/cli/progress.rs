@@ -25,7 +25,7 @@ pub(crate) fn watched<T>(progress: &Progress, done: &'static str, work: impl FnO
             let mut display = Display::new(io::stderr().is_terminal());
             while waiting.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 let now = watch.seconds();
-                pace.hear(now, progress.simulated());
+                pace.observe(now, progress.simulated());
                 let left = pace.left(progress.total());
                 display.update(now, progress.fraction(), || state(progress, done, left));
             }

@@ -28,7 +28,7 @@ pub(crate) struct Monitor {
 impl Monitor {
     /// Whether the observer knows all facts.
     #[inline]
-    pub(crate) fn has_told_all(&self) -> bool {
+    pub(crate) fn is_flushed(&self) -> bool {
         self.untold.is_empty()
     }
 

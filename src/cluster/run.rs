@@ -203,7 +203,7 @@ impl World {
             {
                 match event {
                     // The short path would treat it as if it had just arrived.
-                    Event::Deliver(task) => self.core.deliver_with_care(task),
+                    Event::Deliver(task) => self.core.deliver_general(task),
                     _ => self.dispatch(event, stamp),
                 }
             }

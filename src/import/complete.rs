@@ -1,8 +1,8 @@
 //! Adds what a model needs and no file says: endpoints of services that were only configured, consumers, and
 //! workloads. Every guess is marked as one.
 
+use crate::cycles;
 use crate::distribution::{Distribution, digits};
-use crate::endless;
 use crate::names::{self, UsedNames};
 use crate::system::{Endpoint, Known, Origin, Queue, Rate, Service, Step, System, Workload};
 use crate::table::Table;
@@ -42,7 +42,7 @@ pub(crate) fn complete(system: &mut System) {
         system.note("policies", text);
     }
     configured_services(system);
-    endless::cut(system);
+    cycles::cut(system);
     consumers(system);
     workloads(system);
     limits(system);

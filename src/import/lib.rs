@@ -6,8 +6,8 @@
 
 mod complete;
 mod config;
+mod cycles;
 mod distribution;
-mod endless;
 mod fit;
 mod names;
 mod settings;

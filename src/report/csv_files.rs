@@ -91,7 +91,8 @@ fn by_figure(record: &RunRecord, keys: &[&str]) -> Result<Vec<u8>, Error> {
                         }
                     }
                     Some(Value::Estimate(estimate)) => {
-                        let estimate = interval::sure(record, &kind.metric(&name, row), estimate);
+                        let estimate =
+                            interval::with_interval(record, &kind.metric(&name, row), estimate);
                         write(metric, estimate, row.unit.name())?;
                     }
                     Some(Value::Number(mean)) => {

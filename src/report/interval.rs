@@ -4,7 +4,11 @@ use study::record::{Estimate, RunRecord};
 
 /// The figure with its interval: from the replications or, if there is only one, from within it if that
 /// interval is reliable.
-pub(crate) fn sure(record: &RunRecord, metric: &str, over_replications: &Estimate) -> Estimate {
+pub(crate) fn with_interval(
+    record: &RunRecord,
+    metric: &str,
+    over_replications: &Estimate,
+) -> Estimate {
     let within = record.within_run.as_ref();
     match within.and_then(|within| within.metrics.get(metric)) {
         // An interval without width only shows that no variation was seen, not that there is none.

@@ -10,7 +10,7 @@ use crate::compare::Comparison;
 use crate::contents::Contents;
 use crate::exchange::FolderLock;
 use crate::hash::sha256;
-use crate::ours::Kind;
+use crate::owned_files::Kind;
 use crate::record::{Causes, RunRecord, Series, Topology};
 use crate::stability::Stability;
 use crate::sweep::{CellStore, Outline, Program, Source, SweepRecord, shell_line};

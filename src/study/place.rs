@@ -8,7 +8,7 @@ use crate::StudyError;
 use crate::contents::Contents;
 use crate::exchange::{FolderLock, is_there};
 use crate::listing::Listing;
-use crate::ours::{Kind, ResultFiles, in_the_way, left};
+use crate::owned_files::{Kind, ResultFiles, in_the_way, left};
 use crate::signed::CommentSyntax;
 use crate::sweep::file_of_shard;
 use std::fs;

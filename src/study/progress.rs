@@ -140,7 +140,7 @@ impl Pace {
     const APART: f64 = 0.005;
 
     /// Adds a sample: how much has been simulated after this many seconds.
-    pub fn hear(&mut self, seconds: f64, simulated: Duration) {
+    pub fn observe(&mut self, seconds: f64, simulated: Duration) {
         if let [.., (before, _), (last, _)] = &*self.seen
             && last - before < seconds * Self::APART
         {
@@ -185,7 +185,7 @@ mod tests {
             } else {
                 90 + second
             };
-            pace.hear(second as f64, Duration::from_secs(simulated));
+            pace.observe(second as f64, Duration::from_secs(simulated));
             if second < 2 {
                 assert_eq!(pace.left(total), None, "no ground yet");
             }
@@ -202,14 +202,14 @@ mod tests {
         let mut pace = Pace::default();
         let total = Duration::from_secs(1000);
         for second in 0..10_000 {
-            pace.hear(f64::from(second), Duration::ZERO);
+            pace.observe(f64::from(second), Duration::ZERO);
         }
         assert_eq!(pace.left(total), None);
-        pace.hear(10_000.0, Duration::from_secs(1));
+        pace.observe(10_000.0, Duration::from_secs(1));
         let left = pace.left(total).unwrap();
         assert!((left / (999.0 * 5000.0) - 1.0).abs() < 0.01, "{left}");
         // It makes no progress again: the longer that lasts, the later the end.
-        pace.hear(20_000.0, Duration::from_secs(1));
+        pace.observe(20_000.0, Duration::from_secs(1));
         assert!(pace.left(total).unwrap() > 1.9 * left);
     }
 

@@ -182,7 +182,7 @@ struct RequestEnds {
 }
 
 impl RequestEnds {
-    fn hear(&mut self, now: Instant, fact: SpanFact) {
+    fn observe(&mut self, now: Instant, fact: SpanFact) {
         match fact {
             SpanFact::CallBegins { call, by, edge, .. } => {
                 let call = call.index();
@@ -225,8 +225,8 @@ impl Observer for Listener<'_> {
 
     fn span(&mut self, now: Instant, fact: SpanFact) {
         match &mut self.pass {
-            Pass::First(first) => first.hear(now, fact),
-            Pass::Second(follow) => follow.hear(now, fact),
+            Pass::First(first) => first.observe(now, fact),
+            Pass::Second(follow) => follow.observe(now, fact),
         }
     }
 }

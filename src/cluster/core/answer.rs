@@ -20,7 +20,7 @@ impl Core {
             outcome = Outcome::Degraded;
         }
         if !instance.open || instance.errors > 0.0 || self.observer.details {
-            self.served_with_care(root, outcome);
+            self.served_general(root, outcome);
             return;
         }
         self.observer.completed(instance.service as usize);
@@ -30,7 +30,7 @@ impl Core {
     /// The same where the instance may be down, guarded or faulty, or an observer follows every request. Separate, to
     /// keep the common path short.
     #[inline(never)]
-    fn served_with_care(&mut self, root: TaskId, mut outcome: Outcome) {
+    fn served_general(&mut self, root: TaskId, mut outcome: Outcome) {
         let task = &self.tasks[root];
         let instance = &self.instances[task.instance];
         let (open, service) = (instance.open, instance.service as usize);

@@ -17,7 +17,7 @@ impl Core {
         let task = &self.tasks[root];
         let instance = &self.instances[task.instance];
         if !instance.open {
-            self.deliver_with_care(root);
+            self.deliver_general(root);
             return;
         }
         if task.gave_up != Instant::NEVER && instance.abandoned != Abandoned::Serve {
@@ -35,7 +35,7 @@ impl Core {
 
     /// The same for instances that may be down, paused or guarded. Separate, to keep the common path short.
     #[inline(never)]
-    pub(crate) fn deliver_with_care(&mut self, root: TaskId) {
+    pub(crate) fn deliver_general(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
         let instance = &mut self.instances[task.instance];
         if !instance.is_up() {

@@ -395,7 +395,7 @@ impl Core {
                 return;
             }
             let instance = core.tasks[record.parent].instance;
-            let why = core.worse_edition(instance);
+            let why = core.faulty_edition(instance);
             if why != RootCause::Nothing {
                 let service = core.instances[instance].service;
                 chain = blame.chains.push(Link::Changed { service, why }, chain);

@@ -140,7 +140,7 @@ impl Core {
     /// How the fast path goes on after the general code, if that has left nothing, or one task that continues.
     #[inline(always)]
     fn take_back(&mut self) -> Option<Next> {
-        if self.urgent || !self.observer.has_told_all() || self.steps_left < 2 || self.is_full() {
+        if self.urgent || !self.observer.is_flushed() || self.steps_left < 2 || self.is_full() {
             return None;
         }
         match self.agenda[..] {

@@ -150,7 +150,7 @@ impl Core {
         let passes_on = instance.waiting > 0
             && instance.busy <= instance.workers
             && (instance.open || instance.pauses == 0);
-        if passes_on && self.hand_worker_on(id) {
+        if passes_on && self.pass_worker(id) {
             return;
         }
         let instance = &mut self.instances[id];
@@ -159,7 +159,7 @@ impl Core {
 
     /// Gives a worker to the next task in the queue that still has to be served; returns whether there is one.
     #[inline(always)]
-    fn hand_worker_on(&mut self, id: InstanceId) -> bool {
+    fn pass_worker(&mut self, id: InstanceId) -> bool {
         let Some(next) = self.next_waiting(id) else {
             return false;
         };

@@ -71,7 +71,7 @@ impl Core {
     }
 
     /// The instance restarts, which ends every pause: a process that hung does not hang any more.
-    pub(crate) fn cure(&mut self, id: InstanceId) {
+    pub(crate) fn end_pauses(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         if instance.pauses > 0 {
             instance.cured += std::mem::replace(&mut instance.pauses, 1);

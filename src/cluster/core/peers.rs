@@ -252,7 +252,7 @@ impl Peers {
     #[inline(always)]
     pub(crate) fn pick(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
         if !self.is_simple() {
-            return self.pick_with_care(now, key, origin);
+            return self.pick_general(now, key, origin);
         }
         balance(
             &mut self.balancer,
@@ -270,13 +270,13 @@ impl Peers {
 
     /// The same with any balancer, and where not all instances can be picked.
     #[inline(never)]
-    fn pick_with_care(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
+    fn pick_general(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
         let usable = if self.choosy {
             if self.connections.is_some() {
                 return self.pick_connection(now, &[], key);
             }
             if self.slow_start.is_some() {
-                return self.pick_gently(now, key, origin);
+                return self.pick_with_slow_start(now, key, origin);
             }
             if self.max_per_instance.is_some() {
                 return self.pick_below_max(now, &[], key, origin);
@@ -318,7 +318,7 @@ impl Peers {
 
     /// The same, with fewer requests to new instances.
     #[cold]
-    fn pick_gently(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
+    fn pick_with_slow_start(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
         let Some(slow_start) = self.slow_start.take() else {
             return NONE;
         };

@@ -138,7 +138,7 @@ impl Deployments {
                 self.stable[service as usize] = before;
                 let tried = std::mem::take(&mut change.unproven);
                 if strategy == Strategy::BlueGreen {
-                    self.turn_back(core, number);
+                    self.switch_back(core, number);
                     return;
                 }
                 let home = current(core, service);
@@ -172,7 +172,7 @@ impl Deployments {
 
     /// Callers switch to the instances on standby, once these have passed their probes; those with the change
     /// stop.
-    fn turn_back(&mut self, core: &mut Core, number: u32) {
+    fn switch_back(&mut self, core: &mut Core, number: u32) {
         let change = &mut self.list[number as usize];
         let Target::Version {
             service, version, ..
@@ -222,12 +222,12 @@ impl Deployments {
         let to_prove = !change.unproven.is_empty() && !change.failed;
         match change.verify {
             Some(verify) if to_prove => self.begin_probes(core, number, verify),
-            _ => self.batch_is_proven(core, number),
+            _ => self.batch_verified(core, number),
         }
     }
 
     /// A batch has passed its probes, or there are none: it serves.
-    pub(super) fn batch_is_proven(&mut self, core: &mut Core, number: u32) {
+    pub(super) fn batch_verified(&mut self, core: &mut Core, number: u32) {
         let change = &mut self.list[number as usize];
         let proven = std::mem::take(&mut change.unproven);
         let (target, failed) = (change.target, change.failed);
@@ -267,7 +267,7 @@ impl Deployments {
         let last = change.way.as_ref().is_none_or(|way| way.is_last());
         if last {
             change.failed = true;
-            self.batch_is_proven(core, number);
+            self.batch_verified(core, number);
         } else {
             self.set_roll(core, number, None);
             self.step_is_done(core, number, false);

@@ -354,7 +354,7 @@ impl Deployments {
             Timer::Probe { change, .. } => self.probe_again(core, change),
             Timer::Spread { change, .. } => self.await_spread(core, change),
             Timer::Turn { change, .. } => self.turn_when_known(core, change),
-            Timer::Available { change, .. } => self.go_on_updating(core, change),
+            Timer::Available { change, .. } => self.continue_update(core, change),
         }
     }
 }

@@ -51,7 +51,7 @@ impl Deployments {
             return;
         }
         if now >= probes.until {
-            self.batch_is_proven(core, number);
+            self.batch_verified(core, number);
             return;
         }
         for &id in &probes.instances {

@@ -50,11 +50,11 @@ impl Deployments {
             min_ready,
         });
         self.tell_service(core, number);
-        self.go_on_updating(core, number);
+        self.continue_update(core, number);
     }
 
     /// Starts and stops as many instances as the update allows now.
-    pub(super) fn go_on_updating(&mut self, core: &mut Core, number: u32) {
+    pub(super) fn continue_update(&mut self, core: &mut Core, number: u32) {
         let change = &self.list[number as usize];
         let Target::Version {
             service, version, ..
@@ -151,7 +151,7 @@ impl Deployments {
                     self.set_timer(core, at, Timer::Available { change, round });
                 }
             }
-            self.go_on_updating(core, number);
+            self.continue_update(core, number);
         }
     }
 

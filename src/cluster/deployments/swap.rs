@@ -132,7 +132,7 @@ impl Deployments {
         core.instances[id].refuses_since = Instant::NEVER;
         core.crash(id, CrashMode::Refuse);
         if core.instances[id].is_unhealthy {
-            core.cure(id);
+            core.end_pauses(id);
         }
         let instance = &mut core.instances[id];
         instance.stands_by = true;

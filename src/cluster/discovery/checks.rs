@@ -140,7 +140,7 @@ impl Directory {
                     };
                     self.set_timer(core, at, address, reason);
                 }
-                HealthAction::Changed(alive) => self.believe(core, watch, local, alive),
+                HealthAction::Changed(alive) => self.set_alive(core, watch, local, alive),
             }
         }
     }

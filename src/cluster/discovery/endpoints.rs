@@ -114,7 +114,7 @@ impl Directory {
     }
 
     /// A caller learns of a change. An older one than it knows is ignored.
-    pub(super) fn hears_of_endpoint(
+    pub(super) fn endpoint_changed(
         &mut self,
         core: &mut Core,
         watch: u32,
@@ -132,7 +132,7 @@ impl Directory {
         *heard = (change, state);
         let service = view.service as usize;
         core.observer.discovery(service, DiscoveryFact::Message);
-        self.believe(core, watch, local, state == State::Ready);
+        self.set_alive(core, watch, local, state == State::Ready);
         self.show(core, watch);
     }
 
@@ -182,7 +182,7 @@ impl Directory {
                 *heard = (of.changes, *state);
             }
             for (local, state) in (0..).zip(of.states.clone()) {
-                self.believe(core, watch, local, state == State::Ready);
+                self.set_alive(core, watch, local, state == State::Ready);
             }
             self.show(core, watch);
         }

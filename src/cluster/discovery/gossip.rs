@@ -92,7 +92,7 @@ impl Directory {
         });
     }
 
-    pub(super) fn hears_gossip(&mut self, core: &mut Core, member: u32, bytes: &[u8]) {
+    pub(super) fn receive_gossip(&mut self, core: &mut Core, member: u32, bytes: &[u8]) {
         let now = core.now;
         self.with_member(core, member, |machine, out| {
             machine.on_message(now, bytes, out);
@@ -130,25 +130,25 @@ impl Directory {
                     let member = &mut self.members[number as usize];
                     finds_others |= !std::mem::replace(&mut member.has_joined, true);
                     if let Some(watch) = member.watch {
-                        self.hears_of(core, watch, address, alive);
+                        self.member_changed(core, watch, address, alive);
                     }
                 }
             }
         }
         if finds_others {
-            self.believe_machine(core, number);
+            self.set_machine_alive(core, number);
         }
     }
 
-    fn hears_of(&mut self, core: &mut Core, watch: u32, address: u32, alive: bool) {
+    fn member_changed(&mut self, core: &mut Core, watch: u32, address: u32, alive: bool) {
         // The other members of the group are only callers.
         if (address as usize) < self.watches[watch as usize].known.len() {
-            self.believe(core, watch, address, alive);
+            self.set_alive(core, watch, address, alive);
         }
     }
 
     /// A member that has just found the others knows the live ones, and itself.
-    fn believe_machine(&mut self, core: &mut Core, number: u32) {
+    fn set_machine_alive(&mut self, core: &mut Core, number: u32) {
         let member = &self.members[number as usize];
         let (Some(watch), Some(machine)) = (member.watch, &member.machine) else {
             return;
@@ -163,7 +163,7 @@ impl Directory {
             }
         }
         for (local, alive) in (0..).zip(alive) {
-            self.believe(core, watch, local, alive);
+            self.set_alive(core, watch, local, alive);
         }
     }
 }

@@ -89,7 +89,7 @@ impl Directory {
     }
 
     fn lease(&mut self, plan: &Plan<'_>, service: usize, lease: &Lease, callers: &[Caller]) {
-        let hosts = self.books_of(plan, lease);
+        let hosts = self.registries_of(plan, lease);
         let terms = Terms {
             heartbeat: lease.heartbeat,
             expiry: lease.expiry,
@@ -115,7 +115,7 @@ impl Directory {
 
     /// The registries of a service: the first one, and their number. They are created when they are first
     /// needed.
-    fn books_of(&mut self, plan: &Plan<'_>, lease: &Lease) -> (u32, u32) {
+    fn registries_of(&mut self, plan: &Plan<'_>, lease: &Lease) -> (u32, u32) {
         let first_at = |s: ServiceId| Some(plan.core.first_instances[s]);
         let (first_at, count) = match lease.registry {
             None => (None, 1),

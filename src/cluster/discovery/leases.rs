@@ -365,7 +365,7 @@ impl Directory {
         if subscriber.on_list(number) {
             for local in 0..count {
                 let alive = list.binary_search(&local).is_ok();
-                self.believe(core, watch, local, alive);
+                self.set_alive(core, watch, local, alive);
             }
         }
     }

@@ -130,7 +130,7 @@ impl Directory {
                 instances,
             } => self.has_list(core, watch, number, &instances),
             Message::NoList { watch, number } => self.has_no_list(core, watch, number),
-            Message::Gossip { member, bytes } => self.hears_gossip(core, member, &bytes),
+            Message::Gossip { member, bytes } => self.receive_gossip(core, member, &bytes),
         }
     }
 
@@ -181,7 +181,7 @@ impl Directory {
                 local,
                 change,
                 state,
-            } => self.hears_of_endpoint(core, watch, local, (change, state)),
+            } => self.endpoint_changed(core, watch, local, (change, state)),
             Reason::NodeLost { instance, life } => self.node_is_lost(core, instance, life),
         }
     }
@@ -205,7 +205,7 @@ impl Station for Directory {
         }
         self.lives[id.index()] += 1;
         self.down_since[id.index()] = core.now;
-        self.goes_out_of_sight(core, id);
+        self.instance_went_down(core, id);
         self.stop_registries(id);
         self.silence(id);
         self.endpoint_crashed(core, id);
@@ -215,7 +215,7 @@ impl Station for Directory {
         if self.is_static() {
             return;
         }
-        self.comes_into_sight(core, id);
+        self.instance_came_up(core, id);
         self.start_registries(core, id);
         self.take_leases(core, id);
         self.join_gossip(core, id);

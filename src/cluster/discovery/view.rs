@@ -46,7 +46,7 @@ impl Watch {
 
 impl Directory {
     /// A caller considers an instance, by its number in the service, alive or not from now on.
-    pub(super) fn believe(&mut self, core: &mut Core, watch: u32, local: u32, alive: bool) {
+    pub(super) fn set_alive(&mut self, core: &mut Core, watch: u32, local: u32, alive: bool) {
         let view = &mut self.watches[watch as usize];
         if view.known[local as usize] == alive {
             return;
@@ -88,7 +88,7 @@ impl Directory {
     }
 
     /// An instance is down: callers that know it have not noticed yet, and its own knowledge is lost.
-    pub(super) fn goes_out_of_sight(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn instance_went_down(&mut self, core: &mut Core, id: InstanceId) {
         let (service, local) = {
             let instance = &core.instances[id];
             (instance.service, instance.local as usize)
@@ -117,7 +117,7 @@ impl Directory {
     }
 
     /// An instance is up: callers have nothing left to notice.
-    pub(super) fn comes_into_sight(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn instance_came_up(&mut self, core: &mut Core, id: InstanceId) {
         let instance = &core.instances[id];
         for view in &mut self.watches {
             if view.service == instance.service {

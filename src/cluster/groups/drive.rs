@@ -28,7 +28,7 @@ pub(super) enum Input {
 }
 
 impl Member {
-    fn hear(&mut self, now: Instant, input: Input, out: &mut Vec<Action>) {
+    fn handle(&mut self, now: Instant, input: Input, out: &mut Vec<Action>) {
         let (replica, timeouts) = (&mut self.replica, &mut self.timeouts);
         match input {
             Input::Start => {
@@ -46,7 +46,7 @@ impl Groups {
     /// Reports an event to a replica, and carries out its actions.
     pub(super) fn tell_replica(&mut self, core: &mut Core, member: u32, input: Input) {
         let mut out = std::mem::take(&mut self.out);
-        self.members[member as usize].hear(core.now, input, &mut out);
+        self.members[member as usize].handle(core.now, input, &mut out);
         self.act(core, member, out);
     }
 
@@ -138,7 +138,7 @@ impl Groups {
             return;
         }
         for token in tokens {
-            replica.hear(core.now, Input::Forced(token), out);
+            replica.handle(core.now, Input::Forced(token), out);
         }
     }
 
@@ -148,7 +148,7 @@ impl Groups {
         let replica = &mut self.members[member as usize];
         replica.disk.timer = None;
         for token in std::mem::take(&mut replica.disk.running) {
-            replica.hear(core.now, Input::Forced(token), &mut out);
+            replica.handle(core.now, Input::Forced(token), &mut out);
         }
         self.act(core, member, out);
     }
@@ -228,7 +228,7 @@ impl Groups {
         if index == replica.last_committed() + 1 {
             replica.behind.pending += 1;
             if replica.behind.timer.is_none() {
-                self.make_up(core, member);
+                self.apply_entries(core, member);
             }
         }
     }
@@ -241,12 +241,12 @@ impl Groups {
         let pending = index.saturating_sub(replica.applied.index());
         replica.behind.pending = replica.behind.pending.max(pending);
         if replica.behind.timer.is_none() {
-            self.make_up(core, member);
+            self.apply_entries(core, member);
         }
     }
 
     /// Applies the reported entries, up to one that takes time to catch up on.
-    fn make_up(&mut self, core: &mut Core, member: u32) {
+    fn apply_entries(&mut self, core: &mut Core, member: u32) {
         loop {
             let replica = &mut self.members[member as usize];
             if replica.behind.pending == 0 {
@@ -269,7 +269,7 @@ impl Groups {
     pub(super) fn caught_up(&mut self, core: &mut Core, member: u32) {
         self.members[member as usize].behind.timer = None;
         self.apply_next(core, member);
-        self.make_up(core, member);
+        self.apply_entries(core, member);
         self.release_buffer(core, member);
         self.report_violations(core, member);
     }

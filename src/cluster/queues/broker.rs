@@ -240,11 +240,11 @@ impl Queues {
             let (message, letter) = (message.0, letter.0);
             core.observer.span(SpanFact::DeadLetter { message, letter });
         }
-        self.bring(core, target, letter);
+        self.store_dead_letter(core, target, letter);
     }
 
     /// The queue of a dead letter stores it, or it waits until the broker is up again.
-    pub(super) fn bring(&mut self, core: &mut Core, queue: u32, letter: Message) {
+    pub(super) fn store_dead_letter(&mut self, core: &mut Core, queue: u32, letter: Message) {
         let now = core.now;
         let hosted = &self.hosted[queue as usize];
         let Some(held) = self.ledger.get(letter) else {

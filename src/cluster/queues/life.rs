@@ -53,7 +53,7 @@ impl Station for Queues {
             machine.connect(now, group, consumer, out);
         });
         for (queue, message) in std::mem::take(&mut self.dead_letters) {
-            self.bring(core, queue, message);
+            self.store_dead_letter(core, queue, message);
         }
     }
 

@@ -252,7 +252,7 @@ spec:
     ]);
     assert!(!model.contains("retry:"), "{model}");
     assert!(
-        notes.contains("no service is called `shop-stock` (it is `stock`"),
+        notes.contains("no service is called `shop-stock` (did you mean `stock`"),
         "{notes}"
     );
 }

@@ -190,7 +190,10 @@ services:
 ";
     let (model, notes) = imported(&[("compose.yaml", compose)]);
     assert_eq!(services(&model), ["web"], "{model}");
-    assert!(notes.contains("prepare, db-migrate: runs once"), "{notes}");
+    assert!(
+        notes.contains("prepare, db-migrate: runs only at startup"),
+        "{notes}"
+    );
 }
 
 #[test]

@@ -49,15 +49,15 @@ fn a_value_that_cannot_be_read_is_listed() {
     for (text, note) in [
         (
             "services:\n  web: {image: web, deploy: {replicas: three}}\n",
-            "f:2: `three` is no number",
+            "f:2: `three` is not a valid value",
         ),
         (
             "{\"methodConfig\": [{\"name\": [{\"service\": \"a.B\"}],\n\"timeout\": \"1,5s\"}]}",
-            "f:2: `1,5s` is no number",
+            "f:2: `1,5s` is not a valid value",
         ),
         (
             "backend web\n  timeout server 5x\n  server one web:80\n",
-            "f:2: `5x` is no number",
+            "f:2: `5x` is not a valid value",
         ),
     ] {
         let (_, notes) = imported(&[("f", text)]);

@@ -97,7 +97,7 @@ fn the_page_says_what_is_stable() {
         "10 s",
         "never",
         // 1 - 0.05^(1/8) = 0.3123.
-        "no more than 31.2 %",
+        "at most 31.2 %",
         "half of them within 400 ms",
     ] {
         assert!(
@@ -115,7 +115,7 @@ fn degraded_answers_are_no_full_recovery() {
         cell.degraded = Some(0.999);
     }
     let page = stability_page(&record, &Style::default()).replace("\n    ", " ");
-    let says = "is recovered from, but up to 99.9 % of the answers are degraded then";
+    let says = "every tested trigger, but up to 99.9 % of the answers are degraded then";
     assert!(page.contains(says), "{page}");
     let says = "99.9 % of the answers are degraded at the end";
     assert!(page.contains(says), "{page}");

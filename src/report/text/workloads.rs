@@ -1,7 +1,7 @@
 //! The page's tables of workloads: their requests, and their latency.
 
 use super::columns::{counts, failures, table};
-use crate::interval::sure;
+use crate::interval::with_interval;
 use crate::page::Page;
 use crate::units::{NOTHING, count, figure};
 use study::Unit;
@@ -50,7 +50,7 @@ fn measured(record: &RunRecord, workload: &str, key: &str, unit: Unit) -> [Strin
         key.replace("_ms", ""),
         record.workloads[workload].estimate(key),
     );
-    let estimate = sure(record, &format!("{workload}.{name}"), &estimate);
+    let estimate = with_interval(record, &format!("{workload}.{name}"), &estimate);
     let mut objectives = record.slo.iter();
     let objective = objectives.find(|o| o.workload == workload && o.objective == name);
     let show = |mean| figure(mean, unit, objective.map(|o| o.target));

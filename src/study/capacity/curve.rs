@@ -70,7 +70,7 @@ fn is_known(one: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
 }
 
 /// A warning if a higher load meets what a lower one misses.
-pub(super) fn torn(tested: &[MeasuredLoad], goals: &Goals) -> Option<String> {
+pub(super) fn non_monotonic(tested: &[MeasuredLoad], goals: &Goals) -> Option<String> {
     let of = |wanted: Verdict| {
         let sure = move |one: &&MeasuredLoad| match one.searched {
             true => one.judgement.verdict == wanted,

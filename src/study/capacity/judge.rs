@@ -6,8 +6,8 @@
 //! testing and acceptance sampling", Technometrics 24, 1982). It misses them if one is missed at the level that
 //! all share (Bonferroni).
 
+use super::crossing::Reading;
 use super::record::Goal;
-use super::turn::Reading;
 use crate::metrics::{Metric, find_metric};
 use crate::objectives::{Aim, aims, unmeasured};
 use crate::trial::Trial;

@@ -6,15 +6,15 @@
 //! probability of 95 %, no test of a capacity is wrong, and it lies in the interval.
 
 mod bottleneck;
+mod confirm;
+mod crossing;
 mod curve;
+mod estimate;
 mod judge;
 mod losses;
 mod period;
 mod record;
-mod rough;
 mod runner;
-mod sure;
-mod turn;
 
 pub(crate) use judge::Goals;
 pub use judge::Verdict;
@@ -31,12 +31,12 @@ use crate::search::{FURTHEST_DOWN, FURTHEST_UP, rounded};
 use crate::trial::Trials;
 use clock::{Duration, Instant};
 use cluster::Limits;
+use confirm::{Requirements, Test, bracket, find};
 use curve::{crossing, knee, over, recorded};
+use estimate::look_around;
 use model::Model;
 use period::{Period, last_fault};
-use rough::look_around;
 use runner::{LoadRunner, MeasuredLoad};
-use sure::{Requirements, Test, bracket, find};
 
 /// Of all intervals of a case together.
 const CONFIDENCE: f64 = 0.95;
@@ -280,7 +280,7 @@ impl Search<'_> {
         model: &Model,
         tests: &[Test],
         tested: &mut Vec<MeasuredLoad>,
-    ) -> Result<Vec<(Verdict, turn::Reading)>, StudyError> {
+    ) -> Result<Vec<(Verdict, crossing::Reading)>, StudyError> {
         for test in tests {
             if tested.iter().all(|one| one.load != test.load) {
                 tested.push(self.runner.ready(model, test.load)?);
@@ -363,7 +363,7 @@ impl Search<'_> {
                     .map(|what| format!("at {}/s: {what}", one.load))
             })
             .collect();
-        warnings.extend(curve::torn(tested, runner.goals));
+        warnings.extend(curve::non_monotonic(tested, runner.goals));
         let trials = tested.iter().flat_map(|one| &one.trials);
         let own = runner.load.own();
         let headroom = capacity

@@ -5,10 +5,10 @@
 //! which loads are judged.
 
 use super::bottleneck::bottleneck;
+use super::estimate::{Effort, RoughResult};
 use super::judge::{Goals, Judgement};
 use super::period::Period;
 use super::record::Bottleneck;
-use super::rough::{Effort, RoughResult};
 use crate::StudyError;
 use crate::load::Load;
 use crate::metrics::{Metric, find_metric};

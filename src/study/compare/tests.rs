@@ -151,7 +151,7 @@ fn it_goes_on_until_the_difference_is_known() {
     assert_eq!((record.precise, record.replications), (Some(false), 6));
     let wrong = compare(&settings, &wanted("1/s", 6), &Progress::new()).unwrap_err();
     assert!(
-        wrong.to_string().contains("it takes a time, such as `5ms`"),
+        wrong.to_string().contains("use a time, such as `5ms`"),
         "{wrong}"
     );
 }

@@ -6,7 +6,7 @@
 
 mod blast;
 mod bursts;
-mod ladder;
+mod path;
 mod record;
 mod roots;
 mod words;
@@ -109,7 +109,7 @@ fn one(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst 
         root_to_user_s: began
             .map(|from| first_failure_s - from)
             .filter(|s| *s >= 0.0),
-        ladder: ladder::climb(record, root, &main),
+        ladder: path::follow_chains(record, root, &main),
         chains: chains(record, &blamed, &roots),
         blast: blast::hits(record, range),
         peak,

@@ -1,5 +1,5 @@
 use super::*;
-use crate::ours::Kind::{Capacity, Comparison, Run, Sweep};
+use crate::owned_files::Kind::{Capacity, Comparison, Run, Sweep};
 use std::collections::BTreeMap;
 
 type Files = BTreeMap<String, String>;

@@ -137,8 +137,8 @@ fn shards_that_do_not_fit_are_refused() {
     );
     assert!(error(&[&a]).contains("--shard 2/3"));
     assert!(error(&[&b]).starts_with("of 3 shards, 2, 3 are missing"));
-    assert!(error(&[&a, &b]).starts_with("shard 1 of 3 is there twice"));
-    assert!(error(&[&a, &a]).starts_with("shard 1 of 3 is there twice"));
+    assert!(error(&[&a, &b]).starts_with("shard 1 of 3 appears twice"));
+    assert!(error(&[&a, &a]).starts_with("shard 1 of 3 appears twice"));
     assert!(error(&[&a, &c]).contains("one of 2 shards, not of 3"));
     assert!(error(&[&a, &none]).contains("has no finished shard"));
 

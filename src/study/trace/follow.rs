@@ -87,7 +87,7 @@ impl<'a> Tracer<'a> {
             .collect()
     }
 
-    pub(super) fn hear(&mut self, now: Instant, fact: SpanFact) {
+    pub(super) fn observe(&mut self, now: Instant, fact: SpanFact) {
         match fact {
             SpanFact::CallBegins {
                 call,
@@ -121,7 +121,7 @@ impl<'a> Tracer<'a> {
                     tree.note(now, task.attempt, what);
                 }
             }
-            SpanFact::Heard { task, outcome } => self.heard(now, task, outcome),
+            SpanFact::Heard { task, outcome } => self.answer_received(now, task, outcome),
             SpanFact::GivenUp { task, too_slow } => {
                 if let Some((tree, task)) = self.task(task) {
                     let outcome = outcome_of_given_up(too_slow);
@@ -238,7 +238,7 @@ impl<'a> Tracer<'a> {
         put(&mut self.tasks, slot.index(), task);
     }
 
-    fn heard(&mut self, now: Instant, task: TaskId, outcome: Outcome) {
+    fn answer_received(&mut self, now: Instant, task: TaskId, outcome: Outcome) {
         let Some((tree, task)) = self.task(task) else {
             return;
         };
@@ -268,7 +268,7 @@ impl<'a> Tracer<'a> {
     fn arrives(&mut self, now: Instant, slot: TaskId, at: At, cause: Option<Cause>) {
         let who = self.who(at);
         if let Some(cause) = cause {
-            let task = self.begin_errand(now, who, at, cause);
+            let task = self.begin_job(now, who, at, cause);
             put(&mut self.tasks, slot.index(), task);
             return;
         }
@@ -289,7 +289,7 @@ impl<'a> Tracer<'a> {
     }
 
     /// The task for a handler that a protocol runs, if that is for a chosen request.
-    fn begin_errand(&mut self, now: Instant, who: Actor, at: At, cause: Cause) -> Option<Task> {
+    fn begin_job(&mut self, now: Instant, who: Actor, at: At, cause: Cause) -> Option<Task> {
         let (from, kind, endpoint) = match cause {
             Cause::Message {
                 message, endpoint, ..

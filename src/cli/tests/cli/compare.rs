@@ -127,7 +127,7 @@ fn mistakes_are_reported_before_anything_is_written() {
         ),
         (
             &["a.yaml", "b.yaml", "--precision", "users.availability=5ms"],
-            "it takes points",
+            "use points",
         ),
         (&["a.yaml", "b.yaml", "--replications", "1"], "2.."),
     ];

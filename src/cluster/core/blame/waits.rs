@@ -85,7 +85,7 @@ impl Blame {
                 Some(first) => self.wait_of(core, first, queues),
             },
             Doing::Waiting => {
-                let why = core.worse_edition(task.instance);
+                let why = core.faulty_edition(task.instance);
                 self.one(Link::Sleeping { service, why })
             }
             _ => {
@@ -125,7 +125,7 @@ impl Blame {
             Some(first) => self.wait_of(core, first, queues),
         };
         let instance = core.tasks[record.parent].instance;
-        let why = core.worse_edition(instance);
+        let why = core.faulty_edition(instance);
         if why != RootCause::Nothing {
             let service = core.instances[instance].service;
             chain = self.chains.push(Link::Changed { service, why }, chain);

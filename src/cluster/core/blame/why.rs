@@ -15,7 +15,7 @@ impl Core {
             _ => None,
         };
         let fault = self.fault_at(instance, acts);
-        match fault.unwrap_or_else(|| self.worse_edition(instance)) {
+        match fault.unwrap_or_else(|| self.faulty_edition(instance)) {
             RootCause::Nothing if self.lacks_quota(instance) => RootCause::Quota,
             RootCause::Nothing if self.instances[instance].cold > 1.0 => RootCause::Cold,
             why => why,
@@ -34,7 +34,7 @@ impl Core {
             _ => None,
         };
         let fault = self.fault_at(instance, acts);
-        fault.unwrap_or_else(|| self.worse_edition(instance))
+        fault.unwrap_or_else(|| self.faulty_edition(instance))
     }
 
     /// What pauses an instance.
@@ -68,7 +68,7 @@ impl Core {
     }
 
     /// The version or the configuration of an instance, if that makes something worse.
-    pub(super) fn worse_edition(&self, instance: InstanceId) -> RootCause {
+    pub(super) fn faulty_edition(&self, instance: InstanceId) -> RootCause {
         let (version, config) = self.editions.of(instance);
         if (version, config) == (0, 0) {
             return RootCause::Nothing;

@@ -90,7 +90,7 @@ impl Core {
     /// Whether a policy wants nothing but to send one attempt, or to end its call.
     #[inline(always)]
     fn is_all(&self, decision: Decision) -> bool {
-        decision.turned_back.is_none() && self.rest.is_empty() && self.observer.has_told_all()
+        decision.turned_back.is_none() && self.rest.is_empty() && self.observer.is_flushed()
     }
 
     /// The network takes a request to its instance.

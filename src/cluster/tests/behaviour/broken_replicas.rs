@@ -216,12 +216,12 @@ fn the_same_seed_gives_the_same_run() {
 
 #[test]
 fn leaders_without_a_majority_are_found() {
-    assert!(caught(Wrong::WinsAlone, "which at replica") > 0);
+    assert!(caught(Wrong::WinsAlone, "has a different entry there") > 0);
 }
 
 #[test]
 fn backups_that_skip_catching_up_are_found() {
-    assert!(caught(Wrong::SkipsCatchUp, "which at replica") > 0);
+    assert!(caught(Wrong::SkipsCatchUp, "has a different entry there") > 0);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Searches in systems whose capacity is known, with made-up noise.
 
-use super::super::rough::{Effort, RoughResult, look_around};
+use super::super::estimate::{Effort, RoughResult, look_around};
 use super::*;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};

@@ -8,20 +8,20 @@
 //!
 //! Rare failures can spoil the estimate. So wide gaps between tested loads are also halved, without an estimate.
 
+use super::crossing::{Reading, Side, zero_crossing};
 use super::judge::Verdict;
-use super::turn::{Reading, Side, turn};
 use crate::search::rounded;
 
 /// The maximum number of tested loads.
 pub(super) const MOST_LOADS: usize = 12;
 /// If this many loads were tested and none misses the objectives, the estimate is wrong.
-const PATIENCE: usize = 4;
+const MOST_WITHOUT_MISS: usize = 4;
 /// The maximum number of tests of a load; the last one uses all replications.
 const LOOKS: usize = 3;
 /// How the error of a load is divided among its tests: those with few replications must be very certain.
 const BY_LOOK: [f64; LOOKS] = [0.2, 0.3, 0.5];
 /// A load whose balance is this many standard errors from zero is nearly always distinguished from the target.
-const TOLD: f64 = 3.3;
+const CLEAR_ERRORS: f64 = 3.3;
 /// The share of the requested interval on either side.
 const SIDE: f64 = 0.45;
 /// The estimate is not trusted further than this share of the load: a wider gap between tested loads is halved.
@@ -95,7 +95,7 @@ pub(super) fn find<E>(
     let mut caution = [1.0, 1.0];
     while tried.len() < MOST_LOADS {
         let mut next = candidates(wanted, seen, &tried, caution);
-        if (next.is_empty() || tried.len() >= PATIENCE)
+        if (next.is_empty() || tried.len() >= MOST_WITHOUT_MISS)
             && let Some(higher) = higher(wanted, &tried)
         {
             next = vec![higher];
@@ -153,29 +153,30 @@ fn candidates(
         let other = |tried: &Tried| tried.load != next.load;
         next.load > 0.0 && tried.iter().all(other)
     };
-    let turn = match turn(&all) {
-        Ok(turn) => turn,
+    let zero = match zero_crossing(&all) {
+        Ok(zero) => zero,
         Err(side) => {
             let next = beyond(wanted, &all, side, tried.len());
             return next.filter(is_new).into_iter().collect();
         }
     };
-    let told = (TOLD * turn.blur / f64::from(wanted.most).sqrt()).min(WIDE * turn.load);
-    let reach = caution.map(|caution| caution * told.max(SIDE * wanted.within * turn.load));
+    let resolution =
+        (CLEAR_ERRORS * zero.deviation / f64::from(wanted.most).sqrt()).min(WIDE * zero.load);
+    let reach = caution.map(|caution| caution * resolution.max(SIDE * wanted.within * zero.load));
     let candidate = |side: Side, load: f64, reach: f64| {
-        let need = (TOLD * turn.blur / reach).powi(2).ceil() as u32;
+        let need = (CLEAR_ERRORS * zero.deviation / reach).powi(2).ceil() as u32;
         Candidate {
             load: rounded(load),
             side: Some(side),
             need: need.clamp(wanted.first, wanted.most),
         }
     };
-    let below = candidate(Side::Below, turn.load - reach[0], reach[0]);
-    let above = candidate(Side::Above, turn.load + reach[1], reach[1]);
+    let below = candidate(Side::Below, zero.load - reach[0], reach[0]);
+    let above = candidate(Side::Above, zero.load + reach[1], reach[1]);
     // A load is close enough if the next one would not be much closer.
     let is_far = [
-        low.is_none_or(|low| turn.load - low > 1.5 * reach[0]),
-        high.is_none_or(|high| high - turn.load > 1.5 * reach[1]),
+        low.is_none_or(|low| zero.load - low > 1.5 * reach[0]),
+        high.is_none_or(|high| high - zero.load > 1.5 * reach[1]),
     ];
     let is_inside = |next: &Candidate| {
         low.is_none_or(|low| low < next.load) && high.is_none_or(|high| next.load < high)
@@ -299,7 +300,7 @@ fn more(wanted: &Requirements, reading: &Reading, look: usize, side: Option<Side
         return None;
     }
     let is_on_its_side = side.is_none_or(|side| (reading.balance >= 0.0) == (side == Side::Below));
-    let need = TOLD * TOLD * reading.variance / (reading.balance * reading.balance);
+    let need = CLEAR_ERRORS * CLEAR_ERRORS * reading.variance / (reading.balance * reading.balance);
     let is_vague = reading.variance > VAGUE * VAGUE * f64::from(reading.runs);
     if !is_vague && (!is_on_its_side || need > 2.0 * f64::from(wanted.most)) {
         return None;

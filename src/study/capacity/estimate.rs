@@ -5,7 +5,7 @@
 //! models", Computing Surveys 10, 1978), so that one or two steps come close. The rest is the false position
 //! method between loads that look good and loads that do not.
 
-use super::turn::{Reading, Side, turn};
+use super::crossing::{Reading, Side, zero_crossing};
 use crate::search::rounded;
 
 /// The maximum factor from one load to the next, while all give the same result.
@@ -49,8 +49,8 @@ pub(super) fn look_around<E>(
 ) -> Result<Vec<Reading>, E> {
     let seen = approach(rounded(first), range, &mut look)?;
     let all: Vec<Reading> = seen.iter().map(|seen| seen.reading).collect();
-    let mut next = match turn(&all) {
-        Ok(turn) => rounded(turn.load),
+    let mut next = match zero_crossing(&all) {
+        Ok(zero) => rounded(zero.load),
         Err(_) => return Ok(all),
     };
     let whole = seen.iter().filter(|seen| seen.whole);
@@ -59,16 +59,16 @@ pub(super) fn look_around<E>(
     for _ in 0..MOST_WHOLE {
         let found = look(next, Effort::Whole)?.reading;
         whole.push(found);
-        next = match turn(&whole) {
-            Ok(turn) => {
-                let (low, high) = turn.between;
+        next = match zero_crossing(&whole) {
+            Ok(zero) => {
+                let (low, high) = zero.between;
                 // The noise of two runs is larger than what is left to find.
-                let is_noise = turn.blur > within * low;
+                let is_noise = zero.deviation > within * low;
                 if high - low <= 2.0 * within * low || is_noise && whole.len() > 3 {
                     break;
                 }
                 let edge = 0.15 * (high - low);
-                turn.load.clamp(low + edge, high - edge)
+                zero.load.clamp(low + edge, high - edge)
             }
             Err(side) => {
                 step *= step;
@@ -111,8 +111,9 @@ fn approach<E>(
                 }
                 let edge = 0.2 * (bad - good);
                 let readings: Vec<Reading> = seen.iter().map(|seen| seen.reading).collect();
-                let turn = turn(&readings).map_or(f64::midpoint(good, bad), |turn| turn.load);
-                turn.clamp(good + edge, bad - edge)
+                let zero =
+                    zero_crossing(&readings).map_or(f64::midpoint(good, bad), |zero| zero.load);
+                zero.clamp(good + edge, bad - edge)
             }
             (Some(_), None) => {
                 let room = (FULL / one.busiest.max(1e-3)).max(SHORTEST_STEP.powi(steps));

@@ -20,7 +20,7 @@ pub(super) struct Reading {
 pub(super) struct ZeroCrossing {
     pub(super) load: f64,
     /// The standard deviation of this load, as estimated by a single replication.
-    pub(super) blur: f64,
+    pub(super) deviation: f64,
     /// The loads on both sides from which it was computed.
     pub(super) between: (f64, f64),
 }
@@ -72,7 +72,7 @@ pub(super) enum Side {
 /// the load, so neighbours that contradict this are pooled (isotonic regression by pooling adjacent violators:
 /// R. E. Barlow, D. J. Bartholomew, J. M. Bremner, H. D. Brunk, "Statistical inference under order
 /// restrictions", 1972).
-pub(super) fn turn(readings: &[Reading]) -> Result<ZeroCrossing, Side> {
+pub(super) fn zero_crossing(readings: &[Reading]) -> Result<ZeroCrossing, Side> {
     let blocks = pooled(readings);
     let falls = |pair: &&[Block]| pair[0].balance >= 0.0 && pair[1].balance < 0.0;
     let Some(pair) = blocks.windows(2).find(falls) else {
@@ -84,7 +84,7 @@ pub(super) fn turn(readings: &[Reading]) -> Result<ZeroCrossing, Side> {
     let slope = (a.balance - b.balance) / gap;
     let between = ZeroCrossing {
         load: a.load + a.balance / slope,
-        blur: deviation(&[a, b]) / slope,
+        deviation: deviation(&[a, b]) / slope,
         between: (a.load, b.load),
     };
     // The slope between two close loads is mostly noise, so all nearby loads are used.
@@ -95,17 +95,21 @@ pub(super) fn turn(readings: &[Reading]) -> Result<ZeroCrossing, Side> {
     let Some((load, slope)) = line(&near) else {
         return Ok(between);
     };
-    let blur = deviation(&near) / slope;
+    let deviation = deviation(&near) / slope;
     let runs: f64 = near.iter().map(|block| block.runs).sum();
     let is_inside = a.load - gap < load && load < b.load + gap;
-    let is_noisy = blur / runs.sqrt() > gap / 4.0;
+    let is_noisy = deviation / runs.sqrt() > gap / 4.0;
     Ok(ZeroCrossing {
         load: if is_noisy && is_inside {
             load
         } else {
             between.load
         },
-        blur: if blur > 0.0 { blur } else { between.blur },
+        deviation: if deviation > 0.0 {
+            deviation
+        } else {
+            between.deviation
+        },
         ..between
     })
 }
@@ -174,11 +178,11 @@ mod tests {
             reading(100.0, 0.3, 2),
             reading(50.0, 0.9, 2),
         ];
-        let found = turn(&all).unwrap();
+        let found = zero_crossing(&all).unwrap();
         assert!((found.load - 115.0).abs() < 1e-9, "{found:?}");
         assert_eq!(found.between, (100.0, 120.0));
         // 0.1 of balance are 5/s.
-        assert!((found.blur - 5.0).abs() < 1e-9, "{found:?}");
+        assert!((found.deviation - 5.0).abs() < 1e-9, "{found:?}");
     }
 
     #[test]
@@ -190,19 +194,19 @@ mod tests {
             reading(120.0, -0.2, 4),
         ];
         // (-0.1 + 3 × 0.3)/4 = 0.2 at 101.5/s, half way down to -0.2 at 120/s.
-        let found = turn(&all).unwrap();
+        let found = zero_crossing(&all).unwrap();
         assert!((found.load - 110.75).abs() < 1e-9, "{found:?}");
     }
 
     #[test]
     fn all_may_be_on_one_side() {
-        assert_eq!(turn(&[]), Err(Side::Above));
+        assert_eq!(zero_crossing(&[]), Err(Side::Above));
         assert_eq!(
-            turn(&[reading(1.0, 0.2, 1), reading(2.0, 0.1, 1)]),
+            zero_crossing(&[reading(1.0, 0.2, 1), reading(2.0, 0.1, 1)]),
             Err(Side::Below)
         );
         assert_eq!(
-            turn(&[reading(1.0, -1.0, 1), reading(2.0, -1.0, 1)]),
+            zero_crossing(&[reading(1.0, -1.0, 1), reading(2.0, -1.0, 1)]),
             Err(Side::Above)
         );
     }

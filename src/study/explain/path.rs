@@ -20,7 +20,11 @@ enum Step {
 }
 
 /// The steps, without the root.
-pub(super) fn climb(record: &RunRecord, root: Option<&Root>, blamed: &[&Blamed<'_>]) -> Vec<Rung> {
+pub(super) fn follow_chains(
+    record: &RunRecord,
+    root: Option<&Root>,
+    blamed: &[&Blamed<'_>],
+) -> Vec<Rung> {
     let ways: Vec<(Vec<Step>, u64)> = blamed
         .iter()
         .map(|one| {
@@ -181,9 +185,9 @@ impl View<'_> {
                     _ => words::link(&cause),
                 };
                 let note = match what {
-                    CauseKind::Leaderless => self.puts_off_elections(place),
+                    CauseKind::Leaderless => self.delays_elections(place),
                     CauseKind::Down if kind == Some(RootKind::Deployment) => {
-                        self.leaves_unheard(place)
+                        self.shutdown_advice(place)
                     }
                     _ => None,
                 };
@@ -218,7 +222,7 @@ impl View<'_> {
     }
 
     /// What makes the elections of a group longer than necessary.
-    fn puts_off_elections(&self, service: &str) -> Option<String> {
+    fn delays_elections(&self, service: &str) -> Option<String> {
         let group = self.record.groups.get(service)?;
         (group.get("pre_vote") == Some(&Value::Flag(false))).then(|| {
             "without `pre_vote`, replicas that cannot win delay the election of one that can"
@@ -227,7 +231,7 @@ impl View<'_> {
     }
 
     /// Why callers keep sending to instances that are being replaced.
-    fn leaves_unheard(&self, service: &str) -> Option<String> {
+    fn shutdown_advice(&self, service: &str) -> Option<String> {
         self.record.discovery.get(service).map(|_| {
             "a longer `shutdown.pre_stop` lets instances serve until callers know that they are stopping"
                 .to_owned()
