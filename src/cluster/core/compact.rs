@@ -29,8 +29,8 @@ pub(crate) struct Compact {
     routes: Vec<Route>,
     /// By operation: the demand of those that compute.
     demands: Vec<Sampler>,
-    /// Whether every request is one compute step at a given instance, without a timeout.
-    single_steps: bool,
+    /// Whether there is one workload and one instance, where a request is one compute step without a timeout.
+    one_queue: bool,
 }
 
 /// See [`Task`] and [`Call`] for the fields of the same names.
@@ -110,7 +110,8 @@ impl Compact {
                 .iter()
                 .map(Workers::of)
                 .collect::<Option<_>>()?,
-            single_steps: routes.iter().all(is_single),
+            one_queue: (core.services.len(), core.instances.len()) == (1, 1)
+                && matches!(&routes[..], [one] if is_single(one)),
             routes,
             demands: demands.collect::<Option<_>>()?,
         })

@@ -18,8 +18,8 @@ use std::hint::select_unpredictable;
 
 /// What the loop works on. As a local variable with slices, it tells the compiler that no list moves or grows.
 ///
-/// It is compiled twice: with `CALLS`, and for [single steps](Compact::single_steps).
-struct Loop<'a, const CALLS: bool> {
+/// It is compiled twice: for `ANY` such model, and for [one queue](Compact::one_queue).
+struct Loop<'a, const ANY: bool> {
     engine: &'a mut Engine<Event>,
     now: Instant,
     requests: &'a mut [Request],
@@ -51,7 +51,7 @@ impl Compact {
                 }
                 self.add_slot(core);
             }
-            let exit = match self.single_steps {
+            let exit = match self.one_queue {
                 true => self.run_while_there_is_room::<false>(core, until),
                 false => self.run_while_there_is_room::<true>(core, until),
             };
@@ -82,14 +82,14 @@ impl Compact {
     }
 
     #[inline(never)]
-    fn run_while_there_is_room<const CALLS: bool>(
+    fn run_while_there_is_room<const ANY: bool>(
         &mut self,
         core: &mut Core,
         until: Instant,
     ) -> Exit {
         let (limits, mut steps_left) = (core.limits, core.steps_left);
         let counters = &mut core.observer.counters;
-        let mut run = Loop::<CALLS> {
+        let mut run = Loop::<ANY> {
             engine: &mut core.engine,
             now: core.now,
             requests: &mut self.requests,
@@ -108,6 +108,11 @@ impl Compact {
             latencies: &mut counters.latencies,
             from: counters.from,
         };
+        if !ANY {
+            // Checked here, so that the loop checks no bounds.
+            assert!(run.workloads.len() == 1 && run.latencies.len() == 1 && run.calls.len() == 1);
+            assert!(run.routes.len() == 1 && run.workers.len() == 1 && run.services.len() == 1);
+        }
         let exit = loop {
             if run.free == TaskId::NONE || run.engine.events() >= limits.events {
                 break Exit::Handled;
@@ -145,29 +150,35 @@ impl Request {
     }
 }
 
-impl<const CALLS: bool> Loop<'_, CALLS> {
+impl<const ANY: bool> Loop<'_, ANY> {
+    /// An index into one of the lists that have a single entry in a model of one queue.
+    #[inline(always)]
+    fn at(index: usize) -> usize {
+        if ANY { index } else { 0 }
+    }
+
     #[inline(always)]
     fn arrive(&mut self, w: u32) {
-        let workload = &mut self.workloads[w as usize];
+        let workload = &mut self.workloads[Self::at(w as usize)];
         // Drawn first, so that the processor has the time when the next event is chosen.
         let (next, key) = (workload.draw_arrival(self.now), workload.next_key());
         self.call(w.into(), 0, key, TaskId::NONE);
-        self.workloads[w as usize].schedule(w, next, self.engine);
+        self.workloads[Self::at(w as usize)].schedule(w, next, self.engine);
     }
 
     /// The caller's instance number `local` begins a call, whose request arrives at once.
     #[inline(always)]
     fn call(&mut self, site: SiteId, local: u32, key: u64, parent: TaskId) {
-        let (id, route) = (self.free, &self.routes[site.index()]);
-        let calls = &mut self.calls[route.edge as usize];
+        let (id, route) = (self.free, &self.routes[Self::at(site.index())]);
+        let calls = &mut self.calls[Self::at(route.edge as usize)];
         calls.begins(self.now);
         calls.attempts[usize::from(self.now >= self.from)] += 1;
-        if CALLS && let Some(class) = route.timeout {
+        if ANY && let Some(class) = route.timeout {
             let slot = id.index() * self.stride;
             self.timers[slot] = self.engine.arm(class, Event::Timer(slot as u32));
         }
         let mut on = route.first_instance;
-        if CALLS && route.peers != ONLY {
+        if ANY && route.peers != ONLY {
             on = on + self.peers[(route.peers + local).index()].pick(self.now, key, Origin::new(0));
         }
         let request = &mut self.requests[id.index()];
@@ -182,9 +193,9 @@ impl<const CALLS: bool> Loop<'_, CALLS> {
     fn acquire(&mut self, id: TaskId, on: InstanceId, is_new: bool) {
         let (request, workers) = (
             &mut self.requests[id.index()],
-            &mut self.workers[on.index()],
+            &mut self.workers[Self::at(on.index())],
         );
-        let service = &mut self.services[workers.service as usize];
+        let service = &mut self.services[Self::at(workers.service as usize)];
         service.arrived += u64::from(is_new);
         request.since = self.now;
         request.draw(self.demands);
@@ -209,11 +220,13 @@ impl<const CALLS: bool> Loop<'_, CALLS> {
     /// A worker is free: the first request of the queue gets it.
     #[inline(always)]
     fn release(&mut self, on: InstanceId) {
-        let workers = &mut self.workers[on.index()];
+        let workers = &mut self.workers[Self::at(on.index())];
         let (id, service) = (workers.first, workers.service as usize);
         let Some(request) = self.requests.get_mut(id.index()) else {
             workers.idle += 1;
-            return self.services[service].busy.fall(self.now.as_nanos());
+            return self.services[Self::at(service)]
+                .busy
+                .fall(self.now.as_nanos());
         };
         workers.first = request.next;
         let (arrived, admitted) = (
@@ -221,9 +234,11 @@ impl<const CALLS: bool> Loop<'_, CALLS> {
             request.admitted,
         );
         self.compute(id);
-        self.services[service].queue.fall(self.now.as_nanos());
-        if !CALLS || !admitted {
-            self.services[service].served(self.now, arrived, self.from);
+        self.services[Self::at(service)]
+            .queue
+            .fall(self.now.as_nanos());
+        if !ANY || !admitted {
+            self.services[Self::at(service)].served(self.now, arrived, self.from);
         }
     }
 
@@ -238,14 +253,14 @@ impl<const CALLS: bool> Loop<'_, CALLS> {
     /// A compute step is over: runs the handler, and those that wait for its answer, until one has to wait.
     #[inline(always)]
     fn finish(&mut self, mut id: TaskId) {
-        if !CALLS {
+        if !ANY {
             self.end(id);
             return;
         }
         let Request {
             instance, mut pc, ..
         } = self.requests[id.index()];
-        if !self.workers[instance.index()].blocking {
+        if !self.workers[Self::at(instance.index())].blocking {
             self.release(instance);
         }
         pc += 1;
@@ -262,7 +277,7 @@ impl<const CALLS: bool> Loop<'_, CALLS> {
             let request = &mut self.requests[id.index()];
             request.pc = pc;
             let (key, on) = (step_key(request.key, pc), request.instance);
-            let workers = &self.workers[on.index()];
+            let workers = &self.workers[Self::at(on.index())];
             match *op {
                 Op::Call { site, .. } => {
                     let site = SiteId::from(site) + self.workloads.len() as u32;
@@ -285,9 +300,9 @@ impl<const CALLS: bool> Loop<'_, CALLS> {
     #[inline(always)]
     fn end(&mut self, id: TaskId) -> TaskId {
         let on = self.requests[id.index()].instance;
-        let workers = &self.workers[on.index()];
-        self.services[workers.service as usize].completed += 1;
-        if !CALLS || workers.blocking {
+        let workers = &self.workers[Self::at(on.index())];
+        self.services[Self::at(workers.service as usize)].completed += 1;
+        if !ANY || workers.blocking {
             self.release(on);
         }
         let request = &mut self.requests[id.index()];
@@ -299,15 +314,15 @@ impl<const CALLS: bool> Loop<'_, CALLS> {
             ..
         } = *request;
         let (route, phase) = (
-            &self.routes[site.index()],
+            &self.routes[Self::at(site.index())],
             usize::from(started >= self.from),
         );
-        if CALLS && route.timeout.is_some() {
+        if ANY && route.timeout.is_some() {
             self.timers[id.index() * self.stride] = Stamp::NONE;
         }
-        self.calls[route.edge as usize].ends(self.now, phase, Outcome::Success);
-        if !CALLS || parent == TaskId::NONE {
-            self.latencies[site.index()].record(self.now, phase, started);
+        self.calls[Self::at(route.edge as usize)].ends(self.now, phase, Outcome::Success);
+        if !ANY || parent == TaskId::NONE {
+            self.latencies[Self::at(site.index())].record(self.now, phase, started);
         }
         parent
     }
