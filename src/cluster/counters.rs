@@ -4,8 +4,8 @@
 //! search for a window. Totals only rise, as those of real systems do: the value for a span of time is the
 //! difference between its ends.
 
-use crate::facts::EdgeId;
-use crate::facts::QuotaFact;
+use crate::facts::{BulkheadFact, EdgeId, QuotaFact};
+use crate::slot_counters::SlotCounters;
 use clock::{Duration, Instant};
 use policy::Outcome;
 use stats::{BoundedSeries, Gauge, Histogram};
@@ -24,6 +24,10 @@ pub struct Counters {
     pub latencies: Vec<Latencies>,
     /// By service.
     pub services: Vec<ServiceCounters>,
+    /// By edge.
+    pub bulkheads: Vec<SlotCounters>,
+    /// By pool of connections.
+    pub pools: Vec<SlotCounters>,
 }
 
 /// The calls of an edge.
@@ -134,6 +138,8 @@ impl Counters {
             calls: vec![CallCounters::default(); edges],
             latencies: vec![Latencies::default(); workloads],
             services: vec![ServiceCounters::default(); services],
+            bulkheads: vec![SlotCounters::default(); edges],
+            pools: Vec::new(),
         }
     }
 
@@ -197,6 +203,15 @@ impl Counters {
         let gauge = &mut self.calls[edge].open_breakers;
         let level = gauge.level() + u64::from(after.0) - u64::from(before.0);
         gauge.set(now.as_nanos(), level);
+    }
+
+    #[inline]
+    pub fn bulkheads(&mut self, now: Instant, edge: EdgeId, fact: BulkheadFact) {
+        self.bulkheads[edge].count(now, fact);
+    }
+
+    pub fn pool(&mut self, now: Instant, pool: usize, fact: BulkheadFact) {
+        self.pools[pool].count(now, fact);
     }
 
     #[inline]

@@ -26,6 +26,7 @@ mod probes;
 mod queues;
 mod run;
 mod scaling;
+mod slot_counters;
 mod span;
 mod startup;
 mod stations;
@@ -45,6 +46,7 @@ pub use facts::{
 };
 pub use limits::{Ended, Limits, Reason, Violation};
 pub use observer::{Observer, Tick};
+pub use slot_counters::SlotCounters;
 pub use span::{At, BranchKind, Cause, Doing, Note, Refusal, SpanFact};
 pub use transactions::TransactionStep;
 pub use world::World;

@@ -229,8 +229,6 @@ facts! {
     /// An autoscaler has changed the number of instances of a service. Those that are starting count; those
     /// that finish their requests and stop do not.
     fn scaled(service: usize, before: u32, after: u32);
-
-    told:
     /// The number of calls in the bulkheads of one caller instance has changed, or a call had to wait there or
     /// was refused. Endpoints of one service that are called with the same policy share bulkheads, which are
     /// reported at the first such edge.
@@ -238,6 +236,8 @@ facts! {
     /// The connections of a pool of one instance are held or waited for by more or fewer tasks; the pool by its
     /// number in [`model::Model::pools`].
     fn pool(pool: usize, fact: BulkheadFact);
+
+    told:
     /// A fact about a transaction of a `transaction` step, by the number of the step (see
     /// [`crate::World::transactions`]). `started` is when the step was reached.
     fn transaction(step: usize, started: Instant, fact: TransactionFact);

@@ -13,7 +13,7 @@ mod observer;
 use crate::causes::CauseRecorder;
 use crate::drain::Draining;
 use crate::fault_log::FaultLog;
-use crate::figures::bulkhead::{BulkheadCounts, BulkheadRecorder};
+use crate::figures::bulkhead::BulkheadCounts;
 use crate::figures::call::CallCounts;
 use crate::figures::deployment::Deployment;
 use crate::figures::discovery::{Discovery, DiscoveryRecorder};
@@ -40,10 +40,9 @@ pub(crate) struct Recorder<'a> {
     progress: &'a Progress,
     /// By edge.
     calls: Vec<CallMarks>,
-    /// By edge.
-    bulkheads: Vec<BulkheadRecorder>,
-    /// By pool of connections.
-    pools: Vec<BulkheadRecorder>,
+    /// By edge, and by pool of connections: the counts at the end of the warm-up.
+    bulkheads: Vec<BulkheadCounts>,
+    pools: Vec<BulkheadCounts>,
     /// By workload: the latencies of successful requests that were issued after the warm-up, in windows that
     /// have ended.
     latencies: Vec<Histogram>,
@@ -130,7 +129,7 @@ impl<'a> Recorder<'a> {
         Self {
             progress,
             calls: vec![CallMarks::default(); edges.len()],
-            bulkheads: vec![BulkheadRecorder::default(); edges.len()],
+            bulkheads: vec![BulkheadCounts::default(); edges.len()],
             pools: Vec::new(),
             latencies: vec![Histogram::default(); workloads],
             waiting: vec![Vec::new(); workloads],
@@ -171,7 +170,7 @@ impl<'a> Recorder<'a> {
 
     /// Measures this many pools of connections.
     pub(crate) fn with_pools(mut self, pools: usize) -> Self {
-        self.pools = vec![BulkheadRecorder::default(); pools];
+        self.pools = vec![BulkheadCounts::default(); pools];
         self.windows.pools = vec![Vec::new(); pools];
         self
     }
@@ -273,11 +272,12 @@ impl<'a> Recorder<'a> {
             },
             ..CallCounts::of(calls)
         });
-        let bulkheads = self
-            .bulkheads
-            .iter()
-            .map(|bulkheads| bulkheads.finish(end, warm));
-        let pools = self.pools.iter().map(|pool| pool.finish(end, warm));
+        let measured = |(before, slots)| match warm {
+            true => BulkheadCounts::since(before, slots, end),
+            false => BulkheadCounts::default(),
+        };
+        let bulkheads = self.bulkheads.iter().zip(&counters.bulkheads).map(measured);
+        let pools = self.pools.iter().zip(&counters.pools).map(measured);
         let seconds = end.since(self.plan.warmup_end).as_secs_f64();
         let discovery = self.discovery.iter();
         let discovery = discovery.map(|service| service.finish(end, seconds));
@@ -401,8 +401,10 @@ impl<'a> Recorder<'a> {
         for queue in &mut self.queues {
             queue.end_warmup(self.plan.warmup_end);
         }
-        for bulkheads in self.bulkheads.iter_mut().chain(&mut self.pools) {
-            bulkheads.end_warmup(self.plan.warmup_end);
+        let marks = self.bulkheads.iter_mut().chain(&mut self.pools);
+        for (mark, slots) in marks.zip(counters.bulkheads.iter_mut().chain(&mut counters.pools)) {
+            *mark = BulkheadCounts::since(mark, slots, self.plan.warmup_end);
+            slots.running.restart_max();
         }
     }
 
@@ -424,7 +426,7 @@ impl<'a> Recorder<'a> {
     fn close_window(&mut self, end: Instant, counters: &mut Counters) {
         self.windows.cover(end.since(self.window_start));
         self.pass_sections(end, counters);
-        let edges = counters.calls.iter().zip(&self.bulkheads);
+        let edges = counters.calls.iter().zip(&counters.bulkheads);
         let marks = self.calls.iter_mut().zip(&mut self.windows.edges);
         let starts = self
             .before_end
@@ -470,7 +472,7 @@ impl<'a> Recorder<'a> {
             rows.push(totals.since(&marks.window));
             marks.window = totals;
         }
-        for (pool, rows) in self.pools.iter().zip(&mut self.windows.pools) {
+        for (pool, rows) in counters.pools.iter().zip(&mut self.windows.pools) {
             let before: u128 = rows.iter().sum();
             rows.push(pool.taken(end) - before);
         }

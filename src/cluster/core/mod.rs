@@ -318,6 +318,7 @@ impl Core {
     fn counters(&self, model: &Model) -> Counters {
         let (workloads, edges) = (model.workloads.len(), self.edges.len());
         let mut counters = Counters::new(workloads, edges, model.services.len());
+        counters.pools = model.pools().map(|_| Default::default()).collect();
         for (counters, service) in counters.services.iter_mut().zip(&model.services) {
             let instances = service.instances.into();
             counters.up.set(0, instances);

@@ -11,20 +11,8 @@ use crate::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::observed::per;
 use crate::record::Value;
 use clock::Instant;
-use cluster::{BulkheadFact, Edge};
+use cluster::{Edge, SlotCounters};
 use model::Model;
-use stats::Gauge;
-
-/// Counts what happens at the bulkheads of one edge, or at a pool of connections.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct BulkheadRecorder {
-    running: Gauge,
-    waiting: Gauge,
-    /// Up to the end of the warm-up: places taken, and calls waiting, × nanoseconds.
-    before: [u128; 2],
-    waited: u64,
-    refused: u64,
-}
 
 /// What happened at the bulkheads of one edge after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -38,48 +26,6 @@ pub(crate) struct BulkheadCounts {
     refused: u64,
 }
 
-impl BulkheadRecorder {
-    /// `counts`: whether the warm-up is over.
-    pub(crate) fn count(&mut self, now: Instant, fact: BulkheadFact, counts: bool) {
-        let change = |gauge: &mut Gauge, (before, after): (u32, u32)| {
-            if before != after {
-                let others = gauge.level().saturating_sub(before.into());
-                gauge.set(now.as_nanos(), others + u64::from(after));
-            }
-        };
-        change(&mut self.running, fact.running);
-        change(&mut self.waiting, fact.waiting);
-        if counts {
-            self.waited += fact.waited;
-            self.refused += fact.refused;
-        }
-    }
-
-    /// Places taken × nanoseconds since the start of the run.
-    pub(crate) fn taken(&self, now: Instant) -> u128 {
-        self.running.integral(now.as_nanos())
-    }
-
-    pub(crate) fn end_warmup(&mut self, at: Instant) {
-        self.before = [self.taken(at), self.waiting.integral(at.as_nanos())];
-        self.running.restart_max();
-    }
-
-    /// `counts`: whether the warm-up is over.
-    pub(crate) fn finish(&self, end: Instant, counts: bool) -> BulkheadCounts {
-        if !counts {
-            return BulkheadCounts::default();
-        }
-        BulkheadCounts {
-            taken: self.taken(end) - self.before[0],
-            waiting: self.waiting.integral(end.as_nanos()) - self.before[1],
-            max: self.running.max(),
-            waited: self.waited,
-            refused: self.refused,
-        }
-    }
-}
-
 /// The bulkheads of an edge, or a pool of connections, in one replication. Times are milliseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Bulkhead {
@@ -91,6 +37,17 @@ pub(crate) struct Bulkhead {
 }
 
 impl BulkheadCounts {
+    /// What has happened since the counts were `before`. The peak is that since it was last restarted.
+    pub(crate) fn since(before: &Self, slots: &SlotCounters, now: Instant) -> Self {
+        Self {
+            taken: slots.taken(now) - before.taken,
+            waiting: slots.waiting.integral(now.as_nanos()) - before.waiting,
+            max: slots.running.max(),
+            waited: slots.waited - before.waited,
+            refused: slots.refused - before.refused,
+        }
+    }
+
     /// Over this many seconds, during which the services had these totals.
     pub(crate) fn of(
         &self,

@@ -4,8 +4,8 @@ use super::Recorder;
 use super::marks::Starts;
 use clock::{Duration, Instant};
 use cluster::{
-    BulkheadFact, ChainId, Counters, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, MessageFact,
-    Observer, Tick, TransactionFact,
+    ChainId, Counters, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, MessageFact, Observer,
+    Tick, TransactionFact,
 };
 use policy::Outcome;
 
@@ -56,14 +56,6 @@ impl Observer for Recorder<'_> {
         if let Some(causes) = &mut self.causes {
             causes.count(now, edge, Outcome::Degraded, chain);
         }
-    }
-
-    fn bulkheads(&mut self, now: Instant, edge: EdgeId, fact: BulkheadFact) {
-        self.bulkheads[edge].count(now, fact, self.warm);
-    }
-
-    fn pool(&mut self, now: Instant, pool: usize, fact: BulkheadFact) {
-        self.pools[pool].count(now, fact, self.warm);
     }
 
     fn transaction(&mut self, now: Instant, step: usize, started: Instant, fact: TransactionFact) {
