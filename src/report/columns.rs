@@ -4,6 +4,7 @@
 //! have the same rows and names.
 
 use crate::csv_writer::CsvWriter;
+use crate::parquet_table::parquet_table;
 use crate::{Error, File};
 use std::borrow::Cow;
 use study::record::Estimate;
@@ -76,7 +77,7 @@ pub(crate) struct DataTable<'a, R> {
     columns: Vec<Column<'a>>,
 }
 
-impl<'a, R: Copy> DataTable<'a, R> {
+impl<'a, R: Copy + Sync> DataTable<'a, R> {
     /// A table without columns.
     pub(crate) fn of(rows: impl IntoIterator<Item = R>) -> Self {
         let (rows, columns) = (rows.into_iter().collect(), Vec::new());
@@ -126,8 +127,8 @@ impl<'a, R: Copy> DataTable<'a, R> {
 
     /// The table as CSV and as Parquet, with `about` as the metadata of the latter.
     pub(crate) fn files(&self, name: &str, about: &[(&str, String)]) -> Result<Vec<File>, Error> {
-        let bytes = crate::parquet_table::parquet_table(&self.columns, about)?;
-        let parquet = File::new(&format!("{name}.parquet"), bytes);
-        Ok(vec![self.csv(name)?, parquet])
+        let (csv, bytes) = rayon::join(|| self.csv(name), || parquet_table(&self.columns, about));
+        let parquet = File::new(&format!("{name}.parquet"), bytes?);
+        Ok(vec![csv?, parquet])
     }
 }

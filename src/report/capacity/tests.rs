@@ -134,6 +134,15 @@ fn the_page_says_what_was_found() {
     assert!(!page.contains("140/s"), "far beyond the capacity:\n{page}");
 }
 
+#[test]
+fn of_many_limits_only_the_first_are_named() {
+    let mut record = record();
+    record.cases[0].limits = vec![goal(); 7];
+    let page = capacity_page(&record, &Style::default()).replace("\n      ", " ");
+    let named = ["p99 ≤ 150 ms"; 4].join(", ");
+    assert!(page.contains(&format!("by: {named} and 3 more")), "{page}");
+}
+
 /// All objectives are met at every load, by substitutes.
 #[test]
 fn degraded_answers_stand_beside_the_capacity() {

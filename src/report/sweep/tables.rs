@@ -33,7 +33,7 @@ fn about(outline: &Outline) -> [(&'static str, String); 2] {
 }
 
 /// A table that begins with the cell and its settings. A row is the index of a cell, and more.
-fn settings<T: Copy>(outline: &Outline, rows: Vec<(usize, T)>) -> DataTable<'_, (usize, T)> {
+fn settings<T: Copy + Sync>(outline: &Outline, rows: Vec<(usize, T)>) -> DataTable<'_, (usize, T)> {
     let cell = |(cell, _): (usize, T)| &outline.cells[cell];
     let mut table = DataTable::of(rows).integer("cell", |row| cell(row).index as i64);
     for (at, axis) in outline.axes.iter().enumerate() {
@@ -50,7 +50,11 @@ fn typed(kind: Kind, labels: Vec<&str>) -> Cells<'_> {
         Kind::Boolean => Values::Boolean(texts.map(|text| *text == "true").collect()),
         // The values of an integer axis are all integers.
         Kind::Integer => Values::Integer(texts.filter_map(|text| text.parse().ok()).collect()),
-        kind => Values::Number(texts.map(|text| kind.number(text)).collect()),
+        kind => {
+            // The rows of a cell follow each other: their label is read once.
+            let numbers = |rows: &[&str]| vec![kind.number(rows[0]); rows.len()];
+            Values::Number(labels.chunk_by(|a, b| a == b).flat_map(numbers).collect())
+        }
     };
     Cells::Typed(labels, values)
 }

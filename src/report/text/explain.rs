@@ -52,7 +52,7 @@ pub(crate) fn remarks(it: &Explanation) -> Vec<(Ink, String)> {
     }
     remarks.extend(it.degraded.iter().map(|it| (Ink::Plain, degraded(it))));
     if let n @ 2.. = it.replications {
-        let text = format!("Counts are sums over {n} replications; times are the earliest.");
+        let text = format!("Counts are sums over {n} replications; onsets are the earliest.");
         remarks.push((Ink::Faint, text));
     }
     remarks
@@ -62,11 +62,11 @@ fn failures(failed: u64, all: u64) -> String {
     format!("{} of {} requests failed", count(failed), count(all))
 }
 
-/// `2:00 – 2:30 3,387 of 5,990 requests failed (56.5 %)`.
+/// `2:00 – 2:30: 3,387 of 5,990 requests failed (56.5 %)`.
 pub(crate) fn title(burst: &Burst) -> String {
     let (failed, all) = (burst.failed, burst.requests);
     let (time, share) = (span(burst.from_s, burst.to_s), percent(ratio(failed, all)));
-    format!("{time} {} ({share})", failures(failed, all))
+    format!("{time}: {} ({share})", failures(failed, all))
 }
 
 /// One line for each burst, in the page of a run.

@@ -233,9 +233,9 @@ pub(super) fn kind() -> Kind {
     t.mean("depth.mean", Count, Less, |q| q.depth_mean)
         .help("Mean number of messages in the queue, including those from the warm-up");
     t.mean("depth.max", Count, Less, |q| q.depth_max)
-        .help("Peak number");
+        .help("Peak number of messages in the queue");
     t.mean("depth.end", Count, Less, |q| q.depth_end)
-        .help("Number at the end of the run");
+        .help("Messages in the queue at the end of the run");
     t.times("time_ms", &Part::ALL, |q| q.time)
         .help("From publication to acknowledgement");
     t.times("delay_ms", &Part::ALL, |q| q.delay).help(
