@@ -3,6 +3,7 @@
 
 use super::{LIMITS, holds_for};
 use proptest::prelude::*;
+use proptest::sample::select;
 use std::fmt::Write as _;
 use stormglass_cluster::Limits;
 
@@ -97,6 +98,24 @@ proptest! {
     #[test]
     fn all_paths_give_the_same_run(choices in prop::collection::vec(0..420_usize, 40), is_compact: bool) {
         holds_for(&model(&choices, is_compact), &LIMITS)?;
+    }
+
+    #[test]
+    fn one_queue_gives_the_same_run(
+        workers in 1..4,
+        threading in select(&["blocking", "async"]),
+        time in select(&TIMES),
+        fault in select(&FAULTS),
+    ) {
+        let text = format!(
+            "run: {{duration: 1s, warmup: 100ms}}
+zones: {{a: {{}}}}
+faults: [{{at: 700ms, for: 50ms, {}}}]
+workloads: {{a: {{target: s1.e, arrivals: {{poisson: {{rate: 900/s}}}}}}}}
+services: {{s1: {{workers: {workers}, threading: {threading}, endpoints: {{e: [{{compute: {time}}}]}}}}}}",
+            fault.replace("s2", "s1")
+        );
+        holds_for(&text, &LIMITS)?;
     }
 
     #[test]
