@@ -1,15 +1,16 @@
-//! A map in key order whose search tree is compiled once.
+//! A map with numbers as keys, which finds an entry in constant time and lists all entries in key order.
 //!
-//! The compiler copies the whole of `BTreeMap` for every pair of key and value types; thirty such pairs were more
-//! than half of the code that this crate handed to LLVM. [`OrderedMap`] keeps its entries in a vector and finds
-//! them by one tree of plain numbers that all types share, so that another pair costs little.
+//! The compiler copies a whole `BTreeMap` for every pair of key and value types; thirty such pairs were more than half
+//! of the code that this crate handed to LLVM. [`OrderedMap`] keeps its entries in a vector and finds them by one
+//! [index](Index) of plain numbers that all types share, so that another pair costs little.
 //!
-//! Lookups, insertions and removals take O(log n), at both ends, too. The vector keeps the capacity of the largest
-//! size the map ever had.
+//! Listing a large map sorts its keys. Where the first entry or a range is needed often, use a `BTreeMap`. The vector
+//! keeps the capacity of the largest size the map ever had.
 
-use core::fmt;
-use core::ops::{Bound, Index, RangeBounds};
-use std::collections::{BTreeMap, btree_map};
+mod index;
+
+use core::{fmt, ops};
+use index::Index;
 
 /// A key that can be packed into 128 bits without changing its order.
 pub trait Key: Copy {
@@ -46,7 +47,7 @@ impl<A: Key, B: Key, C: Key> Key for (A, B, C) {
     }
 }
 
-/// A map in key order. Its methods are those of [`BTreeMap`] with the same names.
+/// A map in key order. Its methods are those of `BTreeMap` with the same names.
 ///
 /// ```
 /// use stormglass_protocol::ordered_map::OrderedMap;
@@ -55,97 +56,31 @@ impl<A: Key, B: Key, C: Key> Key for (A, B, C) {
 /// map.insert(7_u32, "seven");
 /// map.insert(3, "three");
 /// assert_eq!(map.get(&7), Some(&"seven"));
-/// assert_eq!(map.pop_first(), Some((3, "three")));
+/// assert!(map.keys().eq(&[3, 7]));
 /// ```
 #[derive(Clone)]
 pub struct OrderedMap<K, V> {
-    index: Tree,
+    index: Index,
     entries: Vec<Option<(K, V)>>,
-}
-
-/// The positions of a map's entries, by the rank of their keys. Nothing in it depends on the types of the map.
-#[derive(Clone, Default)]
-struct Tree {
-    positions: BTreeMap<u128, u32>,
-    /// Positions below the length of the vector that hold no entry.
-    free: Vec<u32>,
-}
-
-impl Tree {
-    fn get(&self, rank: u128) -> Option<usize> {
-        self.positions.get(&rank).map(|&at| at as usize)
-    }
-
-    /// The position of a key, which is a free one if the key is new; `len` is the length of the vector.
-    fn insert(&mut self, rank: u128, len: usize) -> usize {
-        let free = &mut self.free;
-        let new = || {
-            free.pop()
-                .unwrap_or_else(|| u32::try_from(len).expect("fewer than 2^32 entries"))
-        };
-        *self.positions.entry(rank).or_insert_with(new) as usize
-    }
-
-    fn remove(&mut self, rank: u128) -> Option<usize> {
-        let at = self.positions.remove(&rank)?;
-        self.free.push(at);
-        Some(at as usize)
-    }
-
-    fn retain(&mut self, is_kept: &mut dyn FnMut(usize) -> bool) {
-        let free = &mut self.free;
-        self.positions.retain(|_, &mut at| {
-            let is_kept = is_kept(at as usize);
-            if !is_kept {
-                free.push(at);
-            }
-            is_kept
-        });
-    }
-
-    fn pop_first(&mut self) -> Option<usize> {
-        let (_, at) = self.positions.pop_first()?;
-        self.free.push(at);
-        Some(at as usize)
-    }
-
-    fn range(&self, from: Bound<u128>, to: Bound<u128>) -> Positions<'_> {
-        Positions(self.positions.range((from, to)))
-    }
-}
-
-/// Positions in the order of their keys.
-#[derive(Clone)]
-struct Positions<'a>(btree_map::Range<'a, u128, u32>);
-
-impl Iterator for Positions<'_> {
-    type Item = usize;
-
-    fn next(&mut self) -> Option<usize> {
-        self.0.next().map(|(_, &at)| at as usize)
-    }
 }
 
 impl<K: Key, V> OrderedMap<K, V> {
     /// An empty map.
     pub const fn new() -> Self {
         Self {
-            index: Tree {
-                positions: BTreeMap::new(),
-                free: Vec::new(),
-            },
+            index: Index::new(),
             entries: Vec::new(),
         }
     }
 
     /// The number of entries.
     pub fn len(&self) -> usize {
-        self.index.positions.len()
+        self.index.len()
     }
 
     /// Whether there is no entry.
     pub fn is_empty(&self) -> bool {
-        self.index.positions.is_empty()
+        self.len() == 0
     }
 
     /// Whether the key has an entry.
@@ -201,40 +136,17 @@ impl<K: Key, V> OrderedMap<K, V> {
 
     /// Removes the entries that are not to be kept. The closure sees them in key order.
     pub fn retain(&mut self, mut is_kept: impl FnMut(&K, &mut V) -> bool) {
-        let entries = &mut self.entries;
-        self.index.retain(&mut |at| {
-            let entry = &mut entries[at];
-            let is_kept = entry.as_mut().is_some_and(|(k, v)| is_kept(k, v));
-            if !is_kept {
-                *entry = None;
+        for at in self.index.positions().collect::<Vec<_>>() {
+            if let Some((key, _)) = self.entries[at].take_if(|(key, value)| !is_kept(key, value)) {
+                self.index.remove(key.rank());
             }
-            is_kept
-        });
-    }
-
-    /// Removes the entry with the smallest key.
-    pub fn pop_first(&mut self) -> Option<(K, V)> {
-        let at = self.index.pop_first()?;
-        self.entries[at].take()
-    }
-
-    /// The entry with the smallest key.
-    pub fn first_key_value(&self) -> Option<(&K, &V)> {
-        self.iter().next()
+        }
     }
 
     /// All entries, in key order.
     pub fn iter(&self) -> impl Iterator<Item = (&K, &V)> + Clone {
-        self.range(..)
-    }
-
-    /// The entries whose keys are in a range, in key order.
-    pub fn range(&self, keys: impl RangeBounds<K>) -> impl Iterator<Item = (&K, &V)> + Clone {
-        let positions = self.index.range(
-            keys.start_bound().map(Key::rank),
-            keys.end_bound().map(Key::rank),
-        );
-        positions.filter_map(move |at| self.entries[at].as_ref().map(|(key, value)| (key, value)))
+        let positions = self.index.positions();
+        positions.filter_map(|at| self.entries[at].as_ref().map(|(key, value)| (key, value)))
     }
 
     /// All keys, in order.
@@ -259,7 +171,7 @@ impl<K: Key, V> OrderedMap<K, V> {
     }
 }
 
-impl<K: Key, V> Index<&K> for OrderedMap<K, V> {
+impl<K: Key, V> ops::Index<&K> for OrderedMap<K, V> {
     type Output = V;
 
     fn index(&self, key: &K) -> &V {

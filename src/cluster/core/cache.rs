@@ -9,7 +9,8 @@ use crate::core::state::Origin;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 use model::{CacheContent, Model};
-use std::collections::BTreeMap;
+use protocol::ordered_map::OrderedMap;
+use std::collections::VecDeque;
 
 /// Separates the draw of the key from the draw of a hit.
 const LOOKUP: u64 = 0x6c6f_6f6b_7570_0000;
@@ -57,9 +58,9 @@ enum Content {
 struct Contents {
     /// Lookups since the start.
     lookups: u32,
-    entries: BTreeMap<u32, Entry>,
-    /// Keys by their last use.
-    used: BTreeMap<u64, u32>,
+    entries: OrderedMap<u32, Entry>,
+    /// The numbers of uses with their keys, the oldest first. Only the last use of an entry counts.
+    used: VecDeque<(u64, u32)>,
     uses: u64,
 }
 
@@ -180,35 +181,49 @@ impl Contents {
         let Some(entry) = self.entries.get_mut(&key) else {
             return Lookup::Miss;
         };
-        self.used.remove(&entry.used);
         if now >= entry.until + grace {
             self.entries.remove(&key);
             return Lookup::Miss;
         }
-        self.uses += 1;
         entry.used = self.uses;
-        self.used.insert(self.uses, key);
-        if now >= entry.until && !std::mem::replace(&mut entry.is_refreshed, true) {
-            return Lookup::Expired;
+        let is_expired = now >= entry.until && !std::mem::replace(&mut entry.is_refreshed, true);
+        self.note_use(key);
+        if is_expired {
+            Lookup::Expired
+        } else {
+            Lookup::Hit
         }
-        Lookup::Hit
     }
 
     fn put(&mut self, key: u32, until: Instant, capacity: usize) {
-        self.uses += 1;
         let entry = Entry {
             used: self.uses,
             until,
             is_refreshed: false,
         };
-        if let Some(before) = self.entries.insert(key, entry) {
-            self.used.remove(&before.used);
-        }
-        self.used.insert(self.uses, key);
-        if self.entries.len() > capacity
-            && let Some((_, oldest)) = self.used.pop_first()
+        self.entries.insert(key, entry);
+        self.note_use(key);
+        while self.entries.len() > capacity
+            && let Some((used, oldest)) = self.used.pop_front()
         {
-            self.entries.remove(&oldest);
+            if self
+                .entries
+                .get(&oldest)
+                .is_some_and(|entry| entry.used == used)
+            {
+                self.entries.remove(&oldest);
+            }
+        }
+    }
+
+    /// Appends the next use. Uses that no longer count are dropped when they are three quarters of all.
+    fn note_use(&mut self, key: u32) {
+        self.used.push_back((self.uses, key));
+        self.uses += 1;
+        if self.used.len() > 4 * self.entries.len() {
+            let entries = &self.entries;
+            (self.used)
+                .retain(|(used, key)| entries.get(key).is_some_and(|entry| entry.used == *used));
         }
     }
 }
@@ -250,6 +265,24 @@ mod tests {
         held.put(1, at(30), 2);
         held.put(2, at(30), 2);
         assert!(held.has(at(25), 1) && held.has(at(25), 2));
+    }
+
+    /// Compared with a list of the keys in the order of their last use.
+    #[test]
+    fn it_keeps_what_a_list_keeps_in_bounded_memory() {
+        let (mut held, mut list) = (Contents::default(), Vec::new());
+        let mut bits = engine::Stream::new(1);
+        for _ in 0..5_000 {
+            let key = bits.below(24);
+            assert_eq!(held.has(at(0), key), list.contains(&key));
+            if !list.contains(&key) {
+                held.put(key, Instant::NEVER, 20);
+            }
+            list.retain(|&other| other != key);
+            list.insert(0, key);
+            list.truncate(20);
+            assert!(held.used.len() <= 4 * 21);
+        }
     }
 
     #[test]

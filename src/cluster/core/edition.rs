@@ -15,6 +15,7 @@ use crate::facts::DeploymentFact;
 use engine::{Bits, Keyed};
 use model::{Model, Service};
 use protocol::ordered_map::OrderedMap;
+use std::collections::BTreeMap;
 
 /// Draws whether a write is wrong.
 const WRONG: u64 = 0x7772_6f6e_6700_0000;
@@ -23,7 +24,7 @@ const WRONG: u64 = 0x7772_6f6e_6700_0000;
 #[derive(Debug, Default)]
 pub(crate) struct Editions {
     list: Vec<Edition>,
-    by: OrderedMap<(u32, u32, u32), u32>,
+    by: BTreeMap<(u32, u32, u32), u32>,
     /// The services of the model.
     own: Vec<Service>,
     /// By instance: the version and the configuration that it has.

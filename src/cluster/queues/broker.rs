@@ -9,6 +9,7 @@ use crate::span::SpanFact;
 use clock::Instant;
 use engine::Keyed;
 use protocol::broker::{Action, Broker, End, Group, Message, Origin, Publish, Receipt};
+use std::cmp::Reverse;
 
 /// The name under which violations by a broker are reported.
 const CHECKER: &str = "no message is lost";
@@ -32,7 +33,9 @@ impl Queues {
         }
         let wanted = self.out.drain(..).map(|action| (queue, broker, action));
         self.actions.extend(wanted);
-        self.touched.insert((queue, broker));
+        if let Err(at) = self.touched.binary_search(&Reverse((queue, broker))) {
+            self.touched.insert(at, Reverse((queue, broker)));
+        }
         if self.acting {
             return;
         }
@@ -41,7 +44,7 @@ impl Queues {
             self.do_for_broker(core, queue, broker, action);
         }
         self.acting = false;
-        while let Some((queue, broker)) = self.touched.pop_first() {
+        while let Some(Reverse((queue, broker))) = self.touched.pop() {
             self.broker_asked(core, queue, broker);
         }
         if !self.polled.is_empty() {
@@ -137,7 +140,7 @@ impl Queues {
                             broker,
                             group: receipt.group.0,
                         };
-                        self.polled.get_or_default(poller).push(delivery);
+                        self.polled.entry(poller).or_default().push(delivery);
                     }
                     Some(home) => {
                         self.send(

@@ -40,7 +40,7 @@ pub(super) struct Delivery {
 }
 
 /// A polling consumer: an instance, for one group, at one broker of a queue.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Poller {
     pub(super) instance: InstanceId,
     pub(super) queue: u32,

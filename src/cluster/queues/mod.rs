@@ -27,7 +27,8 @@ use poll::Poll;
 use produce::{Producing, Sending};
 use protocol::broker::{Action, Message, Publish};
 use protocol::ordered_map::OrderedMap;
-use std::collections::{BTreeSet, VecDeque};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, VecDeque};
 
 /// All queues.
 #[derive(Debug)]
@@ -43,14 +44,14 @@ pub(crate) struct Queues {
     /// The polls whose messages are being processed.
     polls: OrderedMap<Poller, Poll>,
     /// Messages for consumers that poll, which are about to be sent; empty between events.
-    polled: OrderedMap<Poller, Vec<Delivery>>,
+    polled: BTreeMap<Poller, Vec<Delivery>>,
     is_sending_polled: bool,
     /// The actions of brokers that remain to be carried out, the oldest first; empty between events.
     actions: VecDeque<(u32, u32, Action)>,
     /// Whether they are being carried out.
     acting: bool,
-    /// Brokers that were called in the meantime.
-    touched: BTreeSet<(u32, u32)>,
+    /// Brokers that were called in the meantime, sorted, with the first at the end.
+    touched: Vec<Reverse<(u32, u32)>>,
     /// A buffer, empty between calls.
     out: Vec<Action>,
 }
@@ -66,11 +67,11 @@ impl Queues {
             producing: OrderedMap::new(),
             dead_letters: Vec::new(),
             polls: OrderedMap::new(),
-            polled: OrderedMap::new(),
+            polled: BTreeMap::new(),
             is_sending_polled: false,
             actions: VecDeque::new(),
             acting: false,
-            touched: BTreeSet::new(),
+            touched: Vec::new(),
             out: Vec::new(),
         }
     }

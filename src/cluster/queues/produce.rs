@@ -8,7 +8,7 @@ use crate::core::messages::{Address, TimerHandle};
 use crate::span;
 use policy::Outcome;
 use protocol::broker::{self, Message, Publish};
-use protocol::ordered_map::OrderedMap;
+use std::collections::BTreeMap;
 
 /// A message whose producer waits for its confirmation.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ pub(super) struct Producing {
     /// The number of the next message.
     next: u64,
     /// Messages that wait for their confirmation, by number.
-    waiting: OrderedMap<u64, StepId>,
+    waiting: BTreeMap<u64, StepId>,
 }
 
 impl Queues {

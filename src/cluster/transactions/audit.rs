@@ -122,7 +122,7 @@ impl Transactions {
                 }
             }
         }
-        if let Some((txn, _)) = messages.pop_first() {
+        if let Some(txn) = messages.keys().next() {
             wrong.push(format!("a message is about {txn}, which is over"));
         }
         wrong

@@ -49,8 +49,8 @@ impl Station for Transactions {
                 by_step.get_or_default(transaction.step).push(record);
             }
         }
-        while let Some((step, log)) = by_step.pop_first() {
-            self.recover(core, id, step, log);
+        for step in Vec::from_iter(by_step.keys().copied()) {
+            self.recover(core, id, step, by_step.remove(&step).unwrap_or_default());
         }
         let concerned: Vec<Txn> = self.disks[id.index()].transactions().collect();
         for txn in concerned {

@@ -1,10 +1,10 @@
 //! Consumer groups: how far a group has read a partition, and who its members are.
 
 use super::Consumer;
-use crate::ordered_map::{Key, OrderedMap};
+use crate::ordered_map::OrderedMap;
 use clock::Instant;
 use core::ops::Bound::{Excluded, Unbounded};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The position of a group in a partition. A message below `next` is settled for the group unless it is ready,
 /// delayed or in flight.
@@ -72,9 +72,9 @@ impl Cursor {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Members {
     /// The number of messages in flight at each member.
-    in_flight: OrderedMap<Consumer, u32>,
+    in_flight: BTreeMap<Consumer, u32>,
     /// The members that can take more messages.
-    available: OrderedMap<Consumer, ()>,
+    available: BTreeSet<Consumer>,
     /// The member that received the last message.
     last: Option<Consumer>,
 }
@@ -86,7 +86,7 @@ impl Members {
             return false;
         }
         self.in_flight.insert(consumer, 0);
-        self.available.insert(consumer, ());
+        self.available.insert(consumer);
         true
     }
 
@@ -100,8 +100,7 @@ impl Members {
     pub(super) fn next_available(&self) -> Option<Consumer> {
         let after = |last| self.available.range((Excluded(last), Unbounded)).next();
         let next = self.last.and_then(after);
-        let next = next.or_else(|| self.available.first_key_value());
-        next.map(|(&consumer, ())| consumer)
+        next.or_else(|| self.available.first()).copied()
     }
 
     /// The members without messages in flight.
@@ -112,7 +111,7 @@ impl Members {
     }
 
     pub(super) fn is_available(&self, consumer: Consumer) -> bool {
-        self.available.contains_key(&consumer)
+        self.available.contains(&consumer)
     }
 
     /// A member receives a message.
@@ -132,7 +131,7 @@ impl Members {
             && let Some(in_flight) = self.in_flight.get_mut(&consumer)
         {
             *in_flight = in_flight.saturating_sub(1);
-            self.available.insert(consumer, ());
+            self.available.insert(consumer);
         }
     }
 
@@ -140,11 +139,5 @@ impl Members {
     pub(super) fn owner(&self, partition: u32) -> Option<Consumer> {
         let index = (partition as usize).checked_rem(self.in_flight.len())?;
         self.in_flight.keys().nth(index).copied()
-    }
-}
-
-impl Key for Consumer {
-    fn append_to(&self, number: u128) -> u128 {
-        self.0.append_to(number)
     }
 }

@@ -254,8 +254,9 @@ impl Checker {
                 self.indices.remove(&entry);
             }
         }
-        while self.leaders.len() > TERMS_KEPT {
-            self.leaders.pop_first();
+        if let Some(last) = self.leaders.len().checked_sub(TERMS_KEPT + 1) {
+            let forgotten = self.leaders.keys().nth(last).copied();
+            self.leaders.retain(|&term, _| Some(term) > forgotten);
         }
     }
 

@@ -1,7 +1,6 @@
 //! Messages between the orchestrator and the participants of a saga. The host chooses an encoding; a simulation
 //! passes the values.
 
-use crate::ordered_map::Key;
 use crate::transaction::Txn;
 use core::fmt;
 
@@ -56,11 +55,5 @@ impl Message {
 impl fmt::Display for StepId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "step {} of {}", self.step, self.txn)
-    }
-}
-
-impl Key for StepId {
-    fn append_to(&self, number: u128) -> u128 {
-        (self.txn, self.step).append_to(number)
     }
 }

@@ -5,8 +5,8 @@
 use super::Action;
 use super::log::{Forced, Record, Token};
 use super::message::{Message, StepId};
-use crate::ordered_map::OrderedMap;
 use crate::transaction::{Site, Txn};
+use std::collections::BTreeMap;
 
 /// The participant of one site in any number of sagas. See the [module](super) for the requirements on its host.
 ///
@@ -14,7 +14,7 @@ use crate::transaction::{Site, Txn};
 /// messages get the same answer as before.
 #[derive(Clone, Debug, Default)]
 pub struct Participant {
-    steps: OrderedMap<StepId, State>,
+    steps: BTreeMap<StepId, State>,
 }
 
 /// The state of a step; `to` is the site to answer.

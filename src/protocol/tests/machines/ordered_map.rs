@@ -7,7 +7,7 @@ use stormglass_protocol::ordered_map::OrderedMap;
 proptest! {
     #[test]
     fn it_does_what_a_btree_map_does(
-        steps in prop::collection::vec((0..7u8, 0..24u32, any::<u16>()), 0..200),
+        steps in prop::collection::vec((0..7u8, 0..40u32, any::<u16>()), 0..200),
     ) {
         let mut map = OrderedMap::new();
         let mut model = BTreeMap::new();
@@ -15,7 +15,11 @@ proptest! {
             match step {
                 0 | 1 => prop_assert_eq!(map.insert(key, value), model.insert(key, value)),
                 2 => prop_assert_eq!(map.remove(&key), model.remove(&key)),
-                3 => prop_assert_eq!(map.pop_first(), model.pop_first()),
+                3 if key == 0 => {
+                    map.retain(|_, _| false);
+                    model.clear();
+                }
+                3 => prop_assert_eq!(map.get_mut(&key), model.get_mut(&key)),
                 4 => prop_assert_eq!(map.get_or_default(key), model.entry(key).or_default()),
                 5 => {
                     map.retain(|k, v| k % 3 != key % 3 || *v < value);
@@ -29,8 +33,6 @@ proptest! {
             prop_assert_eq!(map.get(&key), model.get(&key));
             prop_assert_eq!((map.len(), map.is_empty()), (model.len(), model.is_empty()));
             prop_assert!(map.iter().eq(model.iter()));
-            prop_assert!(map.range(key..).eq(model.range(key..)));
-            prop_assert!(map.range(..key).eq(model.range(..key)));
         }
         prop_assert_eq!(format!("{map:?}"), format!("{model:?}"));
     }
