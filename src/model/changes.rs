@@ -190,8 +190,7 @@ pub(crate) fn editions(
                 }
                 cx.steps = 0;
                 let read = root::read_changed(&changed, cx);
-                let Some((policies, services, calls)) = read.filter(|_| cx.problems.is_empty())
-                else {
+                let Some((policies, services)) = read.filter(|_| cx.problems.is_empty()) else {
                     return;
                 };
                 let whole = Model {
@@ -199,7 +198,7 @@ pub(crate) fn editions(
                     policies,
                     ..model.clone()
                 };
-                cycles::check(&whole, &calls, cx);
+                cycles::check(&whole, cx);
                 let mut services = whole.services;
                 made.push(Edition {
                     service,

@@ -1,34 +1,11 @@
 //! Calls that never end: endpoints that call each other in a circle, without a `choose` or a `fail` that
 //! leaves it.
 
-use crate::problem::Span;
-use crate::reader::{Named, Reader};
-use crate::services::{ServiceShape, Steps};
-use crate::steps;
+use crate::reader::Reader;
 use crate::transactions;
 use crate::types::{Model, Step, Target};
 use policy::Outcome;
 use policy::config::LayerConfig;
-
-/// The places of the calls, by service and endpoint, in the order of the file.
-pub(crate) type Calls = Vec<Vec<Vec<Span>>>;
-
-/// The places of the calls of the services that could be read.
-pub(crate) fn calls<const MIN: usize>(services: &Named<ServiceShape, MIN>) -> Calls {
-    let of_endpoint = |steps: &Option<Steps>| match steps {
-        Some(steps) => steps::calls(&steps.0),
-        None => Vec::new(),
-    };
-    let of_service = |service: &ServiceShape| {
-        let endpoints = service.endpoints.iter().flat_map(|endpoints| &endpoints.0);
-        endpoints.map(|(_, steps)| of_endpoint(steps)).collect()
-    };
-    services
-        .0
-        .iter()
-        .filter_map(|(_, service)| service.as_ref().map(of_service))
-        .collect()
-}
 
 /// Whether a handler, or a part of one, can succeed and can fail. If neither, it never ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,22 +15,20 @@ struct Ends {
 }
 
 impl Ends {
-    const SUCCEEDS: Self = Self {
-        succeeds: true,
-        fails: false,
-    };
-    const NEVER: Self = Self {
-        succeeds: false,
-        fails: false,
-    };
+    const SUCCEEDS: Self = Self::new(true, false);
+    const NEVER: Self = Self::new(false, false);
 
     fn can_end(self) -> bool {
         self.succeeds || self.fails
     }
+
+    const fn new(succeeds: bool, fails: bool) -> Self {
+        Self { succeeds, fails }
+    }
 }
 
 /// Reports every circle of calls that nothing leaves.
-pub(crate) fn check(model: &Model, calls: &Calls, cx: &mut Reader<'_>) {
+pub(crate) fn check(model: &Model, cx: &mut Reader<'_>) {
     let ends = fixpoint(model);
     let stuck = |target: Target| !ends[target.service][target.endpoint].can_end();
     let mut seen: Vec<Target> = Vec::new();
@@ -68,7 +43,7 @@ pub(crate) fn check(model: &Model, calls: &Calls, cx: &mut Reader<'_>) {
             let mut at = start;
             loop {
                 if let Some(begin) = path.iter().position(|(target, _)| *target == at) {
-                    report(model, &path[begin..], calls, cx);
+                    report(model, &path[begin..], cx);
                     break;
                 }
                 if seen.contains(&at) {
@@ -88,14 +63,14 @@ pub(crate) fn check(model: &Model, calls: &Calls, cx: &mut Reader<'_>) {
     }
 }
 
-fn report(model: &Model, circle: &[(Target, usize)], calls: &Calls, cx: &mut Reader<'_>) {
+fn report(model: &Model, circle: &[(Target, usize)], cx: &mut Reader<'_>) {
     let (target, call) = circle[circle.len() - 1];
     let mut names: Vec<_> = circle
         .iter()
         .map(|(target, _)| model.target_name(*target))
         .collect();
     names.push(model.target_name(circle[0].0));
-    let at = calls[target.service][target.endpoint][call];
+    let at = cx.call_spans[&target][call];
     cx.problem(at, format!("this call never ends: {}", names.join(" → ")))
         .help("add a `choose` or a `fail` that ends the cycle");
 }
@@ -131,41 +106,23 @@ fn sequence(steps: &[Step], model: &Model, ends: &[Vec<Ends>]) -> Ends {
         let step = one(step, model, ends);
         fails |= step.fails;
         if !step.succeeds {
-            return Ends {
-                succeeds: false,
-                fails,
-            };
+            return Ends::new(false, fails);
         }
     }
-    Ends {
-        succeeds: true,
-        fails,
-    }
+    Ends::new(true, fails)
 }
 
 fn one(step: &Step, model: &Model, ends: &[Vec<Ends>]) -> Ends {
     match step {
         Step::Compute(_) | Step::Wait(_) | Step::Read { .. } | Step::Replicate(_) => Ends::SUCCEEDS,
         // The queue answers, or the producer's timeout ends the step.
-        Step::Publish(_) => Ends {
-            succeeds: true,
-            fails: true,
-        },
+        Step::Publish(_) => Ends::new(true, true),
         Step::Cache(cache) => {
             let miss = sequence(&cache.miss, model, ends);
-            Ends {
-                succeeds: true,
-                fails: miss.fails,
-            }
+            Ends::new(true, miss.fails)
         }
-        Step::Write { if_unchanged, .. } => Ends {
-            succeeds: true,
-            fails: *if_unchanged,
-        },
-        Step::Fail(ratio) => Ends {
-            succeeds: *ratio < 1.0,
-            fails: *ratio > 0.0,
-        },
+        Step::Write { if_unchanged, .. } => Ends::new(true, *if_unchanged),
+        Step::Fail(ratio) => Ends::new(*ratio < 1.0, *ratio > 0.0),
         Step::Call {
             target,
             policy,
@@ -173,25 +130,17 @@ fn one(step: &Step, model: &Model, ends: &[Vec<Ends>]) -> Ends {
         } => {
             let callee = ends[target.service][target.endpoint];
             // A handler that fails is an error for its caller.
-            let replaced = policy.is_some_and(|policy| {
-                let layers = &model.policies[policy].config.layers;
-                layers.iter().any(|layer| match layer {
-                    LayerConfig::Fallback(fallback) => fallback.on.contains(Outcome::Error),
-                    _ => false,
-                })
-            });
-            let replaced = replaced || *optional;
+            let layers = model.layers(*policy);
+            let falls_back = |layer: &LayerConfig| matches!(layer, LayerConfig::Fallback(fallback) if fallback.on.contains(Outcome::Error));
+            let replaced = *optional || layers.iter().any(falls_back);
             // A custom layer may turn a failure into a success.
-            let may_replace = policy.is_some_and(|policy| {
-                let layers = &model.policies[policy].config.layers;
-                layers
-                    .iter()
-                    .any(|layer| matches!(layer, LayerConfig::Custom(_)))
-            });
-            Ends {
-                succeeds: callee.succeeds || callee.fails && (replaced || may_replace),
-                fails: callee.fails && !replaced,
-            }
+            let may_replace = layers
+                .iter()
+                .any(|layer| matches!(layer, LayerConfig::Custom(_)));
+            Ends::new(
+                callee.succeeds || callee.fails && (replaced || may_replace),
+                callee.fails && !replaced,
+            )
         }
         Step::Parallel { branches, require } => {
             // Branches go on when the step is decided, so each must end.
@@ -212,9 +161,8 @@ fn one(step: &Step, model: &Model, ends: &[Vec<Ends>]) -> Ends {
             let possible = alternatives.iter().filter(|(weight, _)| *weight > 0.0);
             possible
                 .map(|(_, steps)| sequence(steps, model, ends))
-                .fold(Ends::NEVER, |a, b| Ends {
-                    succeeds: a.succeeds || b.succeeds,
-                    fails: a.fails || b.fails,
+                .fold(Ends::NEVER, |a, b| {
+                    Ends::new(a.succeeds || b.succeeds, a.fails || b.fails)
                 })
         }
         Step::Repeat { times: 0, .. } => Ends::SUCCEEDS,
@@ -226,10 +174,7 @@ fn one(step: &Step, model: &Model, ends: &[Vec<Ends>]) -> Ends {
                 return Ends::NEVER;
             }
             let mut parts = transaction.participants.iter();
-            Ends {
-                succeeds: parts.all(|part| ends_of(part.work).succeeds),
-                fails: true,
-            }
+            Ends::new(parts.all(|part| ends_of(part.work).succeeds), true)
         }
     }
 }

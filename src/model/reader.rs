@@ -10,10 +10,11 @@ use crate::Files;
 use crate::problem::{Problem, Span};
 use crate::schema::{Defs, parsed};
 use crate::tree::{Kind, Node};
-use crate::types::Distribution;
+use crate::types::{Distribution, Target};
 pub(crate) use collections::{Keyed, List, NAME_LENGTH, Named, OrNone, is_name};
 use policy::custom::Registry;
 use serde_json::Value as Json;
+use std::collections::BTreeMap;
 use std::ops::Deref;
 
 /// Something that can be written in a model.
@@ -47,6 +48,10 @@ pub(crate) struct Reader<'a> {
     pub(crate) policy_spans: Vec<Distribution>,
     /// Where detectors watch how fast the error budget burns.
     pub(crate) burn_rates: Vec<Span>,
+    /// Where endpoints were named since the current handler began, in the order of the file.
+    pub(crate) target_spans: Vec<Span>,
+    /// The same for each handler that was read: the places of its calls.
+    pub(crate) call_spans: BTreeMap<Target, Vec<Span>>,
 }
 
 impl<'a> Reader<'a> {
@@ -60,6 +65,8 @@ impl<'a> Reader<'a> {
             tables: Vec::new(),
             policy_spans: Vec::new(),
             burn_rates: Vec::new(),
+            target_spans: Vec::new(),
+            call_spans: BTreeMap::new(),
         }
     }
 

@@ -2,7 +2,7 @@
 
 use crate::changes;
 use crate::config::{self, ConfigShape};
-use crate::cycles::{self, Calls};
+use crate::cycles::{self};
 use crate::deployments::{self, DeploymentShape};
 use crate::faults::{self, FaultShape};
 use crate::names::{Names, Section, ServiceNames};
@@ -73,7 +73,8 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         objectives::resolve(slo.value, &names, cx)
     });
     let network = network::resolve(root.network, &names, cx);
-    let (policies, services, calls) = changeable(root.policies, root.services, &names, cx);
+    let policies = policies::resolve(entries(root.policies), cx);
+    let services = services::resolve(entries(root.services), &names, cx);
     let workloads = workloads::resolve(entries(root.workloads), &names, cx);
     let (mut faults, bad_pushes) = root.faults.map_or_else(Default::default, |list| {
         faults::resolve(list.value, &names, cx)
@@ -110,7 +111,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         faults,
     };
     if cx.problems.is_empty() {
-        cycles::check(&model, &calls, cx);
+        cycles::check(&model, cx);
         changes::editions(tree, &mut model, &pushes, &versions, cx);
     }
     // Only now, because changes may name more of them.
@@ -154,22 +155,12 @@ fn entries<T, const MIN: usize>(section: Option<At<Named<T, MIN>>>) -> Named<T, 
 pub(crate) fn read_changed(
     tree: &Node,
     cx: &mut Reader<'_>,
-) -> Option<(Vec<Policy>, Vec<Service>, Calls)> {
+) -> Option<(Vec<Policy>, Vec<Service>)> {
     let root = Root::read(tree, cx)?;
     let names = all_names(&root, tree, cx);
-    Some(changeable(root.policies, root.services, &names, cx))
-}
-
-fn changeable(
-    policies: Option<At<Named<Layers>>>,
-    services: Option<At<Named<ServiceShape, 1>>>,
-    names: &Names,
-    cx: &mut Reader<'_>,
-) -> (Vec<Policy>, Vec<Service>, Calls) {
-    let policies = policies::resolve(entries(policies), cx);
-    let services = entries(services);
-    let calls = cycles::calls(&services);
-    (policies, services::resolve(services, names, cx), calls)
+    let policies = policies::resolve(entries(root.policies), cx);
+    let services = services::resolve(entries(root.services), &names, cx);
+    Some((policies, services))
 }
 
 fn all_names(root: &Root, tree: &Node, cx: &mut Reader<'_>) -> Names {

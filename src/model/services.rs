@@ -34,7 +34,7 @@ use crate::services::startup::{StartupKey, resolve_startup};
 use crate::services::warm_up::{WarmUpShape, resolve_slow_start};
 use crate::shape::{choice, record, words};
 use crate::steps::{Step as StepShape, resolve_steps};
-use crate::types::{Abandoned, Contention, Endpoint, Service, ServiceId, Threading};
+use crate::types::{Abandoned, Contention, Endpoint, Service, ServiceId, Target, Threading};
 use policy::config::{AdmissionConfig, Codel, Discipline};
 
 record! {
@@ -180,13 +180,7 @@ fn resolve_service(
     check_combinations(&shape, cx);
     let (scheduling, quota) = resolve_scheduling(&shape, cx);
     let instances = shape.instances.0;
-    let mut endpoints = Vec::new();
-    for (name, steps) in shape.endpoints.map_or_else(Vec::new, |all| all.value.0) {
-        endpoints.push(Endpoint {
-            name: name.value,
-            steps: steps.map_or_else(Vec::new, |steps| resolve_steps(steps, id, names, cx)),
-        });
-    }
+    let endpoints = resolve_endpoints(id, shape.endpoints, names, cx);
     let BalancerKey {
         kind,
         ejection,
@@ -267,6 +261,24 @@ fn resolve_service(
             .map(|replication| resolve_replication(replication, instances, cx)),
         endpoints,
     }
+}
+
+fn resolve_endpoints(
+    service: ServiceId,
+    shapes: Option<At<Named<Steps, 1>>>,
+    names: &Names,
+    cx: &mut Reader<'_>,
+) -> Vec<Endpoint> {
+    let mut endpoints = Vec::new();
+    for (name, steps) in shapes.map_or_else(Vec::new, |all| all.value.0) {
+        cx.target_spans.clear();
+        let steps = steps.map_or_else(Vec::new, |steps| resolve_steps(steps, service, names, cx));
+        let (name, endpoint) = (name.value, endpoints.len());
+        let spans = std::mem::take(&mut cx.target_spans);
+        cx.call_spans.insert(Target { service, endpoint }, spans);
+        endpoints.push(Endpoint { name, steps });
+    }
+    endpoints
 }
 
 /// Reports keys that do not go together.

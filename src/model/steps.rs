@@ -4,7 +4,6 @@ mod cache;
 mod resolve;
 mod unchanged;
 
-use crate::problem::Span;
 use crate::quantity::{Count, Number, Ratio};
 use crate::reader::{List, Reader, Value};
 use crate::schema::Defs;
@@ -319,27 +318,4 @@ impl Step {
             | Self::Publish(_) => Vec::new(),
         }
     }
-
-    /// Visits these steps and those within them, in the order of the file.
-    fn walk<'s>(steps: &'s [Self], visit: &mut dyn FnMut(&'s Self)) {
-        for step in steps {
-            visit(step);
-            for steps in step.inner() {
-                Self::walk(steps, visit);
-            }
-        }
-    }
-}
-
-/// The places of all calls, in the order of the file, for messages about several of them.
-pub(crate) fn calls(steps: &[Step]) -> Vec<Span> {
-    let mut found = Vec::new();
-    Step::walk(steps, &mut |step| match step {
-        Step::Call(step) => found.push(step.call.span),
-        Step::Transaction(step) => {
-            found.extend(step.targets().map(|target| target.span));
-        }
-        _ => {}
-    });
-    found
 }

@@ -129,17 +129,7 @@ impl Value for Part {
     }
 }
 
-impl TransactionStep {
-    /// The endpoints that it names, in the order of the file.
-    pub(crate) fn targets(&self) -> impl Iterator<Item = &At<String>> {
-        self.transaction.participants.0.iter().flat_map(|part| {
-            let rest = part.0.undo.iter().chain(&part.0.confirm);
-            std::iter::once(&part.0.work).chain(rest)
-        })
-    }
-}
-
-/// The endpoints that a transaction may run, in the order of [`TransactionStep::targets`].
+/// The endpoints that a transaction may run, in the order of the file.
 pub(crate) fn targets(transaction: &Transaction) -> impl Iterator<Item = Target> {
     let parts = transaction.participants.iter();
     parts.flat_map(|part| {

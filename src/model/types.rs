@@ -53,7 +53,7 @@ pub use workloads::{Keys, MmppState, RateProfile, RateSegment, Source, Workload}
 
 pub use crate::faults::FaultKind;
 
-use policy::config::PolicyConfig;
+use policy::config::{LayerConfig, PolicyConfig};
 
 /// Index into [`Model::services`].
 pub type ServiceId = usize;
@@ -132,6 +132,11 @@ impl Model {
             true => own.saturating_mul(2),
             false => own,
         }
+    }
+
+    /// The layers of a call with this policy, outermost first.
+    pub(crate) fn layers(&self, policy: Option<PolicyId>) -> &[LayerConfig] {
+        policy.map_or(&[], |policy| &self.policies[policy].config.layers)
     }
 
     /// The services that are replicated.

@@ -37,19 +37,22 @@ pub(super) fn check_unchanged<'s>(
                 // What one branch or round reads, another one may have read before. A `hold` or a cache has only
                 // one list, which runs at most once.
                 if !matches!(step, Step::Cache(_) | Step::Hold(_)) {
-                    let mut add = |inner: &'s Step| {
-                        if let Step::Read(step) = inner {
-                            read.insert(&step.read);
-                        }
-                    };
-                    for steps in step.inner() {
-                        Step::walk(steps, &mut add);
-                    }
+                    add_reads(step, read);
                 }
                 for steps in step.inner() {
                     check_unchanged(steps, read, cx);
                 }
             }
         }
+    }
+}
+
+/// Adds the tables that are read within a step.
+fn add_reads<'s>(step: &'s Step, read: &mut BTreeSet<&'s str>) {
+    for inner in step.inner().into_iter().flatten() {
+        if let Step::Read(step) = inner {
+            read.insert(&step.read);
+        }
+        add_reads(inner, read);
     }
 }
