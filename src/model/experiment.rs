@@ -14,10 +14,9 @@ use crate::schema::Defs;
 use crate::set::Set;
 use crate::suggest::did_you_mean;
 use crate::tree::shortened;
-use crate::{report, sources, unreadable, yaml};
+use crate::{file_stem, parse, report, sources, unreadable};
 pub use axis::Axis;
 use policy::custom::Registry;
-use serde_json::json;
 pub(crate) use shape::flow;
 use shape::{ExperimentShape, ReplicationsShape, SamplingShape};
 use std::path::{Path, PathBuf};
@@ -127,14 +126,8 @@ pub fn read_experiment(text: &str, name: &str) -> Result<Experiment, Report> {
     let mut sources = sources(text, name, &[]);
     let registry = Registry::new();
     let mut cx = Reader::new(&(), &registry);
-    let tree = yaml::parse(text, 0, &mut cx.problems);
-    let Some(tree) = tree else {
-        if cx.problems.is_empty() {
-            cx.problem(Span::START, "the file is empty")
-                .help("an experiment has at least `model` and `vary`");
-        }
-        return Err(report(&sources, cx.problems));
-    };
+    let required = "an experiment has at least `model` and `vary`";
+    let tree = parse(text, required, &sources, &mut cx)?;
     sources.texts[0].tree = Some(tree.clone());
     if let (Some(services), None) = (tree.get("services"), tree.get("vary")) {
         cx.problem(services.span, "this is a model, not an experiment")
@@ -153,13 +146,7 @@ pub fn read_experiment(text: &str, name: &str) -> Result<Experiment, Report> {
 pub fn experiment_schema() -> String {
     let mut defs = Defs::default();
     let root = ExperimentShape::schema(&mut defs);
-    let schema = json!({
-        "$schema": "https://json-schema.org/draft/2020-12/schema",
-        "title": "stormglass experiment",
-        "$ref": root["$ref"],
-        "$defs": defs.into_json(),
-    });
-    format!("{schema:#}\n")
+    defs.document("stormglass experiment", &root)
 }
 
 fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Experiment> {
@@ -202,13 +189,9 @@ fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Ex
         }
     }
     Some(Experiment {
-        name: shape.name.map_or_else(
-            || {
-                file.file_stem()
-                    .map_or_else(|| name.into(), |stem| stem.to_string_lossy().into())
-            },
-            |name| name.value,
-        ),
+        name: shape
+            .name
+            .map_or_else(|| file_stem(name), |name| name.value),
         model: folder.join(&shape.model.value),
         set: shape.set.map_or_else(Vec::new, |set| set.value.0),
         vary,

@@ -142,14 +142,29 @@ pub fn read_with(
         );
         return Err(report(&sources, cx.problems));
     }
-    let Some(tree) = yaml::parse(text, 0, &mut cx.problems) else {
-        if cx.problems.is_empty() {
-            cx.problem(Span::START, "the file is empty")
-                .help("a model has at least `services` and `workloads`");
-        }
-        return Err(report(&sources, cx.problems));
-    };
+    let required = "a model has at least `services` and `workloads`";
+    let tree = parse(text, required, &sources, &mut cx)?;
     read_tree(tree, sources, name, sets, cx)
+}
+
+/// The tree of a file; `required` is the help for an empty one.
+fn parse(
+    text: &str,
+    required: &str,
+    sources: &Sources,
+    cx: &mut Reader<'_>,
+) -> Result<tree::Node, Report> {
+    yaml::parse(text, 0, &mut cx.problems).ok_or_else(|| {
+        if cx.problems.is_empty() {
+            cx.problem(Span::START, "the file is empty").help(required);
+        }
+        report(sources, std::mem::take(&mut cx.problems))
+    })
+}
+
+fn file_stem(name: &str) -> String {
+    let stem = Path::new(name).file_stem();
+    stem.map_or_else(|| name.into(), |stem| stem.to_string_lossy().into())
 }
 
 /// Reads a model from the tree of its text.
@@ -166,10 +181,8 @@ fn read_tree(
         sources.texts[source].tree = set::apply(&mut tree, set, source as u32, &mut cx.problems);
     }
     drop_extensions(&mut tree);
-    let stem = Path::new(name)
-        .file_stem()
-        .map_or_else(|| name.into(), |stem| stem.to_string_lossy());
-    let model = root::read(&tree, &stem, &mut cx);
+
+    let model = root::read(&tree, &file_stem(name), &mut cx);
     match model {
         Some(model) if cx.problems.is_empty() => {
             sources.tree = Some(tree);

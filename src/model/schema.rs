@@ -10,17 +10,9 @@ use serde_json::{Map, Value as Json, json};
 pub fn schema() -> String {
     let mut defs = Defs::default();
     let root = Root::schema(&mut defs);
-    let mut defs = defs.into_json();
     // A place for anchors.
-    defs["Root"]["patternProperties"] = json!({"^x-": {}});
-    let schema = json!({
-        "$schema": "https://json-schema.org/draft/2020-12/schema",
-        "title": "stormglass model",
-        "$ref": root["$ref"],
-        "$defs": defs,
-    });
-    // `{:#}` of a JSON value is its pretty form and does not fail.
-    format!("{schema:#}\n")
+    defs.made["Root"]["patternProperties"] = json!({"^x-": {}});
+    defs.document("stormglass model", &root)
 }
 
 /// The named parts of a JSON Schema.
@@ -55,8 +47,19 @@ impl Defs {
         &self.made[name]
     }
 
-    pub(crate) fn into_json(self) -> Json {
-        Json::Object(self.made)
+    /// The whole schema, pretty-printed; `root` refers to one of the definitions.
+    pub(crate) fn document(self, title: &str, root: &Json) -> String {
+        let schema = json!({
+            "$schema": "https://json-schema.org/draft/2020-12/schema",
+            "title": title,
+            "$ref": root["$ref"],
+            "$defs": self.made,
+        });
+        format!("{schema:#}\n")
+    }
+
+    pub(crate) fn into_map(self) -> Map<String, Json> {
+        self.made
     }
 
     pub(crate) fn record(&mut self, record: &'static Record) -> Json {

@@ -3,9 +3,7 @@
 use crate::files::{Folder, MAX_FILE, read_limited};
 use crate::reader::Reader;
 use crate::tree::Node;
-use crate::{
-    Files, Model, Report, Set, read_tree, read_with, root, set, sources, unreadable, yaml,
-};
+use crate::{Files, Model, Report, Set, read_tree, read_with, sources, unreadable, yaml};
 use policy::custom::Registry;
 use std::io;
 use std::path::Path;
@@ -16,7 +14,7 @@ use std::sync::{Mutex, PoisonError};
 #[derive(Debug)]
 pub struct Template {
     name: String,
-    stem: String,
+
     text: String,
     tree: Node,
     files: CachedFiles,
@@ -41,9 +39,8 @@ impl Template {
             let report = read_with(&text, &name, &files, &[], registry);
             return Err(report.expect_err("it is not YAML"));
         };
-        let stem = path.file_stem();
+
         Ok(Self {
-            stem: stem.map_or_else(|| name.clone(), |stem| stem.to_string_lossy().into()),
             name,
             text,
             tree,
@@ -57,15 +54,6 @@ impl Template {
     /// # Errors
     /// All mistakes of the file and of the sets.
     pub fn with(&self, sets: &[Set]) -> Result<Model, Report> {
-        let mut cx = Reader::new(&self.files, &self.registry);
-        let mut tree = self.tree.clone();
-        for (source, set) in (1..).zip(sets) {
-            set::apply(&mut tree, set, source, &mut cx.problems);
-        }
-        let model = root::read(&tree, &self.stem, &mut cx);
-        if let Some(model) = model.filter(|_| cx.problems.is_empty()) {
-            return Ok(model);
-        }
         self.loaded(sets).map(|loaded| loaded.model)
     }
 

@@ -3,7 +3,7 @@
 use crate::reader::Value;
 use crate::root::Root;
 use crate::schema::Defs;
-use serde_json::{Map, Value as Json};
+use serde_json::Value as Json;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::OnceLock;
 
@@ -29,10 +29,7 @@ pub(crate) fn belongs(word: &str) -> Option<String> {
 fn places() -> BTreeMap<String, Vec<String>> {
     let mut defs = Defs::default();
     Root::schema(&mut defs);
-    let mut defs = match defs.into_json() {
-        Json::Object(defs) => defs,
-        _ => Map::new(),
-    };
+    let mut defs = defs.into_map();
     let mut found: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut next = VecDeque::from([(String::new(), defs.remove("Root").unwrap_or_default())]);
     while let Some((path, schema)) = next.pop_front() {
