@@ -155,7 +155,8 @@ pub(crate) fn editions(
     cx: &mut Reader<'_>,
 ) {
     let mut plain = tree.clone();
-    drop_changes(&mut plain);
+    // A changed model does not change again.
+    plain.remove_keys(|key| matches!(key, "config" | "deployments" | "faults" | "scenarios"));
     // Checks each change, even if it affects no service.
     let mut changed = plain.clone();
     for changes in pushes
@@ -214,16 +215,4 @@ pub(crate) fn editions(
         }
     }
     model.editions = made;
-}
-
-/// Removes what a changed model does not need: it does not change again.
-fn drop_changes(tree: &mut Node) {
-    if let Kind::Map(entries) = &mut tree.kind {
-        entries.retain(|(key, _)| {
-            !matches!(
-                key.text.as_str(),
-                "config" | "deployments" | "faults" | "scenarios"
-            )
-        });
-    }
 }

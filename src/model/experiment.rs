@@ -8,7 +8,8 @@ mod shape;
 
 use crate::files::{MAX_FILE, read_limited};
 use crate::problem::Span;
-use crate::reader::{At, Reader, Value};
+use crate::quantity::Count;
+use crate::reader::{At, OptionalKey, Reader, ShortOrMap, Value};
 use crate::report::Report;
 use crate::schema::Defs;
 use crate::set::Set;
@@ -204,19 +205,19 @@ fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Ex
 
 fn resolve_replications(shape: &At<ReplicationsShape>, cx: &mut Reader<'_>) -> Replications {
     let range = match &shape.value {
-        ReplicationsShape::Fixed(count) => {
+        &ShortOrMap::Short(Count(count)) => {
             return Replications {
-                min: *count,
-                max: *count,
+                min: count,
+                max: count,
                 until: None,
             };
         }
-        ReplicationsShape::Range(range) => range,
+        ShortOrMap::Map(range) => range,
     };
     let min = range.min.0;
     let max = range.max.as_ref().map_or(min, |max| max.0);
     if max < min {
-        let span = range.max.as_ref().map_or(shape.span, |max| max.span);
+        let span = range.max.span().unwrap_or(shape.span);
         cx.problem(span, format!("`max` is below `min`, which is {min}"));
     }
     if let Some(until) = &range.until

@@ -197,9 +197,7 @@ const EXTENSION: &str = "x-";
 
 /// Removes the keys that only hold anchors.
 fn drop_extensions(tree: &mut tree::Node) {
-    if let tree::Kind::Map(entries) = &mut tree.kind {
-        entries.retain(|(key, _)| !key.text.starts_with(EXTENSION));
-    }
+    tree.remove_keys(|key| key.starts_with(EXTENSION));
 }
 
 fn sources(text: &str, name: &str, sets: &[Set]) -> Sources {

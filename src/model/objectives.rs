@@ -2,10 +2,10 @@
 
 use crate::names::Names;
 use crate::quantity::{PositiveDuration, Ratio};
-use crate::reader::{At, Named, OrNone, Reader, Value};
+use crate::reader::{Named, OptionalKey, OrNone, Reader, Value};
 use crate::schema::{Defs, parsed};
 use crate::shape::record;
-use crate::tree::{Kind, Node};
+use crate::tree::Node;
 use crate::types::{LatencyQuantile, QuantileLimits, Slo, WorkloadSlo};
 use clock::Duration;
 use serde_json::{Value as Json, json};
@@ -74,8 +74,7 @@ pub(crate) struct PeriodShape(Duration);
 
 impl Value for PeriodShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        if let Kind::Scalar(scalar) = &node.kind
-            && let Some(days) = scalar.text.strip_suffix('d')
+        if let Some(days) = node.text().strip_suffix('d')
             && let Ok(days) = days.parse::<u64>()
         {
             if (1..=MOST_DAYS).contains(&days) {
@@ -134,10 +133,6 @@ pub(crate) fn resolve(slo: SloShape, names: &Names, cx: &mut Reader<'_>) -> Slo 
 
 /// The objectives of one workload: its own, and for the rest those of all workloads.
 fn of_one(own: &WorkloadSloShape, all: WorkloadSlo) -> WorkloadSlo {
-    let ratio = |own: &Option<At<OrNone<Ratio>>>, all: Option<f64>| match own {
-        Some(own) => own.value.0.map(|ratio| ratio.0),
-        None => all,
-    };
     let latency = match own.latency.as_ref().map(|latency| &latency.value.0) {
         None => all.latency,
         Some(None) => Vec::new(),
@@ -151,8 +146,8 @@ fn of_one(own: &WorkloadSloShape, all: WorkloadSlo) -> WorkloadSlo {
         }
     };
     WorkloadSlo {
-        availability: ratio(&own.availability, all.availability),
-        degraded: ratio(&own.degraded, all.degraded),
+        availability: own.availability.plain().unwrap_or(all.availability),
+        degraded: own.degraded.plain().unwrap_or(all.degraded),
         latency,
     }
 }

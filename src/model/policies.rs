@@ -19,7 +19,7 @@ use crate::policies::rate_limit::{RateLimitShape, resolve_rate_limit};
 use crate::policies::retry::{RetryShape, resolve_retry};
 use crate::problem::Span as Place;
 use crate::quantity::Count;
-use crate::reader::{At, Keyed, List, Named, Reader};
+use crate::reader::{At, Keyed, List, Named, Reader, apply_keys};
 use crate::shape::{choice, record, words};
 use crate::types::{Distribution, Policy};
 use clock::Duration;
@@ -212,12 +212,11 @@ fn check_sizes(config: &PolicyConfig, at: Place, cx: &mut Reader<'_>) {
 fn resolve_layer(layer: Layer, cx: &mut Reader<'_>) -> Option<LayerConfig> {
     Some(match layer {
         Layer::Preset(_) => unreachable!("a preset is several layers"),
-        Layer::Fallback(fallback) => LayerConfig::Fallback(match &fallback.on {
-            Some(kinds) => FallbackConfig {
-                on: outcomes(&kinds.0),
-            },
-            None => FallbackConfig::default(),
-        }),
+        Layer::Fallback(fallback) => {
+            let mut config = FallbackConfig::default();
+            apply_keys!(fallback => config: on);
+            LayerConfig::Fallback(config)
+        }
         Layer::Retry(retry) => resolve_retry(*retry.value, cx)?,
         Layer::Hedge(hedge) => LayerConfig::Hedge(resolve_hedge(&hedge, cx)?),
         Layer::CircuitBreaker(breaker) => resolve_breaker(*breaker.value, cx)?,
@@ -256,11 +255,4 @@ fn index_of(distribution: Distribution, known: &mut Vec<Distribution>) -> u32 {
         known.len() - 1
     });
     index as u32
-}
-
-pub(crate) fn outcomes(kinds: &[OutcomeSet]) -> OutcomeSet {
-    kinds
-        .iter()
-        .copied()
-        .fold(OutcomeSet::NONE, OutcomeSet::union)
 }

@@ -8,20 +8,59 @@ mod ratio;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use duration::PositiveDuration;
 pub use duration::parse_duration;
 pub(crate) use number::{CoreCount, Count, Number, PositiveNumber, parse_number};
-pub(crate) use rate::{PositiveRate, Rate, parse_rate};
-pub(crate) use ratio::{OpenRatio, PositiveRatio, Ratio, SurplusRatio, parse_percent};
+pub(crate) use rate::{Rate, parse_rate};
+pub(crate) use ratio::{Ratio, SurplusRatio, parse_percent};
 
-use crate::tree::{Kind, Node};
+use crate::reader::{Plain, Reader, Value};
+use crate::schema::Defs;
+use crate::tree::Node;
+use clock::Duration;
+use serde_json::Value as Json;
 
-/// The text of a scalar, and whether it stands without quotes and so may be a number.
-fn scalar(node: &Node) -> Option<(&str, bool)> {
-    match &node.kind {
-        Kind::Scalar(scalar) => Some((scalar.text.as_str(), scalar.plain)),
-        _ => None,
-    }
+/// Declares a quantity that is another one within a narrower range.
+macro_rules! restricted {
+    ($(#[$doc:meta])* $name:ident($plain:ty): $base:ty, $expected:literal, $is_valid:expr) => {
+        $(#[$doc])*
+        #[derive(Clone, Copy, PartialEq, Debug)]
+        pub(crate) struct $name(pub(crate) $plain);
+
+        impl Value for $name {
+            fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
+                let value = Plain::plain(&<$base>::read(node, cx)?);
+                if !$is_valid(value) {
+                    cx.expected($expected, node);
+                    return None;
+                }
+                Some(Self(value))
+            }
+
+            fn schema(defs: &mut Defs) -> Json {
+                <$base>::schema(defs)
+            }
+        }
+    };
+}
+
+restricted! {
+    /// A duration above 0.
+    PositiveDuration(Duration): Duration, "a duration above 0", |time| time > Duration::ZERO
+}
+
+restricted! {
+    /// Per second, above 0.
+    PositiveRate(f64): Rate, "a rate above 0", |rate| rate > 0.0
+}
+
+restricted! {
+    /// A ratio above 0.
+    PositiveRatio(f64): Ratio, "a ratio above 0", |ratio| ratio > 0.0
+}
+
+restricted! {
+    /// A ratio above 0 and below 1.
+    OpenRatio(f64): Ratio, "a ratio above 0 and below 1", |ratio| ratio > 0.0 && ratio < 1.0
 }
 
 /// Help for a number with a comma.

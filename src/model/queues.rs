@@ -4,16 +4,13 @@ mod presets;
 
 use crate::names::Names;
 use crate::quantity::{Count, PositiveDuration, PositiveNumber, Ratio};
-use crate::reader::{At, List, Named, OrNone, Reader, Value};
-use crate::schema::Defs;
+use crate::reader::{At, List, Named, OptionalKey, OrNone, Reader, ShortOrMap, apply_keys};
 use crate::shape::{choice, record, words};
-use crate::tree::{Kind, Node};
 use crate::types::{
-    Distribution, MessageQueue, Producer, QueueId, Redelivery, Service, Sharing, Target, WhenFull,
+    Distribution, MessageQueue, QueueId, Redelivery, Service, Sharing, Target, WhenFull,
 };
 use clock::Duration;
 use presets::{Preset, constant, usual};
-use serde_json::{Value as Json, json};
 
 /// The most consumer groups of a queue.
 const MOST_GROUPS: usize = 64;
@@ -134,23 +131,7 @@ record! {
 }
 
 /// A duration, or one that grows.
-pub(crate) enum RedeliveryShape {
-    Constant(Duration),
-    Growing(GrowingShape),
-}
-
-impl Value for RedeliveryShape {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        match node.kind {
-            Kind::Map(_) => GrowingShape::read(node, cx).map(Self::Growing),
-            _ => Duration::read(node, cx).map(Self::Constant),
-        }
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        json!({"oneOf": [Duration::schema(defs), GrowingShape::schema(defs)]})
-    }
-}
+type RedeliveryShape = ShortOrMap<Duration, GrowingShape>;
 
 /// Looks up what queues name, and checks what does not fit together.
 pub(crate) fn resolve(
@@ -165,7 +146,7 @@ pub(crate) fn resolve(
         let Some(shape) = shape else {
             continue;
         };
-        dead_letters.push(shape.dead_letter.as_ref().map(|word| word.span));
+        dead_letters.push(shape.dead_letter.span());
         queues.extend(queue(name.value, shape, services, names, cx));
     }
     // Indices are valid only when all queues are there.
@@ -216,9 +197,7 @@ fn queue(
     if let Some(word) = &shape.dead_letter {
         queue.dead_letter = Some(names.queue(word, cx)?);
     }
-    if let Some(partitions) = shape.partitions {
-        queue.partitions = partitions.0;
-    }
+    apply_keys!(shape => queue: partitions, when_full, prefetch, max_deliveries);
     match shape.sharing.take().map(|sharing| sharing.value) {
         None => {}
         Some(SharingShape::Competing) => queue.sharing = Sharing::Competing,
@@ -238,17 +217,8 @@ fn queue(
                 .help("each partition must have room for a message");
         }
     }
-    if let Some(when_full) = shape.when_full {
-        queue.when_full = when_full.value;
-    }
-    if let Some(prefetch) = shape.prefetch {
-        queue.prefetch = prefetch.0;
-    }
     if let Some(timeout) = shape.ack_timeout {
         queue.ack_timeout = timeout.0.map_or(Duration::MAX, |timeout| timeout.0);
-    }
-    if let Some(most) = shape.max_deliveries {
-        queue.max_deliveries = most.0.map(|most| most.0);
     }
     let is_exclusive = queue.sharing != Sharing::Competing;
     if let Some(polls) = shape.polls {
@@ -280,9 +250,7 @@ fn queue(
 
 /// The settings of redelivery, of the producer and of the log.
 fn set_delivery(queue: &mut MessageQueue, shape: MessageQueueShape, cx: &mut Reader<'_>) {
-    if let Some(counts) = shape.count_rejected {
-        queue.count_rejected = counts.value;
-    }
+    apply_keys!(shape => queue: count_rejected, force, deduplicate_for, poison);
     if let Some(redelivery) = shape.redelivery {
         queue.redelivery = resolve_redelivery(redelivery.value, cx);
         queue.redeliver_at_timeout = false;
@@ -296,14 +264,9 @@ fn set_delivery(queue: &mut MessageQueue, shape: MessageQueueShape, cx: &mut Rea
         queue.redeliver_at_timeout = at_timeout.value;
     }
     queue.redeliver_at_timeout &= queue.ack_timeout < Duration::MAX;
-    if let Some(producer) = &shape.producer {
-        set_producer(&mut queue.producer, producer);
-    }
-    if let Some(force) = shape.force {
-        queue.force = force.value;
-    }
-    if let Some(window) = shape.deduplicate_for {
-        queue.deduplicate_for = window.value;
+    if let Some(keys) = &shape.producer {
+        let producer = &mut queue.producer;
+        apply_keys!(keys => producer: timeout, retries, idempotent, wait);
     }
     if let Some(requeue) = shape.requeue {
         if !requeue.value && queue.ack_timeout == Duration::MAX {
@@ -312,9 +275,6 @@ fn set_delivery(queue: &mut MessageQueue, shape: MessageQueueShape, cx: &mut Rea
                 .help("set `ack_timeout`, or remove `requeue`");
         }
         queue.requeue = requeue.value;
-    }
-    if let Some(poison) = shape.poison {
-        queue.poison = poison.0;
     }
 }
 
@@ -343,25 +303,10 @@ fn workers(consumers: &[Target], services: &[Service]) -> u32 {
     services.map(|service| service.workers).max().unwrap_or(1)
 }
 
-fn set_producer(producer: &mut Producer, shape: &ProducerShape) {
-    if let Some(timeout) = &shape.timeout {
-        producer.timeout = timeout.0;
-    }
-    if let Some(retries) = &shape.retries {
-        producer.retries = retries.0;
-    }
-    if let Some(idempotent) = &shape.idempotent {
-        producer.idempotent = idempotent.value;
-    }
-    if let Some(wait) = &shape.wait {
-        producer.wait = wait.value;
-    }
-}
-
 fn resolve_redelivery(shape: RedeliveryShape, cx: &mut Reader<'_>) -> Redelivery {
     let growing = match shape {
-        RedeliveryShape::Constant(delay) => return constant(delay),
-        RedeliveryShape::Growing(growing) => growing,
+        RedeliveryShape::Short(delay) => return constant(delay),
+        RedeliveryShape::Map(growing) => growing,
     };
     if growing.factor.0 < 1.0 {
         cx.problem(growing.factor.span, "`factor` must be at least 1");

@@ -5,13 +5,15 @@
 //! reported.
 
 mod collections;
+mod optional;
 
 use crate::Files;
 use crate::problem::{Problem, Span};
 use crate::schema::{Defs, parsed};
 use crate::tree::{Kind, Node};
 use crate::types::{Distribution, Target};
-pub(crate) use collections::{Keyed, List, NAME_LENGTH, Named, OrNone, is_name};
+pub(crate) use collections::{Keyed, List, NAME_LENGTH, Named, OrNone, ShortOrMap, is_name};
+pub(crate) use optional::{OptionalKey, Plain, apply_keys};
 use policy::custom::Registry;
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
@@ -163,10 +165,7 @@ impl Value for String {
 
 impl Value for bool {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let (text, plain) = match &node.kind {
-            Kind::Scalar(scalar) => (scalar.text.as_str(), scalar.plain),
-            _ => ("", false),
-        };
+        let (text, plain) = node.scalar().unwrap_or_default();
         match text {
             "true" if plain => return Some(true),
             "false" if plain => return Some(false),

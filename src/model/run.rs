@@ -4,7 +4,7 @@ use crate::quantity::{Count, PositiveDuration};
 use crate::reader::{Reader, Value};
 use crate::schema::Defs;
 use crate::shape::record;
-use crate::tree::{Kind, Node};
+use crate::tree::Node;
 use crate::types::{Run, Warmup};
 use clock::Duration;
 use serde_json::{Value as Json, json};
@@ -32,8 +32,8 @@ pub(crate) struct WarmupShape(Warmup);
 
 impl Value for WarmupShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        match &node.kind {
-            Kind::Scalar(scalar) if scalar.text == "auto" => Some(Self(Warmup::Auto)),
+        match node.text() {
+            "auto" => Some(Self(Warmup::Auto)),
             _ => Duration::read(node, cx).map(|d| Self(Warmup::Fixed(d))),
         }
     }

@@ -130,9 +130,7 @@ pub fn read_scenarios(
 ) -> Result<Vec<Scenario>, Report> {
     let sources = &loaded.sources;
     let known = sources.tree.as_ref().and_then(|tree| tree.get("scenarios"));
-    let Some(Kind::Map(entries)) = known.map(|node| &node.kind) else {
-        return Ok(Vec::new());
-    };
+    let entries = known.map_or(&[][..], Node::entries);
     let mut problems = Vec::new();
     let mut scenarios = Vec::with_capacity(entries.len());
     for (name, changes) in entries {
@@ -177,16 +175,12 @@ fn placed(mut problem: Problem, name: &Key, changes: &Node) -> Problem {
 /// changes as sets.
 fn changed(sources: &Sources, changes: &Node, cx: &mut Reader<'_>) -> Option<(Node, Vec<Set>)> {
     let mut tree = sources.texts[0].tree.clone()?;
-    if let Kind::Map(entries) = &mut tree.kind {
-        entries.retain(|(key, _)| key.text != "scenarios");
-    }
+    tree.remove_keys(|key| key == "scenarios");
     drop_extensions(&mut tree);
     let mut sets = Vec::new();
-    if let Some(Kind::Map(entries)) = changes.get("set").map(|node| &node.kind) {
-        for (path, value) in entries {
-            sets.push(Set::new(&*path.text, flow(value)));
-            insert(&mut tree, &path.text, value.clone(), path.span, cx);
-        }
+    for (path, value) in changes.get("set").map_or(&[][..], Node::entries) {
+        sets.push(Set::new(&*path.text, flow(value)));
+        insert(&mut tree, &path.text, value.clone(), path.span, cx);
     }
     if let Some(added) = changes.get("faults") {
         let faults = joined(tree.get("faults"), added);

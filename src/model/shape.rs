@@ -217,11 +217,13 @@ pub(crate) use record;
 macro_rules! choice {
     (
         $(#[doc = $doc:literal])*
+        $(#[derive($($derive:ident),*)])?
         $what:literal : $name:ident {
             $( $(#[doc = $vdoc:literal])* $word:literal => $variant:ident $( ($ty:ty) )? ),* $(,)?
         }
     ) => {
         $(#[doc = $doc])*
+        $(#[derive($($derive),*)])?
         #[allow(dead_code, reason = "some settings only allow a word to stand in a map")]
         pub(crate) enum $name {
             $( $(#[doc = $vdoc])* $variant $( ($crate::reader::At<$ty>) )? ),*
@@ -245,6 +247,7 @@ macro_rules! choice {
                 node: &$crate::tree::Node,
                 cx: &mut $crate::reader::Reader<'_>,
             ) -> Option<Self> {
+                #[allow(unused_variables, reason = "there may be no word with settings")]
                 let (word, value) = $crate::shape::chosen(node, Self::CHOICE, cx)?;
                 match word {
                     $( $word => $crate::shape::choice!(@read $variant, value, cx $(, $ty)?), )*

@@ -3,16 +3,13 @@
 use crate::names::Names;
 use crate::problem::Span;
 use crate::quantity::{Count, Number, PositiveDuration};
-use crate::reader::{At, List, Reader, Value};
-use crate::schema::Defs;
-use crate::shape::{record, words};
-use crate::tree::{Kind, Node};
+use crate::reader::{At, List, OptionalKey, Reader, ShortOrMap};
+use crate::shape::{choice, record, words};
 use crate::types::{
     Distribution, OnConflict, Participant, Target, Transaction, TransactionKeys,
     TransactionProtocol,
 };
 use clock::Duration;
-use serde_json::{Value as Json, json};
 
 record! {
     /// Several services commit or abort together; the handler fails with `aborted` when they abort.
@@ -49,23 +46,16 @@ record! {
     }
 }
 
-/// The protocol of a transaction, without its settings.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum CommitProtocol {
-    TwoPhaseCommit,
-    Saga,
-    Tcc,
-}
-
-words! {
+choice! {
     /// The protocol by which the participants of a transaction agree.
+    #[derive(Clone, Copy, PartialEq, Eq)]
     "a transaction protocol": CommitProtocol {
         /// Prepare, then commit or abort; presumed abort.
-        "two_phase_commit" => Self::TwoPhaseCommit,
+        "two_phase_commit" => TwoPhaseCommit,
         /// One participant after the other; when one fails, the work before it is undone.
-        "saga" => Self::Saga,
+        "saga" => Saga,
         /// All try, then all confirm or cancel.
-        "tcc" => Self::Tcc,
+        "tcc" => Tcc,
     }
 }
 
@@ -108,26 +98,7 @@ record! {
 }
 
 /// A participant: its work alone, or a map.
-pub(crate) struct Part(PartShape);
-
-impl Value for Part {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        if let Kind::Map(_) = node.kind {
-            return PartShape::read(node, cx).map(Self);
-        }
-        let work = Value::read(node, cx)?;
-        Some(Self(PartShape {
-            work,
-            undo: None,
-            confirm: None,
-        }))
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        let (name, map) = (String::schema(defs), PartShape::schema(defs));
-        json!({"oneOf": [name, map]})
-    }
-}
+type Part = ShortOrMap<At<String>, PartShape>;
 
 /// The endpoints that a transaction may run, in the order of the file.
 pub(crate) fn targets(transaction: &Transaction) -> impl Iterator<Item = Target> {
@@ -154,7 +125,7 @@ pub(crate) fn resolve(
     let mut participants = Vec::with_capacity(listed.len());
     let number = listed.len();
     for part in listed {
-        participants.extend(participant(part.0, names, cx));
+        participants.extend(participant(part, names, cx));
     }
     if participants.len() < number {
         return None;
@@ -200,16 +171,23 @@ fn check_protocol(shape: &TransactionShape, cx: &mut Reader<'_>) {
         }
     };
     let (needed, name) = (CommitProtocol::TwoPhaseCommit, "two_phase_commit");
-    let at = shape.coordinator.as_ref().map(|key| key.span);
-    check("coordinator", at, needed, name);
-    let at = shape.cooperative.as_ref().map(|key| key.span);
-    check("cooperative", at, needed, name);
-    let at = shape.reserved_for.as_ref().map(|key| key.span);
-    check("reserved_for", at, CommitProtocol::Tcc, "tcc");
+    check("coordinator", shape.coordinator.span(), needed, name);
+    check("cooperative", shape.cooperative.span(), needed, name);
+    check(
+        "reserved_for",
+        shape.reserved_for.span(),
+        CommitProtocol::Tcc,
+        "tcc",
+    );
 }
 
-fn participant(part: PartShape, names: &Names, cx: &mut Reader<'_>) -> Option<Participant> {
-    let work = names.target(&part.work, cx);
+fn participant(part: Part, names: &Names, cx: &mut Reader<'_>) -> Option<Participant> {
+    let (word, undo, confirm) = match part {
+        Part::Short(work) => (work, None, None),
+        Part::Map(part) => (part.work, part.undo, part.confirm),
+    };
+    let work_span = word.span;
+    let work = names.target(&word, cx);
     // `None` where it could not be read.
     let mut at_same_service = |word: Option<At<String>>| -> Option<Option<Target>> {
         let Some(word) = word else { return Some(None) };
@@ -223,11 +201,11 @@ fn participant(part: PartShape, names: &Names, cx: &mut Reader<'_>) -> Option<Pa
                 .help(format!(
                     "if another service is involved, `call` it from an endpoint of `{service}`"
                 ))
-                .note(part.work.span, "the work is here");
+                .note(work_span, "the work is here");
         }
         Some(Some(target))
     };
-    let (undo, confirm) = (at_same_service(part.undo), at_same_service(part.confirm));
+    let (undo, confirm) = (at_same_service(undo), at_same_service(confirm));
     Some(Participant {
         work: work?,
         undo: undo?,

@@ -42,34 +42,58 @@ pub(crate) struct Key {
 }
 
 impl Node {
-    /// An empty map in place of a value that was not written.
-    pub(crate) fn empty_map(span: Span) -> Self {
+    /// A value on one line.
+    pub(crate) fn new(kind: Kind, span: Span) -> Self {
         Self {
-            kind: Kind::Map(Vec::new().into()),
+            kind,
             extent: span,
             span,
         }
     }
 
+    /// An empty map in place of a value that was not written.
+    pub(crate) fn empty_map(span: Span) -> Self {
+        Self::new(Kind::Map(Vec::new().into()), span)
+    }
+
     /// A scalar in place of a value that was not written, such as a default.
     pub(crate) fn plain(text: &str, span: Span) -> Self {
-        let scalar = Scalar {
-            text: text.to_owned(),
-            plain: true,
-        };
-        Self {
-            kind: Kind::Scalar(scalar),
-            extent: span,
-            span,
+        let text = text.to_owned();
+        Self::new(Kind::Scalar(Scalar { text, plain: true }), span)
+    }
+
+    /// The text of a scalar, and whether it stands without quotes and so may be a number.
+    pub(crate) fn scalar(&self) -> Option<(&str, bool)> {
+        match &self.kind {
+            Kind::Scalar(scalar) => Some((&scalar.text, scalar.plain)),
+            _ => None,
+        }
+    }
+
+    /// The text of a scalar; empty for any other value.
+    pub(crate) fn text(&self) -> &str {
+        self.scalar().map_or("", |(text, _)| text)
+    }
+
+    /// The entries of a map; none for any other value.
+    pub(crate) fn entries(&self) -> &[(Key, Self)] {
+        match &self.kind {
+            Kind::Map(entries) => entries,
+            _ => &[],
+        }
+    }
+
+    /// Removes the entries of a map whose keys match.
+    pub(crate) fn remove_keys(&mut self, matches: fn(&str) -> bool) {
+        if let Kind::Map(entries) = &mut self.kind {
+            entries.retain(|(key, _)| !matches(&key.text));
         }
     }
 
     /// The value of a key of a map.
     pub(crate) fn get(&self, key: &str) -> Option<&Self> {
-        match &self.kind {
-            Kind::Map(entries) => entries.iter().find(|(k, _)| k.text == key).map(|(_, v)| v),
-            _ => None,
-        }
+        let entry = self.entries().iter().find(|(known, _)| known.text == key);
+        entry.map(|(_, value)| value)
     }
 
     /// A description for messages: "`5`", "a list", "a map".

@@ -110,15 +110,7 @@ impl Builder<'_> {
                         plain,
                     }),
                 };
-                self.add(
-                    Node {
-                        kind,
-                        extent: at,
-                        span: at,
-                    },
-                    anchor,
-                    1,
-                )
+                self.add(Node::new(kind, at), anchor, 1)
             }
             Event::SequenceStart(_, anchor, tag) => {
                 self.refuse_tag(tag.is_some(), at);
@@ -126,16 +118,12 @@ impl Builder<'_> {
             }
             Event::MappingStart(_, anchor, tag) => {
                 self.refuse_tag(tag.is_some(), at);
-                let (entries, seen) = (Vec::new(), BTreeMap::new());
-                self.open(
-                    at,
-                    anchor,
-                    Collection::Map {
-                        entries,
-                        seen,
-                        waiting: None,
-                    },
-                )
+                let map = Collection::Map {
+                    entries: Vec::new(),
+                    seen: BTreeMap::new(),
+                    waiting: None,
+                };
+                self.open(at, anchor, map)
             }
             Event::SequenceEnd | Event::MappingEnd => self.close(at),
             Event::Alias(anchor) => match self.anchors.get(anchor).cloned().flatten() {
@@ -288,15 +276,7 @@ impl Builder<'_> {
     }
 
     fn refused(&mut self, at: Span) -> Option<()> {
-        self.add(
-            Node {
-                kind: Kind::Refused,
-                extent: at,
-                span: at,
-            },
-            0,
-            1,
-        )
+        self.add(Node::new(Kind::Refused, at), 0, 1)
     }
 
     /// Adds a finished node as the root, an entry of a list, a key, or the value of a key.

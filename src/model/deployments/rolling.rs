@@ -3,10 +3,10 @@
 use super::check_beside;
 use crate::names::Names;
 use crate::quantity::{Count, parse_percent};
-use crate::reader::{At, Reader, Value};
+use crate::reader::{OptionalKey, Reader, Value};
 use crate::schema::{Defs, parsed};
 use crate::shape::record;
-use crate::tree::{Kind, Node};
+use crate::tree::Node;
 use crate::types::{Portion, ServiceId, Strategy};
 use clock::Duration;
 use serde_json::Value as Json;
@@ -36,10 +36,7 @@ const ALLOWED: &str = "write a number of instances, such as `1`, or a share of t
 
 impl Value for Portion {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let text = match &node.kind {
-            Kind::Scalar(scalar) => scalar.text.as_str(),
-            _ => "",
-        };
+        let text = node.text();
         let share = parse_percent(text).filter(|share| *share <= 1.0);
         let count = || text.parse().ok().filter(|count| *count <= 10_000);
         let portion = share.map(Self::Share).or_else(|| count().map(Self::Count));
@@ -73,26 +70,17 @@ pub(super) fn resolve_rolling(
     cx: &mut Reader<'_>,
 ) -> Strategy {
     let beside = [
-        ("max_surge", shape.max_surge.as_ref().map(|at| at.span)),
-        (
-            "max_unavailable",
-            shape.max_unavailable.as_ref().map(|at| at.span),
-        ),
-        ("min_ready", shape.min_ready.as_ref().map(|at| at.span)),
+        ("max_surge", shape.max_surge.span()),
+        ("max_unavailable", shape.max_unavailable.span()),
+        ("min_ready", shape.min_ready.span()),
     ];
     let Some((what, at)) = beside.into_iter().find_map(|(key, at)| Some((key, at?))) else {
         return Strategy::Rolling {
-            batch: shape.batch.as_ref().map_or(1, |batch| batch.0),
-            pause: shape
-                .pause
-                .as_ref()
-                .map_or(Duration::ZERO, |pause| pause.value),
+            batch: shape.batch.plain().unwrap_or(1),
+            pause: shape.pause.plain().unwrap_or_default(),
         };
     };
-    let in_place = [
-        ("batch", shape.batch.as_ref().map(|at| at.span)),
-        ("pause", shape.pause.as_ref().map(|at| at.span)),
-    ];
+    let in_place = [("batch", shape.batch.span()), ("pause", shape.pause.span())];
     for (key, span) in in_place {
         if let Some(span) = span {
             let message = format!("`{key}` and `{what}` exclude each other");
@@ -102,13 +90,9 @@ pub(super) fn resolve_rolling(
         }
     }
     check_beside(service, (what, at), names, cx);
-    let portion = |given: &Option<At<Portion>>| given.as_ref().map_or(USUAL_PORTION, |at| at.value);
     Strategy::RollingUpdate {
-        max_surge: portion(&shape.max_surge),
-        max_unavailable: portion(&shape.max_unavailable),
-        min_ready: shape
-            .min_ready
-            .as_ref()
-            .map_or(Duration::ZERO, |time| time.value),
+        max_surge: shape.max_surge.plain().unwrap_or(USUAL_PORTION),
+        max_unavailable: shape.max_unavailable.plain().unwrap_or(USUAL_PORTION),
+        min_ready: shape.min_ready.plain().unwrap_or_default(),
     }
 }

@@ -4,7 +4,7 @@ use super::shape::flow;
 use crate::quantity::{Count, parse_duration};
 use crate::reader::{Reader, Value};
 use crate::schema::{Defs, parsed};
-use crate::shape::{record, words};
+use crate::shape::{choice, record};
 use crate::tree::{Key, Kind, Node, shortened};
 use serde_json::{Value as Json, json};
 
@@ -123,20 +123,14 @@ record! {
     }
 }
 
-/// What is evenly spaced.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Scale {
-    Linear,
-    Log,
-}
-
-words! {
+choice! {
     /// What is evenly spaced.
+    #[derive(Clone, Copy, PartialEq, Eq)]
     "a scale": Scale {
         /// The values.
-        "linear" => Self::Linear,
+        "linear" => Linear,
         /// Their logarithms.
-        "log" => Self::Log,
+        "log" => Log,
     }
 }
 
@@ -149,27 +143,19 @@ pub(crate) struct Quantity {
 
 impl Value for Quantity {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let parts = match &node.kind {
-            Kind::Scalar(scalar) => {
-                // A duration with two units, such as `2m30s`, becomes a number of seconds.
-                let seconds = parse_duration(&scalar.text)
-                    .ok()
-                    .filter(|_| has_two_units(&scalar.text));
-                let seconds = seconds.map(|duration| format!("{}s", duration.as_secs_f64()));
-                let text = seconds.as_deref().unwrap_or(&scalar.text);
-                let end = text
-                    .find(|c: char| !(c.is_ascii_digit() || c == '.' || c == '-'))
-                    .unwrap_or(text.len());
-                let (number, unit) = text.split_at(end);
-                let whole = unit.is_empty() && !number.contains('.');
-                number.parse().ok().map(|number| Self {
-                    number,
-                    unit: unit.to_owned(),
-                    whole,
-                })
-            }
-            _ => None,
-        };
+        // A duration with two units, such as `2m30s`, becomes a number of seconds.
+        let text = node.text();
+        let seconds = parse_duration(text).ok().filter(|_| has_two_units(text));
+        let seconds = seconds.map(|duration| format!("{}s", duration.as_secs_f64()));
+        let text = seconds.as_deref().unwrap_or(text);
+        let end = text.find(|c: char| !(c.is_ascii_digit() || c == '.' || c == '-'));
+        let (number, unit) = text.split_at(end.unwrap_or(text.len()));
+        let whole = unit.is_empty() && !number.contains('.');
+        let parts = number.parse().ok().map(|number| Self {
+            number,
+            unit: unit.to_owned(),
+            whole,
+        });
         if parts.is_none() {
             cx.expected("a quantity", node)
                 .help("write it like `100/s`, `5ms`, `20%` or `3`");

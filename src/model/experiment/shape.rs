@@ -3,7 +3,7 @@
 use super::axis::{Axis, AxisShape};
 use super::{Constraint, Order};
 use crate::quantity::{Count, PositiveNumber};
-use crate::reader::{List, Reader, Value};
+use crate::reader::{List, Reader, ShortOrMap, Value};
 use crate::schema::{Defs, parsed};
 use crate::set::Set;
 use crate::shape::{choice, record};
@@ -86,19 +86,13 @@ pub(crate) struct HalfWidth {
 
 impl Value for HalfWidth {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        if let Kind::Scalar(scalar) = &node.kind
-            && let Some(number) = scalar.text.strip_suffix('%')
-        {
-            let node = Node::plain(number, node.span);
-            return PositiveNumber::read(&node, cx).map(|number| Self {
-                value: number.0 / 100.0,
-                percent: true,
-            });
-        }
-        PositiveNumber::read(node, cx).map(|number| Self {
-            value: number.0,
-            percent: false,
-        })
+        let (number, percent) = match node.text().strip_suffix('%') {
+            Some(number) => (&Node::plain(number, node.span), true),
+            None => (node, false),
+        };
+        let PositiveNumber(number) = PositiveNumber::read(number, cx)?;
+        let value = if percent { number / 100.0 } else { number };
+        Some(Self { value, percent })
     }
 
     fn schema(_: &mut Defs) -> Json {
@@ -107,23 +101,7 @@ impl Value for HalfWidth {
 }
 
 /// A count, or a range.
-pub(crate) enum ReplicationsShape {
-    Fixed(u32),
-    Range(Box<ReplicationRange>),
-}
-
-impl Value for ReplicationsShape {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        match &node.kind {
-            Kind::Map(_) => Some(Self::Range(Box::new(ReplicationRange::read(node, cx)?))),
-            _ => Count::<1, 1_000_000>::read(node, cx).map(|count| Self::Fixed(count.0)),
-        }
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        json!({"oneOf": [Count::<1, 1_000_000>::schema(defs), ReplicationRange::schema(defs)]})
-    }
-}
+pub(crate) type ReplicationsShape = ShortOrMap<Count<1, 1_000_000>, ReplicationRange>;
 
 /// Values by path, in the order of the file.
 pub(crate) struct Settings(pub(crate) Vec<Set>);
@@ -207,12 +185,9 @@ impl Value for ConstraintShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         const HELP: &str = "write it like `policies.p.timeout < policies.q.timeout`; \
                             the operators are `<`, `<=`, `>`, `>=`, `==` and `!=`";
-        let Kind::Scalar(scalar) = &node.kind else {
-            cx.expected("a comparison", node).help(HELP);
-            return None;
-        };
+
         let found = ORDERS.iter().find_map(|(word, order)| {
-            let (left, right) = scalar.text.split_once(&format!(" {word} "))?;
+            let (left, right) = node.text().split_once(&format!(" {word} "))?;
             Some(Constraint {
                 left: left.trim().to_owned(),
                 order: *order,

@@ -1,9 +1,8 @@
 //! `circuit_breaker`: which calls it counts, and what opens and closes it.
 
 use super::custom::{SettingsShape, resolve_custom};
-use super::outcomes;
 use crate::quantity::{Count, PositiveDuration, PositiveRatio};
-use crate::reader::{Keyed, List, OrNone, Reader};
+use crate::reader::{Keyed, List, OrNone, Reader, apply_keys};
 use crate::shape::{choice, record, words};
 use clock::Duration;
 use policy::OutcomeSet;
@@ -202,18 +201,9 @@ pub(super) fn resolve_breaker(
 }
 
 fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<BreakerConfig> {
-    let mut config = match &shape.preset {
-        None => BreakerConfig::default(),
-        Some(preset) => preset.value,
-    };
+    let mut config = shape.preset.as_deref().copied().unwrap_or_default();
     if let Some(window) = &shape.window {
         config.window = resolve_window(window, cx)?;
-    }
-    if let Some(rate) = &shape.failure_rate {
-        config.failure_rate = rate.0;
-    }
-    if let Some(calls) = &shape.minimum_calls {
-        config.minimum_calls = calls.0;
     }
     if let Some(slow) = &shape.slow_call {
         config.slow_call = slow.0.as_ref().map(|slow| SlowCall {
@@ -221,12 +211,8 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<BreakerConfig>
             rate: slow.rate.0,
         });
     }
-    if let Some(open_for) = &shape.open_for {
-        config.open_for = open_for.0;
-    }
-    if let Some(calls) = &shape.half_open_calls {
-        config.half_open_calls = calls.0;
-    }
+    apply_keys!(shape => config: failure_rate, minimum_calls, open_for, half_open_calls, failure_on);
+    apply_keys!(shape => config: opens, counts, end_of_open, alignment, late, released);
     configure_half_open(&mut config, shape, cx);
     if let Window::Count(count) = config.window {
         config.minimum_calls = config.minimum_calls.min(count);
@@ -238,25 +224,9 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<BreakerConfig>
             JudgedShape::Every(span) => Judged::Every(span.0),
         };
     }
-    if let Some(kinds) = &shape.failure_on {
-        config.failure_on = outcomes(&kinds.0);
-    }
-    config.opens = set(&shape.opens, config.opens);
-    config.counts = set(&shape.counts, config.counts);
-    config.end_of_open = set(&shape.end_of_open, config.end_of_open);
-    config.alignment = set(&shape.alignment, config.alignment);
-    config.late = set(&shape.late, config.late);
-    config.released = set(&shape.released, config.released);
+
     config.scope = *shape.scope;
     Some(config)
-}
-
-/// What the model sets, or else the usual value.
-fn set<T: Copy>(written: &Option<crate::reader::At<T>>, usual: T) -> T {
-    match written {
-        Some(written) => written.value,
-        None => usual,
-    }
 }
 
 fn configure_half_open(config: &mut BreakerConfig, shape: &BreakerShape, cx: &mut Reader<'_>) {

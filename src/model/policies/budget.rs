@@ -3,8 +3,8 @@
 use crate::quantity::{Count, Number, PositiveDuration, PositiveNumber, Rate, Ratio};
 use crate::reader::{Reader, Value};
 use crate::schema::Defs;
-use crate::shape::{record, words};
-use crate::tree::{Kind, Node};
+use crate::shape::{choice, record};
+use crate::tree::Node;
 use clock::Duration;
 use policy::config::RetryBudget;
 use serde_json::{Value as Json, json};
@@ -44,20 +44,14 @@ record! {
     needs { "counts" => "ratio", "min_per_second" => "ratio", "ttl" => "ratio", "window" => "failure_rate" }
 }
 
-/// Which calls count for a budget's `ratio`.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Payers {
-    Calls,
-    Successes,
-}
-
-words! {
+choice! {
     /// Which calls count for a budget's `ratio`.
+    #[derive(Clone, Copy, PartialEq, Eq)]
     "a `counts` mode": Payers {
         /// Every call, when it starts.
-        "calls" => Self::Calls,
+        "calls" => Calls,
         /// Only those that succeed (Finagle, tower): in an outage only `min_per_second` is left.
-        "successes" => Self::Successes,
+        "successes" => Successes,
     }
 }
 
@@ -115,11 +109,9 @@ pub(crate) struct FreeRetries(f64);
 
 impl Value for FreeRetries {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        match &node.kind {
-            Kind::Scalar(scalar) if scalar.text.contains('/') => {
-                Rate::read(node, cx).map(|rate| Self(rate.0))
-            }
-            _ => <Number>::read(node, cx).map(|number| Self(number.0)),
+        match node.text().contains('/') {
+            true => Rate::read(node, cx).map(|rate| Self(rate.0)),
+            false => <Number>::read(node, cx).map(|number| Self(number.0)),
         }
     }
 

@@ -1,9 +1,8 @@
 //! `hedge`: further copies of a call that is still out.
 
 use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
-use super::outcomes;
 use crate::quantity::{Count, OpenRatio};
-use crate::reader::{List, OrNone, Reader, Value};
+use crate::reader::{List, OrNone, Reader, Value, apply_keys};
 use crate::schema::Defs;
 use crate::shape::{record, words};
 use crate::tree::{Kind, Node};
@@ -110,20 +109,9 @@ pub(super) fn resolve_hedge(shape: &HedgeShape, cx: &mut Reader<'_>) -> Option<H
             ..HedgeConfig::default()
         },
     };
-    if let Some(attempts) = &shape.attempts {
-        config.attempts = attempts.0;
-    }
+    apply_keys!(shape => config: attempts, hedge_on, all_failed, heed_pushback);
     if let Some(delay) = &shape.delay {
         config.delay = delay.0;
-    }
-    if let Some(kinds) = &shape.hedge_on {
-        config.hedge_on = outcomes(&kinds.0);
-    }
-    if let Some(whose) = &shape.all_failed {
-        config.all_failed = whose.value;
-    }
-    if let Some(heed) = &shape.heed_pushback {
-        config.heed_pushback = heed.value;
     }
     if let Some(budget) = &shape.budget {
         config.budget = budget.0.as_ref().and_then(|b| resolve_budget(b, cx));

@@ -2,63 +2,89 @@
 
 use super::custom::{SettingsShape, resolve_custom};
 use crate::quantity::{Count, Number, PositiveDuration, PositiveRate};
-use crate::reader::{At, Keyed, Reader};
-use crate::shape::{record, words};
+use crate::reader::{Keyed, OptionalKey, Reader};
+use crate::shape::{choice, record};
 use clock::Duration;
 use policy::config::{AdmissionLayer, LayerConfig, RateAlgorithm, RateLimitConfig, Role, Scope};
 
 /// How many calls a sliding log may remember, over all keys.
 const MOST_LOGGED: u64 = 10_000_000;
 
-record! {
+/// Declares a rate limit with the algorithms that callers and servers share.
+macro_rules! rate_limit {
+    (
+        $(#[doc = $doc:literal])*
+        $name:ident { $($keys:tt)* }
+        $(one_of { $algorithm:literal })?
+        $(needs $needs:tt)?
+    ) => {
+        record! {
+            $(#[doc = $doc])*
+            $name {
+                /// Tokens arrive at a steady rate, and a request takes one.
+                optional token_bucket: TokenBucketShape,
+                /// The generic cell rate algorithm: even gaps, with a burst after a pause.
+                optional gcra: GcraShape,
+                /// A number of requests in each window; windows begin at multiples of their length.
+                optional fixed_window: FixedWindowShape,
+                /// A number of requests in any period of the window's length.
+                optional sliding_window: SlidingWindowShape,
+                /// Resilience4j's: a number of requests in each cycle. A caller may wait for a later cycle.
+                optional cycles: CyclesShape,
+                $($keys)*
+                /// Applies the limit to each of this many keys of requests; to all requests together when absent.
+                optional keys: Count<1, 100_000>,
+            }
+            one_of { "token_bucket", "gcra", "fixed_window", "sliding_window", "cycles" $(, $algorithm)? }
+            $(needs $needs)?
+        }
+
+        impl $name {
+            fn algorithm(&self, cx: &mut Reader<'_>) -> Option<RateAlgorithm> {
+                Some(if let Some(bucket) = &self.token_bucket {
+                    let (rate, burst) = (bucket.rate.0, bucket.burst.0);
+                    RateAlgorithm::TokenBucket { rate, burst }
+                } else if let Some(gcra) = &self.gcra {
+                    let (rate, burst) = (gcra.rate.0, gcra.burst.0);
+                    RateAlgorithm::Gcra { rate, burst }
+                } else if let Some(fixed) = &self.fixed_window {
+                    let (limit, window) = (fixed.limit.0, fixed.window.0);
+                    RateAlgorithm::FixedWindow { limit, window }
+                } else if let Some(sliding) = &self.sliding_window {
+                    resolve_sliding(sliding, self.keys.plain(), cx)
+                } else {
+                    let cycles = self.cycles.as_ref()?;
+                    let (limit, period) = (cycles.limit.0, cycles.period.0);
+                    RateAlgorithm::Cycles { limit, period }
+                })
+            }
+        }
+    };
+}
+
+rate_limit! {
     /// Limits the rate of calls by one of these algorithms.
     RateLimitShape {
-        /// Tokens arrive at a steady rate, and a call takes one.
-        optional token_bucket: TokenBucketShape,
-        /// The generic cell rate algorithm: even gaps, with a burst after a pause.
-        optional gcra: GcraShape,
-        /// A number of calls in each window; windows begin at multiples of their length.
-        optional fixed_window: FixedWindowShape,
-        /// A number of calls in any period of the window's length.
-        optional sliding_window: SlidingWindowShape,
         /// A queue that releases one call at a time, at even gaps.
         optional leaky_bucket: LeakyBucketShape,
-        /// Resilience4j's: a number of calls in each cycle; a call may wait for a later cycle.
-        optional cycles: CyclesShape,
         /// The longest time that a call may wait. With 0 it is rejected at once; in a `leaky_bucket` only
         /// the capacity limits the wait then.
         default max_wait: Duration = "0s",
         /// What shares the limit.
         default scope: Scope = "service",
-        /// Applies the limit to each of this many keys of requests; to all requests together when absent.
-        optional keys: Count<1, 100_000>,
         /// The name of a rate limiter from another crate.
         optional implementation: String,
         /// Settings of that implementation.
         optional with: Keyed<SettingsShape>,
     }
-    one_of { "token_bucket", "gcra", "fixed_window", "sliding_window", "leaky_bucket", "cycles" }
+    one_of { "leaky_bucket" }
     needs { "with" => "implementation" }
 }
 
-record! {
+rate_limit! {
     /// Limits the rate of requests that an instance accepts by one of these algorithms. Requests do not
     /// wait for it.
-    AdmissionRateShape {
-        /// Tokens arrive at a steady rate, and a request takes one.
-        optional token_bucket: TokenBucketShape,
-        /// The generic cell rate algorithm: even gaps, with a burst after a pause.
-        optional gcra: GcraShape,
-        /// A number of requests in each window; windows begin at multiples of their length.
-        optional fixed_window: FixedWindowShape,
-        /// A number of requests in any period of the window's length.
-        optional sliding_window: SlidingWindowShape,
-        /// A number of requests in each cycle; cycles count from the start.
-        optional cycles: CyclesShape,
-        /// Applies the limit to each of this many keys of requests; to all requests together when absent.
-        optional keys: Count<1, 100_000>,
-    }
-    one_of { "token_bucket", "gcra", "fixed_window", "sliding_window", "cycles" }
+    AdmissionRateShape {}
 }
 
 record! {
@@ -103,20 +129,14 @@ record! {
     }
 }
 
-/// How the calls in a sliding window are counted.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SlidingKind {
-    Log,
-    Counter,
-}
-
-words! {
+choice! {
     /// How the calls in a sliding window are counted.
+    #[derive(Clone, Copy, PartialEq, Eq)]
     "a kind of sliding window": SlidingKind {
         /// By the times of the last `limit` calls: exact.
-        "log" => Self::Log,
+        "log" => Log,
         /// By the count of the current window and a share of the last one's: approximate.
-        "counter" => Self::Counter,
+        "counter" => Counter,
     }
 }
 
@@ -160,16 +180,7 @@ fn configure(shape: &RateLimitShape, cx: &mut Reader<'_>) -> Option<RateLimitCon
             rate: bucket.rate.0,
             capacity: bucket.capacity.0,
         },
-        None => {
-            let algorithms = Algorithms {
-                token_bucket: shape.token_bucket.as_ref(),
-                gcra: shape.gcra.as_ref(),
-                fixed_window: shape.fixed_window.as_ref(),
-                sliding_window: shape.sliding_window.as_ref(),
-                cycles: shape.cycles.as_ref(),
-            };
-            algorithms.resolve(keys, cx)?
-        }
+        None => shape.algorithm(cx)?,
     };
     Some(RateLimitConfig {
         algorithm,
@@ -185,55 +196,8 @@ pub(crate) fn resolve_admission_rate(
     cx: &mut Reader<'_>,
 ) -> Option<AdmissionLayer> {
     let keys = shape.keys.as_ref().map(|keys| keys.0);
-    let algorithms = Algorithms {
-        token_bucket: shape.token_bucket.as_ref(),
-        gcra: shape.gcra.as_ref(),
-        fixed_window: shape.fixed_window.as_ref(),
-        sliding_window: shape.sliding_window.as_ref(),
-        cycles: shape.cycles.as_ref(),
-    };
-    let algorithm = algorithms.resolve(keys, cx)?;
+    let algorithm = shape.algorithm(cx)?;
     Some(AdmissionLayer::RateLimit { algorithm, keys })
-}
-
-/// The algorithms that callers and servers share; one of them is there.
-struct Algorithms<'s> {
-    token_bucket: Option<&'s At<TokenBucketShape>>,
-    gcra: Option<&'s At<GcraShape>>,
-    fixed_window: Option<&'s At<FixedWindowShape>>,
-    sliding_window: Option<&'s At<SlidingWindowShape>>,
-    cycles: Option<&'s At<CyclesShape>>,
-}
-
-impl Algorithms<'_> {
-    fn resolve(&self, keys: Option<u32>, cx: &mut Reader<'_>) -> Option<RateAlgorithm> {
-        if let Some(bucket) = self.token_bucket {
-            return Some(RateAlgorithm::TokenBucket {
-                rate: bucket.rate.0,
-                burst: bucket.burst.0,
-            });
-        }
-        if let Some(gcra) = self.gcra {
-            return Some(RateAlgorithm::Gcra {
-                rate: gcra.rate.0,
-                burst: gcra.burst.0,
-            });
-        }
-        if let Some(fixed) = self.fixed_window {
-            return Some(RateAlgorithm::FixedWindow {
-                limit: fixed.limit.0,
-                window: fixed.window.0,
-            });
-        }
-        if let Some(sliding) = self.sliding_window {
-            return Some(resolve_sliding(sliding, keys, cx));
-        }
-        let cycles = self.cycles?;
-        Some(RateAlgorithm::Cycles {
-            limit: cycles.limit.0,
-            period: cycles.period.0,
-        })
-    }
 }
 
 fn resolve_sliding(

@@ -2,12 +2,11 @@
 
 use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
 use super::custom::{SettingsShape, resolve_custom};
-use super::outcomes;
 use crate::quantity::{Count, Number, OpenRatio, PositiveNumber, Ratio};
-use crate::reader::{At, Keyed, List, OrNone, Reader, Value};
+use crate::reader::{At, Keyed, List, OrNone, Reader, ShortOrMap, Value, apply_keys};
 use crate::schema::Defs;
 use crate::shape::{choice, record, words};
-use crate::tree::{Kind, Node};
+use crate::tree::Node;
 use clock::Duration;
 use policy::config::{
     AdaptiveRate, Backoff, ClampRange, Heed, Jitter, LayerConfig, RetryConfig, Role,
@@ -130,23 +129,7 @@ record! {
 }
 
 /// A duration, or a back-off that grows.
-pub(crate) enum BackoffShape {
-    Constant(Duration),
-    Growing(GrowingBackoff),
-}
-
-impl Value for BackoffShape {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        match &node.kind {
-            Kind::Map(_) => GrowingBackoff::read(node, cx).map(Self::Growing),
-            _ => Duration::read(node, cx).map(Self::Constant),
-        }
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        json!({"oneOf": [Duration::schema(defs), GrowingBackoff::schema(defs)]})
-    }
-}
+type BackoffShape = ShortOrMap<Duration, GrowingBackoff>;
 
 choice! {
     /// A back-off that grows from retry to retry.
@@ -203,14 +186,10 @@ words! {
 
 impl Value for JitterShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let is_number = |text: &str| {
-            text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '.' | '-' | '+'))
-        };
-        Some(Self(match &node.kind {
-            Kind::Scalar(scalar) if is_number(&scalar.text) => {
-                Jitter::Ratio(Ratio::read(node, cx)?.0)
-            }
-            _ => Jitter::read(node, cx)?,
+        let begins_number = |c: char| c.is_ascii_digit() || matches!(c, '.' | '-' | '+');
+        Some(Self(match node.text().starts_with(begins_number) {
+            true => Jitter::Ratio(Ratio::read(node, cx)?.0),
+            false => Jitter::read(node, cx)?,
         }))
     }
 
@@ -276,25 +255,15 @@ const MOST_OF_GRPC: u32 = 5;
 
 /// A retry with what the model sets.
 fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -> RetryConfig {
-    if let Some(attempts) = &shape.attempts {
-        let grpc = shape
-            .preset
-            .as_ref()
-            .is_some_and(|p| p.value == RetryConfig::grpc());
-        config.attempts = if grpc {
-            attempts.0.min(MOST_OF_GRPC)
-        } else {
-            attempts.0
-        };
+    apply_keys!(shape => config: attempts, retry_on, throttled_initial, pause_when_exhausted, repicks, once_per_instance);
+    if shape.preset.as_deref() == Some(&RetryConfig::grpc()) {
+        config.attempts = config.attempts.min(MOST_OF_GRPC);
     }
     if let Some(backoff) = &shape.backoff {
         config.backoff = resolve_backoff(&backoff.value, cx);
     }
     if let Some(jitter) = &shape.jitter {
         config.jitter = jitter.0;
-    }
-    if let Some(kinds) = &shape.retry_on {
-        config.retry_on = outcomes(&kinds.0);
     }
     if let Some(budget) = &shape.budget {
         config.budget = budget.0.as_ref().and_then(|b| resolve_budget(b, cx));
@@ -303,20 +272,8 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
     if let Some(heed) = &shape.heed {
         (config.heed, config.clamp) = (heed.0, heed.1);
     }
-    if let Some(initial) = &shape.throttled_initial {
-        config.throttled_initial = initial.0;
-    }
-    if let Some(pause) = &shape.pause_when_exhausted {
-        config.pause_when_exhausted = pause.value;
-    }
     if let Some(another) = &shape.another {
         config.repicks = if another.value { MOST_REPICKS } else { 0 };
-    }
-    if let Some(picks) = &shape.repicks {
-        config.repicks = picks.0;
-    }
-    if let Some(once) = &shape.once_per_instance {
-        config.once_per_instance = once.value;
     }
     if let Some(adaptive) = &shape.adaptive {
         config.adaptive = adaptive.0.as_ref().map(|adaptive| AdaptiveRate {
@@ -329,13 +286,13 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
 
 fn resolve_backoff(shape: &BackoffShape, cx: &mut Reader<'_>) -> Backoff {
     match shape {
-        BackoffShape::Constant(duration) => Backoff::Constant(*duration),
-        BackoffShape::Growing(GrowingBackoff::Exponential(shape)) => Backoff::Exponential {
+        BackoffShape::Short(duration) => Backoff::Constant(*duration),
+        BackoffShape::Map(GrowingBackoff::Exponential(shape)) => Backoff::Exponential {
             initial: *shape.initial,
             factor: shape.factor.0,
             max: checked_max(*shape.initial, shape.max.as_ref(), cx),
         },
-        BackoffShape::Growing(GrowingBackoff::Linear(shape)) => Backoff::Linear {
+        BackoffShape::Map(GrowingBackoff::Linear(shape)) => Backoff::Linear {
             initial: *shape.initial,
             increment: shape.increment.as_ref().unwrap_or(&shape.initial).value,
             max: checked_max(*shape.initial, shape.max.as_ref(), cx),

@@ -1,6 +1,6 @@
 //! Durations: `5ms`, `1.5s`, `2m30s`.
 
-use super::{parse_or_advise, scalar, scaled, split_number};
+use super::{parse_or_advise, scaled, split_number};
 use crate::reader::{Reader, Value};
 use crate::schema::Defs;
 use crate::tree::Node;
@@ -22,7 +22,7 @@ pub(super) const UNIT_LIST: &str = "the units are `ns`, `us`, `ms`, `s`, `m` and
 
 impl Value for Duration {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let advice = match scalar(node) {
+        let advice = match node.scalar() {
             Some((text, _)) => match parse_duration(text) {
                 Ok(duration) => return Some(duration),
                 Err(advice) => advice,
@@ -111,23 +111,4 @@ pub(super) fn duration_pattern() -> String {
         longer += &format!("([0-9]+{name})?");
     }
     format!("^({})$", forms.join("|"))
-}
-
-/// A duration above 0.
-#[derive(Clone, Copy)]
-pub(crate) struct PositiveDuration(pub(crate) Duration);
-
-impl Value for PositiveDuration {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let duration = Duration::read(node, cx)?;
-        if duration.is_zero() {
-            cx.expected("a duration above 0", node);
-            return None;
-        }
-        Some(Self(duration))
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        Duration::schema(defs)
-    }
 }

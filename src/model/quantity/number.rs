@@ -1,6 +1,6 @@
 //! Plain numbers, whole or not, in a range.
 
-use super::{COMMAS, scalar};
+use super::COMMAS;
 use crate::reader::{Reader, Value};
 use crate::schema::{Defs, parsed};
 use crate::tree::Node;
@@ -37,7 +37,7 @@ fn whole_schema(min: u64, max: u64) -> Json {
 }
 
 fn read_whole(node: &Node, min: u64, max: u64, cx: &mut Reader<'_>) -> Option<u64> {
-    let (text, plain) = scalar(node).unwrap_or(("", false));
+    let (text, plain) = node.scalar().unwrap_or_default();
     let digits = !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
     let number = text.parse::<u64>().ok();
     let number = number.filter(|n| digits && (min..=max).contains(n));
@@ -107,7 +107,7 @@ fn read_number(
     cx: &mut Reader<'_>,
     is_valid: fn(f64) -> bool,
 ) -> Option<f64> {
-    let (text, plain) = scalar(node).unwrap_or(("", false));
+    let (text, plain) = node.scalar().unwrap_or_default();
     let number = parse_number(text).filter(|n| plain && is_valid(*n));
     if number.is_none() {
         let problem = cx.expected(what, node);

@@ -1,6 +1,6 @@
 //! Rates: `200/s`, `30/min`, `5/h`.
 
-use super::{parse_or_advise, scalar, split_number};
+use super::{parse_or_advise, split_number};
 use crate::reader::{Reader, Value};
 use crate::schema::{Defs, parsed};
 use crate::tree::Node;
@@ -15,7 +15,7 @@ pub(crate) struct Rate(pub(crate) f64);
 
 impl Value for Rate {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let advice = match scalar(node).map(|(text, _)| parse_rate(text)) {
+        let advice = match node.scalar().map(|(text, _)| parse_rate(text)) {
             Some(Ok(rate)) => return Some(Self(rate)),
             Some(Err(advice)) => advice,
             None => "write it like `200/s`".to_owned(),
@@ -72,23 +72,4 @@ fn parse(text: &str) -> Result<f64, String> {
         return Err("the highest rate is 1000000000/s".to_owned());
     }
     Ok(rate)
-}
-
-/// Per second, above 0.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct PositiveRate(pub(crate) f64);
-
-impl Value for PositiveRate {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let Rate(rate) = Rate::read(node, cx)?;
-        if rate == 0.0 {
-            cx.expected("a rate above 0", node);
-            return None;
-        }
-        Some(Self(rate))
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        Rate::schema(defs)
-    }
 }

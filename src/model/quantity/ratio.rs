@@ -1,6 +1,6 @@
 //! Ratios: `0.2` or `20%`.
 
-use super::{is_decimal, parse_number, parse_or_advise, scalar};
+use super::{is_decimal, parse_number, parse_or_advise};
 use crate::reader::{Reader, Value};
 use crate::schema::{Defs, parsed};
 use crate::tree::Node;
@@ -12,21 +12,13 @@ const ALLOWED: &str = "a ratio is 0 to 1, or 0% to 100%, such as `0.2` or `20%`"
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Ratio(pub(crate) f64);
 
-/// A ratio above 0.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct PositiveRatio(pub(crate) f64);
-
-/// A ratio above 0 and below 1.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct OpenRatio(pub(crate) f64);
-
 /// A ratio of at least 1, in whole per cent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct SurplusRatio(pub(crate) u32);
 
 impl Value for SurplusRatio {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let (text, plain) = scalar(node).unwrap_or(("", false));
+        let (text, plain) = node.scalar().unwrap_or_default();
         let ratio = parse_percent(text).or_else(|| parse_number(text).filter(|_| plain));
         let percent = ratio.map(|ratio| (100.0 * ratio).round());
         let Some(percent) = percent.filter(|percent| (100.0..=10_000.0).contains(percent)) else {
@@ -50,7 +42,7 @@ impl Value for SurplusRatio {
 
 impl Value for Ratio {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let advice = match scalar(node) {
+        let advice = match node.scalar() {
             Some((text, plain)) => {
                 match parse_or_advise(text, ALLOWED, |text| parse_ratio(text, plain)) {
                     Ok(ratio) => return Some(Self(ratio)),
@@ -77,41 +69,6 @@ impl Value for Ratio {
             )
         })
     }
-}
-
-impl Value for PositiveRatio {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        restricted(node, "a ratio above 0", |ratio| ratio > 0.0, cx).map(Self)
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        Ratio::schema(defs)
-    }
-}
-
-impl Value for OpenRatio {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let is_valid = |ratio| ratio > 0.0 && ratio < 1.0;
-        restricted(node, "a ratio above 0 and below 1", is_valid, cx).map(Self)
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        Ratio::schema(defs)
-    }
-}
-
-fn restricted(
-    node: &Node,
-    what: &str,
-    is_valid: fn(f64) -> bool,
-    cx: &mut Reader<'_>,
-) -> Option<f64> {
-    let Ratio(ratio) = Ratio::read(node, cx)?;
-    if !is_valid(ratio) {
-        cx.expected(what, node);
-        return None;
-    }
-    Some(ratio)
 }
 
 fn parse_ratio(text: &str, plain: bool) -> Result<f64, String> {

@@ -1,26 +1,19 @@
 //! The usual settings of message queues, and those of some products.
 
-use crate::shape::words;
+use crate::shape::choice;
 use crate::types::{Distribution, MessageQueue, Producer, Redelivery, Sharing, WhenFull};
 use clock::Duration;
 
-/// A product whose usual settings a queue has.
-#[derive(Clone, Copy)]
-pub(crate) enum Preset {
-    Sqs,
-    Kafka,
-    Rabbitmq,
-}
-
-words! {
+choice! {
     /// A product whose usual settings the queue has.
+    #[derive(Clone, Copy)]
     "a preset": Preset {
         /// Amazon SQS, a standard queue.
-        "sqs" => Self::Sqs,
+        "sqs" => Sqs,
         /// Apache Kafka 4, a topic with one partition and an idempotent producer.
-        "kafka" => Self::Kafka,
+        "kafka" => Kafka,
         /// RabbitMQ 4, a quorum queue with publisher confirms.
-        "rabbitmq" => Self::Rabbitmq,
+        "rabbitmq" => Rabbitmq,
     }
 }
 

@@ -1,4 +1,4 @@
-//! Lists, maps with names of the user's choice, and values that may be `none`.
+//! Lists, maps with names of the user's choice, and values with two forms.
 
 use super::{At, Reader, Value};
 use crate::problem::Span;
@@ -12,7 +12,7 @@ pub(crate) struct OrNone<T>(pub(crate) Option<T>);
 
 impl<T: Value> Value for OrNone<T> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        if is_none(node) {
+        if node.scalar() == Some(("none", true)) {
             return Some(Self(None));
         }
         T::read(node, cx).map(|value| Self(Some(value)))
@@ -23,8 +23,23 @@ impl<T: Value> Value for OrNone<T> {
     }
 }
 
-fn is_none(node: &Node) -> bool {
-    matches!(&node.kind, Kind::Scalar(scalar) if scalar.plain && scalar.text == "none")
+/// A short form, such as a duration, or a map with all settings.
+pub(crate) enum ShortOrMap<S, M> {
+    Short(S),
+    Map(M),
+}
+
+impl<S: Value, M: Value> Value for ShortOrMap<S, M> {
+    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
+        match node.kind {
+            Kind::Map(_) => M::read(node, cx).map(Self::Map),
+            _ => S::read(node, cx).map(Self::Short),
+        }
+    }
+
+    fn schema(defs: &mut Defs) -> Json {
+        json!({"oneOf": [S::schema(defs), M::schema(defs)]})
+    }
 }
 
 fn none_or(schema: Json) -> Json {
@@ -55,11 +70,8 @@ impl<T: Value> Value for Keyed<T> {
 }
 
 fn places(node: &Node) -> Vec<(String, Span)> {
-    let Kind::Map(entries) = &node.kind else {
-        return Vec::new();
-    };
     let place = |(key, value): &(Key, Node)| (key.text.clone(), value.span);
-    entries.iter().map(place).collect()
+    node.entries().iter().map(place).collect()
 }
 
 /// A list of at least `MIN` entries. Entries that could not be read are left out.

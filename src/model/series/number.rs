@@ -2,22 +2,16 @@
 //! thousands separated by points, commas, spaces or apostrophes, and with a unit. Which sign means what
 //! follows from all cells of a column; if they leave it open, the model has to say.
 
-use crate::shape::words;
+use crate::shape::choice;
 
-/// The sign before the fraction of a number.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Decimal {
-    Point,
-    Comma,
-}
-
-words! {
+choice! {
     /// The sign before the fraction of a number.
+    #[derive(Clone, Copy, PartialEq, Eq)]
     "a decimal sign": Decimal {
         /// `1.5`; a comma separates thousands.
-        "point" => Self::Point,
+        "point" => Point,
         /// `1,5`; a point separates thousands.
-        "comma" => Self::Comma,
+        "comma" => Comma,
     }
 }
 

@@ -5,7 +5,7 @@ use super::outliers::OutlierShape;
 use super::priority::FailoverShape;
 use crate::problem::Span;
 use crate::quantity::{Count, PositiveDuration};
-use crate::reader::{At, List, Reader, Value};
+use crate::reader::{At, List, Reader, ShortOrMap, Value};
 use crate::schema::{Defs, parsed};
 use crate::shape::{choice, record};
 use crate::tree::{Kind, Node};
@@ -35,12 +35,9 @@ impl Value for BalancerKey {
         let slow_start = node.get(SLOW_START).map(|node| Value::read(node, cx));
         let max_per_instance = node.get(MAX_PER_INSTANCE).map(|node| Value::read(node, cx));
         let mut rest = node.clone();
-        if let (Kind::Map(entries), true) = (
-            &mut rest.kind,
-            BESIDE.iter().any(|key| node.get(key).is_some()),
-        ) {
-            entries.retain(|(key, _)| !BESIDE.contains(&&*key.text));
-            if entries.is_empty() {
+        if BESIDE.iter().any(|key| node.get(key).is_some()) {
+            rest.remove_keys(|key| BESIDE.contains(&key));
+            if rest.entries().is_empty() {
                 rest = Node::plain("random", node.span);
             }
         }
@@ -190,9 +187,9 @@ record! {
 
 impl Value for WeightsShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let list = match &node.kind {
-            Kind::Map(_) => WeightsRecord::read(node, cx)?.weights.value,
-            _ => WeightList::read(node, cx)?,
+        let list = match ShortOrMap::<WeightList, WeightsRecord>::read(node, cx)? {
+            ShortOrMap::Short(list) => list,
+            ShortOrMap::Map(map) => map.weights.value,
         };
         let weights: Vec<u32> = list.0.iter().map(|weight| weight.0).collect();
         if !weights.is_empty() && weights.iter().all(|weight| *weight == 0) {
@@ -229,31 +226,28 @@ pub(super) fn resolve_balancing(
         BalancerShape::PerConnection(shape) => {
             let connections = Some(shape.value.config());
             let At { value, span } = shape.value.balancer;
-            let inner = match *value {
-                BalancerShape::Priority(shape) => resolve_priority(shape.value, instances, cx),
-                other => Balancing {
-                    balancer: resolve_balancer(other, instances, cx),
-                    ..Balancing::default()
-                },
-            };
+            let inner = resolve_levels(*value, instances, cx);
             check_balancer(&inner.balancer, span, cx);
             Balancing {
                 connections,
                 ..inner
             }
         }
-        BalancerShape::Priority(shape) => resolve_priority(shape.value, instances, cx),
-        other => Balancing {
-            balancer: resolve_balancer(other, instances, cx),
-            ..Balancing::default()
-        },
+        other => resolve_levels(other, instances, cx),
     }
 }
 
-fn resolve_priority(shape: FailoverShape, instances: u32, cx: &mut Reader<'_>) -> Balancing {
-    let priority = Some(shape.levels());
+/// A balancer, with its priority levels if it has any.
+fn resolve_levels(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -> Balancing {
+    let (priority, balancer) = match shape {
+        BalancerShape::Priority(shape) => (
+            Some(shape.levels()),
+            resolve_within(shape.value.within, instances, cx),
+        ),
+        other => (None, resolve_balancer(other, instances, cx)),
+    };
     Balancing {
-        balancer: resolve_within(shape.within, instances, cx),
+        balancer,
         connections: None,
         priority,
     }

@@ -2,24 +2,18 @@
 
 use super::ServiceShape;
 use crate::quantity::{Count, PositiveDuration, Ratio};
-use crate::reader::Reader;
-use crate::shape::{record, words};
+use crate::reader::{OptionalKey, Reader};
+use crate::shape::{choice, record};
 use crate::types::{Quota, Scheduling};
 
-/// How requests share the workers.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SchedulingWord {
-    Fcfs,
-    ProcessorSharing,
-}
-
-words! {
+choice! {
     /// How requests share the workers.
+    #[derive(Clone, Copy, PartialEq, Eq)]
     "a scheduling mode": SchedulingWord {
         /// Each worker serves one request at a time, in the order of the queue.
-        "fcfs" => Self::Fcfs,
+        "fcfs" => Fcfs,
         /// Up to `workers` requests share `cores` evenly.
-        "processor_sharing" => Self::ProcessorSharing,
+        "processor_sharing" => ProcessorSharing,
     }
 }
 
@@ -53,10 +47,7 @@ pub(super) fn resolve_scheduling(
 ) -> (Scheduling, Option<Quota>) {
     let cores = shape.cores.as_ref().map_or(1.0, |cores| cores.0);
     let word = shape.scheduling.as_ref();
-    let keys = [
-        ("cores", shape.cores.as_ref().map(|cores| cores.span)),
-        ("quota", shape.quota.as_ref().map(|quota| quota.span)),
-    ];
+    let keys = [("cores", shape.cores.span()), ("quota", shape.quota.span())];
     let mut given = keys
         .into_iter()
         .filter_map(|(key, span)| Some((key, span?)));

@@ -1,8 +1,7 @@
 //! `outlier_ejection`: when callers stop using a failing instance for a while.
 
-use crate::policies::outcomes;
 use crate::quantity::{Count, Number, PositiveDuration, Ratio};
-use crate::reader::{List, OrNone, Reader};
+use crate::reader::{List, OptionalKey, OrNone, Reader, apply_keys};
 use crate::shape::{record, words};
 use policy::OutcomeSet;
 use policy::config::{EjectionRules, OutlierConfig, SuccessRate};
@@ -81,41 +80,13 @@ record! {
 pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> OutlierConfig {
     let preset = shape.preset.as_ref().map(|preset| preset.value);
     let mut config = preset.unwrap_or_default();
-    if let Some(consecutive) = &shape.consecutive {
-        config.consecutive = consecutive.0.map(|count| count.0);
-    }
-    if let Some(interval) = &shape.interval {
-        config.interval = interval.0;
-    }
-    if let Some(base) = &shape.base_ejection_time {
-        config.base_ejection_time = base.0;
-    }
-    if let Some(most) = &shape.max_ejection_time {
-        config.max_ejection_time = most.0;
-    }
+    apply_keys!(shape => config: consecutive, interval, base_ejection_time, max_ejection_time, max_ejection);
+    apply_keys!(shape => config: always_eject_one, panic_threshold, failure_on, rules, failure_percentage);
     let (base, most) = (config.base_ejection_time, config.max_ejection_time);
-    let written = match (&shape.max_ejection_time, &shape.base_ejection_time) {
-        (Some(written), _) | (None, Some(written)) => Some(written.span),
-        (None, None) => None,
-    };
+    let written = (shape.max_ejection_time.span()).or(shape.base_ejection_time.span());
     if let Some(span) = written.filter(|_| most < base) {
         let message = format!("`max_ejection_time` is below `base_ejection_time`, which is {base}");
         cx.problem(span, message);
-    }
-    if let Some(share) = &shape.max_ejection {
-        config.max_ejection = share.0;
-    }
-    if let Some(always) = &shape.always_eject_one {
-        config.always_eject_one = always.value;
-    }
-    if let Some(share) = &shape.panic_threshold {
-        config.panic_threshold = share.0;
-    }
-    if let Some(kinds) = &shape.failure_on {
-        config.failure_on = outcomes(&kinds.0);
-    }
-    if let Some(rules) = &shape.rules {
-        config.rules = rules.value;
     }
     if let Some(rate) = &shape.success_rate {
         config.success_rate = rate.0.as_ref().map(|rate| SuccessRate {
@@ -123,9 +94,6 @@ pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> Outl
             minimum_hosts: rate.minimum_hosts.0,
             request_volume: rate.request_volume.0,
         });
-    }
-    if let Some(share) = &shape.failure_percentage {
-        config.failure_percentage = share.0.map(|share| share.0);
     }
     config
 }

@@ -2,7 +2,7 @@
 
 use super::balancer::BalancerShape;
 use crate::quantity::SurplusRatio;
-use crate::shape::{record, words};
+use crate::shape::{choice, record};
 use policy::config::PriorityLevels;
 
 record! {
@@ -17,16 +17,11 @@ record! {
     }
 }
 
-/// Which zones come first.
-pub(crate) enum ZoneOrder {
-    OwnFirst,
-}
-
-words! {
+choice! {
     /// Which zones come first.
     "an order of zones": ZoneOrder {
         /// The zone of the caller, then all others together.
-        "own_first" => Self::OwnFirst,
+        "own_first" => OwnFirst,
     }
 }
 

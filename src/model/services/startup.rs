@@ -7,7 +7,7 @@ use crate::schema::Defs;
 use crate::services::Steps;
 use crate::shape::record;
 use crate::steps::resolve_steps;
-use crate::tree::{Kind, Node};
+use crate::tree::Node;
 use crate::types::{Distribution, ServiceId, StartupSteps, Step};
 use serde_json::{Value as Json, json};
 
@@ -31,8 +31,7 @@ record! {
 
 impl Value for StartupKey {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let has_steps = matches!(node.kind, Kind::Map(_)) && node.get("steps").is_some();
-        match has_steps {
+        match node.get("steps").is_some() {
             true => StartupShape::read(node, cx).map(|shape| Self::Steps(Box::new(shape))),
             false => Distribution::read(node, cx).map(Self::Time),
         }
@@ -56,11 +55,7 @@ pub(super) fn resolve_startup(
     };
     let at = shape.steps.span;
     let steps = resolve_steps(shape.steps.value, service, names, cx);
-    let mut has_transaction = false;
-    Step::walk(&steps, &mut |step| {
-        has_transaction |= matches!(step, Step::Transaction(_));
-    });
-    if has_transaction {
+    if Step::any(&steps, &|step| matches!(step, Step::Transaction(_))) {
         cx.problem(at, "`startup` cannot have a `transaction`")
             .help("call an endpoint that has it");
     }

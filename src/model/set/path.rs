@@ -129,8 +129,8 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Pa
                 Err(problem)
             }
             Err(NoElement::Unknown) => {
-                let keys: Vec<String> = items.iter().flat_map(keys_of).collect();
-                let known: Vec<_> = keys.iter().map(String::as_str).collect();
+                let entries = items.iter().flat_map(Node::entries);
+                let known: Vec<_> = entries.map(|(key, _)| key.text.as_str()).collect();
                 Err(unknown(here, &place, segment, &known))
             }
         },
@@ -150,9 +150,7 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Pa
 /// The entry within an element of a list from which the path goes on: that of the key which named the
 /// element; for a layer of a policy that is named by its index, its only entry.
 fn entry_of(item: &Node, segments: &[&str], index: usize) -> Option<usize> {
-    let Kind::Map(entries) = &item.kind else {
-        return None;
-    };
+    let entries = item.entries();
     if segments[index].parse::<usize>().is_err() {
         return entries
             .iter()
@@ -167,13 +165,8 @@ fn follow<'n>(node: &'n mut Node, found: PathTarget, segment: &str, here: Span) 
     match (&mut node.kind, found) {
         (Kind::Map(entries), PathTarget::Entry(position)) => &mut entries[position].1,
         (Kind::Map(entries), _) => {
-            entries.push((
-                Key {
-                    text: segment.to_owned(),
-                    span: here,
-                },
-                Node::empty_map(here),
-            ));
+            let text = segment.to_owned();
+            entries.push((Key { text, span: here }, Node::empty_map(here)));
             let last = entries.len() - 1;
             &mut entries[last].1
         }
@@ -187,13 +180,6 @@ fn follow<'n>(node: &'n mut Node, found: PathTarget, segment: &str, here: Span) 
             }
         }
         _ => unreachable!("a segment is followed from where it was found"),
-    }
-}
-
-fn keys_of(item: &Node) -> Vec<String> {
-    match &item.kind {
-        Kind::Map(entries) => entries.iter().map(|(key, _)| key.text.clone()).collect(),
-        _ => Vec::new(),
     }
 }
 

@@ -3,7 +3,7 @@
 use super::Step;
 use crate::problem::Span;
 use crate::quantity::{Count, Number, PositiveDuration, Ratio};
-use crate::reader::{List, Reader};
+use crate::reader::{List, OptionalKey, Reader};
 use crate::shape::record;
 use crate::types::{CacheContent, Keys};
 
@@ -59,14 +59,11 @@ impl CacheShape {
             }
         };
         if let Some(ratio) = &self.hit_ratio {
-            check(self.ttl.as_ref().map(|at| at.span), "ttl", "keys");
-            check(self.grace.as_ref().map(|at| at.span), "grace", "keys");
-            check(self.capacity.as_ref().map(|at| at.span), "capacity", "keys");
-            check(
-                self.coalesce.value.then_some(self.coalesce.span),
-                "coalesce",
-                "keys",
-            );
+            check(self.ttl.span(), "ttl", "keys");
+            check(self.grace.span(), "grace", "keys");
+            check(self.capacity.span(), "capacity", "keys");
+            let coalesce = self.coalesce.then_some(self.coalesce.span);
+            check(coalesce, "coalesce", "keys");
             return CacheContent::HitRatio {
                 ratio: ratio.0,
                 warm_after: self.warm_after.as_ref().map_or(0, |after| after.0),
@@ -77,8 +74,7 @@ impl CacheShape {
             let alone = !self.coalesce.value;
             check(alone.then_some(grace.span), "grace", "coalesce: true");
         }
-        let warm_after = self.warm_after.as_ref().map(|at| at.span);
-        check(warm_after, "warm_after", "hit_ratio");
+        check(self.warm_after.span(), "warm_after", "hit_ratio");
         let drawn = |keys: &CacheKeys| {
             Some(Keys {
                 count: keys.count.as_ref()?.0,
