@@ -5,31 +5,24 @@
 //! which only make times longer, so a warning holds even without any fault. Nothing is run.
 
 mod answer;
+mod balancing;
 mod breakers;
-mod connections;
 mod discovery;
-mod disks;
-mod ejection;
-mod failover;
 mod flow;
 mod format;
 mod graph;
 mod idle;
 mod layers;
-mod leaving;
+mod lifecycle;
 mod links;
-mod liveness;
 mod load;
+mod no_effect;
 mod placement;
 mod pools;
 mod queues;
-mod recordings;
-mod replicas;
 mod retries;
 mod rules;
-mod scaling;
-mod slow;
-mod starts;
+
 #[cfg(test)]
 mod tests;
 mod timeouts;
@@ -61,17 +54,17 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
     load::past_the_peak(&graph, &answers, &mut warnings);
     pools::check(&graph, &answers, &flow, &mut warnings);
     queues::check(&graph, &answers, &flow, &mut warnings);
-    scaling::check(&graph, &mut warnings);
+    queues::scaled_by_backlog(&graph, &mut warnings);
     unused::check(&graph, &mut warnings);
     discovery::check(&graph, &mut warnings);
-    leaving::check(&graph, &mut warnings);
-    liveness::check(&graph, &mut warnings);
-    starts::check(&graph, &mut warnings);
-    ejection::check(&graph, &mut warnings);
-    connections::check(&graph, &mut warnings);
-    failover::check(&graph, &mut warnings);
+    lifecycle::stops_too_early(&graph, &mut warnings);
+    lifecycle::liveness_calls_others(&graph, &mut warnings);
+    lifecycle::startup_cycle(&graph, &mut warnings);
+    balancing::never_ejects(&graph, &mut warnings);
+    balancing::few_connections(&graph, &mut warnings);
+    balancing::never_fails_over(&graph, &mut warnings);
     idle::check(&graph, &mut warnings);
-    replicas::check(&graph, &mut warnings);
+    placement::replicas(&graph, &mut warnings);
     placement::check(&graph, &mut warnings);
     without_effect(&graph, &mut warnings);
     warnings.sorted()
@@ -89,9 +82,9 @@ pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
 }
 
 fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
-    recordings::check(graph, out);
-    disks::check(graph, out);
-    slow::check(graph, out);
+    no_effect::recordings(graph, out);
+    no_effect::slow_disks(graph, out);
+    no_effect::slow_services(graph, out);
 }
 
 /// The warnings found so far.

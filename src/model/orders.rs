@@ -39,10 +39,9 @@ pub(crate) fn resolve(
         if effects.contains(&table) {
             cx.problem(word.span, format!("`{}` is listed twice", word.value));
         }
-        let endpoints = services.iter().flat_map(|service| &service.endpoints);
-        let written = endpoints
-            .map(|endpoint| &endpoint.steps)
-            .any(|steps| writes(steps, table));
+        let writes =
+            |step: &Step| matches!(step, Step::Write { table: other, .. } if *other == table);
+        let written = services.iter().any(|service| service.has_step(writes));
         // Steps that could not be read may write it.
         if !written && cx.problems.is_empty() {
             let table = &word.value;
@@ -55,9 +54,4 @@ pub(crate) fn resolve(
         workload: workload?,
         effects,
     })
-}
-
-fn writes(steps: &[Step], table: Table) -> bool {
-    let writes = |step: &Step| matches!(step, Step::Write { table: other, .. } if *other == table);
-    Step::any(steps, &writes)
 }

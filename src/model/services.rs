@@ -3,18 +3,14 @@
 mod admission;
 mod autoscale;
 mod balancer;
-mod connections;
+mod balancing;
 mod cores;
 mod discovery;
+mod lifecycle;
 mod outliers;
 mod placement;
 mod pools;
-mod priority;
-mod probe;
 mod replication;
-mod shutdown;
-mod startup;
-mod warm_up;
 
 use crate::names::Names;
 use crate::quantity::{CoreCount, Count, PositiveDuration};
@@ -22,16 +18,17 @@ use crate::reader::{At, List, Named, Reader};
 use crate::services::admission::{AdmissionShape, DegradeShape, resolve_admission};
 use crate::services::autoscale::{AutoscaleShape, resolve_autoscale};
 use crate::services::balancer::{BalancerKey, resolve_balancing};
+use crate::services::balancing::resolve_slow_start;
 use crate::services::cores::{ContentionShape, QuotaShape, SchedulingWord, resolve_scheduling};
 use crate::services::discovery::{DiscoveryShape, check_agreement, resolve_discovery};
+use crate::services::lifecycle::{
+    ProbeShape, ShutdownShape, StartupKey, WarmUpShape, resolve_probe, resolve_shutdown,
+    resolve_startup,
+};
 use crate::services::outliers::{OutlierShape, resolve_outlier};
 use crate::services::placement::resolve_placement;
 use crate::services::pools::{PoolShape, resolve_pools};
-use crate::services::probe::{ProbeShape, resolve_probe};
 use crate::services::replication::{ReplicationShape, resolve_replication};
-use crate::services::shutdown::{ShutdownShape, resolve_shutdown};
-use crate::services::startup::{StartupKey, resolve_startup};
-use crate::services::warm_up::{WarmUpShape, resolve_slow_start};
 use crate::shape::{choice, record, words};
 use crate::steps::{Step as StepShape, resolve_steps};
 use crate::types::{Abandoned, Contention, Endpoint, Service, ServiceId, Target, Threading};

@@ -10,10 +10,7 @@ mod distribution;
 mod editions;
 mod faults;
 mod network;
-mod objectives;
-mod orders;
 mod placement;
-mod probe;
 mod queues;
 mod replication;
 mod run;
@@ -23,33 +20,22 @@ mod stores;
 mod transactions;
 mod workloads;
 
-pub use autoscale::{
-    Autoscale, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy, ScaleRules, ScaleSelect,
-    ScaleTarget,
-};
-pub use deployments::{Deployment, Detector, Portion, Rollback, RollbackMode, Strategy, Verify};
-pub use discovery::{Discovery, Gossip, HealthCheck, Kubernetes, Lease};
-pub use distribution::Distribution;
-pub use editions::{ConfigCentre, Edition, EditionId, Propagation, Push};
-pub use faults::{CrashMode, Fault, Occurrence};
-pub use network::{Link, LinkRule, Network, Place, Zone};
-pub use objectives::{QuantileLimits, Slo, WorkloadSlo};
-pub use orders::Orders;
-pub use placement::{InstancePlace, Placement};
-pub use probe::Probe;
-pub use queues::{MessageQueue, Producer, QueueId, Redelivery, Sharing, WhenFull};
-pub use replication::{FailoverBuffer, Reads, Replication, ReplicationProtocol};
-pub use run::{LatencyQuantile, Run, Warmup};
-pub use services::{
-    Abandoned, Contention, Pool, PoolOrder, Quota, Scheduling, Service, Shutdown, StartupSteps,
-    Threading, WarmUp,
-};
-pub use steps::{Cache, CacheContent, Endpoint, Step, Target};
-pub use stores::{Snapshot, Store, Table};
-pub use transactions::{
-    OnConflict, Participant, Transaction, TransactionKeys, TransactionProtocol,
-};
-pub use workloads::{Keys, MmppState, RateProfile, RateSegment, Source, Workload};
+pub use autoscale::*;
+pub use deployments::*;
+pub use discovery::*;
+pub use distribution::*;
+pub use editions::*;
+pub use faults::*;
+pub use network::*;
+pub use placement::*;
+pub use queues::*;
+pub use replication::*;
+pub use run::*;
+pub use services::*;
+pub use steps::*;
+pub use stores::*;
+pub use transactions::*;
+pub use workloads::*;
 
 pub use crate::faults::FaultKind;
 

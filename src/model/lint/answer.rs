@@ -1,8 +1,8 @@
 //! How long an endpoint takes to answer without any queue, how often it succeeds, and how long it holds a
 //! worker: means and lower bounds. Queues are ignored: they only make times longer.
 
-use super::graph::{Caller, Graph, Part, Time};
-use super::layers::{most_runs, retry, sure_copies};
+use super::graph::{Graph, Part, Time};
+use super::layers::{hedge_runs, retry, retry_runs, sure_copies};
 use super::links::Links;
 use policy::Outcome;
 use policy::config::LayerConfig;
@@ -66,6 +66,15 @@ impl Answer {
         }
     }
 
+    fn delayed_by(self, time: Time) -> Self {
+        Self {
+            typical: self.typical + time.typical,
+            least: self.least + time.least,
+            held: self.held + time.typical,
+            ..self
+        }
+    }
+
     fn is_far_from(self, other: Self) -> bool {
         // Differences below a nanosecond do not matter, and infinite times do not change.
         let far = |a: f64, b: f64, unit: f64| (a - b).abs() > 1e-9 * b.abs().max(unit);
@@ -108,9 +117,9 @@ impl Answers {
         }
         if !changing.is_empty() {
             let mut unlimited = vec![false; graph.endpoints.len()];
-            changing
-                .iter()
-                .for_each(|&endpoint| unlimited[endpoint] = true);
+            for &endpoint in &changing {
+                unlimited[endpoint] = true;
+            }
             for &endpoint in &graph.order {
                 let mut answer = answers.endpoint(graph, &network, endpoint);
                 if unlimited[endpoint] {
@@ -144,12 +153,8 @@ impl Answers {
             ..callee
         };
         self.attempt[site] = callee.delayed_by(network[site]);
-        let mut call = through(
-            graph,
-            graph.layers(place),
-            self.attempt[site],
-            &mut |_, _, _| {},
-        );
+        let layers = graph.layers(place);
+        let mut call = through(graph, layers, self.attempt[site], &mut |_, _, _| {});
         if place.optional {
             // The handler goes on in any case, and at once if the call is skipped.
             (call.ok, call.least) = (1.0, 0.0);
@@ -192,7 +197,7 @@ impl Answers {
                     held: rounds * round.held,
                 }
             }
-            Part::Hold { parts, .. } => self.sequence(parts, blocking),
+            Part::Hold { parts, .. } | Part::Sequence(parts) => self.sequence(parts, blocking),
             Part::Fail(ratio) => Answer {
                 ok: 1.0 - ratio,
                 ..Answer::IMMEDIATE
@@ -262,7 +267,7 @@ impl Answers {
                     let rounds = rounds(self.sequence(parts, false).ok, *times);
                     self.visit(parts, reach * rounds, see);
                 }
-                Part::Hold { parts, .. } => self.visit(parts, reach, see),
+                Part::Hold { parts, .. } | Part::Sequence(parts) => self.visit(parts, reach, see),
                 Part::Call(_)
                 | Part::Async(_)
                 | Part::Compute(_)
@@ -270,17 +275,6 @@ impl Answers {
                 | Part::Fail(_) => {}
             }
             reach *= self.part(part, false).ok;
-        }
-    }
-}
-
-impl Answer {
-    fn delayed_by(self, time: Time) -> Self {
-        Self {
-            typical: self.typical + time.typical,
-            least: self.least + time.least,
-            held: self.held + time.typical,
-            ..self
         }
     }
 }
@@ -311,12 +305,7 @@ pub(super) fn through(
             LayerConfig::Hedge(hedge) => {
                 runs = sure_copies(hedge, answer.least);
                 if hedge.hedge_on.contains(Outcome::Error) {
-                    let most = most_runs(
-                        hedge.attempts,
-                        hedge.budget.as_ref(),
-                        hedge.deposit_on_success,
-                    );
-                    let again = rounds(1.0 - answer.ok, hedge.attempts).min(most);
+                    let again = rounds(1.0 - answer.ok, hedge.attempts).min(hedge_runs(hedge));
                     answer.ok = (answer.ok * again).min(1.0);
                     runs = runs.max(again);
                 }
@@ -329,12 +318,7 @@ pub(super) fn through(
                 if let Some(retry) = retry(layer)
                     && retry.retry_on.contains(Outcome::Error)
                 {
-                    let most = most_runs(
-                        retry.attempts,
-                        retry.budget.as_ref(),
-                        retry.deposit_on_success,
-                    );
-                    runs = rounds(1.0 - answer.ok, retry.attempts).min(most);
+                    runs = rounds(1.0 - answer.ok, retry.attempts).min(retry_runs(retry));
                     answer.ok = (answer.ok * runs).min(1.0);
                     answer.typical *= runs;
                     answer.held *= runs;
@@ -422,16 +406,4 @@ fn power(x: f64, n: u32) -> f64 {
 /// `p x`, and 0 for p = 0 even if x is infinite.
 fn share(p: f64, x: f64) -> f64 {
     if p == 0.0 { 0.0 } else { p * x }
-}
-
-/// The number of callers with a policy state of their own.
-pub(super) fn callers(graph: &Graph<'_>, caller: Caller) -> f64 {
-    match caller {
-        // The clients of a workload share their policy's state.
-        Caller::Workload(_) => 1.0,
-        Caller::Endpoint(endpoint) => {
-            let service = graph.endpoints[endpoint].target.service;
-            f64::from(graph.model.services[service].instances)
-        }
-    }
 }

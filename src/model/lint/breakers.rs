@@ -1,6 +1,5 @@
 //! Circuit breakers that rarely see enough calls to open.
 
-use super::answer::callers;
 use super::flow::{Flow, offered};
 use super::format::{figure, rate};
 use super::graph::{Caller, Graph};
@@ -40,7 +39,7 @@ pub(super) fn check(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<'_>) {
             };
             let service = graph.service_of(site);
             let target = &graph.model.services[service];
-            let by = callers(graph, site.caller);
+            let by = f64::from(graph.callers(site));
             let to = match breaker.scope {
                 Scope::Service => 1.0,
                 Scope::Instance => f64::from(target.instances),

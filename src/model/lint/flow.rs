@@ -1,7 +1,7 @@
 //! The rate of requests at every endpoint: the workloads' rates, followed along the calls, limited by the
 //! capacity of services, rate limits and bulkheads. Faults, timeouts and open breakers are ignored.
 
-use super::answer::{Answers, callers, through};
+use super::answer::{Answer, Answers, through};
 use super::graph::{Caller, Graph, Site};
 use super::layers::{long_run, most_at_once, rate_limit};
 use crate::sort::sorted;
@@ -76,10 +76,7 @@ impl Flow {
         for _ in 0..graph.rounds() {
             let mut moved = false;
             for channel in &mut flow.channels {
-                let service = match graph.sites[channel.sites[0]].caller {
-                    Caller::Workload(_) => None,
-                    Caller::Endpoint(endpoint) => Some(graph.endpoints[endpoint].target.service),
-                };
+                let service = graph.calling_service(&graph.sites[channel.sites[0]]);
                 let passed = service.map_or(1.0, |service| {
                     let endpoints = graph.endpoints_of(service);
                     let accepted = accepted(flow.limits[service], &flow.rates[endpoints]);
@@ -154,7 +151,7 @@ impl Channel {
     fn follow(&mut self, graph: &Graph<'_>, mut rates: Vec<f64>) -> Vec<f64> {
         let site = &graph.sites[self.sites[0]];
         let service = graph.service_of(site);
-        let number = callers(graph, site.caller);
+        let number = f64::from(graph.callers(site));
         let states = |scope| match scope {
             Scope::Service => number,
             Scope::Instance => number * f64::from(graph.model.services[service].instances),
@@ -272,14 +269,9 @@ fn channels(graph: &Graph<'_>, answers: &Answers) -> Vec<Channel> {
             let layers = graph.layers(&graph.sites[sites[0]]);
             let mut seen = vec![Vec::with_capacity(sites.len()); layers.len()];
             for &site in &sites {
-                through(
-                    graph,
-                    layers,
-                    answers.attempt[site],
-                    &mut |layer, inside, runs| {
-                        seen[layer].push((runs, inside.typical));
-                    },
-                );
+                let mut record =
+                    |layer: usize, inside: Answer, runs| seen[layer].push((runs, inside.typical));
+                through(graph, layers, answers.attempt[site], &mut record);
             }
             Channel {
                 entering: vec![0.0; layers.len()],

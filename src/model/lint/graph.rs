@@ -108,6 +108,7 @@ pub(super) enum Part {
         pool: usize,
         parts: Vec<Part>,
     },
+    Sequence(Vec<Part>),
     Fail(f64),
 }
 
@@ -187,6 +188,20 @@ impl<'m> Graph<'m> {
         }
     }
 
+    /// The service that makes a call; `None` for a workload.
+    pub(super) fn calling_service(&self, site: &Site) -> Option<usize> {
+        match site.caller {
+            Caller::Workload(_) => None,
+            Caller::Endpoint(endpoint) => Some(self.endpoints[endpoint].target.service),
+        }
+    }
+
+    /// The number of callers with a policy state of their own; the clients of a workload share one.
+    pub(super) fn callers(&self, site: &Site) -> u32 {
+        let service = self.calling_service(site);
+        service.map_or(1, |service| self.model.services[service].instances)
+    }
+
     /// The service that a call goes to.
     pub(super) fn service_of(&self, site: &Site) -> usize {
         self.endpoints[site.target].target.service
@@ -194,8 +209,7 @@ impl<'m> Graph<'m> {
 
     /// The layers around a call, outermost first.
     pub(super) fn layers(&self, site: &Site) -> &'m [LayerConfig] {
-        site.policy
-            .map_or(&[], |policy| &self.model.policies[policy].config.layers)
+        self.model.layers(site.policy)
     }
 
     /// A duration in nanoseconds; the mean if it is random.
@@ -262,6 +276,24 @@ impl<'m> Graph<'m> {
         groups.map(<[usize]>::to_vec).collect()
     }
 
+    /// Adds a call by the endpoint that is being built, and returns its index.
+    fn add_site(
+        &mut self,
+        path: &str,
+        target: Target,
+        policy: Option<usize>,
+        optional: bool,
+    ) -> usize {
+        self.sites.push(Site {
+            caller: Caller::Endpoint(self.endpoints.len()),
+            path: path.to_owned(),
+            target: self.endpoint(target),
+            policy,
+            optional,
+        });
+        self.sites.len() - 1
+    }
+
     fn parts(&mut self, steps: &[Step], path: &str) -> Vec<Part> {
         steps
             .iter()
@@ -279,16 +311,7 @@ impl<'m> Graph<'m> {
                 target,
                 policy,
                 optional,
-            } => {
-                self.sites.push(Site {
-                    caller: Caller::Endpoint(self.endpoints.len()),
-                    path: path.to_owned(),
-                    target: self.endpoint(*target),
-                    policy: *policy,
-                    optional: *optional,
-                });
-                Part::Call(self.sites.len() - 1)
-            }
+            } => Part::Call(self.add_site(path, *target, *policy, *optional)),
             Step::Parallel { branches, require } => Part::Parallel {
                 branches: branches
                     .iter()
@@ -337,18 +360,9 @@ impl<'m> Graph<'m> {
     /// The consumers of a message, for which the producer does not wait.
     fn publish(&mut self, queue: QueueId, path: &str) -> Part {
         let consumers = &self.model.queues[queue].consumers;
-        let parts = consumers.iter().map(|consumer| {
-            self.sites.push(Site {
-                caller: Caller::Endpoint(self.endpoints.len()),
-                path: path.to_owned(),
-                target: self.endpoint(*consumer),
-                policy: None,
-                optional: true,
-            });
-            Part::Async(self.sites.len() - 1)
-        });
-        let parts = parts.collect();
-        Part::Repeat { times: 1, parts }
+        let deliver = |consumer: &Target| Part::Async(self.add_site(path, *consumer, None, true));
+        let parts = consumers.iter().map(deliver).collect();
+        Part::Sequence(parts)
     }
 
     /// The work of all participants, at the same time or in turn, and the forced writes up to the decision. All are
@@ -359,30 +373,21 @@ impl<'m> Graph<'m> {
         let mut behind = Vec::new();
         for (index, part) in transaction.participants.iter().enumerate() {
             let path = format!("{path}.transaction.participants.{index}");
-            let mut site = |target| {
-                self.sites.push(Site {
-                    caller: Caller::Endpoint(self.endpoints.len()),
-                    path: path.clone(),
-                    target: self.endpoint(target),
-                    policy: None,
-                    optional: false,
-                });
-                self.sites.len() - 1
-            };
+            let mut site = |target| self.add_site(&path, target, None, false);
             branches.push(vec![Part::Call(site(part.work)), force()]);
             behind.extend(part.confirm.map(|confirm| Part::Async(site(confirm))));
             // Only called after an abort, but it is reachable.
             part.undo.map(&mut site);
         }
-        let times = 1;
+
         if transaction.protocol == TransactionProtocol::Saga {
             let parts = branches.into_iter().flatten().collect();
-            return Part::Repeat { times, parts };
+            return Part::Sequence(parts);
         }
         let require = branches.len();
         let mut parts = vec![Part::Parallel { branches, require }, force()];
         parts.append(&mut behind);
-        Part::Repeat { times, parts }
+        Part::Sequence(parts)
     }
 
     /// Sorts the endpoints depth first, without recursion: chains of calls may be long.

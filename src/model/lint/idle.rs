@@ -132,9 +132,7 @@ fn limits_without_keys(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 /// Warns of services that degrade, but have no optional calls.
 fn without_optional_calls(service: &Service, out: &mut Warnings<'_>) {
     let is_optional = |step: &Step| matches!(step, Step::Call { optional: true, .. });
-    let mut endpoints = service.endpoints.iter();
-    let skips = endpoints.any(|endpoint| Step::any(&endpoint.steps, &is_optional));
-    if service.degrade.is_some() && !skips {
+    if service.degrade.is_some() && !service.has_step(is_optional) {
         let path = format!("services.{}.degrade", service.name);
         let message = format!("`{}` has no optional calls to skip", service.name);
         out.warn(&rules::NOTHING_OPTIONAL, &path, message, None);

@@ -66,7 +66,7 @@ pub(super) fn long_run(algorithm: RateAlgorithm) -> f64 {
 
 /// How often a retry or a hedge runs the call while everything fails, on average over many calls: its attempts,
 /// or what its budget allows. `earned`: only successes deposit there.
-pub(super) fn most_runs(attempts: u32, budget: Option<&RetryBudget>, earned: bool) -> f64 {
+fn most_runs(attempts: u32, budget: Option<&RetryBudget>, earned: bool) -> f64 {
     let attempts = f64::from(attempts);
     match budget {
         None => attempts,
@@ -86,6 +86,22 @@ pub(super) fn most_runs(attempts: u32, budget: Option<&RetryBudget>, earned: boo
     }
 }
 
+pub(super) fn retry_runs(retry: &RetryConfig) -> f64 {
+    most_runs(
+        retry.attempts,
+        retry.budget.as_ref(),
+        retry.deposit_on_success,
+    )
+}
+
+pub(super) fn hedge_runs(hedge: &HedgeConfig) -> f64 {
+    most_runs(
+        hedge.attempts,
+        hedge.budget.as_ref(),
+        hedge.deposit_on_success,
+    )
+}
+
 /// How many copies a hedge certainly sends of a call that takes at least `least` nanoseconds.
 pub(super) fn sure_copies(hedge: &HedgeConfig, least: f64) -> f64 {
     let copies = match hedge.delay {
@@ -95,11 +111,7 @@ pub(super) fn sure_copies(hedge: &HedgeConfig, least: f64) -> f64 {
         HedgeDelay::Quantile { quantile, .. } => 2.0 - quantile,
         HedgeDelay::OnFailure => 1.0,
     };
-    copies.min(most_runs(
-        hedge.attempts,
-        hedge.budget.as_ref(),
-        hedge.deposit_on_success,
-    ))
+    copies.min(hedge_runs(hedge))
 }
 
 /// The longest time, in nanoseconds, that a hedge lasts without an answer, if each copy lasts `each`.

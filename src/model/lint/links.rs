@@ -1,7 +1,7 @@
 //! The minimum network time of a call, wherever its instances are: the shortest mean among the links that its
 //! messages may take.
 
-use super::graph::{Caller, Graph, Site, Time};
+use super::graph::{Graph, Site, Time};
 use crate::sort::sorted;
 use crate::types::{Place, ServiceId};
 
@@ -49,10 +49,9 @@ impl Links {
     /// The time there and back.
     pub(super) fn round_trip(&self, graph: &Graph<'_>, site: &Site) -> Time {
         let target = graph.service_of(site);
-        let caller = match site.caller {
-            // Clients are in the zone of the instance that they reach, and no rule names them.
-            Caller::Workload(_) => return sum(self.within, self.within),
-            Caller::Endpoint(endpoint) => graph.endpoints[endpoint].target.service,
+        // Clients are in the zone of the instance that they reach, and no rule names them.
+        let Some(caller) = graph.calling_service(site) else {
+            return sum(self.within, self.within);
         };
         if caller == target {
             // A service that calls itself may reach the same instance, without network.

@@ -1,11 +1,11 @@
-//! Queues whose consumers are too slow.
+//! Queues whose consumers are too slow, or cannot be scaled.
 
 use super::answer::Answers;
 use super::flow::Flow;
 use super::format::{rate, span};
 use super::graph::Graph;
 use super::{Warnings, rules};
-use crate::types::Sharing;
+use crate::types::{ScaleMetric, Sharing};
 use clock::Duration;
 
 pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut Warnings<'_>) {
@@ -64,6 +64,45 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
                          {most}, {at_once} at a time for {time} each"
                     ),
                     format!("raise `{key}`, or make the handler faster"),
+                );
+            }
+        }
+    }
+}
+
+/// Warns of autoscalers whose instances cannot shorten the backlog that they follow.
+pub(super) fn scaled_by_backlog(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    for (number, service) in graph.model.services.iter().enumerate() {
+        let Some(autoscale) = &service.autoscale else {
+            continue;
+        };
+        let path = format!("services.{}.autoscale", service.name);
+        for (index, target) in autoscale.metrics.iter().enumerate() {
+            let ScaleMetric::Backlog(queue) = target.metric else {
+                continue;
+            };
+            let queue = &graph.model.queues[queue];
+            let name = &queue.name;
+            if !queue.consumers.iter().any(|c| c.service == number) {
+                let message = format!(
+                    "more instances do not shorten the queue `{name}`: `{}` does not consume it",
+                    service.name
+                );
+                let path = format!("{path}.metrics.{index}.queue");
+                out.warn(&rules::SCALED_BY_FOREIGN_QUEUE, &path, message, None);
+            } else if let Sharing::Exclusive { .. } = queue.sharing
+                && queue.partitions < autoscale.max
+            {
+                let (partitions, max) = (queue.partitions, autoscale.max);
+                let message = format!(
+                    "the queue `{name}` has work for {partitions} of up to {max} instances: each of its \
+                     partitions belongs to one"
+                );
+                out.warn(
+                    &rules::FEW_PARTITIONS,
+                    &format!("{path}.max"),
+                    message,
+                    None,
                 );
             }
         }

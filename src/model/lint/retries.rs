@@ -2,7 +2,7 @@
 
 use super::format::figure;
 use super::graph::{Caller, Graph, Site};
-use super::layers::{most_runs, retry};
+use super::layers::{hedge_runs, retry, retry_runs};
 use super::{Warnings, rules};
 use policy::config::{HedgeDelay, LayerConfig};
 use policy::{Outcome, OutcomeSet};
@@ -150,23 +150,12 @@ fn attempts(graph: &Graph<'_>, site: &Site, below: f64) -> Attempts {
                 // Copies are sent after a time, whether the call fails or not.
                 let after_time = hedge.delay != HedgeDelay::OnFailure;
                 (
-                    most_runs(
-                        hedge.attempts,
-                        hedge.budget.as_ref(),
-                        hedge.deposit_on_success,
-                    ),
+                    hedge_runs(hedge),
                     after_time || is_retried(hedge.hedge_on, has_timeout),
                 )
             }
             _ => match retry(layer) {
-                Some(retry) => (
-                    most_runs(
-                        retry.attempts,
-                        retry.budget.as_ref(),
-                        retry.deposit_on_success,
-                    ),
-                    is_retried(retry.retry_on, has_timeout),
-                ),
+                Some(retry) => (retry_runs(retry), is_retried(retry.retry_on, has_timeout)),
                 None => continue,
             },
         };

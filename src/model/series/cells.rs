@@ -23,8 +23,7 @@ impl Cells<'_> {
             Ok(())
         })?;
         let foreign = matches!(self.sheet.separator, ';' | '\t' | NONE);
-        let decided = signs.decide(given, foreign);
-        decided.map_err(|(message, help)| ColumnError::of_column(message, help))
+        signs.decide(given, foreign)
     }
 
     pub(super) fn day_order(&self) -> Result<DayOrder, ColumnError> {
@@ -35,8 +34,7 @@ impl Cells<'_> {
             }
             Ok(())
         })?;
-        let decided = days.decide();
-        decided.map_err(|(message, help)| ColumnError::of_column(message, help))
+        days.decide()
     }
 
     /// Every cell from the first value on, with its line and its row.

@@ -1,6 +1,9 @@
 //! Dates and times as logs and spreadsheets write them: ISO 8601, web servers' logs, and the usual orders
 //! of day and month. It reads no clock, and knows no time zone by name.
 
+use super::error::ColumnError;
+use super::number::Shown;
+
 const SECOND: i64 = 1_000_000_000;
 
 /// A time that a cell names.
@@ -32,9 +35,9 @@ pub(super) enum DayOrder {
 /// What the cells of a column show of the order of day and month.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Days {
-    day_first: Option<(u64, String)>,
-    month_first: Option<(u64, String)>,
-    open: Option<(u64, String)>,
+    day_first: Shown,
+    month_first: Shown,
+    open: Shown,
 }
 
 impl Days {
@@ -60,24 +63,24 @@ impl Days {
         }
     }
 
-    /// The order in this column, or else a message and its help.
-    pub(super) fn decide(self) -> Result<DayOrder, (String, String)> {
+    /// The order in this column.
+    pub(super) fn decide(self) -> Result<DayOrder, ColumnError> {
         const ISO: &str = "write dates with the year first, such as `2026-03-01 12:00:00`";
         match (self.day_first, self.month_first, self.open) {
-            (Some((line, day)), Some((other, month)), _) => Err((
+            (Some((line, day)), Some((other, month)), _) => Err(ColumnError::of_column(
                 format!(
                     "line {line} of the file has `{day}` in this column, with the day first, and line \
                      {other} `{month}`, with the month first"
                 ),
-                ISO.to_owned(),
+                ISO,
             )),
             (Some(_), None, _) => Ok(DayOrder::DayFirst),
-            (None, None, Some((line, open))) => Err((
+            (None, None, Some((line, open))) => Err(ColumnError::of_column(
                 format!(
                     "line {line} of the file has `{open}` in this column, and no line shows whether day or \
                      month comes first"
                 ),
-                ISO.to_owned(),
+                ISO,
             )),
             _ => Ok(DayOrder::MonthFirst),
         }
@@ -408,7 +411,7 @@ mod tests {
             (1..)
                 .zip(cells)
                 .for_each(|(line, cell)| days.see(line, cell));
-            days.decide().map_err(|(why, _)| why)
+            days.decide().map_err(|error| error.message)
         };
         let noon = |day: &str| format!("{day}/2026 12:00");
         let (early, late, month) = (noon("02/03"), noon("13/03"), noon("03/13"));

@@ -6,6 +6,7 @@ use crate::tree::shortened;
 pub(super) const CORRECT: &str = "correct the line, or remove it from the file";
 
 /// Why a column cannot be read.
+#[derive(Debug)]
 pub(super) struct ColumnError {
     /// Whether it is about the file as a whole, and not about the column.
     pub(super) of_file: bool,

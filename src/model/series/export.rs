@@ -46,7 +46,7 @@ impl CsvColumns {
         cells.iter().for_each(|(line, cell)| days.see(*line, cell));
         let order = days
             .decide()
-            .map_err(|(why, help)| format!("{why}; {help}"))?;
+            .map_err(|error| format!("{}; {}", error.message, error.help.unwrap_or_default()))?;
         let bare = cells.iter().filter(|(_, cell)| split(cell).1.is_empty());
         let decimal = self.decimal(&bare.copied().collect::<Vec<_>>())?;
         let number = |cell: &str| plain(cell, decimal)?.parse::<f64>().ok();
@@ -84,6 +84,6 @@ impl CsvColumns {
             "export the table with commas between the columns, and numbers that are not formatted";
         signs
             .decide(None, self.is_foreign)
-            .map_err(|(why, _)| format!("{why}; {help}"))
+            .map_err(|error| format!("{}; {help}", error.message))
     }
 }

@@ -2,6 +2,7 @@
 //! thousands separated by points, commas, spaces or apostrophes, and with a unit. Which sign means what
 //! follows from all cells of a column; if they leave it open, the model has to say.
 
+use super::error::ColumnError;
 use crate::shape::choice;
 
 choice! {
@@ -60,17 +61,17 @@ impl DecimalSigns {
         self,
         given: Option<Decimal>,
         foreign: bool,
-    ) -> Result<Decimal, (String, String)> {
+    ) -> Result<Decimal, ColumnError> {
         if let Some(given) = given {
             return Ok(given);
         }
         match (self.point, self.comma) {
-            (Some((line, cell)), Some((other, comma))) => Err((
+            (Some((line, cell)), Some((other, comma))) => Err(ColumnError::of_column(
                 format!(
                     "line {line} of the file has `{cell}` in this column, and line {other} `{comma}`: \
                      one has a decimal point, the other a decimal comma"
                 ),
-                "write all numbers of the column with the same decimal sign".to_owned(),
+                "write all numbers of the column with the same decimal sign",
             )),
             (Some(_), None) => Ok(Decimal::Point),
             (None, Some(_)) => Ok(Decimal::Comma),
@@ -85,15 +86,15 @@ impl DecimalSigns {
 }
 
 /// A number that may be read in two ways.
-fn either(line: u64, cell: &str) -> (String, String) {
+fn either(line: u64, cell: &str) -> ColumnError {
     let number = split(cell).0;
     let whole: String = number.chars().filter(char::is_ascii_digit).collect();
     let fraction = number.replace(',', ".");
-    (
+    ColumnError::of_column(
         format!(
             "line {line} of the file has `{cell}` in this column: that may be {fraction} or {whole}"
         ),
-        "add the decimal sign beside `column`: `decimal: point` or `decimal: comma`".to_owned(),
+        "add the decimal sign beside `column`: `decimal: point` or `decimal: comma`",
     )
 }
 
@@ -191,7 +192,7 @@ mod tests {
         for (line, cell) in (1..).zip(cells) {
             signs.see(line, cell);
         }
-        let decimal = signs.decide(None, foreign).map_err(|(why, _)| why)?;
+        let decimal = signs.decide(None, foreign).map_err(|error| error.message)?;
         let number = |cell: &&str| {
             let number = plain(split(cell).0, decimal).and_then(|text| text.parse().ok());
             number.ok_or_else(|| format!("no number: {cell}"))

@@ -1,8 +1,7 @@
 //! `balancer`: how callers choose an instance.
 
-use super::connections::{PerConnectionShape, check_balancer};
+use super::balancing::{FailoverShape, PerConnectionShape, check_balancer};
 use super::outliers::OutlierShape;
-use super::priority::FailoverShape;
 use crate::problem::Span;
 use crate::quantity::{Count, PositiveDuration};
 use crate::reader::{At, List, Reader, ShortOrMap, Value};

@@ -1,7 +1,7 @@
 //! `discovery`: how callers learn which instances are available.
 
 use super::ServiceShape;
-use super::probe::{ProbeShape, resolve_probe};
+use super::lifecycle::{ProbeShape, resolve_probe};
 use crate::names::Names;
 use crate::quantity::{Count, PositiveDuration, Ratio};
 use crate::reader::{At, Named, Reader};

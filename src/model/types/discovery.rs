@@ -1,6 +1,6 @@
-//! Discovery: how callers learn which instances are available.
+//! Discovery and probes: how callers learn which instances are available.
 
-use super::{Distribution, Probe, ServiceId};
+use super::{Distribution, ServiceId};
 use clock::Duration;
 
 /// How the callers of a service learn which instances are available. What they know may be out of date.
@@ -78,4 +78,18 @@ pub struct Gossip {
     /// How long a suspect may object before it is declared down, above 0; `None`: as memberlist, by the size of the
     /// group.
     pub suspect_for: Option<Duration>,
+}
+
+/// Periodic checks of an instance by its own machine, as Kubernetes' kubelet makes them. They use no network.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Probe {
+    /// The time between two probes; above 0.
+    pub interval: Duration,
+    /// How long an answer may take; above 0, at most `interval`.
+    pub timeout: Duration,
+    /// The number of failures in a row that have a consequence, at least 1.
+    pub failures: u32,
+    /// The endpoint of the service that a probe runs, by its number; `None`: the instance answers at once unless
+    /// it is paused.
+    pub endpoint: Option<usize>,
 }

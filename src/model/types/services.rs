@@ -94,6 +94,12 @@ impl Service {
         }
     }
 
+    /// Whether a condition holds for any step of its endpoints.
+    pub(crate) fn has_step(&self, is: impl Fn(&Step) -> bool) -> bool {
+        let mut endpoints = self.endpoints.iter();
+        endpoints.any(|endpoint| Step::any(&endpoint.steps, &is))
+    }
+
     /// The largest number of instances: `instances`, or the maximum of the autoscaler.
     pub fn most_instances(&self) -> u32 {
         let most = self.autoscale.as_ref().map_or(0, |scale| scale.max);

@@ -122,7 +122,7 @@ impl Step {
     }
 
     /// Whether a condition holds for any of these steps, or of those within them.
-    pub fn any(steps: &[Step], is: &impl Fn(&Step) -> bool) -> bool {
+    pub(crate) fn any(steps: &[Step], is: &impl Fn(&Step) -> bool) -> bool {
         let within = |step: &Step| step.inner().iter().any(|steps| Self::any(steps, is));
         steps.iter().any(|step| is(step) || within(step))
     }

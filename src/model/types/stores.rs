@@ -1,4 +1,4 @@
-//! Stores: data that one service owns.
+//! Stores, the data that one service owns, and the orders that write to them.
 
 use super::{Distribution, ServiceId};
 use clock::Duration;
@@ -37,4 +37,13 @@ pub struct Snapshot {
     pub every: Duration,
     /// How long it takes to replay one write of the log.
     pub apply: Duration,
+}
+
+/// The requests of one workload are orders, and the outcome of each is reported.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Orders {
+    /// The workload, an index into [`Model::workloads`](super::Model::workloads).
+    pub workload: usize,
+    /// The tables that a complete order has written exactly once each; at least one, each only once.
+    pub effects: Vec<Table>,
 }

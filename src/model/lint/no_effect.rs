@@ -1,0 +1,122 @@
+//! Faults, deployments and recordings without effect: a run would answer another question than was asked.
+
+use super::graph::Graph;
+use super::{Warnings, rules};
+use crate::types::{Edition, FaultKind, Place, RateProfile, Service, ServiceId, Source, Step};
+use clock::Instant;
+
+/// Warns of recordings that begin after the end of the run, or end long before it.
+pub(super) fn recordings(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let duration = graph.model.run.duration;
+    for workload in &graph.model.workloads {
+        let path = format!("workloads.{}.arrivals.trace", workload.name);
+        if out.sources.locate(&path).is_none() {
+            continue;
+        }
+        let (first, last) = match &workload.source {
+            Source::Times(times) => match &times[..] {
+                [first, .., last] => (*first, *last),
+                [one] => (*one, *one),
+                [] => continue,
+            },
+            // A recording of rates ends with a rate of 0.
+            Source::Poisson(RateProfile(segments)) => match segments.last() {
+                Some(end) => (Instant::ZERO, end.at),
+                None => continue,
+            },
+            _ => continue,
+        };
+        let [first, last] = [first, last].map(|at| at.since(Instant::ZERO));
+        if first >= duration {
+            let message = format!(
+                "no request arrives: the recording begins at {first}, and the run ends at {duration}"
+            );
+            out.warn(&rules::RECORDING_TOO_LATE, &path, message, None);
+        } else if last.mul_f64(2.0) < duration {
+            let message = format!(
+                "no request arrives after {last}: the recording ends there, and the run at {duration}"
+            );
+            out.warn(&rules::RECORDING_TOO_SHORT, &path, message, None);
+        }
+    }
+}
+
+/// Warns of slow disks at services that never wait for a disk.
+pub(super) fn slow_disks(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let model = graph.model;
+    for (number, fault) in model.faults.iter().enumerate() {
+        let FaultKind::SlowDisk { place, .. } = fault.kind else {
+            continue;
+        };
+        let (Place::Service(service) | Place::Instance(service, _)) = place else {
+            continue;
+        };
+        if !writes(graph, service) {
+            let name = &model.services[service].name;
+            let path = format!("faults.{number}.slow_disk");
+            let message = format!("`{name}` never waits for a disk, so this has no effect");
+            out.warn(&rules::UNUSED_DISK, &path, message, None);
+        }
+    }
+}
+
+/// Whether a service forces anything to disk: a replicated log, the messages of a queue, or the records of a
+/// transaction.
+fn writes(graph: &Graph<'_>, service: ServiceId) -> bool {
+    let model = graph.model;
+    let mut queues = model.queues.iter();
+    if model.services[service].replication.is_some()
+        || queues.any(|queue| queue.broker == Some(service))
+    {
+        return true;
+    }
+    let mut services = model.services.iter().enumerate();
+    services.any(|(handler, other)| {
+        other.has_step(|step| {
+            let Step::Transaction(transaction) = step else {
+                return false;
+            };
+            let mut parts = transaction.participants.iter();
+            transaction.coordinator.unwrap_or(handler) == service
+                || parts.any(|part| part.work.service == service)
+        })
+    })
+}
+
+/// Warns of `slow` at services whose requests only wait.
+pub(super) fn slow_services(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let model = graph.model;
+    let faults = model.faults.iter().enumerate();
+    let faults = faults.filter_map(|(number, fault)| match fault.kind {
+        FaultKind::Slow {
+            place: Place::Service(service) | Place::Instance(service, _),
+            ..
+        } => Some((service, format!("faults.{number}.slow"))),
+        _ => None,
+    });
+    let deployments = model.deployments.iter().enumerate();
+    let deployments = deployments.filter_map(|(number, deployment)| {
+        let slow = |edition: &&Edition| {
+            edition.service == deployment.service
+                && edition.version == deployment.version
+                && edition.slow != 1.0
+                && !deployment.restart
+        };
+        let path = format!("deployments.{number}.change.slow");
+        let edition = model.editions.iter().find(slow)?;
+        Some((edition.service, path))
+    });
+    for (service, path) in faults.chain(deployments) {
+        if only_waits(&model.services[service]) {
+            let name = &model.services[service].name;
+            let message =
+                format!("`{name}` only waits, so this has no effect: `slow` changes `compute`");
+            out.warn(&rules::NOTHING_TO_SLOW, &path, message, None);
+        }
+    }
+}
+
+fn only_waits(service: &Service) -> bool {
+    service.has_step(|step| matches!(step, Step::Wait(_)))
+        && !service.has_step(|step| matches!(step, Step::Compute(_)))
+}
