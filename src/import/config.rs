@@ -43,7 +43,7 @@ pub(crate) struct Configuration {
     /// The settings of callers and proxies.
     callers: Vec<Caller>,
     /// File and line of each document that nothing reads.
-    unknown: Vec<(usize, usize)>,
+    unknown: Vec<String>,
     /// Words with letters that a model's names cannot have: some are names of services.
     foreign: Vec<String>,
 }
@@ -88,27 +88,29 @@ impl Configuration {
                 message: "this is a Helm template: import the output of `helm template`".into(),
             });
         }
-        let documents = match tree::parse(text) {
+        let mut documents = match tree::parse(text) {
             Err(_) if is_other(name) => Vec::new(),
             parsed => parsed?,
         };
-        let mut kind = None;
-        for document in &documents {
+        let (mut kind, known_before) = (None, self.unknown.len());
+        for document in &mut documents {
+            document.set_file(name);
             self.add_embedded(file, document, text);
             let known = self.document(file, document);
             if known.is_none() && document.is_there() {
-                self.unknown.push((file, document.line));
+                self.unknown.push(document.location());
             }
             kind = kind.or(known);
         }
         kind.ok_or_else(|| {
-            self.unknown.retain(|(other, _)| *other != file);
+            self.unknown.truncate(known_before);
             let message = NOTHING_KNOWN.into();
             Broken { line: 0, message }
         })
     }
 
-    fn add_caller(&mut self, file: usize, document: Node, format: &'static Format) {
+    fn add_caller(&mut self, file: usize, mut document: Node, format: &'static Format) {
+        document.set_file(&self.files.names[file]);
         if let Some(describe) = format.proxy {
             self.files.proxies.push(describe(file, &document));
         }
@@ -132,11 +134,11 @@ impl Configuration {
             }
             return Some("Kubernetes");
         }
-        if version.starts_with("networking.istio.io/") && self.rules.add(file, document) {
+        if version.starts_with("networking.istio.io/") && self.rules.add(document) {
             return Some("Istio");
         }
         if !version.is_empty() && document.get("kind").is_there() {
-            self.manifests.add(file, document);
+            self.manifests.add(document);
             return Some("Kubernetes");
         }
         let caller = formats::of_document(document);
@@ -156,9 +158,9 @@ impl Configuration {
 
     /// Adds the content of all files to the system.
     pub(crate) fn finish(mut self, system: &mut System) {
-        for (file, line) in &self.unknown {
+        for location in &self.unknown {
             let text = "this document has an unknown format, and is left out";
-            system.note(format!("{}:{line}", self.files.names[*file]), text);
+            system.note(location, text);
         }
         for service in &system.services {
             self.files
@@ -181,7 +183,7 @@ impl Configuration {
         }
         let others = self.files.active(others, system);
         read_all(others, &self.files, system);
-        self.compose.note_unread(&self.files, system);
+        self.compose.note_unread(system);
         self.files.complete = !self.files.hosts.is_empty();
         self.rules.finish(&mut self.files, system);
         left_out::note_all(system);
@@ -200,7 +202,7 @@ impl Files {
                 active.push(caller);
                 continue;
             }
-            let place = self.place(caller.file, &caller.document);
+            let place = caller.document.location();
             if let Some(profile) = self.inactive_profile(caller.file, &caller.document) {
                 let text =
                     format!("is for the profile `{profile}`, which is not active: it is left out");
@@ -230,7 +232,7 @@ fn read_all(callers: Vec<Caller>, files: &Files, system: &mut System) {
         }
         files.resolve(&mut caller.document);
         (caller.format.read)(caller.file, &caller.document, files, system);
-        files.note_unread(caller.file, &caller.document, system);
+        left_out::note_unread(&caller.document, system);
     }
 }
 

@@ -2,8 +2,9 @@
 
 use super::files::Files;
 use super::observers;
+use super::tree::Node;
 use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
+use crate::system::{Known, System};
 
 impl Files {
     /// Records that a service gets the address of another one, in a setting with this name.
@@ -12,14 +13,12 @@ impl Files {
         from: &str,
         key: &str,
         value: &str,
-        origin: Origin,
+        node: &Node,
         system: &mut System,
     ) {
         // These name queues, not services that are called.
         const MESSAGES: [&str; 4] = ["QUEUE", "TOPIC", "CHANNELNAME", "EXCHANGE"];
-        let Origin::Declared(place) = &origin else {
-            return;
-        };
+
         if is_own_address(key) {
             return;
         }
@@ -27,14 +26,14 @@ impl Files {
         let names_one = names_address(key);
         if value.trim().is_empty() {
             if names_one {
-                system.note(place, empty_address(key));
+                system.note_at(node, empty_address(key));
             }
             return;
         }
         if has_word(key, &MESSAGES) && !value.contains("://") {
             let text =
                 "names a queue or a channel: import traces to find its producers and consumers";
-            system.note(place, text);
+            system.note_at(node, text);
         }
         let mut called = None;
         // The comments of a file name licences.
@@ -51,7 +50,7 @@ impl Files {
             }
             if let Some(to) = self.service(address) {
                 if !observers::is_asked_at_start(to) {
-                    system.link(from, to, origin.clone());
+                    system.link(from, to, node.origin());
                     called = Some(to.to_owned());
                 }
             } else if is_url && is_outside(host) {
@@ -64,17 +63,17 @@ impl Files {
                 let taken = match inside {
                     Some(_) => "a service of the cluster",
                     None => {
-                        service.set("external", "true".into(), origin.clone());
+                        service.set("external", "true".into(), node.origin());
                         "a third-party service"
                     }
                 };
-                system.link(from, &name, origin.clone());
+                system.link(from, &name, node.origin());
                 let text = format!("no file describes `{host}`: it is treated as {taken}");
-                system.note(place, text);
+                system.note_at(node, text);
                 called = Some(name);
             } else if port == Some(true) && names_one && is_outside(host) {
                 let text = format!("names `{host}`, which no file describes: the call is left out");
-                system.note(place, text);
+                system.note_at(node, text);
             }
         }
         // Each instance has a pool of connections; calls wait for a free one.
@@ -83,20 +82,20 @@ impl Files {
             let note = format!(
                 "a connection pool limits concurrent calls to {to}: {most} from each instance"
             );
-            system.note(place, note);
+            system.note_at(node, note);
             system.settings.push(Settings {
                 from: Some(from.to_owned()),
-                layers: vec![(Place::Bulkhead, Known::new(text, origin))],
+                layers: vec![(Place::Bulkhead, Known::new(text, node.origin()))],
                 ..Settings::of(&to)
             });
         }
     }
 
     /// Reads the number of users of a load generator, and the service that they call, from its variables.
-    pub(super) fn users(&self, variables: &[(String, String, Origin)], system: &mut System) {
+    pub(super) fn users(&self, variables: &[(String, String, &Node)], system: &mut System) {
         const USERS: [&str; 5] = ["USERS", "LOCUST_USERS", "VUS", "K6_VUS", "NUM_USERS"];
         let named = variables.iter().find(|(key, _, _)| USERS.contains(&&**key));
-        let Some((_, users, origin)) = named else {
+        let Some((_, users, node)) = named else {
             return;
         };
         let Some(users) = users.trim().parse().ok().filter(|users| *users > 0) else {
@@ -105,7 +104,7 @@ impl Files {
         for (_, value, _) in variables {
             for (address, _) in addresses(value) {
                 if let Some(to) = self.service(address) {
-                    let users = Known::new(users, origin.clone());
+                    let users = Known::new(users, node.origin());
                     system.users.push((to.to_owned(), users));
                     return;
                 }

@@ -7,6 +7,7 @@ mod join;
 mod own;
 
 use super::files::{Files, Version};
+use super::left_out::note_unread;
 use super::observers::{is_asked_at_start, is_load, is_observer, role, runs_once};
 use super::proxies::Container;
 use super::tree::Node;
@@ -41,7 +42,7 @@ impl Composed {
         }
         for kind in ["configs", "secrets"] {
             for (name, config) in document.get(kind).entries() {
-                let path = config.get("file").text().unwrap_or_default();
+                let path = config.get("file").str();
                 self.configs.push((file, name.clone(), path.to_owned()));
             }
         }
@@ -108,17 +109,13 @@ impl Composed {
         let is_swarm = self.is_swarm(files);
         for (service, called) in self.services.iter().zip(&self.called) {
             service.add(called, files, system);
-            service.add_health(called, is_swarm, files, system);
+            service.add_health(called, is_swarm, system);
             service.add_links(called, files, system);
         }
         dependencies::ways(&self.services, system);
         for service in &left_out {
-            let mut variables = Vec::new();
-            for (key, value, place) in environment(&service.node, files) {
-                variables.push((key, value, files.origin(service.file, place)));
-            }
             if is_load(&service.name) {
-                files.users(&variables, system);
+                files.users(&environment(&service.node, files), system);
             }
         }
     }
@@ -195,9 +192,9 @@ impl Composed {
             })
     }
 
-    pub(crate) fn note_unread(&self, files: &Files, system: &mut System) {
+    pub(crate) fn note_unread(&self, system: &mut System) {
         for service in &self.services {
-            files.note_unread(service.file, &service.node, system);
+            note_unread(&service.node, system);
         }
     }
 
@@ -221,19 +218,17 @@ impl Composed {
 impl Service {
     fn add(&self, called: &str, files: &mut Files, system: &mut System) {
         let node = &self.node;
-        let at = |node: &Node| files.origin(self.file, node);
-        let replicas = first(node, "deploy.replicas", "scale");
+
+        let replicas = node.at("deploy.replicas").or(node.get("scale"));
         let count = replicas.whole();
         if node.at("deploy.mode").text() == Some("global") {
-            let place = files.place(self.file, node.at("deploy.mode"));
             let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
-            system.note(place, text);
+            system.note_at(&node.at("deploy.mode"), text);
         }
         if count == Some(0) {
-            let place = files.place(self.file, replicas);
-            system.note(place, "has no replicas: the model uses one instance");
+            system.note_at(&replicas, "has no replicas: the model uses one instance");
         }
-        let origin = at(if count.is_some() { replicas } else { node });
+        let origin = if count.is_some() { replicas } else { node }.origin();
         let instances = Known::new(count.unwrap_or(1).max(1), origin);
         if let Some(role) = node.get("image").text().and_then(role) {
             system.note(called, role);
@@ -256,7 +251,7 @@ impl Service {
         }
         service.entry |=
             !node.get("ports").items().is_empty() && !is_store(node) && !is_asked_at_start(called);
-        let limit = first(node, "deploy.resources.limits.cpus", "cpus");
+        let limit = node.at("deploy.resources.limits.cpus").or(node.get("cpus"));
         let cores = limit
             .text()
             .and_then(|text| units::cores(&files.expanded(text)));
@@ -271,23 +266,21 @@ impl Service {
                     let text = format!(
                         "instances of {called} have different CPU limits: in the model, all have the mean"
                     );
-                    let place = files.place(self.file, limit);
-                    system.note(place, text);
+                    system.note_at(&limit, text);
                 }
                 Some(_) => {}
-                none => *none = Some(Known::new(cores, at(limit))),
+                none => *none = Some(Known::new(cores, limit.origin())),
             }
         }
         files.versions.push(version);
     }
 
     /// Adds its health check, and the time that it has to end.
-    fn add_health(&self, called: &str, is_swarm: bool, files: &Files, system: &mut System) {
+    fn add_health(&self, called: &str, is_swarm: bool, system: &mut System) {
         let grace = self.node.get("stop_grace_period");
         if let Some(span) = grace.positive(1e9) {
             let text = format!("{{pre_stop: 0s, grace: {span}}}");
-            let origin = files.origin(self.file, grace);
-            system.service(called).set("shutdown", text, origin);
+            system.service(called).set("shutdown", text, grace.origin());
         }
         let check = self.node.get("healthcheck");
         if !check.is_there() || check.get("disable").is_true() {
@@ -299,12 +292,11 @@ impl Service {
         if is_swarm {
             let text =
                 format!("{{interval: {interval}, timeout: {timeout}, failures: {failures}}}");
-            let origin = files.origin(self.file, check);
-            system.service(called).set("liveness", text, origin);
+            system.service(called).set("liveness", text, check.origin());
         } else {
             let text = "`healthcheck`: Compose only lets others wait for it, and does nothing about an unhealthy container \
                         (a swarm replaces it): it is left out";
-            system.note(files.place(self.file, check), text);
+            system.note_at(check, text);
         }
     }
 
@@ -312,36 +304,21 @@ impl Service {
     fn add_links(&self, called: &str, files: &Files, system: &mut System) {
         let node = &self.node;
         for (key, value, variable) in environment(node, files) {
-            let origin = files.origin(self.file, variable);
-            files.link(called, &key, &value, origin, system);
+            files.link(called, &key, &value, variable, system);
         }
         for path in env_files(node) {
-            if files
-                .variables_of(path.text().unwrap_or_default())
-                .is_empty()
-            {
+            if files.variables_of(path.str()).is_empty() {
                 let text =
                     "this file is not among those imported: it may name services that are called";
-                system.note(files.place(self.file, path), text);
+                system.note_at(path, text);
             }
         }
         for key in ["command", "entrypoint"] {
             for argument in node.get(key).items() {
-                let origin = files.origin(self.file, argument);
-                let text = files.expanded(argument.text().unwrap_or_default());
-                files.link(called, "", &text, origin, system);
+                let text = files.expanded(argument.str());
+                files.link(called, "", &text, argument, system);
             }
         }
-    }
-}
-
-/// The node at a path or, if there is none, at another.
-fn first<'a>(node: &'a Node, path: &str, other: &str) -> &'a Node {
-    let found = node.at(path);
-    if found.is_there() {
-        found
-    } else {
-        node.at(other)
     }
 }
 
@@ -360,13 +337,13 @@ fn environment<'a>(node: &'a Node, files: &Files) -> Vec<(String, String, &'a No
         variables.push((key.to_owned(), value, place));
     };
     for path in env_files(node) {
-        for (key, value) in files.variables_of(path.text().unwrap_or_default()) {
+        for (key, value) in files.variables_of(path.str()) {
             add(key, Some(value), path);
         }
     }
     if environment.entries().is_empty() {
         for item in environment.items() {
-            let text = item.text().unwrap_or_default();
+            let text = item.str();
             match text.split_once('=') {
                 Some((key, value)) => add(key, Some(value), item),
                 None => add(text, None, item),
@@ -417,6 +394,6 @@ fn is_store(node: &Node) -> bool {
         "rabbitmq",
         "kafka",
     ];
-    let image = node.get("image").text().unwrap_or_default();
+    let image = node.get("image").str();
     STORES.iter().any(|store| image.contains(store))
 }

@@ -140,7 +140,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         stem if stem == "appsettings" => "application".to_owned(),
         stem => stem,
     };
-    gateways::add(file, document, &from, files, system);
+    gateways::add(document, &from, files, system);
     let mut calls = Calls::default();
     calls.add("", document);
     for Client { name, section, own } in &calls.clients {
@@ -149,7 +149,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         };
         if own.is_some() && calls.usual.is_some() {
             let text = format!("applies only to {name}, instead of the default policies");
-            system.note(files.place(file, policy), text);
+            system.note_at(policy, text);
         }
         let to = client(name);
         let to = files.like(&to).unwrap_or(to);
@@ -161,28 +161,25 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             span(section, &["timeout"]),
             own.is_some_and(|own| std::ptr::eq(own, *section)),
         ) {
-            settings.add(
-                Place::Timeout,
-                format!("timeout: {span}"),
-                files.origin(file, node),
-            );
+            settings.add(Place::Timeout, format!("timeout: {span}"), node.origin());
         }
-        add_layers(file, policy, &mut settings, files, system);
+        add_layers(policy, &mut settings, system);
         if files.service(&to).is_none() {
-            let origin = files.origin(file, section);
-            system.service(&to).set("external", "true".into(), origin);
+            system
+                .service(&to)
+                .set("external", "true".into(), section.origin());
         }
-        system.link(&from, &to, files.origin(file, section));
+        system.link(&from, &to, section.origin());
         system.settings.push(settings);
     }
     let named: Vec<&str> = calls.clients.iter().map(|client| client.name).collect();
     for (section, key, value) in &calls.addresses {
         if !named.contains(section) {
-            address(file, section, key, value, &from, files, system);
+            address(section, key, value, &from, files, system);
         }
     }
     if let (true, Some(policy)) = (calls.clients.is_empty(), calls.usual) {
-        for_all(file, policy, &from, files, system);
+        for_all(policy, &from, system);
     }
     // An application without calls still serves requests.
     system.service(&from);
@@ -190,16 +187,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
 
 /// Adds a call to the service with the address in a setting. One that no file describes is called after the host or, if
 /// that is this machine, after the setting.
-fn address(
-    file: usize,
-    section: &str,
-    key: &str,
-    value: &Node,
-    from: &str,
-    files: &Files,
-    system: &mut System,
-) {
-    let text = with_port(&files.expanded(value.text().unwrap_or_default()));
+fn address(section: &str, key: &str, value: &Node, from: &str, files: &Files, system: &mut System) {
+    let text = with_port(&files.expanded(value.str()));
     let hosts = addresses(&text);
     let local = |host: &str| {
         let host = host.split(':').next().unwrap_or_default();
@@ -212,9 +201,9 @@ fn address(
     };
     let port = host.rsplit_once(':').map_or("", |(_, port)| port);
     let published = files.published.get(port).filter(|_| local(host));
-    let origin = files.origin(file, value);
+
     if files.service(host).is_some() || (*is_url && !local(host) && published.is_none()) {
-        files.link(from, key, &text, origin, system);
+        files.link(from, key, &text, value, system);
         return;
     }
     if !files.hosts.is_empty() && published.is_none() {
@@ -235,7 +224,7 @@ fn address(
         None => crate::names::service(host.split(':').next().unwrap_or_default()),
     };
     if !is_observer(&to, None) && to != from {
-        system.link(from, &to, origin);
+        system.link(from, &to, value.origin());
     }
 }
 
@@ -267,7 +256,7 @@ fn named_after(section: &str, key: &str) -> String {
 }
 
 /// Policies for all clients, in a file that names no client: they apply to the services that other files say are called.
-fn for_all(file: usize, policy: &Node, from: &str, files: &Files, system: &mut System) {
+fn for_all(policy: &Node, from: &str, system: &mut System) {
     const OTHERS: &str = "backend";
     let links = system.service(from).links.iter();
     let mut called: Vec<String> = links.map(|link| link.value.clone()).collect();
@@ -275,8 +264,8 @@ fn for_all(file: usize, policy: &Node, from: &str, files: &Files, system: &mut S
         let text = format!(
             "applies to all calls of {from}, whose targets are unknown: `{OTHERS}` is a placeholder"
         );
-        system.note(files.place(file, policy), text);
-        system.link(from, OTHERS, files.origin(file, policy));
+        system.note_at(policy, text);
+        system.link(from, OTHERS, policy.origin());
         called.push(OTHERS.to_owned());
     }
     for to in called {
@@ -284,7 +273,7 @@ fn for_all(file: usize, policy: &Node, from: &str, files: &Files, system: &mut S
             from: Some(from.to_owned()),
             ..Settings::of(&to)
         };
-        add_layers(file, policy, &mut settings, files, system);
+        add_layers(policy, &mut settings, system);
         system.settings.push(settings);
     }
 }

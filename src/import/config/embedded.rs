@@ -1,6 +1,6 @@
 //! Configuration files inside of others: the values of a ConfigMap, and those of `configs` in Compose files.
 
-use super::tree::{self, Node, Value};
+use super::tree::{self, Node};
 use super::{Configuration, formats};
 
 impl Configuration {
@@ -10,7 +10,7 @@ impl Configuration {
             self.add_embedded(file, item, text);
         }
         if document.get("kind").text() == Some("ConfigMap") {
-            let name = document.at("metadata.name").text().unwrap_or_default();
+            let name = document.at("metadata.name").str();
             for (key, value) in document.get("data").entries() {
                 if self.add_value(file, name, value, text) {
                     self.manifests.read_apart(name, key);
@@ -41,7 +41,7 @@ impl Configuration {
         let is_known = !found.is_empty();
         for (mut document, format) in found {
             let line = |line: usize| first.map_or(value.line, |first| first + line.max(1) - 1);
-            renumber(&mut document, &line);
+            document.walk_mut(&mut |node| node.line = line(node.line));
             let inside = self.files.add_inside(file, source);
             self.add_caller(inside, document, format);
         }
@@ -55,13 +55,4 @@ fn first_line(line: usize, content: &str, text: &str) -> Option<usize> {
     let mut near = (1..).zip(text.lines()).skip(line.saturating_sub(1)).take(2);
     let found = near.find(|(_, known)| known.trim() == begin);
     found.map(|(line, _)| line)
-}
-
-fn renumber(node: &mut Node, line: &impl Fn(usize) -> usize) {
-    node.line = line(node.line);
-    match &mut node.value {
-        Value::List(items) => items.iter_mut().for_each(|item| renumber(item, line)),
-        Value::Map(entries) => (entries.iter_mut()).for_each(|(_, value)| renumber(value, line)),
-        Value::Null | Value::Text(_) => {}
-    }
 }

@@ -3,7 +3,7 @@
 use super::files::Files;
 use super::observers::is_observer;
 use super::proxies::Proxy;
-use super::tree::{Node, Value};
+use super::tree::Node;
 use super::units;
 use crate::distribution::{digits, duration};
 use crate::settings::{Place, Settings};
@@ -22,10 +22,10 @@ pub(crate) fn describe(file: usize, document: &Node) -> Proxy {
     }
     let clusters = resources.get("clusters").items().iter();
     let pool = |cluster: &Node| {
-        let mut addresses = Vec::new();
-        socket_addresses(cluster, &mut addresses);
-        let name = cluster.get("name").text().unwrap_or_default();
-        (name.to_owned(), addresses)
+        (
+            cluster.get("name").str().to_owned(),
+            socket_addresses(cluster),
+        )
     };
     Proxy {
         file,
@@ -44,18 +44,20 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         (None, None) => own.map_or_else(|| files.stem(file, system), crate::names::service),
     };
     let resources = document.get("static_resources");
-    let reader = Reader { file, files, from };
+    let reader = Reader { files, from };
     let mut services = Vec::new();
     for cluster in resources.get("clusters").items() {
-        let name = cluster.get("name").text().unwrap_or_default();
+        let name = cluster.get("name").str();
         if let Some(to) = reader.cluster(name, cluster, system) {
             services.push((name, to));
         }
     }
     reader.asked_first(resources, &services, system);
-    let mut hosts = Vec::new();
-    all(resources, "virtual_hosts", &mut hosts);
-    for host in hosts.into_iter().flat_map(Node::items) {
+    for host in resources
+        .find_all("virtual_hosts")
+        .into_iter()
+        .flat_map(Node::items)
+    {
         for route in host.get("routes").items() {
             reader.route(host, route, &services, system);
         }
@@ -65,25 +67,15 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
 }
 
 struct Reader<'a> {
-    file: usize,
     files: &'a Files,
     /// The service that the proxy is, or belongs to.
     from: String,
 }
 
 impl Reader<'_> {
-    fn origin(&self, node: &Node) -> Origin {
-        self.files.origin(self.file, node)
-    }
-
-    fn note(&self, node: &Node, text: &str, system: &mut System) {
-        system.note(self.files.place(self.file, node), text);
-    }
-
     /// The service behind a cluster, with its settings; `None` if it only observes the system.
     fn cluster(&self, name: &str, cluster: &Node, system: &mut System) -> Option<String> {
-        let mut addresses = Vec::new();
-        socket_addresses(cluster, &mut addresses);
+        let addresses = socket_addresses(cluster);
         let addresses: Vec<&str> = addresses.iter().map(|address| &**address).collect();
         let own = match *addresses {
             [only] => only.starts_with("127.0.0.1") || only.starts_with("localhost"),
@@ -96,7 +88,7 @@ impl Reader<'_> {
         };
         if is_observer(&to, None) {
             let text = format!("{to} is monitoring: left out");
-            self.note(cluster, &text, system);
+            system.note_at(cluster, text);
             return None;
         }
         if !own
@@ -109,12 +101,12 @@ impl Reader<'_> {
                 "{} are instances of {to}, which listens there",
                 addresses.join(", ")
             );
-            self.note(cluster, &text, system);
+            system.note_at(cluster, text);
         }
         let service = system.service(&to);
         if service.instances.is_none() && addresses.len() > 1 {
             let count = addresses.len() as u32;
-            service.instances = Some(Known::new(count, self.origin(cluster)));
+            service.instances = Some(Known::new(count, cluster.origin()));
         }
         self.cluster_settings(cluster, &to, system);
         Some(to)
@@ -129,10 +121,7 @@ impl Reader<'_> {
             Some("maglev") => "maglev",
             _ => "round_robin",
         };
-        let origin = match balancer.is_there() {
-            true => self.origin(balancer),
-            false => Origin::assumed("Envoy's default"),
-        };
+        let origin = balancer.origin_or("Envoy's default");
         system.service(to).set("balancer", picks.into(), origin);
         // The first threshold applies to requests of default priority.
         let thresholds = cluster.at("circuit_breakers.thresholds");
@@ -145,23 +134,24 @@ impl Reader<'_> {
         match limits {
             Some(bulkhead) => {
                 let mut settings = Settings::of(to);
-                settings.add(Place::Bulkhead, bulkhead, self.origin(thresholds));
+                settings.add(Place::Bulkhead, bulkhead, thresholds.origin());
                 system.settings.push(settings);
                 let text = "over HTTP/1 `max_connections` and `max_pending_requests` count, over HTTP/2 `max_requests`: \
                             the model uses the lowest";
-                self.note(thresholds, text, system);
+                system.note_at(thresholds, text);
             }
             None if thresholds.is_there() => {
                 let text = "limits of a million or more count as unlimited: no bulkhead";
-                self.note(thresholds, text, system);
+                system.note_at(thresholds, text);
             }
             None => {}
         }
         let detection = cluster.get("outlier_detection");
         if detection.is_there() {
             let text = ejection(detection);
-            let origin = self.origin(detection);
-            system.service(to).set("outlier_ejection", text, origin);
+            system
+                .service(to)
+                .set("outlier_ejection", text, detection.origin());
         }
         if let Some(check) = cluster.get("health_checks").items().first() {
             let span = |key: &str, usual: &str| {
@@ -176,14 +166,10 @@ impl Reader<'_> {
                 count("unhealthy_threshold", 3),
                 count("healthy_threshold", 1),
             );
-            let origin = self.origin(check);
-            system.service(to).set("discovery", text, origin);
+            system.service(to).set("discovery", text, check.origin());
         }
-        let connect = cluster.get("connect_timeout");
-        if connect.is_there() {
-            let text = "`connect_timeout` is left out: connecting takes no time in a model";
-            self.note(connect, text, system);
-        }
+        let text = "`connect_timeout` is left out: connecting takes no time in a model";
+        system.note_if_set(cluster.get("connect_timeout"), text);
     }
 
     fn route(&self, host: &Node, route: &Node, services: &[(&str, String)], system: &mut System) {
@@ -197,19 +183,19 @@ impl Reader<'_> {
             if condition.get(key).is_there() {
                 let text =
                     "applies to some requests only, and their share is unknown: it is left out";
-                self.note(condition, text, system);
+                system.note_at(condition, text);
                 return;
             }
         }
         for (cluster, weight) in clusters {
-            let name = cluster.text().unwrap_or_default();
+            let name = cluster.str();
             let Some((_, to)) = services.iter().find(|(known, _)| *known == name) else {
                 continue;
             };
             let mut settings = self.route_settings(host, action, to);
             if *to != self.from {
                 settings.from = Some(self.from.clone());
-                system.weighted_route(&self.from, to, weight, self.origin(action));
+                system.weighted_route(&self.from, to, weight, action.origin());
                 system.service(&self.from).entry = true;
             }
             system.settings.push(settings);
@@ -222,26 +208,19 @@ impl Reader<'_> {
         match timeout.span(1e9) {
             Some(span) if span == "0s" => {}
             Some(span) => {
-                settings.add(
-                    Place::Timeout,
-                    format!("timeout: {span}"),
-                    self.origin(timeout),
-                );
+                settings.add(Place::Timeout, format!("timeout: {span}"), timeout.origin());
             }
             None => {
                 let origin = Origin::assumed("not set: Envoy's default");
                 settings.add(Place::Timeout, "timeout: 15s".into(), origin);
             }
         }
-        let mut retry = action.get("retry_policy");
-        if !retry.is_there() {
-            retry = host.get("retry_policy");
-        }
+        let retry = action.get("retry_policy").or(host.get("retry_policy"));
         if !retry.is_there() {
             return settings;
         }
         let attempts = retry.get("num_retries").whole().unwrap_or(1).min(99) + 1;
-        let on = retried_outcomes(retry.get("retry_on").text().unwrap_or_default());
+        let on = retried_outcomes(retry.get("retry_on").str());
         let back_off = retry.get("retry_back_off");
         let nanos = |key: &str| {
             back_off
@@ -258,11 +237,11 @@ impl Reader<'_> {
                 duration(max.max(initial))
             );
         }
-        settings.add(Place::Retry, text + "}", self.origin(retry));
+        settings.add(Place::Retry, text + "}", retry.origin());
         let each = retry.get("per_try_timeout");
         if let Some(span) = each.positive(1e9) {
             let text = format!("timeout: {span}");
-            settings.add(Place::AttemptTimeout, text, self.origin(each));
+            settings.add(Place::AttemptTimeout, text, each.origin());
         }
         settings
     }
@@ -275,18 +254,19 @@ impl Reader<'_> {
             ("ext_authz", "200ms"),
             ("ext_proc", "200ms"),
         ];
-        let mut filters = Vec::new();
-        all(resources, "http_filters", &mut filters);
-        for filter in filters.into_iter().flat_map(Node::items) {
-            let name = filter.get("name").text().unwrap_or_default();
+        for filter in resources
+            .find_all("http_filters")
+            .into_iter()
+            .flat_map(Node::items)
+        {
+            let name = filter.get("name").str();
             let Some((_, usual)) = FILTERS.iter().find(|(known, _)| name.ends_with(known)) else {
                 continue;
             };
-            let (mut clusters, mut timeouts) = (Vec::new(), Vec::new());
-            for key in ["cluster_name", "cluster"] {
-                all(filter, key, &mut clusters);
-            }
-            all(filter, "timeout", &mut timeouts);
+            let clusters = ["cluster_name", "cluster"]
+                .map(|key| filter.find_all(key))
+                .concat();
+            let timeouts = filter.find_all("timeout");
             let named = clusters.iter().filter_map(|cluster| cluster.text());
             let mut found =
                 named.filter_map(|name| services.iter().find(|(known, _)| *known == name));
@@ -304,20 +284,20 @@ impl Reader<'_> {
             };
             if !is_strict {
                 // If it does not answer, the request continues.
-                settings.add(Place::Fallback, "fallback: {}".into(), self.origin(filter));
+                settings.add(Place::Fallback, "fallback: {}".into(), filter.origin());
             }
             let written = timeouts
                 .first()
                 .and_then(|node| Some((node.positive(1e9)?, *node)));
             let (span, origin) = match written {
-                Some((span, node)) => (span, self.origin(node)),
+                Some((span, node)) => (span, node.origin()),
                 None => (
                     (*usual).to_owned(),
                     Origin::assumed("not set: Envoy's default"),
                 ),
             };
             settings.add(Place::Timeout, format!("timeout: {span}"), origin);
-            system.link(&self.from, to, self.origin(filter));
+            system.link(&self.from, to, filter.origin());
             system.settings.push(settings);
         }
     }
@@ -326,19 +306,16 @@ impl Reader<'_> {
     fn faults(&self, resources: &Node, system: &mut System) {
         let from = &self.from;
         system.service(from);
-        let mut found = Vec::new();
-        all(resources, "abort", &mut found);
-        for abort in found.drain(..) {
+        for abort in resources.find_all("abort") {
             let share = percentage(abort.get("percentage"));
             if share == 0.0 {
                 continue;
             }
             let share = digits(share);
             let text = format!("{{at: 0s, errors: {{service: {from}, ratio: {share}%}}}}");
-            system.faults.push(Known::new(text, self.origin(abort)));
+            system.faults.push(Known::new(text, abort.origin()));
         }
-        all(resources, "delay", &mut found);
-        for delay in found {
+        for delay in resources.find_all("delay") {
             let share = percentage(delay.get("percentage"));
             let add = delay.get("fixed_delay").positive(1e9);
             let Some(mut add) = add.filter(|_| share > 0.0) else {
@@ -352,13 +329,12 @@ impl Reader<'_> {
                 );
             }
             let text = format!("{{at: 0s, latency: {{to: {from}, add: {add}}}}}");
-            system.faults.push(Known::new(text, self.origin(delay)));
+            system.faults.push(Known::new(text, delay.origin()));
         }
     }
 
     /// Notes settings that Envoy would refuse or ignore.
     fn odd(&self, document: &Node, system: &mut System) {
-        let mut found = Vec::new();
         for key in [
             "thresholds",
             "access_log",
@@ -367,24 +343,21 @@ impl Reader<'_> {
             "clusters",
             "hosts",
         ] {
-            all(document, key, &mut found);
-            for node in found.drain(..) {
+            for node in document.find_all(key) {
                 if !node.entries().is_empty() {
                     let text = format!(
                         "`{key}` is a map where the schema has a list: it is read as one item"
                     );
-                    self.note(node, &text, system);
+                    system.note_at(node, text);
                 }
             }
         }
         for cluster in document.at("static_resources.clusters").items() {
-            if cluster.get("hosts").is_there() {
-                let text = "`hosts` is from API v2: since v3 it is `load_assignment`";
-                self.note(cluster.get("hosts"), text, system);
-            }
+            let text = "`hosts` is from API v2: since v3 it is `load_assignment`";
+            system.note_if_set(cluster.get("hosts"), text);
         }
         let listeners = document.at("static_resources.listeners").items();
-        all(document, "resource_limits", &mut found);
+        let found = document.find_all("resource_limits");
         for (name, limits) in found
             .iter()
             .flat_map(|limits| limits.get("listener").entries())
@@ -396,7 +369,7 @@ impl Reader<'_> {
                 }
                 false => format!("limits the listener `{name}`, which does not exist"),
             };
-            self.note(limits, &text, system);
+            system.note_at(limits, text);
         }
     }
 }
@@ -480,26 +453,15 @@ fn percentage(node: &Node) -> f64 {
     share.clamp(0.0, 100.0)
 }
 
-/// All values with this key, at any depth.
-fn all<'a>(node: &'a Node, wanted: &str, found: &mut Vec<&'a Node>) {
-    for (key, value) in node.entries() {
-        if key == wanted {
-            found.push(value);
-        }
-        all(value, wanted, found);
-    }
-    if let Value::List(items) = &node.value {
-        items.iter().for_each(|item| all(item, wanted, found));
-    }
-}
-
 /// `host:port` of all endpoints of a cluster.
-fn socket_addresses(cluster: &Node, found: &mut Vec<String>) {
-    let mut sockets = Vec::new();
-    all(cluster, "socket_address", &mut sockets);
-    for socket in sockets {
-        let host = socket.get("address").text().unwrap_or_default();
-        let port = socket.get("port_value").text().unwrap_or_default();
-        found.push(format!("{host}:{port}"));
-    }
+fn socket_addresses(cluster: &Node) -> Vec<String> {
+    let address = |socket: &Node| {
+        let [host, port] = ["address", "port_value"].map(|key| socket.get(key).str());
+        format!("{host}:{port}")
+    };
+    cluster
+        .find_all("socket_address")
+        .into_iter()
+        .map(address)
+        .collect()
 }

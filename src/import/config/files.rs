@@ -1,9 +1,8 @@
 //! The files that were read, and the services behind the names and addresses in them.
 
 use super::proxies::{Container, Proxy};
-use super::tree::Node;
 use super::variables::Variables;
-use crate::system::{Origin, System};
+use crate::system::System;
 use crate::table::Table;
 
 /// The files, and the services behind the hosts in them.
@@ -61,15 +60,6 @@ impl Files {
     pub(super) fn inside(&self, name: &str) -> Vec<usize> {
         let found = self.inside.iter().filter(|(_, known)| known == name);
         found.map(|(file, _)| *file).collect()
-    }
-
-    /// File and line, for messages and comments.
-    pub(super) fn place(&self, file: usize, node: &Node) -> String {
-        format!("{}:{}", self.names[node.file.unwrap_or(file)], node.line)
-    }
-
-    pub(super) fn origin(&self, file: usize, node: &Node) -> Origin {
-        Origin::Declared(self.place(file, node))
     }
 
     /// Finds the folder in which all files are.

@@ -4,7 +4,7 @@ use super::files::Files;
 use super::tree::Node;
 use super::units;
 use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
+use crate::system::{Known, System};
 
 /// gRPC treats more attempts as five.
 const MOST_ATTEMPTS: u32 = 5;
@@ -19,11 +19,10 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         format!(", budget: {{grpc: {{max_tokens: {tokens}, token_ratio: {ratio}}}}}")
     });
     let balancer = balancer(document);
-    let origin = match document.get("loadBalancingConfig") {
-        node if node.is_there() => files.origin(file, node),
-        _ => Origin::assumed("gRPC's default"),
-    };
-    let place = files.place(file, document.get("methodConfig"));
+    let origin = document
+        .get("loadBalancingConfig")
+        .origin_or("gRPC's default");
+    let place = document.get("methodConfig").location();
     system.note(
         &place,
         "`timeout` applies to a call with all its attempts. Of the status codes, UNAVAILABLE is `unavailable`, \
@@ -36,9 +35,9 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         );
     }
     for methods in document.get("methodConfig").items() {
-        let layers = layers(file, methods, budget.as_deref(), files);
+        let layers = layers(methods, budget.as_deref());
         for name in methods.get("name").items() {
-            let full = name.get("service").text().unwrap_or_default();
+            let full = name.get("service").str();
             let method = name.get("method").text();
             let method = method
                 .filter(|method| !method.is_empty())
@@ -48,7 +47,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 let text = format!(
                     "applies to all methods of a service that the file does not name: {to} is a placeholder"
                 );
-                system.note(files.place(file, name), text);
+                system.note_at(name, text);
                 to
             } else {
                 let short = full.rsplit('.').next().unwrap_or(full);
@@ -78,19 +77,16 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         let hedge = methods.get("hedgingPolicy");
         if hedge.is_there() && !hedge.get("nonFatalStatusCodes").is_there() {
             let text = "no `nonFatalStatusCodes`: any failure ends the call";
-            system.note(files.place(file, hedge), text);
+            system.note_at(hedge, text);
         }
         let retry = methods.get("retryPolicy");
         if retry.is_there() && !retry.get("maxAttempts").is_there() {
             let text =
                 "no `maxAttempts`, which gRPC requires: the model uses gRPC's maximum of five";
-            system.note(files.place(file, retry), text);
+            system.note_at(retry, text);
         }
         if !methods.get("timeout").is_there() {
-            system.note(
-                files.place(file, methods),
-                "no `timeout`: gRPC waits without a limit",
-            );
+            system.note_at(methods, "no `timeout`: gRPC waits without a limit");
         }
     }
 }
@@ -112,16 +108,10 @@ fn balancer(document: &Node) -> &'static str {
     "pick_first"
 }
 
-fn layers(
-    file: usize,
-    methods: &Node,
-    budget: Option<&str>,
-    files: &Files,
-) -> Vec<(Place, Known<String>)> {
+fn layers(methods: &Node, budget: Option<&str>) -> Vec<(Place, Known<String>)> {
     let mut layers = Vec::new();
-    let mut layer = |place, text: String, node: &Node| {
-        layers.push((place, Known::new(text, files.origin(file, node))))
-    };
+    let mut layer =
+        |place, text: String, node: &Node| layers.push((place, Known::new(text, node.origin())));
     let span = |node: &Node| node.span(1e9);
     let timeout = methods.get("timeout");
     if let Some(span) = span(timeout) {
@@ -173,7 +163,7 @@ fn layers(
 /// The outcomes in a model for status codes, by name or number.
 fn outcomes(codes: &Node) -> String {
     let mut outcomes: Vec<&str> = Vec::new();
-    for code in codes.items().iter().filter_map(Node::text) {
+    for code in codes.texts() {
         let outcome = match code.to_ascii_uppercase().as_str() {
             "UNAVAILABLE" | "14" | "CANCELLED" | "1" => "unavailable",
             "DEADLINE_EXCEEDED" | "4" => "timeout",

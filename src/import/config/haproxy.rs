@@ -1,6 +1,7 @@
 //! HAProxy's configuration (3.2): backends with their servers, checks, limits and timeouts.
 
 use super::files::{Files, is_socket};
+use super::left_out::note_unread_directives;
 use super::proxies::Proxy;
 use super::tree::{Node, Value};
 use super::{units, weighted};
@@ -44,7 +45,7 @@ pub(crate) fn describe(file: usize, document: &Node) -> Proxy {
     let (mut ports, mut pools) = (Vec::new(), Vec::new());
     for (header, section) in document.entries() {
         let mut servers = Vec::new();
-        for directive in section.items().iter().filter_map(Node::text) {
+        for directive in section.texts() {
             let words: Vec<&str> = directive.split_whitespace().collect();
             match *words {
                 ["server", name, address, ..] => {
@@ -86,19 +87,15 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 .iter()
                 .chain(defaults.iter().copied())
                 .collect();
-            let backend = Backend {
-                file,
-                directives,
-                files,
-            };
+            let backend = Backend { directives, files };
             backend.add(name, section, &from, system);
         }
     }
-    let mut lines = Vec::new();
-    for node in sections.iter().flat_map(|(_, section)| section.items()) {
-        lines.extend(node.text().map(|text| (node.line, text)));
-    }
-    files.note_unread_lines(file, &lines, &READ, system);
+    let directives: Vec<&Node> = sections
+        .iter()
+        .flat_map(|(_, section)| section.items())
+        .collect();
+    note_unread_directives(&directives, &READ, system);
 }
 
 /// Directives about behaviour that are read here.
@@ -121,7 +118,6 @@ const READ: [&str; 15] = [
 ];
 
 struct Backend<'a> {
-    file: usize,
     /// Its own ones, then the defaults.
     directives: Vec<&'a Node>,
     files: &'a Files,
@@ -147,7 +143,7 @@ impl<'a> Backend<'a> {
         let mut weights = Vec::new();
         let mut count = 0;
         for node in &self.directives {
-            let words: Vec<&str> = node.text().unwrap_or_default().split_whitespace().collect();
+            let words: Vec<&str> = node.str().split_whitespace().collect();
             let (instances, address) = match *words {
                 ["server", _, address, ..] => (1, address),
                 // `server-template app 5 app.local:80`, or a range such as `1-5`.
@@ -160,7 +156,7 @@ impl<'a> Backend<'a> {
             };
             if words.contains(&"backup") || words.contains(&"disabled") {
                 let text = "gets requests only when all others are down: it is left out";
-                system.note(self.files.place(self.file, node), text);
+                system.note_at(node, text);
                 continue;
             }
             count += instances;
@@ -171,21 +167,20 @@ impl<'a> Backend<'a> {
         }
         let Some(first) = servers.first() else { return };
         let to = self.files.of_servers(&addresses, name);
-        let origin = |node: &Node| self.files.origin(self.file, node);
-        system.route(from, &to, origin(section));
+        system.route(from, &to, section.origin());
         if addresses[0].starts_with('/') {
             let text = format!("its servers are sockets, whose names point to {to}");
-            system.note(self.files.place(self.file, first), text);
+            system.note_at(first, text);
         }
         let service = system.service(&to);
         if service.instances.is_none() {
-            service.instances = Some(Known::new(count, origin(first)));
+            service.instances = Some(Known::new(count, first.origin()));
         }
         // The options of a server, or those of all servers.
         let usual = self
             .after("default-server")
             .map_or("", |(options, _)| options);
-        let own = first.text().unwrap_or_default();
+        let own = first.str();
         let options: Vec<&str> = own
             .split_whitespace()
             .chain(usual.split_whitespace())
@@ -200,11 +195,11 @@ impl<'a> Backend<'a> {
                 whole(&options, "fall").unwrap_or(3).max(1),
                 whole(&options, "rise").unwrap_or(2).max(1),
             );
-            service.set("discovery", text, origin(first));
+            service.set("discovery", text, first.origin());
         }
         let (picks, node) = self.balancer(&weights);
         let assumed = Origin::assumed("HAProxy's default");
-        service.set("balancer", picks, node.map_or(assumed, origin));
+        service.set("balancer", picks, node.map_or(assumed, Node::origin));
         let settings = self.settings(&to, from, first, &options, system);
         system.settings.push(settings);
     }
@@ -240,17 +235,15 @@ impl<'a> Backend<'a> {
         options: &[&str],
         system: &mut System,
     ) -> Settings {
-        let place = |node: &Node| self.files.place(self.file, node);
-        let origin = |node: &Node| self.files.origin(self.file, node);
         let mut settings = Settings {
             from: Some(from.to_owned()),
             ..Settings::of(to)
         };
         if let Some((span, node)) = self.timeout("server") {
-            settings.add(Place::Timeout, format!("timeout: {span}"), origin(node));
+            settings.add(Place::Timeout, format!("timeout: {span}"), node.origin());
             let text =
                 "`timeout server` limits inactivity; in the model it limits the whole answer";
-            system.note(place(node), text);
+            system.note_at(node, text);
         }
         let (retries, node) = self
             .after("retries")
@@ -263,11 +256,11 @@ impl<'a> Backend<'a> {
             let attempts = retries.min(99) + 1;
             let text = format!("retry: {{attempts: {attempts}, retry_on: {on}}}");
             let assumed = Origin::assumed("HAProxy's default");
-            settings.add(Place::Retry, text, node.map_or(assumed, origin));
+            settings.add(Place::Retry, text, node.map_or(assumed, Node::origin));
         }
         if let (Some(node), None) = (node, on) {
             let text = "`retries` apply to failed connections: HTTP errors are not retried";
-            system.note(place(node), text);
+            system.note_at(node, text);
         }
         if let Some(most) = whole(options, "maxconn").filter(|most| *most > 0) {
             let wait = self.timeout("queue").or_else(|| self.timeout("connect"));
@@ -275,11 +268,11 @@ impl<'a> Backend<'a> {
             let text = format!(
                 "bulkhead: {{max_concurrent: {most}, queue: 10000{wait}, scope: instance}}"
             );
-            settings.add(Place::Bulkhead, text, origin(first));
+            settings.add(Place::Bulkhead, text, first.origin());
         }
         for name in ["client", "http-keep-alive", "http-request", "connect"] {
             if let Some((_, node)) = self.timeout(name) {
-                system.note(place(node), format!("`timeout {name}` has no counterpart"));
+                system.note_at(node, format!("`timeout {name}` has no counterpart"));
             }
         }
         settings

@@ -4,6 +4,7 @@ mod destination;
 
 use super::envoy::retried_outcomes;
 use super::files::Files;
+use super::left_out::note_unread;
 use super::tree::Node;
 use crate::distribution::digits;
 use crate::settings::{Place, Settings};
@@ -13,17 +14,17 @@ use destination::Destinations;
 /// Rules, kept until all services are known.
 #[derive(Default)]
 pub(crate) struct Rules {
-    routes: Vec<(usize, Node)>,
-    destinations: Vec<(usize, Node)>,
+    routes: Vec<Node>,
+    destinations: Vec<Node>,
     /// Hosts outside of the mesh.
-    entries: Vec<(usize, Node)>,
+    entries: Vec<Node>,
     /// Rules that occur twice.
-    repeated: Vec<(usize, Node)>,
+    repeated: Vec<Node>,
 }
 
 impl Rules {
     /// Returns `false` if the object is neither of them.
-    pub(crate) fn add(&mut self, file: usize, object: &Node) -> bool {
+    pub(crate) fn add(&mut self, object: &Node) -> bool {
         let rules = match object.get("kind").text() {
             Some("VirtualService") => &mut self.routes,
             Some("DestinationRule") => &mut self.destinations,
@@ -34,50 +35,48 @@ impl Rules {
             let text = |path: &str| rule.at(path).text().map(str::to_owned);
             (text("metadata.name"), text("metadata.namespace"))
         };
-        let same = rules
-            .iter()
-            .position(|(_, known)| name(known) == name(object));
+        let same = rules.iter().position(|known| name(known) == name(object));
         match same {
             Some(at) if name(object).0.is_some() => {
-                rules[at] = (file, object.clone());
-                self.repeated.push((file, object.clone()));
+                rules[at] = object.clone();
+                self.repeated.push(object.clone());
             }
-            _ => rules.push((file, object.clone())),
+            _ => rules.push(object.clone()),
         }
         true
     }
 
     pub(crate) fn finish(self, files: &mut Files, system: &mut System) {
-        for (file, rule) in &self.repeated {
+        for rule in &self.repeated {
             let text = "is defined twice: the last one applies, as with `kubectl apply`";
-            system.note(files.place(*file, rule), text);
+            system.note_at(rule, text);
         }
-        for (file, entry) in &self.entries {
+        for entry in &self.entries {
             for host in entry.at("spec.hosts").items() {
-                let host = host.text().unwrap_or_default();
+                let host = host.str();
                 let name = crate::names::service(host);
                 if entry.at("spec.location").text() != Some("MESH_INTERNAL") && !host.is_empty() {
-                    let origin = files.origin(*file, entry);
+                    let origin = entry.origin();
                     system.service(&name).set("external", "true".into(), origin);
                     files.hosts.insert(host.to_owned(), name);
                 }
             }
         }
         let mut destinations = Destinations::default();
-        for (file, rule) in &self.destinations {
-            destinations.add(*file, rule, files, system);
+        for rule in &self.destinations {
+            destinations.add(rule, files, system);
         }
-        for (file, rule) in &self.routes {
-            virtual_service(*file, rule, &destinations, files, system);
+        for rule in &self.routes {
+            virtual_service(rule, &destinations, files, system);
         }
-        for (file, rule) in self.destinations.iter().chain(&self.routes) {
-            files.note_unread(*file, rule, system);
+        for rule in self.destinations.iter().chain(&self.routes) {
+            note_unread(rule, system);
         }
     }
 }
 
 /// The service that a host refers to. If services are known and none has the name, Istio ignores the rule.
-fn service(file: usize, host: &Node, files: &Files, system: &mut System) -> Option<String> {
+fn service(host: &Node, files: &Files, system: &mut System) -> Option<String> {
     let name = host.text().filter(|name| !name.is_empty())?;
     if let Some(service) = files.service(name) {
         return Some(service.to_owned());
@@ -93,20 +92,13 @@ fn service(file: usize, host: &Node, files: &Files, system: &mut System) -> Opti
         Some((like, _)) => format!(" (did you mean `{like}`?)"),
         None => String::new(),
     };
-    system.note(
-        files.place(file, host),
+    system.note_at(host,
         format!("no service is called `{name}`{hint}, so Istio applies none of this rule, and neither does the model"),
     );
     None
 }
 
-fn virtual_service(
-    file: usize,
-    rule: &Node,
-    destinations: &Destinations,
-    files: &Files,
-    system: &mut System,
-) {
+fn virtual_service(rule: &Node, destinations: &Destinations, files: &Files, system: &mut System) {
     let routes = rule.at("spec.http").items();
     let host_of = |route: &Node| {
         let to = route.get("route").items().first();
@@ -117,10 +109,10 @@ fn virtual_service(
         let Some(host) = host_of(route) else {
             continue;
         };
-        let Some(to) = service(file, &host, files, system) else {
+        let Some(to) = service(&host, files, system) else {
             continue;
         };
-        let place = files.place(file, route);
+        let place = route.location();
         if all {
             system.note(
                 place,
@@ -147,11 +139,8 @@ fn virtual_service(
             continue;
         }
         all = conditions.is_empty();
-        let mirror = ["mirror", "mirrors"].map(|key| route.get(key));
-        if let Some(mirror) = mirror.into_iter().find(|mirror| mirror.is_there()) {
-            let text = "mirrors requests: the mirrored load is left out";
-            system.note(files.place(file, mirror), text);
-        }
+        let mirror = route.get("mirror").or(route.get("mirrors"));
+        system.note_if_set(mirror, "mirrors requests: the mirrored load is left out");
         // Requests from outside come through a gateway.
         let gateways = rule.at("spec.gateways").items();
         if gateways
@@ -160,21 +149,16 @@ fn virtual_service(
         {
             system.service(&to).entry = true;
         }
-        destinations.weights(file, route, &to, files, system);
+        destinations.weights(route, &to, files, system);
         let fault = route.get("fault");
         if fault.is_there() {
-            faults(file, fault, &to, files, system);
-            for key in ["retries", "timeout"] {
-                let ignored = route.get(key);
-                if ignored.is_there() {
-                    let text =
-                        "Istio applies neither retries nor timeouts of a route that has a `fault`";
-                    system.note(files.place(file, ignored), text);
-                }
-            }
+            faults(fault, &to, system);
+            let text = "Istio applies neither retries nor timeouts of a route that has a `fault`";
+            system.note_if_set(route.get("retries"), text);
+            system.note_if_set(route.get("timeout"), text);
             continue;
         }
-        let settings = route_settings(file, route, &to, destinations, files);
+        let settings = route_settings(route, &to, destinations);
         system.settings.push(settings);
     }
 }
@@ -205,22 +189,12 @@ fn conditions(route: &Node) -> Vec<&str> {
     keys
 }
 
-fn route_settings(
-    file: usize,
-    route: &Node,
-    to: &str,
-    destinations: &Destinations,
-    files: &Files,
-) -> Settings {
+fn route_settings(route: &Node, to: &str, destinations: &Destinations) -> Settings {
     let mut settings = Settings::of(to);
     let span = |node: &Node| node.positive(1e9);
     let timeout = route.get("timeout");
     if let Some(span) = span(timeout) {
-        settings.add(
-            Place::Timeout,
-            format!("timeout: {span}"),
-            files.origin(file, timeout),
-        );
+        settings.add(Place::Timeout, format!("timeout: {span}"), timeout.origin());
     }
     let retries = route.get("retries");
     let mut text = "retry: {preset: istio".to_owned();
@@ -236,20 +210,20 @@ fn route_settings(
     }
     if attempts != Some(0) {
         let node = if retries.is_there() { retries } else { route };
-        settings.add(Place::Retry, text + "}", files.origin(file, node));
+        settings.add(Place::Retry, text + "}", node.origin());
     }
     let each = retries.get("perTryTimeout");
     if let Some(span) = span(each) {
         settings.add(
             Place::AttemptTimeout,
             format!("timeout: {span}"),
-            files.origin(file, each),
+            each.origin(),
         );
     }
     settings
 }
 
-fn faults(file: usize, fault: &Node, to: &str, files: &Files, system: &mut System) {
+fn faults(fault: &Node, to: &str, system: &mut System) {
     let share = |node: &Node| {
         let share = node.at("percentage.value").number();
         share.or(node.get("percent").number()).unwrap_or(100.0)
@@ -267,9 +241,7 @@ fn faults(file: usize, fault: &Node, to: &str, files: &Files, system: &mut Syste
         };
         if share > 0.0 {
             let text = format!("{{at: 0s, latency: {{to: {to}, add: {add}}}}}");
-            system
-                .faults
-                .push(Known::new(text, files.origin(file, delay)));
+            system.faults.push(Known::new(text, delay.origin()));
         }
     }
     let abort = fault.get("abort");
@@ -278,11 +250,9 @@ fn faults(file: usize, fault: &Node, to: &str, files: &Files, system: &mut Syste
             "{{at: 0s, errors: {{service: {to}, ratio: {}%}}}}",
             digits(share(abort).min(100.0))
         );
-        system
-            .faults
-            .push(Known::new(text, files.origin(file, abort)));
-        system.note(
-            files.place(file, abort),
+        system.faults.push(Known::new(text, abort.origin()));
+        system.note_at(
+            abort,
             format!("Istio fails these requests at the caller; in the model, {to} does"),
         );
     }

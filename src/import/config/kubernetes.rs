@@ -5,6 +5,7 @@ mod autoscale;
 mod links;
 
 use super::files::{Files, Version};
+use super::left_out::note_unread;
 use super::observers::{is_load, is_observer, role};
 use super::proxies::Container;
 use super::tree::Node;
@@ -17,7 +18,6 @@ const LEAST_CORES: f64 = 0.01;
 
 /// A Deployment or another kind that keeps pods running.
 struct Workload {
-    file: usize,
     name: String,
     labels: Vec<(String, String)>,
     node: Node,
@@ -40,14 +40,14 @@ pub(crate) struct Manifests {
     values: Table<(String, String), String>,
     /// ConfigMaps and keys whose values are read as files of their own.
     apart: Table<(String, String), ()>,
-    autoscalers: Vec<(usize, Node)>,
-    budgets: Vec<(usize, Node)>,
+    autoscalers: Vec<Node>,
+    budgets: Vec<Node>,
     /// Names of services behind an Ingress or a route.
     open: Vec<String>,
     /// Services that are names of hosts outside of the cluster (`ExternalName`).
-    external: Vec<(usize, Node)>,
+    external: Vec<Node>,
     /// Objects that occur twice.
-    repeated: Vec<(usize, Node)>,
+    repeated: Vec<Node>,
     /// The number of objects of each other kind.
     others: Table<String, usize>,
 }
@@ -60,9 +60,9 @@ impl Manifests {
     }
 
     /// Adds one object.
-    pub(crate) fn add(&mut self, file: usize, object: &Node) {
-        let kind = object.get("kind").text().unwrap_or_default();
-        let name = object.at("metadata.name").text().unwrap_or_default();
+    pub(crate) fn add(&mut self, object: &Node) {
+        let kind = object.get("kind").str();
+        let name = object.at("metadata.name").str();
         match kind {
             "Deployment"
             | "StatefulSet"
@@ -71,9 +71,9 @@ impl Manifests {
             | "ReplicationController"
             | "Rollout"
             | "DeploymentConfig"
-            | "Pod" => self.add_pods(file, name, object),
+            | "Pod" => self.add_pods(name, object),
             "Service" if object.at("spec.type").text() == Some("ExternalName") => {
-                self.external.push((file, object.clone()));
+                self.external.push(object.clone());
             }
             "Service" => self.services.push(Selector {
                 name: name.to_owned(),
@@ -86,7 +86,7 @@ impl Manifests {
             "ConfigMap" | "Secret" => {
                 let source = format!("{kind} {name}");
                 for (key, value) in object.get("data").entries() {
-                    let text = value.text().unwrap_or_default();
+                    let text = value.str();
                     let value = match kind {
                         "Secret" => units::decoded(text).unwrap_or_default(),
                         _ => text.to_owned(),
@@ -94,12 +94,12 @@ impl Manifests {
                     self.values.insert((source.clone(), key.clone()), value);
                 }
                 for (key, value) in object.get("stringData").entries() {
-                    let value = value.text().unwrap_or_default().to_owned();
+                    let value = value.str().to_owned();
                     self.values.insert((source.clone(), key.clone()), value);
                 }
             }
-            "HorizontalPodAutoscaler" => self.autoscalers.push((file, object.clone())),
-            "PodDisruptionBudget" => self.budgets.push((file, object.clone())),
+            "HorizontalPodAutoscaler" => self.autoscalers.push(object.clone()),
+            "PodDisruptionBudget" => self.budgets.push(object.clone()),
             "Ingress" | "HTTPRoute" | "GRPCRoute" => {
                 links::backends(object.get("spec"), &mut self.open);
             }
@@ -107,13 +107,12 @@ impl Manifests {
         }
     }
 
-    fn add_pods(&mut self, file: usize, name: &str, object: &Node) {
+    fn add_pods(&mut self, name: &str, object: &Node) {
         // A ReplicaSet of a Deployment is a part of it.
         if object.at("metadata.ownerReferences").is_there() {
             return;
         }
         let workload = Workload {
-            file,
             name: name.to_owned(),
             labels: labels(pod(object).at("metadata.labels")),
             node: object.clone(),
@@ -124,7 +123,7 @@ impl Manifests {
         };
         match self.workloads.iter_mut().find(same) {
             Some(known) => {
-                self.repeated.push((file, object.clone()));
+                self.repeated.push(object.clone());
                 *known = workload;
             }
             None => self.workloads.push(workload),
@@ -147,14 +146,13 @@ impl Manifests {
             let text = "is monitoring or a load generator: left out";
             system.note(names.join(", "), text);
         }
-        for (file, object) in &self.external {
-            let name = object.at("metadata.name").text().unwrap_or_default();
+        for object in &self.external {
+            let name = object.at("metadata.name").str();
             let service = crate::names::service(name);
             files.hosts.insert(name.to_owned(), service.clone());
-            let origin = files.origin(*file, object);
             system
                 .service(&service)
-                .set("external", "true".into(), origin);
+                .set("external", "true".into(), object.origin());
         }
         for workload in &self.workloads {
             let (service, names) = self.service_of(workload);
@@ -171,10 +169,10 @@ impl Manifests {
             self.add_users(workload, files, system);
             self.names(workload, system);
         }
-        for (file, autoscaler) in &self.autoscalers {
-            self.add_autoscaler(*file, autoscaler, files, system);
+        for autoscaler in &self.autoscalers {
+            self.add_autoscaler(autoscaler, system);
         }
-        self.notes(files, system);
+        self.notes(system);
     }
 
     /// Records in what a service runs, and which ConfigMaps it reads as files.
@@ -182,15 +180,14 @@ impl Manifests {
         let pod = pod(&workload.node).get("spec");
         for container in containers(workload) {
             for variable in container.get("env").items() {
-                let [name, value] =
-                    ["name", "value"].map(|key| variable.get(key).text().unwrap_or_default());
+                let [name, value] = ["name", "value"].map(|key| variable.get(key).str());
                 files.add_profiles(name, value);
             }
             let ports = container.get("ports").items().iter();
             let ports = ports.filter_map(|port| port.get("containerPort").text());
             files.containers.push(Container {
                 service: service.to_owned(),
-                image: container.get("image").text().unwrap_or_default().to_owned(),
+                image: container.get("image").str().to_owned(),
                 ports: ports.map(str::to_owned).collect(),
             });
         }
@@ -208,14 +205,14 @@ impl Manifests {
         }
     }
 
-    fn notes(&self, files: &Files, system: &mut System) {
-        for (file, budget) in &self.budgets {
+    fn notes(&self, system: &mut System) {
+        for budget in &self.budgets {
             let text = "a disruption budget only limits evictions, which are not simulated";
-            system.note(files.place(*file, budget), text);
+            system.note_at(budget, text);
         }
-        for (file, object) in &self.repeated {
+        for object in &self.repeated {
             let text = "is defined twice: the last one applies, as with `kubectl apply`";
-            system.note(files.place(*file, object), text);
+            system.note_at(object, text);
         }
         for ((source, key), value) in self.values.iter() {
             if value.is_empty() && addresses::names_address(key) {
@@ -249,12 +246,12 @@ impl Manifests {
             let text = "of pods have no counterpart in the model, and are left out";
             system.note(settings.join(", "), text);
         }
-        for (file, scaler) in &self.autoscalers {
-            files.note_unread(*file, scaler, system);
+        for scaler in &self.autoscalers {
+            note_unread(scaler, system);
         }
         let (mut unlimited, mut unprobed, mut uncounted) = (Vec::new(), Vec::new(), Vec::new());
         for workload in &self.workloads {
-            files.note_unread(workload.file, &workload.node, system);
+            note_unread(&workload.node, system);
             if workload.node.get("kind").text() == Some("DaemonSet") {
                 let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
                 system.note(&*workload.name, text);
@@ -332,11 +329,12 @@ impl Manifests {
         files: &mut Files,
         system: &mut System,
     ) {
-        let at = |node: &Node| files.origin(workload.file, node);
-        let mut instances = self.instances(workload, files);
+        let mut instances = self.instances(workload);
         if instances.value == 0 {
-            let place = files.place(workload.file, &workload.node);
-            system.note(place, "has no replicas: the model uses one instance");
+            system.note_at(
+                &workload.node,
+                "has no replicas: the model uses one instance",
+            );
             instances.value = 1;
         }
         let is_open = |selector: &Selector| {
@@ -358,30 +356,34 @@ impl Manifests {
         if let Some((cores, node)) = cpu(workload, "limits") {
             least = (cores < LEAST_CORES).then_some(node);
             let cores = cores.max(LEAST_CORES);
-            service.cores.get_or_insert(Known::new(cores, at(node)));
+            service
+                .cores
+                .get_or_insert(Known::new(cores, node.origin()));
         }
         if let Some((cores, node)) = cpu(workload, "requests") {
-            service.requested.get_or_insert(Known::new(cores, at(node)));
+            service
+                .requested
+                .get_or_insert(Known::new(cores, node.origin()));
         }
         if let Some((probe, node)) = probe(main_container(workload), "readinessProbe") {
             let text = format!("{{kubernetes: {{readiness: {probe}}}}}");
-            service.set("discovery", text, at(node));
+            service.set("discovery", text, node.origin());
         }
         if let Some((probe, node)) = probe(main_container(workload), "livenessProbe") {
-            service.set("liveness", probe, at(node));
+            service.set("liveness", probe, node.origin());
         }
         if let Some((text, node)) = shutdown(workload) {
-            service.set("shutdown", text, at(node));
+            service.set("shutdown", text, node.origin());
         }
         if let Some((seconds, node)) = startup(workload) {
-            service.set("startup", format!("{seconds}s"), at(node));
+            service.set("startup", format!("{seconds}s"), node.origin());
             let text =
                 "`initialDelaySeconds` is the minimum time to readiness: a start may take longer";
-            system.note(files.place(workload.file, node), text);
+            system.note_at(node, text);
         }
         if let Some(node) = least {
             let text = "a container may always compute for 1 ms in 100 ms: smaller limits are 10m";
-            system.note(files.place(workload.file, node), text);
+            system.note_at(node, text);
         }
         if let Some(role) = image(workload).and_then(role) {
             system.note(name, role);
@@ -398,17 +400,17 @@ impl Manifests {
         });
     }
 
-    fn instances(&self, workload: &Workload, files: &Files) -> Known<u32> {
+    fn instances(&self, workload: &Workload) -> Known<u32> {
         let replicas = workload.node.at("spec.replicas");
         if let Some(count) = replicas.whole() {
-            return Known::new(count, files.origin(workload.file, replicas));
+            return Known::new(count, replicas.origin());
         }
-        for (file, scaler) in &self.autoscalers {
+        for scaler in &self.autoscalers {
             let least = scaler.at("spec.minReplicas");
             if autoscale::target(scaler) == Some(&*workload.name)
                 && let Some(count) = least.whole()
             {
-                let place = files.place(*file, least);
+                let place = least.location();
                 let text = format!("{place}, as `replicas` is not set");
                 return Known::new(count, Origin::Declared(text));
             }
@@ -479,19 +481,14 @@ impl Selector {
 pub(super) fn labels(node: &Node) -> Vec<(String, String)> {
     let mut labels = Vec::new();
     for (key, value) in node.entries() {
-        labels.push((key.clone(), value.text().unwrap_or_default().to_owned()));
+        labels.push((key.clone(), value.str().to_owned()));
     }
     labels
 }
 
 /// The template of an object's pods, or the pod that it is itself.
 fn pod(object: &Node) -> &Node {
-    let template = object.at("spec.template");
-    if template.is_there() {
-        template
-    } else {
-        object
-    }
+    object.at("spec.template").or(object)
 }
 
 fn containers(workload: &Workload) -> &[Node] {
@@ -510,7 +507,7 @@ fn main_container(workload: &Workload) -> &Node {
 
 /// Whether a container only monitors the one beside it.
 fn is_beside(container: &Node) -> bool {
-    let name = container.get("name").text().unwrap_or_default();
+    let name = container.get("name").str();
     name == "istio-proxy" || is_observer(name, container.get("image").text())
 }
 
@@ -586,7 +583,7 @@ fn shutdown(workload: &Workload) -> Option<(String, &Node)> {
 fn sleep(command: &Node) -> Option<u32> {
     let mut words = Vec::new();
     for part in command.items() {
-        words.extend(part.text().unwrap_or_default().split_whitespace());
+        words.extend(part.str().split_whitespace());
     }
     let is_sleep = |word: &&str| *word == "sleep" || word.ends_with("/sleep");
     let at = words.iter().position(is_sleep)?;

@@ -1,7 +1,6 @@
 //! Tells which settings have no counterpart in a model: those about behaviour for which no reader has asked. And
 //! those whose values cannot be read.
 
-use super::files::Files;
 use super::tree::{Node, Value};
 use super::units;
 use crate::system::System;
@@ -79,72 +78,61 @@ const OTHERS: [&str; 30] = [
     "build",
 ];
 
-impl Files {
-    /// Notes the settings in a document for which nothing has asked.
-    pub(super) fn note_unread(&self, file: usize, node: &Node, system: &mut System) {
-        for (key, value) in node.entries() {
-            if OTHERS.contains(&&**key) {
-                continue;
-            }
-            match &value.value {
-                Value::Text(text) if !value.is_used() && is_behaviour(key, text) => {
-                    let name = self.names[value.file.unwrap_or(file)].clone();
-                    system.unread.entry((name, key.clone())).push(value.line);
-                }
-                Value::Text(text)
-                    if value.is_malformed() && !matches!(&**text, "" | "true" | "false") =>
-                {
-                    system.note(self.place(file, value), malformed(key, text));
-                }
-                _ => self.note_unread(file, value, system),
-            }
+/// Notes the settings in a document for which nothing has asked.
+pub(super) fn note_unread(node: &Node, system: &mut System) {
+    for (key, value) in node.entries() {
+        if OTHERS.contains(&&**key) {
+            continue;
         }
-        if let Value::List(items) = &node.value {
-            items
-                .iter()
-                .for_each(|item| self.note_unread(file, item, system));
+        match &value.value {
+            Value::Text(text) if !value.is_used() && is_behaviour(key, text) => {
+                add_unread(key, value, system)
+            }
+            Value::Text(text)
+                if value.is_malformed() && !matches!(&**text, "" | "true" | "false") =>
+            {
+                system.note_at(value, malformed(key, text));
+            }
+            _ => note_unread(value, system),
         }
     }
+    if let Value::List(items) = &node.value {
+        items.iter().for_each(|item| note_unread(item, system));
+    }
+}
 
-    /// The same for a format of lines: the directives that are none of those that are read.
-    pub(super) fn note_unread_lines(
-        &self,
-        file: usize,
-        lines: &[(usize, &str)],
-        read: &[&str],
-        system: &mut System,
-    ) {
-        for (line, text) in lines {
-            let known = |read: &&str| {
-                text.strip_prefix(read)
-                    .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
-            };
-            let mut words = text.split_whitespace();
-            let mut key = words.next().unwrap_or_default().to_owned();
-            // HAProxy has such words behind others: `timeout connect`.
-            if matches!(&*key, "timeout" | "option" | "stick-table" | "http-request") {
-                key += &format!(" {}", words.next().unwrap_or_default());
+/// The same for a format of directives: those that are not among the ones that are `read`.
+pub(super) fn note_unread_directives(directives: &[&Node], read: &[&str], system: &mut System) {
+    for directive in directives {
+        let text = directive.str();
+        let known = |read: &&str| {
+            text.strip_prefix(read)
+                .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+        };
+        let mut words = text.split_whitespace();
+        let mut key = words.next().unwrap_or_default().to_owned();
+        // HAProxy has such words behind others: `timeout connect`.
+        if matches!(&*key, "timeout" | "option" | "stick-table" | "http-request") {
+            key += &format!(" {}", words.next().unwrap_or_default());
+        }
+        let is_number = ["timeout", "tries"].iter().any(|word| key.contains(word));
+        let value = words
+            .next()
+            .unwrap_or_default()
+            .trim_matches([';', '"', '\'']);
+        if read.iter().any(known) {
+            if is_number && !value.is_empty() && units::nanos(value, 1.0).is_none() {
+                system.note_at(directive, malformed(&key, value));
             }
-            let is_number = ["timeout", "tries"].iter().any(|word| key.contains(word));
-            let value = words
-                .next()
-                .unwrap_or_default()
-                .trim_matches([';', '"', '\'']);
-            if read.iter().any(known) {
-                if is_number && !value.is_empty() && units::nanos(value, 1.0).is_none() {
-                    system.note(
-                        format!("{}:{line}", self.names[file]),
-                        malformed(&key, value),
-                    );
-                }
-            } else if is_behaviour(&key, text) {
-                system
-                    .unread
-                    .entry((self.names[file].clone(), key))
-                    .push(*line);
-            }
+        } else if is_behaviour(&key, text) {
+            add_unread(&key, directive, system);
         }
     }
+}
+
+fn add_unread(key: &str, node: &Node, system: &mut System) {
+    let setting = (node.file().to_owned(), key.to_owned());
+    system.unread.entry(setting).push(node.line);
 }
 
 fn malformed(key: &str, value: &str) -> String {

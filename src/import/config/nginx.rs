@@ -2,6 +2,7 @@
 //! them.
 
 use super::files::Files;
+use super::left_out::note_unread_directives;
 use super::proxies::Proxy;
 use super::tree::{Node, Value};
 use super::{units, weighted};
@@ -82,7 +83,7 @@ fn describe_block(header: &str, block: &Node, proxy: &mut Proxy) {
         for (header, inside) in node.entries() {
             describe_block(header, inside, proxy);
         }
-        let words: Vec<&str> = node.text().unwrap_or_default().split_whitespace().collect();
+        let words: Vec<&str> = node.str().split_whitespace().collect();
         match *words {
             ["server", address, ..] => servers.push(address.to_owned()),
             ["listen", address, ..] => {
@@ -107,19 +108,19 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         true => "nginx".to_owned(),
         false => files.stem(file, system),
     };
-    let reader = Reader { file, files };
+    let reader = Reader { files };
     let mut upstreams = Vec::new();
     reader.upstreams(document, &mut upstreams, system);
     let mut lines = Vec::new();
     directives(document, &mut lines);
     if lines
         .iter()
-        .any(|(_, text)| text.contains("_pass ") || text.starts_with("listen "))
+        .any(|node| node.str().contains("_pass ") || node.str().starts_with("listen "))
     {
         system.service(&from).entry = true;
     }
     reader.passes(document, &[], &from, &upstreams, system);
-    files.note_unread_lines(file, &lines, &READ, system);
+    note_unread_directives(&lines, &READ, system);
 }
 
 /// Directives about behaviour that are read here.
@@ -138,10 +139,10 @@ const READ: [&str; 12] = [
     "set",
 ];
 
-/// All directives, each with its line.
-fn directives<'a>(block: &'a Node, found: &mut Vec<(usize, &'a str)>) {
+/// All directives, at any depth.
+fn directives<'a>(block: &'a Node, found: &mut Vec<&'a Node>) {
     for node in block.items() {
-        found.extend(node.text().map(|text| (node.line, text)));
+        found.extend(node.text().map(|_| node));
         for (_, inside) in node.entries() {
             directives(inside, found);
         }
@@ -149,15 +150,10 @@ fn directives<'a>(block: &'a Node, found: &mut Vec<(usize, &'a str)>) {
 }
 
 struct Reader<'a> {
-    file: usize,
     files: &'a Files,
 }
 
 impl Reader<'_> {
-    fn known(&self, text: String, node: &Node) -> Known<String> {
-        Known::new(text, self.files.origin(self.file, node))
-    }
-
     /// The services by the names of their upstreams, with their numbers of servers.
     fn upstreams(
         &self,
@@ -203,10 +199,7 @@ impl Reader<'_> {
         if service.instances.is_none()
             && let Some((_, first)) = servers.first()
         {
-            service.instances = Some(Known::new(
-                servers.len() as u32,
-                self.files.origin(self.file, first),
-            ));
+            service.instances = Some(Known::new(servers.len() as u32, first.origin()));
         }
         let whole = |server: &str, key: &str| option(server, key)?.parse::<u32>().ok();
         let mut weights = Vec::new();
@@ -220,12 +213,12 @@ impl Reader<'_> {
                 "ip_hash" | "hash" => "{consistent_hash: {}}",
                 _ => return None,
             };
-            Some((picks.to_owned(), self.files.origin(self.file, node)))
+            Some((picks.to_owned(), node.origin()))
         });
         let (picks, origin) =
             method.unwrap_or_else(
                 || match weights.iter().any(|weight| *weight != weights[0]) {
-                    true => (weighted(&weights), self.files.origin(self.file, block)),
+                    true => (weighted(&weights), block.origin()),
                     false => ("round_robin".into(), Origin::assumed("nginx's default")),
                 },
             );
@@ -240,14 +233,14 @@ impl Reader<'_> {
                     "{{preset: nginx, consecutive: {fails}, {}}}",
                     units::ejection_times(Some(&span), None)
                 );
-                service.set("outlier_ejection", text, self.files.origin(self.file, node));
+                service.set("outlier_ejection", text, node.origin());
             }
             if let Some(most) = whole(server, "max_conns").filter(|most| *most > 0) {
                 let text = format!("bulkhead: {{max_concurrent: {most}, scope: instance}}");
                 let mut settings = Settings::of(&to);
                 settings
                     .layers
-                    .push((Place::Bulkhead, self.known(text, node)));
+                    .push((Place::Bulkhead, Known::new(text, node.origin())));
                 system.settings.push(settings);
             }
         }
@@ -285,7 +278,7 @@ impl Reader<'_> {
                     "`{}` applies per client address: see `rate_limit` with `keys` in docs/model.md; it is left out",
                     limit.trim()
                 );
-                system.note(self.files.place(self.file, node), text);
+                system.note_at(node, text);
             }
         }
         for node in block.items() {
@@ -331,7 +324,7 @@ impl Reader<'_> {
             to.unwrap_or_else(|| crate::names::service(host.split(':').next().unwrap_or(host)));
         let servers = upstream.map_or(1, |(_, _, servers)| *servers);
         if !host.is_empty() && !host.contains('$') {
-            system.route(from, &to, self.files.origin(self.file, node));
+            system.route(from, &to, node.origin());
             let mut settings = Settings {
                 from: Some(from.to_owned()),
                 ..Settings::of(&to)
@@ -341,7 +334,9 @@ impl Reader<'_> {
             settings.layers.push((
                 Place::AttemptTimeout,
                 match (span, read) {
-                    (Some(span), Some((_, node))) => self.known(format!("timeout: {span}"), node),
+                    (Some(span), Some((_, node))) => {
+                        Known::new(format!("timeout: {span}"), node.origin())
+                    }
                     _ => Known::new("timeout: 60s".into(), Origin::assumed("nginx's default")),
                 },
             ));
@@ -357,14 +352,16 @@ impl Reader<'_> {
                 let text = format!("timeout: {span}");
                 settings
                     .layers
-                    .push((Place::Timeout, self.known(text, node)));
+                    .push((Place::Timeout, Known::new(text, node.origin())));
             }
             if attempts > 1 && !outcomes.is_empty() {
                 let text = format!(
                     "retry: {{attempts: {attempts}, retry_on: [{}], another: true}}",
                     outcomes.join(", ")
                 );
-                settings.layers.push((Place::Retry, self.known(text, node)));
+                settings
+                    .layers
+                    .push((Place::Retry, Known::new(text, node.origin())));
             }
             system.settings.push(settings);
         }

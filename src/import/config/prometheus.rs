@@ -36,19 +36,16 @@ pub(crate) fn is_there(document: &Node) -> bool {
     document.at("data.resultType").is_there()
 }
 
-pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
+pub(crate) fn add(_: usize, document: &Node, files: &Files, system: &mut System) {
     let result = document.at("data.result");
     let is_moment = document.at("data.resultType").text() != Some("matrix");
     if is_moment {
         let text = "is an instant query: use `query_range` to get the load over time";
-        system.note(files.place(file, result), text);
+        system.note_at(result.or(document), text);
     }
-    let query = document.get("query").text().unwrap_or_default();
-    if document.get("start").is_there() {
-        let text =
-            "`start` and `end` are not Prometheus keys: the timestamps of the values are used";
-        system.note(files.place(file, document.get("start")), text);
-    }
+    let query = document.get("query").str();
+    let text = "`start` and `end` are not Prometheus keys: the timestamps of the values are used";
+    system.note_if_set(document.get("start"), text);
     let mut others = 0;
     // Series that differ by method or status only are parts of one rate.
     let mut sums: Vec<Sum<'_>> = Vec::new();
@@ -92,7 +89,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         }
         if name.ends_with("_total") || name.ends_with("_count") {
             let text = "is a counter: the model uses its increase per second";
-            system.note(files.place(file, series), text);
+            system.note_at(series, text);
             points = increases(&points);
         }
         match sums.iter_mut().find(|sum| sum.service == service) {
@@ -115,14 +112,14 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         };
         system.recorded.push(Recorded {
             service: sum.service,
-            rate: Known::new(rate, files.origin(file, sum.first)),
+            rate: Known::new(rate, sum.first.origin()),
         });
     }
     if others > 0 {
         let text = format!(
             "{others} series do not look like request rates by their labels, and are left out"
         );
-        system.note(files.place(file, result), text);
+        system.note_at(result, text);
     }
 }
 

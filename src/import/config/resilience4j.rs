@@ -19,11 +19,7 @@ use crate::table::Table;
 const MILLIS: f64 = 1e6;
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
-    let reader = Reader {
-        file,
-        document,
-        files,
-    };
+    let reader = Reader { document, files };
     let caller = document
         .at("spring.application.name")
         .text()
@@ -36,7 +32,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             Some(owner) => owner,
             None => {
                 let text = "no file says which service these settings belong to: they are left out";
-                system.note(files.place(file, document), text);
+                system.note_at(document, text);
                 return;
             }
         },
@@ -60,8 +56,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         }
         let routes = document.at("spring.cloud.gateway").is_there();
         if routes {
-            system.note(
-                files.place(file, resilience),
+            system.note_at(
+                resilience,
                 format!("no route uses the settings of `{name}`: they are left out"),
             );
             continue;
@@ -72,7 +68,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 let text = format!(
                     "the target of `{name}` is unknown: a service of this name is a placeholder"
                 );
-                system.note(files.place(file, resilience), text);
+                system.note_at(resilience, text);
                 crate::names::service(name)
             }
         };
@@ -82,9 +78,9 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 "all modules that have an instance `{name}` are assumed to apply, in the order of Resilience4j's \
                  annotations, with the plain bulkhead in place of one with a thread pool; check this against the code"
             );
-            system.note(files.place(file, resilience), text);
+            system.note_at(resilience, text);
         }
-        system.link(&from, &to, files.origin(file, resilience));
+        system.link(&from, &to, resilience.origin());
         system.settings.push(Settings {
             from: Some(from.clone()),
             layers,
@@ -94,16 +90,11 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
 }
 
 struct Reader<'a> {
-    file: usize,
     document: &'a Node,
     files: &'a Files,
 }
 
 impl Reader<'_> {
-    fn known(&self, text: String, node: &Node) -> Known<String> {
-        Known::new(text, self.files.origin(self.file, node))
-    }
-
     /// A setting of an instance of a module: its own, or that of its base configuration, or that of `default`.
     fn setting(&self, module: &str, instance: &str, key: &str) -> &Node {
         let module = get(self.document.get("resilience4j"), module);
@@ -157,7 +148,7 @@ impl Reader<'_> {
                 _ if module == "thread-pool-bulkhead" => self.thread_pool(name),
                 _ => self.bulkhead(name),
             };
-            layers.push((place, self.known(text, instance)));
+            layers.push((place, Known::new(text, instance.origin())));
         }
         layers
     }
@@ -265,40 +256,35 @@ impl Reader<'_> {
     /// Adds the calls of Feign clients, and the pool of a database.
     fn clients(&self, from: &str, system: &mut System) {
         let spring = self.document.get("spring");
-        let mut clients = spring.at("cloud.openfeign.client.config");
-        if !clients.is_there() {
-            clients = self.document.at("feign.client.config");
-        }
+        let clients = spring
+            .at("cloud.openfeign.client.config")
+            .or(self.document.at("feign.client.config"));
         for (name, settings) in clients.entries() {
             if name == "default" {
                 continue;
             }
             let like = self.files.like(name);
             let to = like.unwrap_or_else(|| crate::names::service(name));
-            let mut time = get(settings, "readTimeout");
-            if !time.is_there() {
-                time = get(clients.get("default"), "readTimeout");
-            }
-            system.link(from, &to, self.files.origin(self.file, settings));
+            let time = get(settings, "readTimeout").or(get(clients.get("default"), "readTimeout"));
+            system.link(from, &to, settings.origin());
             if let Some(span) = time.span(MILLIS) {
                 let mut settings = Settings {
                     from: Some(from.to_owned()),
                     ..Settings::of(&to)
                 };
-                let origin = self.files.origin(self.file, time);
+                let origin = time.origin();
                 settings.add(Place::AttemptTimeout, format!("timeout: {span}"), origin);
                 system.settings.push(settings);
             }
         }
         self.addresses("", self.document, from, system);
         let source = spring.get("datasource");
-        let url = (self.files).expanded(source.get("url").text().unwrap_or_default());
+        let url = (self.files).expanded(source.get("url").str());
         if !url.is_empty() {
             let size = get(source.get("hikari"), "maximumPoolSize").whole();
             // HikariCP has ten connections by default.
             let url = format!("{url} maximum pool size={}", size.unwrap_or(10));
-            let origin = self.files.origin(self.file, source);
-            self.files.link(from, "url", &url, origin, system);
+            self.files.link(from, "url", &url, source, system);
         }
     }
 
@@ -341,9 +327,8 @@ impl Reader<'_> {
                 "host" if !text.contains(':') => format!("{text}{port}"),
                 _ => text.to_owned(),
             };
-            let origin = self.files.origin(self.file, value);
             self.files
-                .link(from, key, &self.files.expanded(&text), origin, system);
+                .link(from, key, &self.files.expanded(&text), value, system);
         }
     }
 
@@ -354,10 +339,10 @@ impl Reader<'_> {
         self.document.at("spring.cloud").bare_times(&mut times);
         for time in times {
             let text = "has no unit: such times are milliseconds";
-            system.note(self.files.place(self.file, time), text);
+            system.note_at(time, text);
         }
         for (name, module) in resilience.entries() {
-            let place = self.files.place(self.file, module);
+            let place = module.location();
             let configs = module.get("configs");
             if configs.is_there() && !instances(module).is_there() {
                 let text = format!(
@@ -371,16 +356,13 @@ impl Reader<'_> {
                     && configs.get("default").is_there()
                 {
                     let text = "does not inherit from `default`: what it leaves out is the library's default";
-                    system.note(self.files.place(self.file, base), text);
+                    system.note_at(base, text);
                 }
             }
             let groups = [configs, instances(module)];
             for (_, settings) in groups.into_iter().flat_map(Node::entries) {
-                let ignored = get(settings, "ignoreExceptions");
-                if ignored.is_there() {
-                    let text = "`ignoreExceptions`: not supported; the model counts all failures";
-                    system.note(self.files.place(self.file, ignored), text);
-                }
+                let text = "`ignoreExceptions`: not supported; the model counts all failures";
+                system.note_if_set(get(settings, "ignoreExceptions"), text);
             }
         }
     }
@@ -388,10 +370,7 @@ impl Reader<'_> {
 
 /// The instances of a module, which were once called backends.
 fn instances(module: &Node) -> &Node {
-    match module.get("backends") {
-        old if old.is_there() => old,
-        _ => module.get("instances"),
-    }
+    module.get("backends").or(module.get("instances"))
 }
 
 /// The value of a key in any of Spring's spellings: `maxAttempts`, `max-attempts`.

@@ -3,8 +3,10 @@
 
 use super::units;
 use crate::distribution::digits;
+use crate::system::{Origin, System};
 use crate::table::Table;
 use granit_parser::{Event, Parser, ScalarStyle};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 /// The maximum nesting, and the maximum number of values with aliases expanded.
@@ -15,8 +17,8 @@ const MAX_NODES: usize = 2_000_000;
 pub(crate) struct Node {
     /// Counted from 1.
     pub(crate) line: usize,
-    /// The number of the file, if it is another one than that of the nodes around it.
-    pub(crate) file: Option<usize>,
+    /// The name of its file; empty for a value that is missing.
+    file: Option<Arc<str>>,
     pub(crate) value: Value,
     used: Used,
 }
@@ -73,17 +75,74 @@ impl Node {
     /// Another value at the same place.
     pub(crate) fn with(&self, value: Value) -> Self {
         Self {
-            file: self.file,
+            file: self.file.clone(),
             ..Self::new(self.line, value)
         }
     }
 
-    /// Notes from which file this node and those in it are, before they are joined with others.
-    pub(crate) fn mark(&mut self, file: usize) {
-        self.file.get_or_insert(file);
+    /// Records the file of this node and of those in it.
+    pub(crate) fn set_file(&mut self, name: &str) {
+        let name: Arc<str> = name.into();
+        self.walk_mut(&mut |node| node.file = Some(name.clone()));
+    }
+
+    pub(crate) fn file(&self) -> &str {
+        self.file.as_deref().unwrap_or_default()
+    }
+
+    /// File and line, for messages and comments.
+    pub(crate) fn location(&self) -> String {
+        format!("{}:{}", self.file(), self.line)
+    }
+
+    pub(crate) fn origin(&self) -> Origin {
+        Origin::Declared(self.location())
+    }
+
+    /// Its origin or, if it is missing, this assumption.
+    pub(crate) fn origin_or(&self, assumption: &str) -> Origin {
+        match self.is_there() {
+            true => self.origin(),
+            false => Origin::assumed(assumption),
+        }
+    }
+
+    /// The items of a list, or the values of a map.
+    pub(crate) fn children(&self) -> impl Iterator<Item = &Self> {
+        let items = match &self.value {
+            Value::List(items) => &items[..],
+            _ => &[],
+        };
+        items
+            .iter()
+            .chain(self.entries().iter().map(|(_, value)| value))
+    }
+
+    /// Visits the entries of all maps in this node, at any depth and in the order of the file.
+    pub(crate) fn walk_entries<'a>(&'a self, visit: &mut dyn FnMut(&str, &'a Self)) {
+        for (at, child) in self.children().enumerate() {
+            if let Some((key, _)) = self.entries().get(at) {
+                visit(key, child);
+            }
+            child.walk_entries(visit);
+        }
+    }
+
+    /// All values with this key, at any depth.
+    pub(crate) fn find_all(&self, wanted: &str) -> Vec<&Self> {
+        let mut found = Vec::new();
+        self.walk_entries(&mut |key, value| found.extend((key == wanted).then_some(value)));
+        found
+    }
+
+    /// Visits this node and all that are in it.
+    pub(crate) fn walk_mut(&mut self, visit: &mut dyn FnMut(&mut Self)) {
+        visit(self);
         match &mut self.value {
-            Value::List(items) => items.iter_mut().for_each(|item| item.mark(file)),
-            Value::Map(entries) => entries.iter_mut().for_each(|(_, value)| value.mark(file)),
+            Value::List(items) => items.iter_mut().for_each(|item| item.walk_mut(visit)),
+            Value::Map(entries) => entries
+                .iter_mut()
+                .for_each(|(_, value)| value.walk_mut(visit)),
             Value::Null | Value::Text(_) => {}
         }
     }
@@ -110,6 +169,21 @@ impl Node {
             Value::Text(text) => Some(text),
             _ => None,
         }
+    }
+
+    /// The text; empty for any other value.
+    pub(crate) fn str(&self) -> &str {
+        self.text().unwrap_or_default()
+    }
+
+    /// This node or, if it is missing, another one.
+    pub(crate) fn or<'a>(&'a self, other: &'a Self) -> &'a Self {
+        if self.is_there() { self } else { other }
+    }
+
+    /// The texts in a list.
+    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
+        self.items().iter().filter_map(Self::text)
     }
 
     /// Whether anything has asked for the text.
@@ -200,10 +274,20 @@ impl Node {
     }
 
     fn size(&self) -> usize {
-        1 + match &self.value {
-            Value::List(items) => items.iter().map(Self::size).sum(),
-            Value::Map(entries) => entries.iter().map(|(_, value)| value.size()).sum(),
-            _ => 0,
+        1 + self.children().map(Self::size).sum::<usize>()
+    }
+}
+
+impl System {
+    /// Adds a note about a value in a file.
+    pub(crate) fn note_at(&mut self, node: &Node, text: impl Into<String>) {
+        self.note(node.location(), text);
+    }
+
+    /// Adds a note about a setting, if the file has it.
+    pub(crate) fn note_if_set(&mut self, node: &Node, text: impl Into<String>) {
+        if node.is_there() {
+            self.note_at(node, text);
         }
     }
 }

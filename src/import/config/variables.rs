@@ -87,25 +87,17 @@ impl Files {
     /// Replaces variables in the configuration of a proxy. Of those that no file sets, the names of hosts are taken from
     /// their own: `FRONTEND_HOST` is `frontend`.
     pub(super) fn resolve(&self, node: &mut Node) {
-        match &mut node.value {
-            Value::Text(text) if text.contains("${") => {
-                *text = replaced(text, |name| {
-                    let property = self.properties.get(name).cloned();
-                    let value = self.variable(name).or(property);
-                    let value = value.or_else(|| self.host_in(name));
-                    value
-                        .or_else(|| {
-                            stem(name).map(|stem| stem.to_ascii_lowercase().replace('_', "-"))
-                        })
-                        .unwrap_or_else(|| format!("${{{name}}}"))
-                });
-            }
-            Value::Text(_) | Value::Null => {}
-            Value::List(items) => items.iter_mut().for_each(|item| self.resolve(item)),
-            Value::Map(entries) => entries
-                .iter_mut()
-                .for_each(|(_, value)| self.resolve(value)),
-        }
+        let value_of = |name: &str| {
+            let property = || self.properties.get(name).cloned();
+            let host = || stem(name).map(|stem| stem.to_ascii_lowercase().replace('_', "-"));
+            let value = self.variable(name).or_else(property);
+            let value = value.or_else(|| self.host_in(name)).or_else(host);
+            value.unwrap_or_else(|| format!("${{{name}}}"))
+        };
+        node.walk_mut(&mut |node| match &mut node.value {
+            Value::Text(text) if text.contains("${") => *text = replaced(text, value_of),
+            _ => {}
+        });
     }
 
     /// The host that the name of a variable contains, if it is known.

@@ -14,7 +14,7 @@ impl Composed {
             if !system.service(called).routes.is_empty() {
                 continue;
             }
-            if !self.add_labelled(service, called, files, system) {
+            if !self.add_labelled(service, called, system) {
                 service.add_dependencies(called, files, system);
             }
         }
@@ -22,23 +22,13 @@ impl Composed {
 
     /// Adds the routes of a proxy that finds its servers by their labels (Traefik) or variables (nginx-proxy). Returns
     /// `false` for others.
-    fn add_labelled(
-        &self,
-        proxy: &Service,
-        from: &str,
-        files: &Files,
-        system: &mut System,
-    ) -> bool {
-        let image = proxy.node.get("image").text().unwrap_or_default();
+    fn add_labelled(&self, proxy: &Service, from: &str, system: &mut System) -> bool {
+        let image = proxy.node.get("image").str();
         let has_mark = |node: &Node| -> bool {
             let named = |start: &str, node: &Node| {
                 let mut names = node.entries().iter().map(|(name, _)| &**name);
                 names.any(|name| name.starts_with(start))
-                    || node
-                        .items()
-                        .iter()
-                        .filter_map(Node::text)
-                        .any(|text| text.starts_with(start))
+                    || node.texts().any(|text| text.starts_with(start))
             };
             let (labels, deployed) = (node.get("labels"), node.at("deploy.labels"));
             match image {
@@ -54,7 +44,7 @@ impl Composed {
         let mut found = false;
         for (service, to) in self.services.iter().zip(&self.called) {
             if to != from && has_mark(&service.node) {
-                system.route(from, to, files.origin(service.file, &service.node));
+                system.route(from, to, service.node.origin());
                 found = true;
             }
         }
@@ -73,7 +63,7 @@ impl Service {
             let mut names: Vec<&str> = Vec::new();
             match &depends.value {
                 Value::Map(entries) => names.extend(entries.iter().map(|(name, _)| &**name)),
-                _ => names.extend(depends.items().iter().filter_map(Node::text)),
+                _ => names.extend(depends.texts()),
             }
             for other in names {
                 // In `db:database`, the second name is an alias.
@@ -84,9 +74,9 @@ impl Service {
                 if to == called || is_asked_at_start(to) {
                     continue;
                 }
-                if system.link(called, to, files.origin(self.file, depends)) {
+                if system.link(called, to, depends.origin()) {
                     let text = format!("`{key}` says only {what}; it is treated as calls");
-                    system.note(files.place(self.file, depends), text);
+                    system.note_at(depends, text);
                 }
             }
         }

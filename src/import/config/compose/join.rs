@@ -26,13 +26,11 @@ pub(super) fn joined(mut all: Vec<Service>, files: &Files, system: &mut System) 
             continue;
         };
         let folder = |file: usize| files.names[file].rsplit_once('/').map(|(folder, _)| folder);
-        let place = files.place(known.file, &known.node);
+        let place = known.node.location();
         if folder(known.file) == folder(service.file) {
             let text = "is in a later file, too: they are joined, as with `docker compose -f`";
             system.note(place, text);
-            let mut later = service.node;
-            later.mark(service.file);
-            known.node = merged(&known.node, &later, "");
+            known.node = merged(&known.node, &service.node, "");
         } else {
             let text =
                 "is overridden by a file in another folder: import one application at a time";
@@ -57,9 +55,7 @@ fn extended(all: &[Service], at: usize, files: &Files) -> Option<Node> {
         *place != at && base.name == name && known
     });
     let (_, base) = base?;
-    let mut inherited = base.node.clone();
-    inherited.mark(base.file);
-    Some(merged(&inherited, &own.node, ""))
+    Some(merged(&base.node, &own.node, ""))
 }
 
 /// The values of both, those of `later` where they contradict each other.
@@ -113,7 +109,7 @@ fn merged(first: &Node, later: &Node, key: &str) -> Node {
 fn as_map(list: &Node) -> Node {
     let mut entries = Vec::new();
     for item in list.items() {
-        let text = item.text().unwrap_or_default();
+        let text = item.str();
         let (key, value) = text.split_once('=').unwrap_or((text, ""));
         let value = match value {
             "" => Value::Null,

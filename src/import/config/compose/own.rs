@@ -28,7 +28,7 @@ pub(super) fn others(service: &Service, files: &Files) -> Vec<String> {
     }
     let mut option = String::new();
     for key in ["entrypoint", "command"] {
-        for argument in node.get(key).items().iter().filter_map(Node::text) {
+        for argument in node.get(key).texts() {
             for word in argument.split_whitespace() {
                 // `--port 80`, `--port=80`.
                 let (name, value) = word.split_once('=').unwrap_or((&option, word));
@@ -122,7 +122,7 @@ pub(super) fn published(node: &Node) -> Vec<(String, String)> {
                 (parts.next().unwrap_or_default(), inside)
             }
             None => {
-                let text = |key: &str| port.get(key).text().unwrap_or_default();
+                let text = |key: &str| port.get(key).str();
                 (text("published"), text("target"))
             }
         };
@@ -137,7 +137,7 @@ pub(super) fn traefik_service(service: &Service) -> Option<String> {
     let mut keys = Vec::new();
     for labels in labels {
         keys.extend(labels.entries().iter().map(|(key, _)| &**key));
-        keys.extend(labels.items().iter().filter_map(Node::text));
+        keys.extend(labels.texts());
     }
     let name = |key: &str| {
         let rest = key.strip_prefix("traefik.http.services.")?;

@@ -73,14 +73,14 @@ fn routes(document: &Node) -> &[Node] {
     found.unwrap_or_default()
 }
 
-pub(super) fn add(file: usize, document: &Node, from: &str, files: &Files, system: &mut System) {
+pub(super) fn add(document: &Node, from: &str, files: &Files, system: &mut System) {
     if let Some(proxy) = yarp(document) {
         for (name, cluster) in proxy.get("Clusters").entries() {
-            add_cluster(file, name, cluster, proxy, from, files, system);
+            add_cluster(name, cluster, proxy, from, files, system);
         }
     }
     for route in routes(document) {
-        add_route(file, route, document, from, files, system);
+        add_route(route, document, from, files, system);
     }
     if is_there(document) {
         system.service(from).entry = true;
@@ -94,7 +94,6 @@ fn server(address: &str) -> &str {
 }
 
 fn add_cluster(
-    file: usize,
     name: &str,
     cluster: &Node,
     proxy: &Node,
@@ -113,14 +112,11 @@ fn add_cluster(
         name.trim_end_matches("-cluster")
             .trim_end_matches("Cluster"),
     );
-    system.route(from, &to, files.origin(file, cluster));
+    system.route(from, &to, cluster.origin());
     let service = system.service(&to);
     if service.instances.is_none() {
         let count = servers.len() as u32;
-        service.instances = Some(Known::new(
-            count,
-            files.origin(file, cluster.get("Destinations")),
-        ));
+        service.instances = Some(Known::new(count, cluster.get("Destinations").origin()));
     }
     let policy = cluster.get("LoadBalancingPolicy");
     let picks = match policy.text() {
@@ -130,17 +126,14 @@ fn add_cluster(
         Some("FirstAlphabetical") => "pick_first",
         _ => "{least_requests: {choices: 2}}",
     };
-    let origin = match policy.is_there() {
-        true => files.origin(file, policy),
-        false => Origin::assumed("YARP's default"),
-    };
+    let origin = policy.origin_or("YARP's default");
     service.set("balancer", picks.into(), origin);
     let check = cluster.at("HealthCheck.Active");
     if check.get("Enabled").is_true() {
         let interval = check.get("Interval").positive(1e9);
         let interval = interval.unwrap_or_else(|| "15s".into());
         let text = format!("{{health_check: {{interval: {interval}, unhealthy: 2, healthy: 1}}}}");
-        service.set("discovery", text, files.origin(file, check));
+        service.set("discovery", text, check.origin());
     }
     let mut settings = Settings {
         from: Some(from.to_owned()),
@@ -155,46 +148,32 @@ fn add_cluster(
         .filter_map(|node| Some((node.positive(1e9)?, node)))
         .next()
     {
-        settings.add(
-            Place::Timeout,
-            format!("timeout: {span}"),
-            files.origin(file, node),
-        );
+        settings.add(Place::Timeout, format!("timeout: {span}"), node.origin());
     }
     let idle = cluster.at("HttpRequest.ActivityTimeout");
     let (span, origin) = match idle.positive(1e9) {
-        Some(span) => (span, files.origin(file, idle)),
+        Some(span) => (span, idle.origin()),
         None => ("100s".into(), Origin::assumed("YARP's default")),
     };
     settings.add(Place::AttemptTimeout, format!("timeout: {span}"), origin);
     let most = cluster.at("HttpClient.MaxConnectionsPerServer");
     if let Some(count) = most.count() {
         let text = format!("bulkhead: {{max_concurrent: {count}, queue: 10000, scope: instance}}");
-        settings.add(Place::Bulkhead, text, files.origin(file, most));
+        settings.add(Place::Bulkhead, text, most.origin());
     }
     system.settings.push(settings);
 }
 
-fn add_route(
-    file: usize,
-    route: &Node,
-    document: &Node,
-    from: &str,
-    files: &Files,
-    system: &mut System,
-) {
+fn add_route(route: &Node, document: &Node, from: &str, files: &Files, system: &mut System) {
     let mut servers = Vec::new();
     for server in route.get("DownstreamHostAndPorts").items() {
-        let [host, port] = ["Host", "Port"].map(|key| server.get(key).text().unwrap_or_default());
+        let [host, port] = ["Host", "Port"].map(|key| server.get(key).str());
         servers.push(format!("{host}:{port}"));
     }
     let servers: Vec<&str> = servers.iter().map(|server| &**server).collect();
     let named = route.get("ServiceName").text();
     // `/api/orders/{id}` is about `orders`.
-    let path = route
-        .get("DownstreamPathTemplate")
-        .text()
-        .unwrap_or_default();
+    let path = route.get("DownstreamPathTemplate").str();
     let mut parts = path
         .split('/')
         .filter(|part| !matches!(*part, "" | "api") && !part.contains('{'));
@@ -203,7 +182,7 @@ fn add_route(
         Some(service) => service,
         None => files.of_servers(&servers, group),
     };
-    let origin = files.origin(file, route);
+    let origin = route.origin();
     system.route(from, &to, origin.clone());
     let service = system.service(&to);
     if service.instances.is_none() && servers.len() > 1 {
@@ -216,19 +195,18 @@ fn add_route(
         _ => None,
     };
     if let Some(picks) = picks {
-        service.set("balancer", picks.into(), files.origin(file, balancer));
+        service.set("balancer", picks.into(), balancer.origin());
     }
     let mut settings = Settings {
         from: Some(from.to_owned()),
         ..Settings::of(&to)
     };
-    let mut quality = route.get("QoSOptions");
-    if !quality.is_there() {
-        quality = document.at("GlobalConfiguration.QoSOptions");
-    }
+    let quality = route
+        .get("QoSOptions")
+        .or(document.at("GlobalConfiguration.QoSOptions"));
     let timeout = quality.get("TimeoutValue");
     let (span, origin) = match timeout.positive(MILLIS) {
-        Some(span) => (span, files.origin(file, timeout)),
+        Some(span) => (span, timeout.origin()),
         None => ("90s".into(), Origin::assumed("Ocelot's default")),
     };
     settings.add(Place::TimeLimit, format!("timeout: {span}"), origin);
@@ -238,11 +216,11 @@ fn add_route(
         let open = open.map_or(String::new(), |open| format!(", open_for: {open}"));
         let text =
             format!("circuit_breaker: {{preset: polly, window: {{consecutive: {count}}}{open}}}");
-        settings.add(Place::Breaker, text, files.origin(file, row));
+        settings.add(Place::Breaker, text, row.origin());
     }
     if route.at("RateLimitOptions.EnableRateLimiting").is_true() {
         let text = "limits each client: the number of clients is unknown, so it is left out";
-        system.note(files.place(file, route.get("RateLimitOptions")), text);
+        system.note_at(route.get("RateLimitOptions"), text);
     }
     system.settings.push(settings);
 }

@@ -1,7 +1,6 @@
 //! Sections with policies: options of the standard handler, or an application's own, whose names tell what they mean and
 //! in which unit: `Retry: {Delay: '00:00:02'}`, `RetryDelayInSeconds: 2`.
 
-use super::super::files::Files;
 use super::super::tree::Node;
 use super::super::units;
 use crate::distribution::{digits, duration};
@@ -135,20 +134,14 @@ pub(super) fn span<'a>(section: &'a Node, words: &[&str]) -> Option<(String, &'a
 }
 
 /// Adds the policies of a section.
-pub(super) fn add_layers(
-    file: usize,
-    policy: &Node,
-    settings: &mut Settings,
-    files: &Files,
-    system: &mut System,
-) {
+pub(super) fn add_layers(policy: &Node, settings: &mut Settings, system: &mut System) {
     let is_standard = ["TotalRequestTimeout", "AttemptTimeout"]
         .iter()
         .any(|key| !policy.get(key).entries().is_empty());
     if !is_standard {
         let text = "these keys are the application's own: they are read by their names, with durations as hh:mm:ss. The \
                     retry is assumed to wrap the breaker";
-        system.note(files.place(file, policy), text);
+        system.note_at(policy, text);
     }
     let preset = if is_standard { "dotnet" } else { "polly" };
     for (kind, _) in KINDS {
@@ -156,9 +149,7 @@ pub(super) fn add_layers(
             continue;
         };
         let layer = match kind {
-            "retry" => {
-                (retry(&options, preset, file, files, system)).map(|text| (Place::Retry, text))
-            }
+            "retry" => (retry(&options, preset, system)).map(|text| (Place::Retry, text)),
             "breaker" => breaker(&options, preset).map(|text| (Place::Breaker, text)),
             "bulkhead" => bulkhead(&options).map(|text| (Place::Bulkhead, text)),
             kind => {
@@ -174,7 +165,7 @@ pub(super) fn add_layers(
         if let Some((place, text)) = layer
             && settings.layer(place).is_none()
         {
-            settings.add(place, text, files.origin(file, options.node));
+            settings.add(place, text, options.node.origin());
         }
     }
     if is_standard {
@@ -197,13 +188,7 @@ fn defaults(settings: &mut Settings) {
     }
 }
 
-fn retry(
-    options: &Options<'_>,
-    preset: &str,
-    file: usize,
-    files: &Files,
-    system: &mut System,
-) -> Option<String> {
+fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<String> {
     let retries = options.count(&[
         "maxretry",
         "maxretries",
@@ -254,8 +239,7 @@ fn retry(
                 text += &format!(
                     ", backoff: {{exponential: {{initial: {seconds}s, factor: {seconds}}}}}"
                 );
-                system.note(
-                    files.place(file, power),
+                system.note_at(power,
                     "the meaning of `BackoffPower` depends on the application: it is read as that many seconds to the \
                      power of the attempt",
                 );

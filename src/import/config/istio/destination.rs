@@ -20,14 +20,14 @@ pub(super) struct Destinations {
 }
 
 impl Destinations {
-    pub(super) fn add(&mut self, file: usize, rule: &Node, files: &Files, system: &mut System) {
+    pub(super) fn add(&mut self, rule: &Node, files: &Files, system: &mut System) {
         let spec = rule.get("spec");
         let policy = spec.get("trafficPolicy");
         let subsets = spec.get("subsets").items();
         if !policy.is_there() && subsets.is_empty() {
             return;
         }
-        let Some(to) = super::service(file, spec.get("host"), files, system) else {
+        let Some(to) = super::service(spec.get("host"), files, system) else {
             return;
         };
         let known = |(service, _): &(String, Option<u32>)| *service == to;
@@ -37,10 +37,10 @@ impl Destinations {
             let text = format!(
                 "another DestinationRule is for {to}: Istio merges them, and the first traffic policy applies"
             );
-            system.note(files.place(file, rule), text);
+            system.note_at(rule, text);
         }
         for subset in subsets {
-            let name = subset.get("name").text().unwrap_or_default();
+            let name = subset.get("name").str();
             let labels = kubernetes::labels(subset.get("labels"));
             let of_service = || {
                 files
@@ -54,13 +54,11 @@ impl Destinations {
             {
                 let text =
                     format!("no pods have the labels of version `{name}`: nothing is sent there");
-                system.note(files.place(file, subset), text);
+                system.note_at(subset, text);
             }
-            if subset.get("trafficPolicy").is_there() {
-                let text =
-                    "has a policy for one version only: a model has one for all, so it is left out";
-                system.note(files.place(file, subset.get("trafficPolicy")), text);
-            }
+            let text =
+                "has a policy for one version only: a model has one for all, so it is left out";
+            system.note_if_set(subset.get("trafficPolicy"), text);
             self.subsets.push((to.clone(), name.to_owned(), labels));
         }
         if !policy.is_there() {
@@ -79,12 +77,13 @@ impl Destinations {
         let pool = own("connectionPool");
         self.policies
             .push((to.clone(), pool.at("http.maxRetries").whole()));
-        connections(file, pool, &to, files, system);
+        connections(pool, &to, system);
         let detection = own("outlierDetection");
         if detection.is_there() {
-            let text = ejection(file, detection, files, system);
-            let origin = files.origin(file, detection);
-            system.service(&to).set("outlier_ejection", text, origin);
+            let text = ejection(detection, system);
+            system
+                .service(&to)
+                .set("outlier_ejection", text, detection.origin());
         }
         let balancer = own("loadBalancer");
         let picks = match balancer.get("simple").text() {
@@ -98,8 +97,9 @@ impl Destinations {
             .entries()
             .first()
             .map_or(balancer, |(_, node)| node);
-        let origin = files.origin(file, node);
-        system.service(&to).set("balancer", picks.into(), origin);
+        system
+            .service(&to)
+            .set("balancer", picks.into(), node.origin());
     }
 
     /// The limit on concurrent retries, if a rule has one.
@@ -111,14 +111,7 @@ impl Destinations {
     }
 
     /// The shares of several versions become the weights of their instances.
-    pub(super) fn weights(
-        &self,
-        file: usize,
-        route: &Node,
-        to: &str,
-        files: &Files,
-        system: &mut System,
-    ) {
+    pub(super) fn weights(&self, route: &Node, to: &str, files: &Files, system: &mut System) {
         let routes = route.get("route").items();
         let versions = files
             .versions
@@ -136,7 +129,7 @@ impl Destinations {
         let mut shares = Vec::new();
         let mut told = Vec::new();
         for route in routes {
-            let subset = route.at("destination.subset").text().unwrap_or_default();
+            let subset = route.at("destination.subset").str();
             let usual = if routes.len() == 1 { 100 } else { 0 };
             let share = route.get("weight").whole().unwrap_or(usual);
             shares.push((subset, share));
@@ -162,8 +155,8 @@ impl Destinations {
                 weights.push(share * 60 / version.instances);
             }
         }
-        let origin = files.origin(file, route);
-        let place = files.place(file, route);
+        let origin = route.origin();
+        let place = route.location();
         if weights.is_empty() {
             weights.extend(shares.iter().map(|(_, share)| *share));
             let why = "one for each version that the route names";
@@ -190,7 +183,7 @@ impl Destinations {
     }
 }
 
-fn connections(file: usize, pool: &Node, to: &str, files: &Files, system: &mut System) {
+fn connections(pool: &Node, to: &str, system: &mut System) {
     let whole = |path: &str| pool.at(path).whole();
     let bulkhead = limits(
         whole("tcp.maxConnections"),
@@ -199,7 +192,7 @@ fn connections(file: usize, pool: &Node, to: &str, files: &Files, system: &mut S
     );
     if let Some(bulkhead) = bulkhead {
         let mut settings = Settings::of(to);
-        settings.add(Place::Bulkhead, bulkhead, files.origin(file, pool));
+        settings.add(Place::Bulkhead, bulkhead, pool.origin());
         system.settings.push(settings);
     }
     for (key, why) in [
@@ -209,29 +202,17 @@ fn connections(file: usize, pool: &Node, to: &str, files: &Files, system: &mut S
             "a model's connections cost nothing",
         ),
     ] {
-        let node = pool.at(key);
-        if node.is_there() {
-            system.note(
-                files.place(file, node),
-                format!("`{key}` is left out: {why}"),
-            );
-        }
+        system.note_if_set(pool.at(key), format!("`{key}` is left out: {why}"));
     }
-    let retries = pool.at("http.maxRetries");
-    if retries.is_there() {
-        let text = "`http.maxRetries` limits concurrent retries: it is the `budget` of the retries";
-        system.note(files.place(file, retries), text);
-    }
+    let text = "`http.maxRetries` limits concurrent retries: it is the `budget` of the retries";
+    system.note_if_set(pool.at("http.maxRetries"), text);
 }
 
-fn ejection(file: usize, detection: &Node, files: &Files, system: &mut System) -> String {
+fn ejection(detection: &Node, system: &mut System) -> String {
     let mut keys = vec!["success_rate: none".to_owned()];
-    let old = detection.get("consecutiveErrors");
-    if old.is_there() {
-        let text = "`consecutiveErrors` once counted gateway errors, and is ignored since Istio 1.11: Envoy's default \
+    let text = "`consecutiveErrors` once counted gateway errors, and is ignored since Istio 1.11: Envoy's default \
                     of five consecutive failures applies";
-        system.note(files.place(file, old), text);
-    }
+    system.note_if_set(detection.get("consecutiveErrors"), text);
     let gateway = detection.get("consecutiveGatewayErrors").whole();
     match (detection.get("consecutive5xxErrors").whole(), gateway) {
         (Some(0) | None, Some(count)) if count > 0 => {
@@ -254,7 +235,7 @@ fn ejection(file: usize, detection: &Node, files: &Files, system: &mut System) -
     if let Some(share) = health.percent() {
         keys.push(format!("panic_threshold: {share}%"));
         let text = "`minHealthPercent` is the `panic_threshold`: with fewer instances left, all are used again";
-        system.note(files.place(file, health), text);
+        system.note_at(health, text);
     }
     format!("{{{}}}", keys.join(", "))
 }

@@ -1,20 +1,13 @@
 //! HorizontalPodAutoscaler (autoscaling/v1, v2, and the betas between them).
 
-use super::super::files::Files;
 use super::super::tree::Node;
 use super::Manifests;
 use crate::distribution::digits;
 use crate::system::{Known, Origin, Service, System};
 
 impl Manifests {
-    pub(super) fn add_autoscaler(
-        &self,
-        file: usize,
-        scaler: &Node,
-        files: &Files,
-        system: &mut System,
-    ) {
-        let place = files.place(file, scaler);
+    pub(super) fn add_autoscaler(&self, scaler: &Node, system: &mut System) {
+        let place = scaler.location();
         let named = target(scaler).unwrap_or_default();
         let found = self.workloads.iter().find(|known| known.name == named);
         let name = match found {
@@ -30,7 +23,7 @@ impl Manifests {
         let Some(max) = spec.get("maxReplicas").whole() else {
             return;
         };
-        let share = cpu_target(file, spec, files, system);
+        let share = cpu_target(spec, system);
         let min = spec.get("minReplicas").whole().unwrap_or(1).max(1);
         let max = max.max(min);
         let service = system.service(&name);
@@ -43,7 +36,7 @@ impl Manifests {
                 let least = known
                     .as_ref()
                     .map_or(min, |known| known.value.clamp(min, max));
-                *known = Some(Known::new(least, files.origin(file, scaler)));
+                *known = Some(Known::new(least, scaler.origin()));
             }
         }
         let text = format!(
@@ -61,14 +54,11 @@ pub(super) fn target(scaler: &Node) -> Option<&str> {
 }
 
 /// The target for the CPU, as a share of the request; other targets are only noted.
-fn cpu_target(file: usize, spec: &Node, files: &Files, system: &mut System) -> f64 {
+fn cpu_target(spec: &Node, system: &mut System) -> f64 {
     let mut share = spec.get("targetCPUUtilizationPercentage").number();
     for metric in spec.get("metrics").items() {
         // `ContainerResource` has its resource under another key.
-        let resource = match metric.get("resource") {
-            resource if resource.is_there() => resource,
-            _ => metric.get("containerResource"),
-        };
+        let resource = metric.get("resource").or(metric.get("containerResource"));
         let name = resource.get("name").text();
         let what = name.or(metric.get("type").text()).unwrap_or("?");
         // autoscaling/v2beta1 has the target beside the name.
@@ -76,8 +66,8 @@ fn cpu_target(file: usize, spec: &Node, files: &Files, system: &mut System) -> f
         let utilization = utilization.or(resource.get("targetAverageUtilization").number());
         match (what, utilization) {
             ("cpu", Some(target)) => share = Some(target),
-            _ => system.note(
-                files.place(file, metric),
+            _ => system.note_at(
+                metric,
                 format!("scales by {what}, which a model does not have"),
             ),
         }

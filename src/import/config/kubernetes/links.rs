@@ -2,7 +2,7 @@
 
 use super::super::files::Files;
 use super::super::observers::is_load;
-use super::super::tree::{Node, Value};
+use super::super::tree::Node;
 use super::{Manifests, Workload};
 use crate::system::System;
 
@@ -13,43 +13,34 @@ impl Manifests {
         let pod = super::pod(&workload.node).get("spec");
         for container in pod.get("containers").items() {
             for (key, value, place) in self.variables(container) {
-                let origin = files.origin(workload.file, place);
-                files.link(&name, &key, &value, origin, system);
+                files.link(&name, &key, &value, place, system);
             }
             for argument in arguments(container) {
-                let origin = files.origin(workload.file, argument);
-                files.link(
-                    &name,
-                    "",
-                    argument.text().unwrap_or_default(),
-                    origin,
-                    system,
-                );
+                files.link(&name, "", argument.str(), argument, system);
             }
         }
         for volume in pod.get("volumes").items() {
-            let map = volume.at("configMap.name").text().unwrap_or_default();
+            let map = volume.at("configMap.name").str();
             let source = format!("ConfigMap {map}");
             for (key, value) in self.values("ConfigMap", volume.at("configMap.name")) {
                 if self.apart.has(&(source.clone(), key.to_owned())) {
                     continue;
                 }
-                let origin = files.origin(workload.file, volume);
-                files.link(&name, "", value, origin, system);
+                files.link(&name, "", value, volume, system);
             }
         }
         for container in pod.get("initContainers").items() {
             for argument in arguments(container) {
-                let text = argument.text().unwrap_or_default();
+                let text = argument.str();
                 let apart = |c: char| !c.is_ascii_alphanumeric() && !matches!(c, '-' | '.');
                 for word in text.split(apart) {
                     let to = files.hosts.get(word).filter(|to| **to != name);
-                    let origin = files.origin(workload.file, argument);
+                    let origin = argument.origin();
                     if let Some(to) = to
                         && system.link(&name, to, origin)
                     {
                         let text = "a container waits for this service before the others start: it is treated as a call";
-                        system.note(files.place(workload.file, argument), text);
+                        system.note_at(argument, text);
                     }
                 }
             }
@@ -60,12 +51,8 @@ impl Manifests {
     pub(super) fn add_users(&self, workload: &Workload, files: &Files, system: &mut System) {
         let pod = super::pod(&workload.node).get("spec");
         for container in pod.get("containers").items() {
-            let mut known = Vec::new();
-            for (key, value, place) in self.variables(container) {
-                known.push((key, value, files.origin(workload.file, place)));
-            }
             if is_load(&workload.name) {
-                files.users(&known, system);
+                files.users(&self.variables(container), system);
             }
         }
     }
@@ -92,7 +79,7 @@ impl Manifests {
             }
         }
         for variable in container.get("env").items() {
-            let key = variable.get("name").text().unwrap_or_default();
+            let key = variable.get("name").str();
             let from = variable.get("valueFrom");
             let referred = |kind, reference: &Node| {
                 let mut values = self.values(kind, reference.get("name"));
@@ -104,7 +91,7 @@ impl Manifests {
                 // The pod's own fields are not known here.
                 true => referred("ConfigMap", from.get("configMapKeyRef"))
                     .or_else(|| referred("Secret", from.get("secretKeyRef"))),
-                false => Some(variable.get("value").text().unwrap_or_default()),
+                false => Some(variable.get("value").str()),
             };
             let Some(value) = value else { continue };
             let mut value = value.to_owned();
@@ -130,23 +117,17 @@ fn arguments(container: &Node) -> Vec<&Node> {
 
 /// All backends that an Ingress or a route names, at any depth.
 pub(super) fn backends(node: &Node, found: &mut Vec<String>) {
-    for (key, value) in node.entries() {
-        let name = match &**key {
-            "service" => value.get("name").text(),
-            "serviceName" => value.text(),
-            _ => None,
+    node.walk_entries(&mut |key, value| {
+        let names = match key {
+            "service" => vec![value.get("name")],
+            "serviceName" => vec![value],
+            "backendRefs" => value
+                .items()
+                .iter()
+                .map(|backend| backend.get("name"))
+                .collect(),
+            _ => return,
         };
-        found.extend(name.map(str::to_owned));
-        if key == "backendRefs" {
-            for backend in value.items() {
-                found.extend(backend.get("name").text().map(str::to_owned));
-            }
-        }
-        backends(value, found);
-    }
-    if let Value::List(items) = &node.value {
-        for item in items {
-            backends(item, found);
-        }
-    }
+        found.extend(names.into_iter().filter_map(Node::text).map(str::to_owned));
+    });
 }

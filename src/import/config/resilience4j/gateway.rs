@@ -26,7 +26,7 @@ impl Reader<'_> {
         };
         let timeout = gateway.at("httpclient.response-timeout");
         for route in gateway.get("routes").items() {
-            let uri = route.get("uri").text().unwrap_or_default();
+            let uri = route.get("uri").str();
             let host = uri
                 .split_once("://")
                 .map_or(uri, |(_, rest)| rest)
@@ -40,7 +40,7 @@ impl Reader<'_> {
             if host.is_empty() {
                 continue;
             }
-            system.route(from, &to, self.files.origin(self.file, route));
+            system.route(from, &to, route.origin());
             system.service(from).entry = true;
             let mut settings = Settings {
                 from: Some(from.to_owned()),
@@ -49,7 +49,7 @@ impl Reader<'_> {
             if let Some(span) = timeout.span(MILLIS) {
                 settings.layers.push((
                     Place::Timeout,
-                    self.known(format!("timeout: {span}"), timeout),
+                    Known::new(format!("timeout: {span}"), timeout.origin()),
                 ));
             }
             // Each has its position in its list as its order, and those for all routes come first.
@@ -75,7 +75,7 @@ impl Reader<'_> {
         // `- Retry=3` is short for a name with its first argument.
         let (name, short) = match filter.text() {
             Some(text) => text.split_once('=').unwrap_or((text, "")),
-            None => (filter.get("name").text().unwrap_or_default(), ""),
+            None => (filter.get("name").str(), ""),
         };
         let short = short.split(',').next().unwrap_or_default();
         let arguments = filter.get("args");
@@ -98,11 +98,11 @@ impl Reader<'_> {
                     "limits each user to {most} requests a second by a bucket in Redis: see `rate_limit` with `keys` in \
                      docs/model/policies.md; the number of users is unknown, so it is left out"
                 );
-                system.note(self.files.place(self.file, filter), text);
+                system.note_at(filter, text);
             }
             "LocalResponseCache" => {
                 let text = "caches answers: the hit ratio is unknown, so it is left out";
-                system.note(self.files.place(self.file, filter), text);
+                system.note_at(filter, text);
             }
             _ => {}
         }
@@ -123,7 +123,10 @@ impl Reader<'_> {
         }
         let fallback = arguments.get("fallbackUri");
         if fallback.is_there() {
-            layers.push((Place::Fallback, self.known("fallback: {}".into(), fallback)));
+            layers.push((
+                Place::Fallback,
+                Known::new("fallback: {}".into(), fallback.origin()),
+            ));
         }
         // Of several breakers, that of the route counts, which comes last.
         for (place, layer) in layers {
@@ -163,12 +166,8 @@ impl Reader<'_> {
             text += ", ";
             text += &units::exponential(&first, &factor, span("maxBackoff").as_deref());
         }
-        settings.add(
-            Place::Retry,
-            text + "}",
-            self.files.origin(self.file, filter),
-        );
-        let place = self.files.place(self.file, filter);
+        settings.add(Place::Retry, text + "}", filter.origin());
+        let place = filter.location();
         if arguments.get("method").is_there() {
             let text =
                 "`method` is not an argument of `Retry` (use `methods`): the default, GET, applies";
