@@ -31,11 +31,9 @@ pub(crate) fn complete(system: &mut System) {
         }
     }
     if system.workloads.is_empty() {
-        system.note(
-            "times",
-            "no trace shows how long requests take: each service is assumed to work 10 ms, or less if its CPU limit is \
-             below a core; import traces for measured times",
-        );
+        let text = "no trace shows how long requests take: each service is assumed to work 10 ms, or less if its CPU limit is \
+             below a core; import traces for measured times";
+        system.note("times", text);
     }
     if system.settings.is_empty() {
         let text = "no file configures failure handling: the model has no timeouts or retries";
@@ -262,23 +260,13 @@ fn workloads(system: &mut System) {
     }
     system.workloads = workloads;
     if nothing_calls {
-        system.note(
-            "calls",
-            "no file shows the call graph: import traces to get it. Each service gets its own workload",
-        );
+        let text = "no file shows the call graph: import traces to get it. Each service gets its own workload";
+        system.note("calls", text);
     }
-    if !at_start.is_empty() {
-        system.note(
-            at_start.join(", "),
-            "are called at startup, not per request: the calls are left out. Use `discovery` to model a registry",
-        );
-    }
-    if !idle.is_empty() {
-        system.note(
-            idle.join(", "),
-            "no file shows their callers: import traces to find them",
-        );
-    }
+    let text = "are called at startup, not per request: the calls are left out. Use `discovery` to model a registry";
+    system.note_list(&at_start, text);
+    let text = "no file shows their callers: import traces to find them";
+    system.note_list(&idle, text);
 }
 
 /// Leaves out CPU limits below a core where the times of requests were measured: they contain what the limit cost
@@ -302,21 +290,15 @@ fn limits(system: &mut System) {
             service.cores = None;
         }
     }
-    if !left_out.is_empty() {
-        let text = "their CPU limits are left out: the measured times include throttling. The model underestimates it \
+    let text = "their CPU limits are left out: the measured times include throttling. The model underestimates it \
                     under much higher load";
-        system.note(left_out.join(", "), text);
-    }
-    if !plain.is_empty() {
-        let text = "limits below a core stop work for a part of each period (`quota`). Times that were measured under the \
+    system.note_list(&left_out, text);
+    let text = "limits below a core stop work for a part of each period (`quota`). Times that were measured under the \
                     limit contain this already: remove `cores` and `quota` if you set such times";
-        system.note(plain.join(", "), text);
-    }
-    if !twice.is_empty() {
-        let text = "their CPU limits count twice, as the measured times include throttling, but autoscalers need the \
+    system.note_list(&plain, text);
+    let text = "their CPU limits count twice, as the measured times include throttling, but autoscalers need the \
                     limits. Without autoscaling, remove `cores` and `quota`";
-        system.note(twice.join(", "), text);
-    }
+    system.note_list(&twice, text);
 }
 
 fn is_measured(service: &Service) -> bool {

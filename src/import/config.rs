@@ -15,6 +15,7 @@ mod istio;
 mod kubernetes;
 mod left_out;
 mod nginx;
+mod notation;
 mod observers;
 mod prometheus;
 mod proxies;
@@ -147,8 +148,7 @@ impl Configuration {
             return Some("Compose");
         }
         // Settings of .NET have a name of their own, whatever is in them.
-        let path = &self.files.names[file];
-        let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
+        let name = files::file_name(document.file());
         let is_dotnet = name.starts_with("appsettings") && document.is_there();
         let dotnet = || is_dotnet.then(|| (dotnet::parse(document), &formats::DOTNET));
         let (document, format) = caller.or_else(dotnet)?;
@@ -203,7 +203,7 @@ impl Files {
                 continue;
             }
             let place = caller.document.location();
-            if let Some(profile) = self.inactive_profile(caller.file, &caller.document) {
+            if let Some(profile) = self.inactive_profile(&caller.document) {
                 let text =
                     format!("is for the profile `{profile}`, which is not active: it is left out");
                 system.note(place, text);
@@ -252,12 +252,6 @@ fn is_other(name: &str) -> bool {
     [".conf", ".cfg", ".config", ".properties"]
         .iter()
         .any(|ending| name.ends_with(ending))
-}
-
-/// A balancer that gives each instance its share.
-fn weighted(weights: &[u32]) -> String {
-    let weights: Vec<String> = weights.iter().map(u32::to_string).collect();
-    format!("{{weighted: [{}]}}", weights.join(", "))
 }
 
 /// Nanoseconds of a duration that has a unit.

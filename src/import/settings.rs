@@ -38,12 +38,20 @@ pub(crate) struct Settings {
 }
 
 impl Settings {
+    /// For the calls of any caller.
     pub(crate) fn of(to: &str) -> Self {
         Self {
             from: None,
             to: to.to_owned(),
             endpoint: None,
             layers: Vec::new(),
+        }
+    }
+
+    pub(crate) fn between(from: &str, to: &str) -> Self {
+        Self {
+            from: Some(from.to_owned()),
+            ..Self::of(to)
         }
     }
 
@@ -54,8 +62,22 @@ impl Settings {
     }
 
     /// Adds a layer.
-    pub(crate) fn add(&mut self, place: Place, text: String, origin: Origin) {
-        self.layers.push((place, Known::new(text, origin)));
+    pub(crate) fn add(&mut self, place: Place, text: impl Into<String>, origin: Origin) {
+        self.layers.push((place, Known::new(text.into(), origin)));
+    }
+
+    /// Adds a timeout, if there is one.
+    pub(crate) fn timeout(&mut self, place: Place, time: Option<String>, origin: Origin) {
+        if let Some(time) = time {
+            self.add(place, format!("timeout: {time}"), origin);
+        }
+    }
+
+    /// Adds a tool's default for a layer that the file has not set.
+    pub(crate) fn assume(&mut self, place: Place, text: &str, why: &str) {
+        if self.layer(place).is_none() {
+            self.add(place, text, Origin::assumed(why));
+        }
     }
 
     /// Whether these settings apply to a call, and how specific they are.

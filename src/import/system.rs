@@ -4,6 +4,7 @@
 use crate::distribution::Distribution;
 use crate::settings::Settings;
 use crate::table::Table;
+use std::borrow::Borrow;
 
 /// The origin of a value, which becomes a comment behind it in the model.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -201,9 +202,15 @@ pub(crate) struct Network {
 }
 
 impl Service {
+    /// Sets the number of instances by a proxy's list of servers, unless another file gives it.
+    pub(crate) fn infer_instances(&mut self, servers: usize, origin: Origin) {
+        self.instances
+            .get_or_insert(Known::new(servers as u32, origin));
+    }
+
     /// Sets a key that is copied to the model.
-    pub(crate) fn set(&mut self, key: &'static str, value: String, origin: Origin) {
-        let known = Known::new(value, origin);
+    pub(crate) fn set(&mut self, key: &'static str, value: impl ToString, origin: Origin) {
+        let known = Known::new(value.to_string(), origin);
         match self.keys.iter_mut().find(|(other, _)| *other == key) {
             Some((_, old)) => *old = known,
             None => self.keys.push((key, known)),
@@ -226,6 +233,11 @@ impl System {
             self.services.len() - 1
         });
         &mut self.services[at]
+    }
+
+    pub(crate) fn add_fault(&mut self, fault: Option<String>, origin: Origin) {
+        self.faults
+            .extend(fault.map(|fault| Known::new(fault, origin)));
     }
 
     /// Notes that a service calls another one. Returns `false` if that was known.
@@ -309,6 +321,13 @@ impl System {
             Note { about, text }
         };
         joined.into_iter().map(join).collect()
+    }
+
+    /// Adds one note about all of these names, if there are any.
+    pub(crate) fn note_list(&mut self, names: &[impl Borrow<str>], text: impl Into<String>) {
+        if !names.is_empty() {
+            self.note(names.join(", "), text);
+        }
     }
 
     pub(crate) fn note(&mut self, about: impl Into<String>, text: impl Into<String>) {

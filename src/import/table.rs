@@ -75,6 +75,13 @@ impl<K, V> IntoIterator for Table<K, V> {
 }
 
 impl<K, V> Table<K, V> {
+    pub(crate) fn keys(&self) -> Vec<K>
+    where
+        K: Clone,
+    {
+        self.0.iter().map(|(key, _)| key.clone()).collect()
+    }
+
     /// All values, each with its key.
     pub(crate) fn values_mut(&mut self) -> impl Iterator<Item = (&K, &mut V)> {
         self.0.iter_mut().map(|(key, value)| (&*key, value))

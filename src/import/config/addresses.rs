@@ -63,7 +63,7 @@ impl Files {
                 let taken = match inside {
                     Some(_) => "a service of the cluster",
                     None => {
-                        service.set("external", "true".into(), node.origin());
+                        service.set("external", "true", node.origin());
                         "a third-party service"
                     }
                 };
@@ -83,11 +83,9 @@ impl Files {
                 "a connection pool limits concurrent calls to {to}: {most} from each instance"
             );
             system.note_at(node, note);
-            system.settings.push(Settings {
-                from: Some(from.to_owned()),
-                layers: vec![(Place::Bulkhead, Known::new(text, node.origin()))],
-                ..Settings::of(&to)
-            });
+            let mut settings = Settings::between(from, &to);
+            settings.add(Place::Bulkhead, text, node.origin());
+            system.settings.push(settings);
         }
     }
 

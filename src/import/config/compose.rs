@@ -86,14 +86,10 @@ impl Composed {
                 self.services.push(service);
             }
         }
-        if !names.is_empty() {
-            let text = "is monitoring or a load generator: left out";
-            system.note(names.join(", "), text);
-        }
-        if !once.is_empty() {
-            let text = "runs only at startup: left out";
-            system.note(once.join(", "), text);
-        }
+        let text = "is monitoring or a load generator: left out";
+        system.note_list(&names, text);
+        let text = "runs only at startup: left out";
+        system.note_list(&once, text);
         let mut readers = Vec::new();
         for file in &files.settings {
             let mut services = self.services.iter();

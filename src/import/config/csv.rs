@@ -78,15 +78,20 @@ pub(super) fn parse(text: &str) -> Result<Node, Broken> {
     for (name, series) in series.iter() {
         found.extend(answer(name, series, columns)?);
     }
-    let data = vec![
-        (
-            "resultType".to_owned(),
-            Node::new(1, Value::Text("matrix".into())),
-        ),
-        ("result".to_owned(), Node::new(1, Value::List(found))),
-    ];
-    let data = Node::new(1, Value::Map(data));
-    Ok(Node::new(1, Value::Map(vec![("data".to_owned(), data)])))
+    let kind = Node::new(1, Value::Text("matrix".into()));
+    let data = map(
+        1,
+        [
+            ("resultType", kind),
+            ("result", Node::new(1, Value::List(found))),
+        ],
+    );
+    Ok(map(1, [("data", data)]))
+}
+
+fn map<const N: usize>(line: usize, entries: [(&str, Node); N]) -> Node {
+    let entries = entries.map(|(key, value)| (key.to_owned(), value));
+    Node::new(line, Value::Map(entries.into()))
 }
 
 fn cell(row: &[String], column: usize) -> &str {
@@ -121,14 +126,9 @@ fn answer(
         }
     }
     let line = values[0].line;
-    let entries = vec![
-        (
-            "metric".to_owned(),
-            Node::new(line, Value::Map(labels(name, unit, line))),
-        ),
-        ("values".to_owned(), Node::new(line, Value::List(values))),
-    ];
-    Ok(Some(Node::new(line, Value::Map(entries))))
+    let labels = Node::new(line, Value::Map(labels(name, unit, line)));
+    let values = Node::new(line, Value::List(values));
+    Ok(Some(map(line, [("metric", labels), ("values", values)])))
 }
 
 /// The labels of a series with this name and unit: `{service="web"}`, or a name alone.

@@ -153,21 +153,17 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         }
         let to = client(name);
         let to = files.like(&to).unwrap_or(to);
-        let mut settings = Settings {
-            from: Some(from.clone()),
-            ..Settings::of(&to)
-        };
-        if let (Some((span, node)), false) = (
-            span(section, &["timeout"]),
-            own.is_some_and(|own| std::ptr::eq(own, *section)),
-        ) {
-            settings.add(Place::Timeout, format!("timeout: {span}"), node.origin());
+        let mut settings = Settings::between(&from, &to);
+        if let Some((span, node)) = span(section, &["timeout"])
+            && !own.is_some_and(|own| std::ptr::eq(own, *section))
+        {
+            settings.timeout(Place::Timeout, Some(span), node.origin());
         }
         add_layers(policy, &mut settings, system);
         if files.service(&to).is_none() {
             system
                 .service(&to)
-                .set("external", "true".into(), section.origin());
+                .set("external", "true", section.origin());
         }
         system.link(&from, &to, section.origin());
         system.settings.push(settings);
@@ -269,10 +265,7 @@ fn for_all(policy: &Node, from: &str, system: &mut System) {
         called.push(OTHERS.to_owned());
     }
     for to in called {
-        let mut settings = Settings {
-            from: Some(from.to_owned()),
-            ..Settings::of(&to)
-        };
+        let mut settings = Settings::between(from, &to);
         add_layers(policy, &mut settings, system);
         system.settings.push(settings);
     }

@@ -1,16 +1,18 @@
 //! Envoy's static configuration, APIs v2 and v3 (envoy 1.36): routes, retries, limits, faults.
 
 use super::files::Files;
+use super::notation::{self, FlowMap};
 use super::observers::is_observer;
 use super::proxies::Proxy;
 use super::tree::Node;
 use super::units;
-use crate::distribution::{digits, duration};
+use crate::distribution::duration;
 use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
+use crate::system::System;
 
 /// A limit of at least this value is meant as "no limit".
 const NO_LIMIT: u32 = 1_000_000;
+const UNSET: &str = "not set: Envoy's default";
 
 /// The groups of servers, and the ports on which Envoy listens.
 pub(crate) fn describe(file: usize, document: &Node) -> Proxy {
@@ -104,9 +106,8 @@ impl Reader<'_> {
             system.note_at(cluster, text);
         }
         let service = system.service(&to);
-        if service.instances.is_none() && addresses.len() > 1 {
-            let count = addresses.len() as u32;
-            service.instances = Some(Known::new(count, cluster.origin()));
+        if addresses.len() > 1 {
+            service.infer_instances(addresses.len(), cluster.origin());
         }
         self.cluster_settings(cluster, &to, system);
         Some(to)
@@ -122,7 +123,7 @@ impl Reader<'_> {
             _ => "round_robin",
         };
         let origin = balancer.origin_or("Envoy's default");
-        system.service(to).set("balancer", picks.into(), origin);
+        system.service(to).set("balancer", picks, origin);
         // The first threshold applies to requests of default priority.
         let thresholds = cluster.at("circuit_breakers.thresholds");
         let whole = |key: &str| thresholds.items().first()?.get(key).whole();
@@ -154,18 +155,12 @@ impl Reader<'_> {
                 .set("outlier_ejection", text, detection.origin());
         }
         if let Some(check) = cluster.get("health_checks").items().first() {
-            let span = |key: &str, usual: &str| {
-                let span = check.get(key).positive(1e9);
-                span.unwrap_or_else(|| usual.to_owned())
-            };
-            let count = |key: &str, usual| check.get(key).whole().unwrap_or(usual).max(1);
-            let interval = span("interval", "5s");
-            let timeout = units::probe_timeout(check.get("timeout").positive(1e9), &interval);
-            let text = format!(
-                "{{health_check: {{interval: {interval}, {timeout}unhealthy: {}, healthy: {}}}}}",
-                count("unhealthy_threshold", 3),
-                count("healthy_threshold", 1),
-            );
+            let [interval, timeout] =
+                ["interval", "timeout"].map(|key| check.get(key).positive(1e9));
+            let unhealthy = check.get("unhealthy_threshold").whole().unwrap_or(3);
+            let healthy = check.get("healthy_threshold").whole().unwrap_or(1);
+            let interval = interval.as_deref().unwrap_or("5s");
+            let text = notation::health_check(interval, timeout.as_deref(), unhealthy, healthy);
             system.service(to).set("discovery", text, check.origin());
         }
         let text = "`connect_timeout` is left out: connecting takes no time in a model";
@@ -192,7 +187,7 @@ impl Reader<'_> {
             let Some((_, to)) = services.iter().find(|(known, _)| *known == name) else {
                 continue;
             };
-            let mut settings = self.route_settings(host, action, to);
+            let mut settings = route_settings(host, action, to);
             if *to != self.from {
                 settings.from = Some(self.from.clone());
                 system.weighted_route(&self.from, to, weight, action.origin());
@@ -200,50 +195,6 @@ impl Reader<'_> {
             }
             system.settings.push(settings);
         }
-    }
-
-    fn route_settings(&self, host: &Node, action: &Node, to: &str) -> Settings {
-        let mut settings = Settings::of(to);
-        let timeout = action.get("timeout");
-        match timeout.span(1e9) {
-            Some(span) if span == "0s" => {}
-            Some(span) => {
-                settings.add(Place::Timeout, format!("timeout: {span}"), timeout.origin());
-            }
-            None => {
-                let origin = Origin::assumed("not set: Envoy's default");
-                settings.add(Place::Timeout, "timeout: 15s".into(), origin);
-            }
-        }
-        let retry = action.get("retry_policy").or(host.get("retry_policy"));
-        if !retry.is_there() {
-            return settings;
-        }
-        let attempts = retry.get("num_retries").whole().unwrap_or(1).min(99) + 1;
-        let on = retried_outcomes(retry.get("retry_on").str());
-        let back_off = retry.get("retry_back_off");
-        let nanos = |key: &str| {
-            back_off
-                .get(key)
-                .text()
-                .and_then(|text| units::nanos(text, 1e9))
-        };
-        let mut text = format!("retry: {{preset: envoy, attempts: {attempts}, retry_on: {on}");
-        if let Some(initial) = nanos("base_interval") {
-            let max = nanos("max_interval").unwrap_or(10.0 * initial);
-            text += &format!(
-                ", backoff: {{exponential: {{initial: {}, max: {}}}}}",
-                duration(initial),
-                duration(max.max(initial))
-            );
-        }
-        settings.add(Place::Retry, text + "}", retry.origin());
-        let each = retry.get("per_try_timeout");
-        if let Some(span) = each.positive(1e9) {
-            let text = format!("timeout: {span}");
-            settings.add(Place::AttemptTimeout, text, each.origin());
-        }
-        settings
     }
 
     /// Adds the calls to services that must agree to each request: for rate limits and authorization.
@@ -273,10 +224,7 @@ impl Reader<'_> {
             let Some((_, to)) = found.next() else {
                 continue;
             };
-            let mut settings = Settings {
-                from: Some(self.from.clone()),
-                ..Settings::of(to)
-            };
+            let mut settings = Settings::between(&self.from, to);
             let config = filter.get("typed_config");
             let is_strict = match config.get("failure_mode_deny") {
                 deny if name.ends_with("ratelimit") => deny.is_true(),
@@ -284,19 +232,12 @@ impl Reader<'_> {
             };
             if !is_strict {
                 // If it does not answer, the request continues.
-                settings.add(Place::Fallback, "fallback: {}".into(), filter.origin());
+                settings.add(Place::Fallback, "fallback: {}", filter.origin());
             }
-            let written = timeouts
-                .first()
-                .and_then(|node| Some((node.positive(1e9)?, *node)));
-            let (span, origin) = match written {
-                Some((span, node)) => (span, node.origin()),
-                None => (
-                    (*usual).to_owned(),
-                    Origin::assumed("not set: Envoy's default"),
-                ),
-            };
-            settings.add(Place::Timeout, format!("timeout: {span}"), origin);
+            if let Some(timeout) = timeouts.first() {
+                settings.timeout(Place::Timeout, timeout.positive(1e9), timeout.origin());
+            }
+            settings.assume(Place::Timeout, &format!("timeout: {usual}"), UNSET);
             system.link(&self.from, to, filter.origin());
             system.settings.push(settings);
         }
@@ -308,28 +249,12 @@ impl Reader<'_> {
         system.service(from);
         for abort in resources.find_all("abort") {
             let share = percentage(abort.get("percentage"));
-            if share == 0.0 {
-                continue;
-            }
-            let share = digits(share);
-            let text = format!("{{at: 0s, errors: {{service: {from}, ratio: {share}%}}}}");
-            system.faults.push(Known::new(text, abort.origin()));
+            system.add_fault(notation::error_fault(from, share), abort.origin());
         }
         for delay in resources.find_all("delay") {
             let share = percentage(delay.get("percentage"));
             let add = delay.get("fixed_delay").positive(1e9);
-            let Some(mut add) = add.filter(|_| share > 0.0) else {
-                continue;
-            };
-            if share < 100.0 {
-                let rest = digits(100.0 - share);
-                let share = digits(share);
-                add = format!(
-                    "{{mixture: [{{weight: {share}, value: {add}}}, {{weight: {rest}, value: 0s}}]}}"
-                );
-            }
-            let text = format!("{{at: 0s, latency: {{to: {from}, add: {add}}}}}");
-            system.faults.push(Known::new(text, delay.origin()));
+            system.add_fault(notation::delay_fault(from, add, share), delay.origin());
         }
     }
 
@@ -374,22 +299,50 @@ impl Reader<'_> {
     }
 }
 
-fn ejection(detection: &Node) -> String {
-    let mut keys = Vec::new();
-    let span = |key: &str| detection.get(key).positive(1e9);
-    keys.extend(span("interval").map(|span| format!("interval: {span}")));
-    let (base, longest) = (span("base_ejection_time"), span("max_ejection_time"));
-    let times = units::ejection_times(base.as_deref(), longest.as_deref());
-    keys.extend(Some(times).filter(|times| !times.is_empty()));
-    match detection.get("consecutive_5xx").whole() {
-        Some(0) => keys.push("consecutive: none".into()),
-        Some(count) => keys.push(format!("consecutive: {count}")),
-        None => {}
+fn route_settings(host: &Node, action: &Node, to: &str) -> Settings {
+    let mut settings = Settings::of(to);
+    let timeout = action.get("timeout");
+    // A timeout of 0 turns the default off.
+    if timeout.span(1e9).is_none() {
+        settings.assume(Place::Timeout, "timeout: 15s", UNSET);
     }
-    if let Some(share) = detection.get("max_ejection_percent").percent() {
-        keys.push(format!("max_ejection: {share}%"));
+    settings.timeout(Place::Timeout, timeout.positive(1e9), timeout.origin());
+    let retry = action.get("retry_policy").or(host.get("retry_policy"));
+    if !retry.is_there() {
+        return settings;
     }
-    format!("{{{}}}", keys.join(", "))
+    let nanos = |key: &str| units::nanos(retry.get("retry_back_off").get(key).text()?, 1e9);
+    let backoff = nanos("base_interval").map(|initial| {
+        let max = nanos("max_interval").unwrap_or(10.0 * initial).max(initial);
+        let keys = FlowMap::of("initial", duration(initial)).with("max", duration(max));
+        FlowMap::of("exponential", keys)
+    });
+    let retries = retry.get("num_retries").whole().unwrap_or(1);
+    let keys = FlowMap::of("preset", "envoy")
+        .with("attempts", notation::attempts(retries))
+        .with("retry_on", retried_outcomes(retry.get("retry_on").str()))
+        .with_some("backoff", backoff);
+    settings.add(Place::Retry, format!("retry: {keys}"), retry.origin());
+    let each = retry.get("per_try_timeout");
+    settings.timeout(Place::AttemptTimeout, each.positive(1e9), each.origin());
+    settings
+}
+
+fn ejection(detection: &Node) -> FlowMap {
+    let time = |key: &str| detection.get(key).positive(1e9);
+    let failures = detection.get("consecutive_5xx").whole();
+    let consecutive = failures.map(|count| match count {
+        0 => "none".to_owned(),
+        count => count.to_string(),
+    });
+    FlowMap::default()
+        .with_some("interval", time("interval"))
+        .with_ejection_times(time("base_ejection_time"), time("max_ejection_time"))
+        .with_some("consecutive", consecutive)
+        .with_some(
+            "max_ejection",
+            detection.get("max_ejection_percent").percent(),
+        )
 }
 
 /// The outcomes in a model for the conditions in `x-envoy-retry-on`.
@@ -408,19 +361,11 @@ pub(super) fn retried_outcomes(conditions: &str) -> String {
         ("resource-exhausted", &["rejected"]),
         ("internal", &["error"]),
     ];
-    let mut outcomes: Vec<&str> = Vec::new();
-    for condition in conditions.split(',').map(str::trim) {
-        let meant = MEANT.iter().find(|(known, _)| *known == condition);
-        for outcome in meant.map(|(_, outcomes)| *outcomes).unwrap_or_default() {
-            if !outcomes.contains(outcome) {
-                outcomes.push(outcome);
-            }
-        }
-    }
-    if outcomes.is_empty() {
-        outcomes.push("unavailable");
-    }
-    format!("[{}]", outcomes.join(", "))
+    let conditions = conditions.split(',').map(str::trim);
+    let known =
+        conditions.filter_map(|condition| MEANT.iter().find(|(known, _)| *known == condition));
+    let outcomes = known.flat_map(|(_, outcomes)| outcomes.iter().copied());
+    notation::outcome_list(outcomes).unwrap_or_else(|| "[unavailable]".into())
 }
 
 /// Envoy's limits as a bulkhead. With HTTP/1.1 a request needs its own connection, and others wait for one;

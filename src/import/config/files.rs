@@ -62,6 +62,11 @@ impl Files {
         found.map(|(file, _)| *file).collect()
     }
 
+    pub(super) fn versions_of(&self, service: &str) -> impl Iterator<Item = &Version> {
+        let versions = self.versions.iter();
+        versions.filter(move |version| version.service == service)
+    }
+
     /// Finds the folder in which all files are.
     pub(super) fn find_common_folder(&mut self) {
         let first = self.names.first().map_or("", |name| &**name);
@@ -90,8 +95,7 @@ impl Files {
         }
         // A server of settings has a file for each service.
         let path = &self.names[file];
-        let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
-        let named = name
+        let named = file_name(path)
             .rsplit_once('.')
             .and_then(|(name, _)| self.hosts.get(name));
         if let (Some(service), false) = (named, self.inside.has(&file)) {
@@ -253,4 +257,15 @@ pub(super) fn is_socket(address: &str) -> bool {
     ["/", "unix:", "unix@", "http://unix:"]
         .iter()
         .any(|start| address.starts_with(start))
+}
+
+/// The last part of a path.
+pub(super) fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
+}
+
+/// The host and port of a URL, which may lack its scheme.
+pub(super) fn authority(url: &str) -> &str {
+    let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
+    rest.split('/').next().unwrap_or_default()
 }

@@ -9,62 +9,50 @@ use crate::system::System;
 /// A format of settings of callers or proxies.
 pub(super) struct Format {
     pub(super) name: &'static str,
-    /// Adds the content of a document to the system.
-    pub(super) read: fn(usize, &Node, &Files, &mut System),
-    /// What a proxy's document tells before any service is known.
-    pub(super) proxy: Option<fn(usize, &Node) -> Proxy>,
+    pub(super) read: Read,
+    pub(super) proxy: Option<Describe>,
     /// Whether a document may hold for a profile only.
     pub(super) has_profiles: bool,
 }
 
-static ENVOY: Format = Format {
-    name: "Envoy",
-    read: envoy::add,
-    proxy: Some(envoy::describe),
-    has_profiles: false,
-};
-static HAPROXY: Format = Format {
-    name: "HAProxy",
-    read: haproxy::add,
-    proxy: Some(haproxy::describe),
-    has_profiles: false,
-};
-static NGINX: Format = Format {
-    name: "nginx",
-    read: nginx::add,
-    proxy: Some(nginx::describe),
-    has_profiles: false,
-};
-static GRPC: Format = Format {
-    name: "gRPC's service config",
-    read: grpc::add,
-    proxy: None,
-    has_profiles: false,
-};
-static RESILIENCE4J: Format = Format {
-    name: "Resilience4j",
-    read: resilience4j::add,
-    proxy: None,
-    has_profiles: true,
-};
-static SPRING: Format = Format {
-    name: "Spring",
-    read: resilience4j::add,
-    proxy: None,
-    has_profiles: true,
-};
-pub(super) static PROMETHEUS: Format = Format {
-    name: "Prometheus",
-    read: prometheus::add,
-    proxy: None,
-    has_profiles: false,
-};
-pub(super) static DOTNET: Format = Format {
-    name: ".NET",
-    read: dotnet::add,
-    proxy: None,
-    has_profiles: false,
-};
+/// Adds the content of a document to the system.
+type Read = fn(usize, &Node, &Files, &mut System);
+/// What a proxy's document tells before any service is known.
+type Describe = fn(usize, &Node) -> Proxy;
+
+impl Format {
+    const fn caller(name: &'static str, read: Read) -> Self {
+        Self {
+            name,
+            read,
+            proxy: None,
+            has_profiles: false,
+        }
+    }
+
+    const fn proxy(name: &'static str, read: Read, describe: Describe) -> Self {
+        Self {
+            proxy: Some(describe),
+            ..Self::caller(name, read)
+        }
+    }
+
+    const fn spring(name: &'static str) -> Self {
+        Self {
+            has_profiles: true,
+            ..Self::caller(name, resilience4j::add)
+        }
+    }
+}
+
+static ENVOY: Format = Format::proxy("Envoy", envoy::add, envoy::describe);
+static HAPROXY: Format = Format::proxy("HAProxy", haproxy::add, haproxy::describe);
+static NGINX: Format = Format::proxy("nginx", nginx::add, nginx::describe);
+static GRPC: Format = Format::caller("gRPC's service config", grpc::add);
+static RESILIENCE4J: Format = Format::spring("Resilience4j");
+static SPRING: Format = Format::spring("Spring");
+pub(super) static PROMETHEUS: Format = Format::caller("Prometheus", prometheus::add);
+pub(super) static DOTNET: Format = Format::caller(".NET", dotnet::add);
 
 /// The content of a text that is neither YAML nor JSON, if its format is known.
 pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {

@@ -1,10 +1,10 @@
 //! gRPC's service config (grpc-proto `service_config.proto`): timeouts, retries and hedges by method.
 
 use super::files::Files;
+use super::notation::{self, FlowMap};
 use super::tree::Node;
-use super::units;
 use crate::settings::{Place, Settings};
-use crate::system::{Known, System};
+use crate::system::System;
 
 /// gRPC treats more attempts as five.
 const MOST_ATTEMPTS: u32 = 5;
@@ -16,26 +16,22 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         let tokens = tokens.clamp(1.0, 1000.0);
         let ratio = throttling.get("tokenRatio").number().unwrap_or(0.1);
         let ratio = ratio.clamp(0.001, 1000.0);
-        format!(", budget: {{grpc: {{max_tokens: {tokens}, token_ratio: {ratio}}}}}")
+        format!("{{grpc: {{max_tokens: {tokens}, token_ratio: {ratio}}}}}")
     });
     let balancer = balancer(document);
     let origin = document
         .get("loadBalancingConfig")
         .origin_or("gRPC's default");
     let place = document.get("methodConfig").location();
-    system.note(
-        &place,
-        "`timeout` applies to a call with all its attempts. Of the status codes, UNAVAILABLE is `unavailable`, \
-         DEADLINE_EXCEEDED `timeout`, RESOURCE_EXHAUSTED `rejected`, ABORTED `conflict`, and the others `error`",
-    );
+    let text = "`timeout` applies to a call with all its attempts. Of the status codes, UNAVAILABLE is `unavailable`, \
+         DEADLINE_EXCEEDED `timeout`, RESOURCE_EXHAUSTED `rejected`, ABORTED `conflict`, and the others `error`";
+    system.note(&place, text);
     if files.hosts.is_empty() {
-        system.note(
-            &place,
-            "the file names no callers: each method gets its own workload",
-        );
+        let text = "the file names no callers: each method gets its own workload";
+        system.note(&place, text);
     }
     for methods in document.get("methodConfig").items() {
-        let layers = layers(methods, budget.as_deref());
+        let settings = method_settings(methods, budget.as_deref());
         for name in methods.get("name").items() {
             let full = name.get("service").str();
             let method = name.get("method").text();
@@ -56,22 +52,18 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             };
             if let Some(method) = &method {
                 system.endpoint(&to, method);
-            }
-            if let Some(method) = method
-                .as_ref()
-                .filter(|method| method.starts_with("Streaming"))
-            {
-                let text =
-                    "looks like a stream by its name: its calls last as long as the stream is open";
-                system.note(format!("{to}.{method}"), text);
+                if method.starts_with("Streaming") {
+                    let text = "looks like a stream by its name: its calls last as long as the stream is open";
+                    system.note(format!("{to}.{method}"), text);
+                }
             }
             let service = system.service(&to);
             service.entry = true;
-            service.set("balancer", balancer.into(), origin.clone());
+            service.set("balancer", balancer, origin.clone());
             system.settings.push(Settings {
                 endpoint: method,
-                layers: layers.clone(),
-                ..Settings::of(&to)
+                to,
+                ..settings.clone()
             });
         }
         let hedge = methods.get("hedgingPolicy");
@@ -108,72 +100,50 @@ fn balancer(document: &Node) -> &'static str {
     "pick_first"
 }
 
-fn layers(methods: &Node, budget: Option<&str>) -> Vec<(Place, Known<String>)> {
-    let mut layers = Vec::new();
-    let mut layer =
-        |place, text: String, node: &Node| layers.push((place, Known::new(text, node.origin())));
-    let span = |node: &Node| node.span(1e9);
+/// The settings of a group of methods, without their service.
+fn method_settings(methods: &Node, budget: Option<&str>) -> Settings {
+    let mut settings = Settings::of("");
     let timeout = methods.get("timeout");
-    if let Some(span) = span(timeout) {
-        layer(Place::Timeout, format!("timeout: {span}"), timeout);
-    }
-    let budget = budget.unwrap_or(", budget: none");
+    settings.timeout(Place::Timeout, timeout.span(1e9), timeout.origin());
+    let budget = budget.unwrap_or("none");
+    let delay = |node: &Node| node.span(1e9).unwrap_or_else(|| "0s".into());
+    let keys = |policy: &Node| {
+        let attempts = policy.get("maxAttempts").whole().unwrap_or(MOST_ATTEMPTS);
+        FlowMap::of("preset", "grpc").with("attempts", attempts.min(MOST_ATTEMPTS))
+    };
     let retry = methods.get("retryPolicy");
     if retry.is_there() {
-        let attempts = retry
-            .get("maxAttempts")
-            .whole()
-            .unwrap_or(MOST_ATTEMPTS)
-            .min(MOST_ATTEMPTS);
-        let initial = span(retry.get("initialBackoff")).unwrap_or_else(|| "0s".into());
-        let factor = retry
-            .get("backoffMultiplier")
-            .number()
-            .unwrap_or(1.0)
-            .max(1.0);
-        let max = span(retry.get("maxBackoff"));
-        let factor = format!(", factor: {factor}");
-        let backoff = units::exponential(&initial, &factor, max.as_deref());
-        let text = format!(
-            "retry: {{preset: grpc, attempts: {attempts}, {backoff}, retry_on: {}{budget}}}",
-            match outcomes(retry.get("retryableStatusCodes")) {
-                none if none == "[]" => "[unavailable]".to_owned(),
-                on => on,
-            },
-        );
-        layer(Place::Retry, text, retry);
+        let initial = delay(retry.get("initialBackoff"));
+        let factor = retry.get("backoffMultiplier").number().unwrap_or(1.0);
+        let max = retry.get("maxBackoff").span(1e9);
+        let backoff = notation::exponential(&initial, Some(factor.max(1.0)), max.as_deref());
+        let on = outcomes(retry.get("retryableStatusCodes"));
+        let keys = keys(retry)
+            .with("backoff", backoff)
+            .with("retry_on", on.as_deref().unwrap_or("[unavailable]"))
+            .with("budget", budget);
+        settings.add(Place::Retry, format!("retry: {keys}"), retry.origin());
     }
     let hedge = methods.get("hedgingPolicy");
     if hedge.is_there() {
-        let attempts = hedge
-            .get("maxAttempts")
-            .whole()
-            .unwrap_or(MOST_ATTEMPTS)
-            .min(MOST_ATTEMPTS);
-        let delay = span(hedge.get("hedgingDelay")).unwrap_or_else(|| "0s".into());
         let on = outcomes(hedge.get("nonFatalStatusCodes"));
-        let text = format!(
-            "hedge: {{preset: grpc, attempts: {attempts}, delay: {delay}, hedge_on: {on}{budget}}}"
-        );
-        layer(Place::Retry, text, hedge);
+        let keys = keys(hedge)
+            .with("delay", delay(hedge.get("hedgingDelay")))
+            .with("hedge_on", on.as_deref().unwrap_or("[]"))
+            .with("budget", budget);
+        settings.add(Place::Retry, format!("hedge: {keys}"), hedge.origin());
     }
-    layers
+    settings
 }
 
 /// The outcomes in a model for status codes, by name or number.
-fn outcomes(codes: &Node) -> String {
-    let mut outcomes: Vec<&str> = Vec::new();
-    for code in codes.texts() {
-        let outcome = match code.to_ascii_uppercase().as_str() {
-            "UNAVAILABLE" | "14" | "CANCELLED" | "1" => "unavailable",
-            "DEADLINE_EXCEEDED" | "4" => "timeout",
-            "RESOURCE_EXHAUSTED" | "8" => "rejected",
-            "ABORTED" | "10" => "conflict",
-            _ => "error",
-        };
-        if !outcomes.contains(&outcome) {
-            outcomes.push(outcome);
-        }
-    }
-    format!("[{}]", outcomes.join(", "))
+fn outcomes(codes: &Node) -> Option<String> {
+    let outcome = |code: &str| match code.to_ascii_uppercase().as_str() {
+        "UNAVAILABLE" | "14" | "CANCELLED" | "1" => "unavailable",
+        "DEADLINE_EXCEEDED" | "4" => "timeout",
+        "RESOURCE_EXHAUSTED" | "8" => "rejected",
+        "ABORTED" | "10" => "conflict",
+        _ => "error",
+    };
+    notation::outcome_list(codes.texts().map(outcome))
 }

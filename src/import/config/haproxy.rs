@@ -2,11 +2,12 @@
 
 use super::files::{Files, is_socket};
 use super::left_out::note_unread_directives;
+use super::notation::{self, FlowMap, weighted};
 use super::proxies::Proxy;
 use super::tree::{Node, Value};
-use super::{units, weighted};
+use super::units;
 use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
+use crate::system::{Origin, System};
 
 /// Numbers without a unit are milliseconds.
 const MILLIS: f64 = 1e6;
@@ -173,9 +174,7 @@ impl<'a> Backend<'a> {
             system.note_at(first, text);
         }
         let service = system.service(&to);
-        if service.instances.is_none() {
-            service.instances = Some(Known::new(count, first.origin()));
-        }
+        service.infer_instances(count as usize, first.origin());
         // The options of a server, or those of all servers.
         let usual = self
             .after("default-server")
@@ -187,14 +186,11 @@ impl<'a> Backend<'a> {
             .collect();
         if options.contains(&"check") {
             let interval = option(&options, "inter").and_then(|text| units::positive(text, MILLIS));
-            let interval = interval.unwrap_or_else(|| "2s".into());
+            let interval = interval.as_deref().unwrap_or("2s");
             let timeout = self.timeout("check").map(|(span, _)| span);
-            let timeout = units::probe_timeout(timeout, &interval);
-            let text = format!(
-                "{{health_check: {{interval: {interval}, {timeout}unhealthy: {}, healthy: {}}}}}",
-                whole(&options, "fall").unwrap_or(3).max(1),
-                whole(&options, "rise").unwrap_or(2).max(1),
-            );
+            let fall = whole(&options, "fall").unwrap_or(3);
+            let rise = whole(&options, "rise").unwrap_or(2);
+            let text = notation::health_check(interval, timeout.as_deref(), fall, rise);
             service.set("discovery", text, first.origin());
         }
         let (picks, node) = self.balancer(&weights);
@@ -235,10 +231,7 @@ impl<'a> Backend<'a> {
         options: &[&str],
         system: &mut System,
     ) -> Settings {
-        let mut settings = Settings {
-            from: Some(from.to_owned()),
-            ..Settings::of(to)
-        };
+        let mut settings = Settings::between(from, to);
         if let Some((span, node)) = self.timeout("server") {
             settings.add(Place::Timeout, format!("timeout: {span}"), node.origin());
             let text =
@@ -253,7 +246,7 @@ impl<'a> Backend<'a> {
             && retries > 0
         {
             let on = outcomes(on.unwrap_or("conn-failure"));
-            let attempts = retries.min(99) + 1;
+            let attempts = notation::attempts(retries);
             let text = format!("retry: {{attempts: {attempts}, retry_on: {on}}}");
             let assumed = Origin::assumed("HAProxy's default");
             settings.add(Place::Retry, text, node.map_or(assumed, Node::origin));
@@ -264,11 +257,11 @@ impl<'a> Backend<'a> {
         }
         if let Some(most) = whole(options, "maxconn").filter(|most| *most > 0) {
             let wait = self.timeout("queue").or_else(|| self.timeout("connect"));
-            let wait = wait.map_or(String::new(), |(span, _)| format!(", max_wait: {span}"));
-            let text = format!(
-                "bulkhead: {{max_concurrent: {most}, queue: 10000{wait}, scope: instance}}"
-            );
-            settings.add(Place::Bulkhead, text, first.origin());
+            let keys = FlowMap::of("max_concurrent", most)
+                .with("queue", 10_000)
+                .with_some("max_wait", wait.map(|(span, _)| span))
+                .with("scope", "instance");
+            settings.add(Place::Bulkhead, format!("bulkhead: {keys}"), first.origin());
         }
         for name in ["client", "http-keep-alive", "http-request", "connect"] {
             if let Some((_, node)) = self.timeout(name) {
@@ -291,21 +284,15 @@ fn option<'t>(words: &[&'t str], name: &str) -> Option<&'t str> {
 
 /// The outcomes for the conditions in `retry-on`: by default only failed connections.
 fn outcomes(conditions: &str) -> String {
-    let mut outcomes = Vec::new();
-    for condition in conditions.split_whitespace() {
-        let meant: &[&str] = match condition {
-            "none" => &[],
+    let outcomes = conditions
+        .split_whitespace()
+        .flat_map(|condition| match condition {
+            "none" => &[][..],
             "response-timeout" | "504" | "408" => &["timeout"],
             "500" | "502" | "junk-response" => &["error"],
             "503" | "429" => &["rejected", "unavailable"],
             "all-retryable-errors" => &["unavailable", "timeout", "error", "rejected"],
             _ => &["unavailable"],
-        };
-        for outcome in meant {
-            if !outcomes.contains(outcome) {
-                outcomes.push(*outcome);
-            }
-        }
-    }
-    format!("[{}]", outcomes.join(", "))
+        });
+    notation::outcome_list(outcomes.copied()).unwrap_or_else(|| "[]".into())
 }

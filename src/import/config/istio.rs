@@ -5,10 +5,10 @@ mod destination;
 use super::envoy::retried_outcomes;
 use super::files::Files;
 use super::left_out::note_unread;
+use super::notation::{self, FlowMap};
 use super::tree::Node;
-use crate::distribution::digits;
 use crate::settings::{Place, Settings};
-use crate::system::{Known, System};
+use crate::system::System;
 use destination::Destinations;
 
 /// Rules, kept until all services are known.
@@ -57,7 +57,7 @@ impl Rules {
                 let name = crate::names::service(host);
                 if entry.at("spec.location").text() != Some("MESH_INTERNAL") && !host.is_empty() {
                     let origin = entry.origin();
-                    system.service(&name).set("external", "true".into(), origin);
+                    system.service(&name).set("external", "true", origin);
                     files.hosts.insert(host.to_owned(), name);
                 }
             }
@@ -114,10 +114,8 @@ fn virtual_service(rule: &Node, destinations: &Destinations, files: &Files, syst
         };
         let place = route.location();
         if all {
-            system.note(
-                place,
-                "this route is unreachable: an earlier one matches all requests",
-            );
+            let text = "this route is unreachable: an earlier one matches all requests";
+            system.note(place, text);
             continue;
         }
         let conditions = conditions(route);
@@ -191,35 +189,30 @@ fn conditions(route: &Node) -> Vec<&str> {
 
 fn route_settings(route: &Node, to: &str, destinations: &Destinations) -> Settings {
     let mut settings = Settings::of(to);
-    let span = |node: &Node| node.positive(1e9);
+
     let timeout = route.get("timeout");
-    if let Some(span) = span(timeout) {
-        settings.add(Place::Timeout, format!("timeout: {span}"), timeout.origin());
-    }
+    settings.timeout(Place::Timeout, timeout.positive(1e9), timeout.origin());
     let retries = route.get("retries");
-    let mut text = "retry: {preset: istio".to_owned();
-    let attempts = retries.get("attempts").whole();
-    if let Some(more) = attempts {
-        text += &format!(", attempts: {}", (more + 1).min(100));
-    }
-    if let Some(on) = retries.get("retryOn").text() {
-        text += &format!(", retry_on: {}", retried_outcomes(on));
-    }
-    if let Some(most) = destinations.most_retries(to) {
-        text += &format!(", budget: {{envoy: {{share: 0%, min_concurrency: {most}}}}}");
-    }
-    if attempts != Some(0) {
-        let node = if retries.is_there() { retries } else { route };
-        settings.add(Place::Retry, text + "}", node.origin());
-    }
-    let each = retries.get("perTryTimeout");
-    if let Some(span) = span(each) {
+    let count = retries.get("attempts").whole();
+    let budget = destinations
+        .most_retries(to)
+        .map(|most| format!("{{envoy: {{share: 0%, min_concurrency: {most}}}}}"));
+    let keys = FlowMap::of("preset", "istio")
+        .with_some("attempts", count.map(notation::attempts))
+        .with_some(
+            "retry_on",
+            retries.get("retryOn").text().map(retried_outcomes),
+        )
+        .with_some("budget", budget);
+    if count != Some(0) {
         settings.add(
-            Place::AttemptTimeout,
-            format!("timeout: {span}"),
-            each.origin(),
+            Place::Retry,
+            format!("retry: {keys}"),
+            retries.or(route).origin(),
         );
     }
+    let each = retries.get("perTryTimeout");
+    settings.timeout(Place::AttemptTimeout, each.positive(1e9), each.origin());
     settings
 }
 
@@ -229,31 +222,14 @@ fn faults(fault: &Node, to: &str, system: &mut System) {
         share.or(node.get("percent").number()).unwrap_or(100.0)
     };
     let delay = fault.get("delay");
-    if let Some(span) = delay.get("fixedDelay").positive(1e9) {
-        let share = share(delay);
-        let add = match share >= 100.0 {
-            true => span,
-            false => format!(
-                "{{mixture: [{{weight: {}, value: {span}}}, {{weight: {}, value: 0s}}]}}",
-                digits(share),
-                digits(100.0 - share)
-            ),
-        };
-        if share > 0.0 {
-            let text = format!("{{at: 0s, latency: {{to: {to}, add: {add}}}}}");
-            system.faults.push(Known::new(text, delay.origin()));
-        }
+    if let Some(time) = delay.get("fixedDelay").positive(1e9) {
+        let text = notation::delay_fault(to, Some(time), share(delay));
+        system.add_fault(text, delay.origin());
     }
     let abort = fault.get("abort");
     if abort.is_there() && share(abort) > 0.0 {
-        let text = format!(
-            "{{at: 0s, errors: {{service: {to}, ratio: {}%}}}}",
-            digits(share(abort).min(100.0))
-        );
-        system.faults.push(Known::new(text, abort.origin()));
-        system.note_at(
-            abort,
-            format!("Istio fails these requests at the caller; in the model, {to} does"),
-        );
+        system.add_fault(notation::error_fault(to, share(abort)), abort.origin());
+        let text = format!("Istio fails these requests at the caller; in the model, {to} does");
+        system.note_at(abort, text);
     }
 }

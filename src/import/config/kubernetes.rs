@@ -142,17 +142,15 @@ impl Manifests {
                 self.workloads.push(workload);
             }
         }
-        if !names.is_empty() {
-            let text = "is monitoring or a load generator: left out";
-            system.note(names.join(", "), text);
-        }
+        let text = "is monitoring or a load generator: left out";
+        system.note_list(&names, text);
         for object in &self.external {
             let name = object.at("metadata.name").str();
             let service = crate::names::service(name);
             files.hosts.insert(name.to_owned(), service.clone());
             system
                 .service(&service)
-                .set("external", "true".into(), object.origin());
+                .set("external", "true", object.origin());
         }
         for workload in &self.workloads {
             let (service, names) = self.service_of(workload);
@@ -228,24 +226,18 @@ impl Manifests {
             };
             kinds.push(format!("{count} {kind}"));
         }
-        if !empty.is_empty() {
-            system.note(empty.join(", "), "do not affect the model");
-        }
-        if !unread.is_empty() {
-            let text = "are of unsupported kinds, and are left out";
-            system.note(unread.join(", "), text);
-        }
+        let text = "do not affect the model";
+        system.note_list(&empty, text);
+        let text = "are of unsupported kinds, and are left out";
+        system.note_list(&unread, text);
         let mut left_out: Table<&str, ()> = Table::default();
         for workload in &self.workloads {
             for setting in without_counterpart(workload) {
                 left_out.entry(setting);
             }
         }
-        if !left_out.is_empty() {
-            let settings: Vec<&str> = left_out.iter().map(|(setting, ())| *setting).collect();
-            let text = "of pods have no counterpart in the model, and are left out";
-            system.note(settings.join(", "), text);
-        }
+        let text = "of pods have no counterpart in the model, and are left out";
+        system.note_list(&left_out.keys(), text);
         for scaler in &self.autoscalers {
             note_unread(scaler, system);
         }
@@ -271,19 +263,13 @@ impl Manifests {
                 uncounted.push(&*workload.name);
             }
         }
-        if !unlimited.is_empty() {
-            let text = "no CPU limit is set: in the model, only `workers` bounds their work";
-            system.note(unlimited.join(", "), text);
-        }
-        if !uncounted.is_empty() {
-            let text =
-                "`replicas` is not set: the model uses one instance, or the autoscaler's minimum";
-            system.note(uncounted.join(", "), text);
-        }
-        if !unprobed.is_empty() {
-            let text = "no readiness probe is set: they get requests as soon as they run";
-            system.note(unprobed.join(", "), text);
-        }
+        let text = "no CPU limit is set: in the model, only `workers` bounds their work";
+        system.note_list(&unlimited, text);
+        let text =
+            "`replicas` is not set: the model uses one instance, or the autoscaler's minimum";
+        system.note_list(&uncounted, text);
+        let text = "no readiness probe is set: they get requests as soon as they run";
+        system.note_list(&unprobed, text);
     }
 
     /// Records the other names of a workload.
@@ -295,10 +281,8 @@ impl Manifests {
                 others.push(name);
             }
         }
-        if !others.is_empty() {
-            let text = format!("the same service: it is called {service} here");
-            system.note(others.join(", "), text);
-        }
+        let text = format!("the same service: it is called {service} here");
+        system.note_list(&others, text);
     }
 
     /// The name of a workload in the model, and the host names by which others reach it. Several versions

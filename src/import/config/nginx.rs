@@ -1,13 +1,14 @@
 //! nginx's configuration (1.29, open source): upstreams, their servers, and the requests that are passed to
 //! them.
 
-use super::files::Files;
+use super::files::{Files, authority};
 use super::left_out::note_unread_directives;
+use super::notation::{self, FlowMap, weighted};
 use super::proxies::Proxy;
 use super::tree::{Node, Value};
-use super::{units, weighted};
+use super::units;
 use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
+use crate::system::{Origin, System};
 
 pub(super) fn begins_block(line: &str) -> bool {
     let block = line.strip_suffix('{').map(str::trim_end);
@@ -53,13 +54,8 @@ fn list(line: usize) -> Node {
 }
 
 fn push(open: &mut [(String, Node)], node: Node) {
-    if let Some((
-        _,
-        Node {
-            value: Value::List(items),
-            ..
-        },
-    )) = open.last_mut()
+    if let Some((_, block)) = open.last_mut()
+        && let Value::List(items) = &mut block.value
     {
         items.push(node);
     }
@@ -196,10 +192,8 @@ impl Reader<'_> {
         let addresses: Vec<&str> = servers.iter().map(|(server, _)| address(server)).collect();
         let to = self.files.of_servers(&addresses, name);
         let service = system.service(&to);
-        if service.instances.is_none()
-            && let Some((_, first)) = servers.first()
-        {
-            service.instances = Some(Known::new(servers.len() as u32, first.origin()));
+        if let Some((_, first)) = servers.first() {
+            service.infer_instances(servers.len(), first.origin());
         }
         let whole = |server: &str, key: &str| option(server, key)?.parse::<u32>().ok();
         let mut weights = Vec::new();
@@ -229,18 +223,14 @@ impl Reader<'_> {
             let span = span.unwrap_or_else(|| "10s".into());
             // A server that failed is left out for no time, or never.
             if fails > 0 && span != "0s" {
-                let text = format!(
-                    "{{preset: nginx, consecutive: {fails}, {}}}",
-                    units::ejection_times(Some(&span), None)
-                );
-                service.set("outlier_ejection", text, node.origin());
+                let keys = FlowMap::of("preset", "nginx").with("consecutive", fails);
+                let keys = keys.with_ejection_times(Some(span), None);
+                service.set("outlier_ejection", keys, node.origin());
             }
             if let Some(most) = whole(server, "max_conns").filter(|most| *most > 0) {
                 let text = format!("bulkhead: {{max_concurrent: {most}, scope: instance}}");
                 let mut settings = Settings::of(&to);
-                settings
-                    .layers
-                    .push((Place::Bulkhead, Known::new(text, node.origin())));
+                settings.add(Place::Bulkhead, text, node.origin());
                 system.settings.push(settings);
             }
         }
@@ -269,11 +259,8 @@ impl Reader<'_> {
             self.pass(passed, &directives, from, upstreams, system);
         }
         for limit in ["limit_req ", "limit_conn "] {
-            for node in block
-                .items()
-                .iter()
-                .filter(|node| node.text().is_some_and(|text| text.starts_with(limit)))
-            {
+            let directives = block.items().iter();
+            for node in directives.filter(|node| node.str().starts_with(limit)) {
                 let text = format!(
                     "`{}` applies per client address: see `rate_limit` with `keys` in docs/model.md; it is left out",
                     limit.trim()
@@ -309,12 +296,7 @@ impl Reader<'_> {
             address.replace(&format!("${}", variable.unwrap_or_default()), value)
         });
         let address = replaced.as_deref().unwrap_or(address);
-        let host = address
-            .split_once("://")
-            .map_or(address, |(_, rest)| rest)
-            .split('/')
-            .next()
-            .unwrap_or_default();
+        let host = authority(address);
         let upstream = upstreams.iter().find(|(name, _, _)| name == host);
         let to = upstream
             .map(|(_, service, _)| service.clone())
@@ -323,67 +305,43 @@ impl Reader<'_> {
         let to =
             to.unwrap_or_else(|| crate::names::service(host.split(':').next().unwrap_or(host)));
         let servers = upstream.map_or(1, |(_, _, servers)| *servers);
-        if !host.is_empty() && !host.contains('$') {
-            system.route(from, &to, node.origin());
-            let mut settings = Settings {
-                from: Some(from.to_owned()),
-                ..Settings::of(&to)
-            };
-            let read = of_kind("read_timeout");
-            let span = read.and_then(|(text, _)| units::positive(text, 1e9));
-            settings.layers.push((
-                Place::AttemptTimeout,
-                match (span, read) {
-                    (Some(span), Some((_, node))) => {
-                        Known::new(format!("timeout: {span}"), node.origin())
-                    }
-                    _ => Known::new("timeout: 60s".into(), Origin::assumed("nginx's default")),
-                },
-            ));
-            let conditions = of_kind("next_upstream").map_or("error timeout", |(text, _)| text);
-            let tries = of_kind("next_upstream_tries")
-                .and_then(|(text, _)| text.parse().ok())
-                .filter(|tries| *tries > 0);
-            let attempts = tries.unwrap_or(servers).min(servers);
-            let outcomes = outcomes(conditions);
-            let all = of_kind("next_upstream_timeout");
-            let all = all.and_then(|(text, node)| Some((units::positive(text, 1e9)?, node)));
-            if let Some((span, node)) = all {
-                let text = format!("timeout: {span}");
-                settings
-                    .layers
-                    .push((Place::Timeout, Known::new(text, node.origin())));
-            }
-            if attempts > 1 && !outcomes.is_empty() {
-                let text = format!(
-                    "retry: {{attempts: {attempts}, retry_on: [{}], another: true}}",
-                    outcomes.join(", ")
-                );
-                settings
-                    .layers
-                    .push((Place::Retry, Known::new(text, node.origin())));
-            }
-            system.settings.push(settings);
+        if host.is_empty() || host.contains('$') {
+            return;
         }
+        system.route(from, &to, node.origin());
+        let mut settings = Settings::between(from, &to);
+        for (name, place) in [
+            ("read_timeout", Place::AttemptTimeout),
+            ("next_upstream_timeout", Place::Timeout),
+        ] {
+            if let Some((text, node)) = of_kind(name) {
+                settings.timeout(place, units::positive(text, 1e9), node.origin());
+            }
+        }
+        settings.assume(Place::AttemptTimeout, "timeout: 60s", "nginx's default");
+        let conditions = of_kind("next_upstream").map_or("error timeout", |(text, _)| text);
+        let tries = of_kind("next_upstream_tries")
+            .and_then(|(text, _)| text.parse().ok())
+            .filter(|tries| *tries > 0);
+        let attempts = tries.unwrap_or(servers).min(servers);
+        if let Some(on) = outcomes(conditions).filter(|_| attempts > 1) {
+            let text = format!("retry: {{attempts: {attempts}, retry_on: {on}, another: true}}");
+            settings.add(Place::Retry, text, node.origin());
+        }
+        system.settings.push(settings);
     }
 }
 
 /// The outcomes for the conditions in `proxy_next_upstream`; none for `off`, or for answers that are no failures.
-fn outcomes(conditions: &str) -> Vec<&'static str> {
-    let mut outcomes = Vec::new();
-    for condition in conditions.split_whitespace() {
-        let outcome = match condition {
-            "error" | "http_502" | "invalid_header" => "unavailable",
-            "timeout" | "http_504" => "timeout",
-            "http_503" | "http_429" => "rejected",
-            "http_500" => "error",
-            _ => continue,
-        };
-        if !outcomes.contains(&outcome) {
-            outcomes.push(outcome);
-        }
-    }
-    outcomes
+fn outcomes(conditions: &str) -> Option<String> {
+    let outcome = |condition| match condition {
+        "error" | "http_502" | "invalid_header" => Some("unavailable"),
+        "timeout" | "http_504" => Some("timeout"),
+        "http_503" | "http_429" => Some("rejected"),
+        "http_500" => Some("error"),
+        _ => None,
+    };
+    notation::outcome_list(conditions.split_whitespace().filter_map(outcome))
 }
 
 /// The value of the innermost setting of this name.

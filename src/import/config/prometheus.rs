@@ -204,10 +204,9 @@ pub(crate) fn apply(system: &mut System) {
             .sum();
         if all == 0.0 {
             let about = service.unwrap_or_else(|| "rates".into());
-            system.note(
-                about,
-                "has a recorded rate, and no workload: its callers decide how often it is called",
-            );
+            let text =
+                "has a recorded rate, and no workload: its callers decide how often it is called";
+            system.note(about, text);
             continue;
         }
         for workload in &mut system.workloads {

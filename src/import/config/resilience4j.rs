@@ -8,9 +8,8 @@ pub(crate) use properties::{nested, properties};
 
 use super::addresses::names_address;
 use super::files::Files;
+use super::notation::{self, FlowMap};
 use super::tree::Node;
-use super::units;
-use crate::distribution::digits;
 use crate::settings::{Place, Settings};
 use crate::system::{Known, System};
 use crate::table::Table;
@@ -187,70 +186,51 @@ impl Reader<'_> {
 
     fn bulkhead(&self, name: &str) -> String {
         let most = self.setting("bulkhead", name, "maxConcurrentCalls").count();
-        let wait = self
-            .setting("bulkhead", name, "maxWaitDuration")
-            .positive(MILLIS);
-        let wait = wait.map_or(String::new(), |wait| {
-            format!(", queue: 10000, max_wait: {wait}")
-        });
-        format!("bulkhead: {{max_concurrent: {}{wait}}}", most.unwrap_or(25))
+        let wait = self.setting("bulkhead", name, "maxWaitDuration");
+        let wait = wait.positive(MILLIS);
+        let keys = FlowMap::of("max_concurrent", most.unwrap_or(25))
+            .with_some("queue", wait.as_ref().map(|_| 10_000))
+            .with_some("max_wait", wait);
+        format!("bulkhead: {keys}")
     }
 
     fn retry(&self, name: &str) -> String {
         let get = |key: &str| self.setting("retry", name, key);
-        let mut text = "retry: {preset: resilience4j".to_owned();
-        if let Some(attempts) = get("maxAttempts").count() {
-            text += &format!(", attempts: {}", attempts.min(100));
-        }
-        let wait = get("waitDuration").span(MILLIS);
-        let wait = wait.as_deref().unwrap_or("500ms");
+        let mut backoff = get("waitDuration").span(MILLIS).unwrap_or("500ms".into());
         if get("enableExponentialBackoff").is_true() {
             let factor = get("exponentialBackoffMultiplier").number();
             let factor = factor.unwrap_or(1.5).clamp(1.0, 1000.0);
-            let longest = get("exponentialMaxWaitDuration").positive(MILLIS);
-            text += ", ";
-            text += &units::exponential(wait, &format!(", factor: {factor}"), longest.as_deref());
-        } else {
-            text += &format!(", backoff: {wait}");
+            let max = get("exponentialMaxWaitDuration").positive(MILLIS);
+            backoff = notation::exponential(&backoff, Some(factor), max.as_deref());
         }
-        if get("enableRandomizedWait").is_true() {
-            let share = get("randomizedWaitFactor").number().unwrap_or(0.5);
-            text += &format!(", jitter: {}%", digits(share.clamp(0.0, 1.0) * 100.0));
-        }
-        text + "}"
+        let jitter = || notation::percent(get("randomizedWaitFactor").number().unwrap_or(0.5));
+        let keys = FlowMap::of("preset", "resilience4j")
+            .with_some("attempts", get("maxAttempts").count().map(|n| n.min(100)))
+            .with("backoff", backoff)
+            .with_some("jitter", get("enableRandomizedWait").is_true().then(jitter));
+        format!("retry: {keys}")
     }
 
     fn breaker(&self, name: &str) -> String {
         let get = |key: &str| self.setting("circuitbreaker", name, key);
-        let mut text = "circuit_breaker: {preset: resilience4j".to_owned();
-        if let Some(size) = get("slidingWindowSize").count() {
-            text += &match get("slidingWindowType").text() {
-                Some("TIME_BASED") => {
-                    format!(", window: {{time: {size}s, buckets: {}}}", size.min(1000))
-                }
-                _ => format!(", window: {{count: {size}}}"),
-            };
-        }
-        for (key, own) in [
-            ("minimumNumberOfCalls", "minimum_calls"),
-            ("permittedNumberOfCallsInHalfOpenState", "half_open_calls"),
-        ] {
-            if let Some(number) = get(key).count() {
-                text += &format!(", {own}: {number}");
-            }
-        }
-        if let Some(share) = get("failureRateThreshold").percent() {
-            text += &format!(", failure_rate: {share}%");
-        }
-        if let Some(open) = get("waitDurationInOpenState").positive(MILLIS) {
-            text += &format!(", open_for: {open}");
-        }
-        if let Some(slow) = get("slowCallDurationThreshold").positive(MILLIS) {
-            let share = get("slowCallRateThreshold").percent();
-            let share = share.as_deref().unwrap_or("100");
-            text += &format!(", slow_call: {{longer_than: {slow}, rate: {share}%}}");
-        }
-        text + "}"
+        let window = |size: u32| match get("slidingWindowType").text() {
+            Some("TIME_BASED") => format!("{{time: {size}s, buckets: {}}}", size.min(1000)),
+            _ => format!("{{count: {size}}}"),
+        };
+        let slow_call = |time| {
+            let rate = get("slowCallRateThreshold").percent();
+            FlowMap::of("longer_than", time).with("rate", rate.as_deref().unwrap_or("100%"))
+        };
+        let trial_calls = get("permittedNumberOfCallsInHalfOpenState").count();
+        let slow = get("slowCallDurationThreshold").positive(MILLIS);
+        let keys = FlowMap::of("preset", "resilience4j")
+            .with_some("window", get("slidingWindowSize").count().map(window))
+            .with_some("minimum_calls", get("minimumNumberOfCalls").count())
+            .with_some("half_open_calls", trial_calls)
+            .with_some("failure_rate", get("failureRateThreshold").percent())
+            .with_some("open_for", get("waitDurationInOpenState").positive(MILLIS))
+            .with_some("slow_call", slow.map(slow_call));
+        format!("circuit_breaker: {keys}")
     }
 
     /// Adds the calls of Feign clients, and the pool of a database.
@@ -268,10 +248,7 @@ impl Reader<'_> {
             let time = get(settings, "readTimeout").or(get(clients.get("default"), "readTimeout"));
             system.link(from, &to, settings.origin());
             if let Some(span) = time.span(MILLIS) {
-                let mut settings = Settings {
-                    from: Some(from.to_owned()),
-                    ..Settings::of(&to)
-                };
+                let mut settings = Settings::between(from, &to);
                 let origin = time.origin();
                 settings.add(Place::AttemptTimeout, format!("timeout: {span}"), origin);
                 system.settings.push(settings);

@@ -1,6 +1,6 @@
 //! What holds for all settings of Spring: profiles, and properties to which others refer.
 
-use super::files::Files;
+use super::files::{Files, file_name};
 use super::tree::{Node, Value};
 use crate::system::System;
 
@@ -46,15 +46,14 @@ impl Files {
     }
 
     /// The profile for which a document only holds, if it is not active.
-    pub(super) fn inactive_profile(&self, file: usize, document: &Node) -> Option<String> {
+    pub(super) fn inactive_profile(&self, document: &Node) -> Option<String> {
         let old = document.at("spring.profiles");
         let named = document
             .at("spring.config.activate.on-profile")
             .text()
             .or(old.text());
         // `application-docker.yml` is for the profile `docker`.
-        let path = &self.names[file];
-        let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
+        let name = file_name(document.file());
         let of_file = name.strip_prefix("application-");
         let of_file = of_file.and_then(|rest| rest.split('.').next());
         let profile = named.or(of_file)?;

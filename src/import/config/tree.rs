@@ -223,9 +223,10 @@ impl Node {
         self.whole().map(|count| count.clamp(1, 1_000_000))
     }
 
-    /// A share in percent, without its sign.
+    /// A percentage, as the model language writes it.
     pub(crate) fn percent(&self) -> Option<String> {
-        self.number().map(|share| digits(share.clamp(0.0, 100.0)))
+        let share = self.number()?.clamp(0.0, 100.0);
+        Some(format!("{}%", digits(share)))
     }
 
     /// A duration as the model language writes it. A number without a unit is one of `bare` nanoseconds.

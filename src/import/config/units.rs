@@ -92,38 +92,6 @@ pub(crate) fn positive(text: &str, bare: f64) -> Option<String> {
     duration(text, bare).filter(|span| span != "0s")
 }
 
-/// A back-off that grows by `factor`, which can be empty. If its maximum is below the first delay, it is the delay.
-pub(crate) fn exponential(first: &str, factor: &str, max: Option<&str>) -> String {
-    let nanos = |text| nanos(text, 0.0).unwrap_or(0.0);
-    let max = max.filter(|max| nanos(max) > 0.0);
-    let first = max.filter(|max| nanos(max) < nanos(first)).unwrap_or(first);
-    let max = max.map_or(String::new(), |max| format!(", max: {max}"));
-    format!("backoff: {{exponential: {{initial: {first}{factor}{max}}}}}")
-}
-
-/// The key for how long a probe may take, which is no longer than the pause to the next one.
-pub(crate) fn probe_timeout(timeout: Option<String>, interval: &str) -> String {
-    let nanos = |span: &str| nanos(span, 1e9).unwrap_or(f64::MAX);
-    let timeout = timeout.map(|span| match nanos(&span) > nanos(interval) {
-        true => interval.to_owned(),
-        false => span,
-    });
-    timeout.map_or(String::new(), |span| format!("timeout: {span}, "))
-}
-
-/// The keys of an outlier ejection for these times. The longest is 300 s or, if that is more, the first (Envoy's
-/// `max_ejection_time`).
-pub(crate) fn ejection_times(base: Option<&str>, longest: Option<&str>) -> String {
-    const USUAL_NS: f64 = 300e9;
-    let long = |span: &&str| nanos(span, 1e9).is_some_and(|span| span > USUAL_NS);
-    let longest = longest.or(base.filter(long));
-    let mut keys = Vec::new();
-    for (key, span) in [("base_ejection_time", base), ("max_ejection_time", longest)] {
-        keys.extend(span.map(|span| format!("{key}: {span}")));
-    }
-    keys.join(", ")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,6 +1,6 @@
 //! Variables in configuration, and the files that set them: `.env` of Compose, and those that a service names.
 
-use super::files::Files;
+use super::files::{Files, file_name};
 use super::tree::{Node, Value};
 
 /// Names and values, in the order of the file.
@@ -52,8 +52,8 @@ fn replaced(value: &str, of: impl Fn(&str) -> String) -> String {
 impl Files {
     /// The value of a variable in a `.env` file, which Compose reads for all services.
     pub(super) fn variable(&self, name: &str) -> Option<String> {
-        let common = |file: &str| file.rsplit(['/', '\\']).next() == Some(".env");
-        let files = self.variables.iter().filter(|(file, _)| common(file));
+        let files = self.variables.iter();
+        let files = files.filter(|(file, _)| file_name(file) == ".env");
         let mut values = files.filter_map(|(_, variables)| known(variables, name));
         values.find(|value| !value.is_empty())
     }

@@ -15,33 +15,24 @@ const FEW: usize = 8;
 pub(super) fn add(steps: &Steps<'_>, names: &Names, system: &mut System) {
     let (requests, facts, services) = (steps.requests, steps.facts, steps.services);
     if facts.roots < FEW {
-        system.note(
-            "times",
-            "the traces contain only a few requests: too few for distributions, and calls that look sequential may be \
-             parallel",
-        );
+        let text = "the traces contain only a few requests: too few for distributions, and calls that look sequential may be \
+             parallel";
+        system.note("times", text);
     }
     let mut silent: Table<&str, ()> = Table::default();
     for endpoint in requests.endpoints.iter().filter(|endpoint| endpoint.silent) {
         silent.entry(&services[&endpoint.service]);
     }
-    let unknown = silent.has("outside");
-    if !silent.is_empty() {
-        let names: Vec<&str> = silent.iter().map(|(name, ())| *name).collect();
-        system.note(
-            names.join(", "),
-            "recorded by callers only: the time of a call, less the usual round trip, is treated as work",
-        );
-    }
-    if unknown {
+
+    let text = "recorded by callers only: the time of a call, less the usual round trip, is treated as work";
+    system.note_list(&silent.keys(), text);
+    if silent.has("outside") {
         system.note("outside", "is a placeholder for callees that no span names");
     }
     let nameless = |endpoint: &Endpoint| !endpoint.silent && !endpoint.service.is_some();
     if requests.endpoints.iter().any(nameless) {
-        system.note(
-            "outside",
-            "is a placeholder for services whose spans do not name them",
-        );
+        let text = "is a placeholder for services whose spans do not name them";
+        system.note("outside", text);
     }
     spans(requests, system);
     for ((service, operation), ()) in requests.background.iter() {
@@ -138,12 +129,10 @@ fn after_hosts(
             all.entry(&services[&endpoint.service]);
         }
     }
-    if !all.is_empty() {
-        let services: Vec<&str> = all.iter().map(|(service, ())| *service).collect();
-        let text = "have spans that are named after a host and a port, as proxies do: all requests to one of them are \
+
+    let text = "have spans that are named after a host and a port, as proxies do: all requests to one of them are \
                     one endpoint, `request`";
-        system.note(services.join(", "), text);
-    }
+    system.note_list(&all.keys(), text);
 }
 
 /// Notes what traces do not show about consumers.

@@ -1,9 +1,10 @@
 //! Gateways of .NET that are configured in JSON: YARP (2.3) and Ocelot (24).
 
-use super::super::files::Files;
+use super::super::files::{Files, authority};
+use super::super::notation::{self, FlowMap};
 use super::super::tree::{Node, Value};
 use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
+use crate::system::System;
 
 /// Numbers without a unit are milliseconds in Ocelot.
 const MILLIS: f64 = 1e6;
@@ -87,12 +88,6 @@ pub(super) fn add(document: &Node, from: &str, files: &Files, system: &mut Syste
     }
 }
 
-/// The host and port in the address of a destination.
-fn server(address: &str) -> &str {
-    let host = address.split_once("://").map_or(address, |(_, rest)| rest);
-    host.split('/').next().unwrap_or_default()
-}
-
 fn add_cluster(
     name: &str,
     cluster: &Node,
@@ -103,21 +98,15 @@ fn add_cluster(
 ) {
     let destinations = cluster.get("Destinations").entries().iter();
     let addresses = destinations.filter_map(|(_, destination)| destination.get("Address").text());
-    let servers: Vec<&str> = addresses.map(server).collect();
+    let servers: Vec<&str> = addresses.map(authority).collect();
     if servers.is_empty() {
         return;
     }
-    let to = files.of_servers(
-        &servers,
-        name.trim_end_matches("-cluster")
-            .trim_end_matches("Cluster"),
-    );
+    let group = name.trim_end_matches("-cluster");
+    let to = files.of_servers(&servers, group.trim_end_matches("Cluster"));
     system.route(from, &to, cluster.origin());
     let service = system.service(&to);
-    if service.instances.is_none() {
-        let count = servers.len() as u32;
-        service.instances = Some(Known::new(count, cluster.get("Destinations").origin()));
-    }
+    service.infer_instances(servers.len(), cluster.get("Destinations").origin());
     let policy = cluster.get("LoadBalancingPolicy");
     let picks = match policy.text() {
         Some("RoundRobin") => "round_robin",
@@ -127,35 +116,25 @@ fn add_cluster(
         _ => "{least_requests: {choices: 2}}",
     };
     let origin = policy.origin_or("YARP's default");
-    service.set("balancer", picks.into(), origin);
+    service.set("balancer", picks, origin);
     let check = cluster.at("HealthCheck.Active");
     if check.get("Enabled").is_true() {
         let interval = check.get("Interval").positive(1e9);
-        let interval = interval.unwrap_or_else(|| "15s".into());
-        let text = format!("{{health_check: {{interval: {interval}, unhealthy: 2, healthy: 1}}}}");
+        let text = notation::health_check(interval.as_deref().unwrap_or("15s"), None, 2, 1);
         service.set("discovery", text, check.origin());
     }
-    let mut settings = Settings {
-        from: Some(from.to_owned()),
-        ..Settings::of(&to)
-    };
+    let mut settings = Settings::between(from, &to);
     let to_cluster = |(_, route): &&(String, Node)| route.get("ClusterId").text() == Some(name);
     let routes = proxy.get("Routes").entries().iter();
-    let timeout = routes
+    let mut timeouts = routes
         .filter(to_cluster)
         .map(|(_, route)| route.get("Timeout"));
-    if let Some((span, node)) = timeout
-        .filter_map(|node| Some((node.positive(1e9)?, node)))
-        .next()
-    {
-        settings.add(Place::Timeout, format!("timeout: {span}"), node.origin());
+    if let Some(timeout) = timeouts.find(|node| node.positive(1e9).is_some()) {
+        settings.timeout(Place::Timeout, timeout.positive(1e9), timeout.origin());
     }
     let idle = cluster.at("HttpRequest.ActivityTimeout");
-    let (span, origin) = match idle.positive(1e9) {
-        Some(span) => (span, idle.origin()),
-        None => ("100s".into(), Origin::assumed("YARP's default")),
-    };
-    settings.add(Place::AttemptTimeout, format!("timeout: {span}"), origin);
+    settings.timeout(Place::AttemptTimeout, idle.positive(1e9), idle.origin());
+    settings.assume(Place::AttemptTimeout, "timeout: 100s", "YARP's default");
     let most = cluster.at("HttpClient.MaxConnectionsPerServer");
     if let Some(count) = most.count() {
         let text = format!("bulkhead: {{max_concurrent: {count}, queue: 10000, scope: instance}}");
@@ -182,11 +161,10 @@ fn add_route(route: &Node, document: &Node, from: &str, files: &Files, system: &
         Some(service) => service,
         None => files.of_servers(&servers, group),
     };
-    let origin = route.origin();
-    system.route(from, &to, origin.clone());
+    system.route(from, &to, route.origin());
     let service = system.service(&to);
-    if service.instances.is_none() && servers.len() > 1 {
-        service.instances = Some(Known::new(servers.len() as u32, origin));
+    if servers.len() > 1 {
+        service.infer_instances(servers.len(), route.origin());
     }
     let balancer = route.at("LoadBalancerOptions.Type");
     let picks = match balancer.text() {
@@ -195,27 +173,22 @@ fn add_route(route: &Node, document: &Node, from: &str, files: &Files, system: &
         _ => None,
     };
     if let Some(picks) = picks {
-        service.set("balancer", picks.into(), balancer.origin());
+        service.set("balancer", picks, balancer.origin());
     }
-    let mut settings = Settings {
-        from: Some(from.to_owned()),
-        ..Settings::of(&to)
-    };
+    let mut settings = Settings::between(from, &to);
     let quality = route
         .get("QoSOptions")
         .or(document.at("GlobalConfiguration.QoSOptions"));
     let timeout = quality.get("TimeoutValue");
-    let (span, origin) = match timeout.positive(MILLIS) {
-        Some(span) => (span, timeout.origin()),
-        None => ("90s".into(), Origin::assumed("Ocelot's default")),
-    };
-    settings.add(Place::TimeLimit, format!("timeout: {span}"), origin);
+    settings.timeout(Place::TimeLimit, timeout.positive(MILLIS), timeout.origin());
+    settings.assume(Place::TimeLimit, "timeout: 90s", "Ocelot's default");
     let row = quality.get("ExceptionsAllowedBeforeBreaking");
     if let Some(count) = row.whole().filter(|count| *count > 0) {
         let open = quality.get("DurationOfBreak").positive(MILLIS);
-        let open = open.map_or(String::new(), |open| format!(", open_for: {open}"));
-        let text =
-            format!("circuit_breaker: {{preset: polly, window: {{consecutive: {count}}}{open}}}");
+        let keys = FlowMap::of("preset", "polly")
+            .with("window", FlowMap::of("consecutive", count))
+            .with_some("open_for", open);
+        let text = format!("circuit_breaker: {keys}");
         settings.add(Place::Breaker, text, row.origin());
     }
     if route.at("RateLimitOptions.EnableRateLimiting").is_true() {

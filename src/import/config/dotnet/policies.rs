@@ -1,11 +1,12 @@
 //! Sections with policies: options of the standard handler, or an application's own, whose names tell what they mean and
 //! in which unit: `Retry: {Delay: '00:00:02'}`, `RetryDelayInSeconds: 2`.
 
+use super::super::notation::{self, FlowMap};
 use super::super::tree::Node;
 use super::super::units;
-use crate::distribution::{digits, duration};
+use crate::distribution::duration;
 use crate::settings::{Place, Settings};
-use crate::system::{Origin, System};
+use crate::system::System;
 
 /// The kinds of policies, with words in the names of their settings.
 const KINDS: [(&str, &[&str]); 5] = [
@@ -70,9 +71,9 @@ fn options<'a>(section: &'a Node, kind: &str) -> Option<Options<'a>> {
 impl<'a> Options<'a> {
     fn is_set(&self) -> bool {
         let is_set = |(_, value): &(String, &Node)| {
-            value.text().is_some_and(|text| {
-                super::super::units::nanos(text.trim_start_matches('-'), 1e9).is_some()
-            })
+            value
+                .text()
+                .is_some_and(|text| units::nanos(text.trim_start_matches('-'), 1e9).is_some())
         };
         self.entries.iter().any(is_set)
     }
@@ -91,6 +92,11 @@ impl<'a> Options<'a> {
         let (key, value) = self.find(words, without)?;
         let nanos = time(key, value)?;
         Some(duration(nanos)).filter(|span| span != "0s")
+    }
+
+    fn is_on(&self, word: &str) -> bool {
+        let found = self.find(&[word], &[]);
+        found.is_some_and(|(_, value)| value.is_true())
     }
 
     fn count(&self, words: &[&str]) -> Option<u32> {
@@ -117,7 +123,7 @@ fn time(key: &str, value: &Node) -> Option<f64> {
         (None, Some(number)) if number >= 1000.0 => 1e6,
         _ => 1e9,
     };
-    value.parsed(|text| super::super::units::nanos(text, bare))
+    value.parsed(|text| units::nanos(text, bare))
 }
 
 /// The first time in a section whose name has one of these words.
@@ -181,10 +187,7 @@ fn defaults(settings: &mut Settings) {
         (Place::Breaker, "circuit_breaker: {preset: dotnet}"),
         (Place::AttemptTimeout, "timeout: 10s"),
     ] {
-        if settings.layer(place).is_none() {
-            let origin = Origin::assumed("the standard handler's default");
-            settings.add(place, text.into(), origin);
-        }
+        settings.assume(place, text, "the standard handler's default");
     }
 }
 
@@ -201,9 +204,7 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
     let all = options
         .find(&["maxattempts"], &[])
         .and_then(|(_, value)| value.whole());
-    let attempts = retries
-        .filter(|_| all.is_none())
-        .map(|retries| retries.min(99) + 1);
+    let attempts = retries.filter(|_| all.is_none()).map(notation::attempts);
     let attempts = attempts.or(all);
     let delay = options.span(
         &["delay", "sleep", "interval", "wait", "backoff"],
@@ -212,52 +213,32 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
     if attempts.is_none() && delay.is_none() {
         return None;
     }
-    let mut text = format!("retry: {{preset: {preset}");
-    if let Some(attempts) = attempts {
-        text += &format!(", attempts: {}", attempts.clamp(1, 100));
-    }
-    let longest = options.find(&["maxdelay", "maxbackoff"], &[]);
-    let longest = longest
-        .and_then(|(key, value)| time(key, value))
-        .map(duration);
+    let max = options.find(&["maxdelay", "maxbackoff"], &[]);
+    let max = max.and_then(|(key, value)| time(key, value)).map(duration);
     let kind = options.find(&["backofftype", "backoff", "strategy"], &["power"]);
-    let kind = kind.and_then(|(_, value)| value.text());
-    let is_exponential = kind.is_some_and(|kind| kind.eq_ignore_ascii_case("exponential"))
-        || options
-            .find(&["exponential"], &[])
-            .is_some_and(|(_, value)| value.is_true());
-    match (is_exponential, delay) {
-        (true, delay) => {
-            let first = delay.unwrap_or_else(|| "2s".into());
-            text += ", ";
-            text += &units::exponential(&first, "", longest.as_deref());
-        }
-        (false, Some(delay)) => text += &format!(", backoff: {delay}"),
-        (false, None) => {
-            if let Some((_, power)) = options.find(&["backoffpower"], &[]) {
-                let seconds = power.number().unwrap_or(2.0).clamp(1.0, 100.0);
-                text += &format!(
-                    ", backoff: {{exponential: {{initial: {seconds}s, factor: {seconds}}}}}"
-                );
-                system.note_at(power,
-                    "the meaning of `BackoffPower` depends on the application: it is read as that many seconds to the \
-                     power of the attempt",
-                );
-            }
-        }
-    }
-    if options
-        .find(&["jitter"], &[])
-        .is_some_and(|(_, value)| value.is_true())
-    {
-        text += ", jitter: polly";
-    }
-    Some(text + "}")
+    let kind = kind.map_or("", |(_, value)| value.str());
+    let backoff = if kind.eq_ignore_ascii_case("exponential") || options.is_on("exponential") {
+        let first = delay.as_deref().unwrap_or("2s");
+        Some(notation::exponential(first, None, max.as_deref()))
+    } else if let (None, Some((_, power))) = (&delay, options.find(&["backoffpower"], &[])) {
+        let text = "the meaning of `BackoffPower` depends on the application: it is read as that many seconds to the \
+                    power of the attempt";
+        system.note_at(power, text);
+        let base = power.number().unwrap_or(2.0).clamp(1.0, 100.0);
+        Some(notation::exponential(&format!("{base}s"), Some(base), None))
+    } else {
+        delay
+    };
+    let keys = FlowMap::of("preset", preset)
+        .with_some("attempts", attempts.map(|n| n.clamp(1, 100)))
+        .with_some("backoff", backoff)
+        .with_some("jitter", options.is_on("jitter").then_some("polly"));
+    Some(format!("retry: {keys}"))
 }
 
 fn breaker(options: &Options<'_>, preset: &str) -> Option<String> {
     let number = |words: &[&str]| options.find(words, &["duration", "second"])?.1.number();
-    let mut keys = String::new();
+
     let ratio = number(&["ratio", "threshold", "rate"]).filter(|ratio| ratio.fract() > 0.0);
     let row = match ratio {
         Some(_) => None,
@@ -269,26 +250,23 @@ fn breaker(options: &Options<'_>, preset: &str) -> Option<String> {
             "events",
         ]),
     };
-    if let Some(row) = row {
-        keys += &format!(", window: {{consecutive: {}}}", row.max(1));
-    } else {
-        if let Some(time) = options.span(&["sampling", "window"], &[]) {
-            keys += &format!(", window: {{time: {time}}}");
+    let keys = FlowMap::of("preset", preset);
+    let keys = match row {
+        Some(row) => keys.with("window", FlowMap::of("consecutive", row.max(1))),
+        None => {
+            let window = options.span(&["sampling", "window"], &[]);
+            let calls = options.count(&["throughput", "minimum"]);
+            keys.with_some("window", window.map(|time| FlowMap::of("time", time)))
+                .with_some("failure_rate", ratio.map(notation::percent))
+                .with_some("minimum_calls", calls.map(|calls| calls.max(1)))
         }
-        if let Some(ratio) = ratio {
-            keys += &format!(", failure_rate: {}%", digits(ratio.clamp(0.0, 1.0) * 100.0));
-        }
-        if let Some(calls) = options.count(&["throughput", "minimum"]) {
-            keys += &format!(", minimum_calls: {}", calls.max(1));
-        }
-    }
-    if let Some(open) = options.span(
-        &["duration", "break", "open"],
-        &["sampling", "before", "minimum", "threshold", "failure"],
-    ) {
-        keys += &format!(", open_for: {open}");
-    }
-    (!keys.is_empty()).then(|| format!("circuit_breaker: {{preset: {preset}{keys}}}"))
+    };
+    let others = ["sampling", "before", "minimum", "threshold", "failure"];
+    let keys = keys.with_some(
+        "open_for",
+        options.span(&["duration", "break", "open"], &others),
+    );
+    (keys.len() > 1).then(|| format!("circuit_breaker: {keys}"))
 }
 
 fn bulkhead(options: &Options<'_>) -> Option<String> {

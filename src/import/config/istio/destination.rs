@@ -2,8 +2,9 @@
 
 use super::super::envoy::limits;
 use super::super::files::Files;
+use super::super::kubernetes;
+use super::super::notation::{FlowMap, weighted};
 use super::super::tree::Node;
-use super::super::{kubernetes, units, weighted};
 use crate::settings::{Place, Settings};
 use crate::system::{Known, Origin, System};
 
@@ -42,12 +43,7 @@ impl Destinations {
         for subset in subsets {
             let name = subset.get("name").str();
             let labels = kubernetes::labels(subset.get("labels"));
-            let of_service = || {
-                files
-                    .versions
-                    .iter()
-                    .filter(|version| version.service == to)
-            };
+            let of_service = || files.versions_of(&to);
             let selects = |pods: &Labels| labels.iter().all(|label| pods.contains(label));
             if of_service().next().is_some()
                 && !of_service().any(|version| selects(&version.labels))
@@ -97,9 +93,7 @@ impl Destinations {
             .entries()
             .first()
             .map_or(balancer, |(_, node)| node);
-        system
-            .service(&to)
-            .set("balancer", picks.into(), node.origin());
+        system.service(&to).set("balancer", picks, node.origin());
     }
 
     /// The limit on concurrent retries, if a rule has one.
@@ -113,14 +107,11 @@ impl Destinations {
     /// The shares of several versions become the weights of their instances.
     pub(super) fn weights(&self, route: &Node, to: &str, files: &Files, system: &mut System) {
         let routes = route.get("route").items();
-        let versions = files
-            .versions
-            .iter()
-            .filter(|version| version.service == to);
+
         let is_split = match routes {
             [] => false,
             // All requests go to one of several versions.
-            [only] => only.at("destination.subset").is_there() && versions.count() > 1,
+            [only] => only.at("destination.subset").is_there() && files.versions_of(to).count() > 1,
             _ => true,
         };
         if !is_split {
@@ -136,11 +127,7 @@ impl Destinations {
             told.push(format!("{subset} {share}"));
         }
         let mut weights = Vec::new();
-        for version in files
-            .versions
-            .iter()
-            .filter(|version| version.service == to)
-        {
+        for version in files.versions_of(to) {
             let share_of = |(subset, _): &&(&str, u32)| {
                 let known = |(service, name, _): &&(String, String, Labels)| {
                     service == to && name == subset
@@ -208,34 +195,30 @@ fn connections(pool: &Node, to: &str, system: &mut System) {
     system.note_if_set(pool.at("http.maxRetries"), text);
 }
 
-fn ejection(detection: &Node, system: &mut System) -> String {
-    let mut keys = vec!["success_rate: none".to_owned()];
+fn ejection(detection: &Node, system: &mut System) -> FlowMap {
     let text = "`consecutiveErrors` once counted gateway errors, and is ignored since Istio 1.11: Envoy's default \
                     of five consecutive failures applies";
     system.note_if_set(detection.get("consecutiveErrors"), text);
     let gateway = detection.get("consecutiveGatewayErrors").whole();
-    match (detection.get("consecutive5xxErrors").whole(), gateway) {
-        (Some(0) | None, Some(count)) if count > 0 => {
-            keys.push(format!("consecutive: {count}"));
-            keys.push("failure_on: [timeout, rejected, unavailable]".into());
-        }
-        (Some(0), _) => keys.push("consecutive: none".into()),
-        (Some(count), _) => keys.push(format!("consecutive: {count}")),
-        _ => {}
-    }
-    let span = |key: &str| detection.get(key).positive(1e9);
-    keys.extend(span("interval").map(|span| format!("interval: {span}")));
-    if let Some(base) = span("baseEjectionTime") {
-        keys.push(units::ejection_times(Some(&base), None));
-    }
-    if let Some(share) = detection.get("maxEjectionPercent").percent() {
-        keys.push(format!("max_ejection: {share}%"));
-    }
+    let keys = FlowMap::of("success_rate", "none");
+    let keys = match (detection.get("consecutive5xxErrors").whole(), gateway) {
+        (Some(0) | None, Some(count @ 1..)) => keys
+            .with("consecutive", count)
+            .with("failure_on", "[timeout, rejected, unavailable]"),
+        (Some(0), _) => keys.with("consecutive", "none"),
+        (count, _) => keys.with_some("consecutive", count),
+    };
     let health = detection.get("minHealthPercent");
-    if let Some(share) = health.percent() {
-        keys.push(format!("panic_threshold: {share}%"));
+    if health.percent().is_some() {
         let text = "`minHealthPercent` is the `panic_threshold`: with fewer instances left, all are used again";
         system.note_at(health, text);
     }
-    format!("{{{}}}", keys.join(", "))
+    let time = |key: &str| detection.get(key).positive(1e9);
+    keys.with_some("interval", time("interval"))
+        .with_ejection_times(time("baseEjectionTime"), None)
+        .with_some(
+            "max_ejection",
+            detection.get("maxEjectionPercent").percent(),
+        )
+        .with_some("panic_threshold", health.percent())
 }

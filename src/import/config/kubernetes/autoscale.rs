@@ -1,5 +1,6 @@
 //! HorizontalPodAutoscaler (autoscaling/v1, v2, and the betas between them).
 
+use super::super::notation::FlowMap;
 use super::super::tree::Node;
 use super::Manifests;
 use crate::distribution::digits;
@@ -39,12 +40,15 @@ impl Manifests {
                 *known = Some(Known::new(least, scaler.origin()));
             }
         }
-        let text = format!(
-            "{{min: {min}, max: {max}, utilization: {}%{}}}",
-            digits((utilization * 100.0).clamp(0.1, 100.0)),
-            behavior(spec.get("behavior")),
-        );
-        service.set("autoscale", text, origin);
+        let utilization = digits((utilization * 100.0).clamp(0.1, 100.0));
+        let behavior = FlowMap::default()
+            .with_some("up", rules(spec.at("behavior.scaleUp")))
+            .with_some("down", rules(spec.at("behavior.scaleDown")));
+        let keys = FlowMap::of("min", min)
+            .with("max", max)
+            .with("utilization", format!("{utilization}%"))
+            .with_some("behavior", behavior.non_empty());
+        service.set("autoscale", keys, origin);
     }
 }
 
@@ -100,39 +104,28 @@ fn of_cores(share: f64, service: &mut Service) -> (f64, String) {
     }
 }
 
-/// `behavior` in the model language, with a comma before it.
-fn behavior(behavior: &Node) -> String {
-    let mut directions = Vec::new();
-    for (key, own) in [("scaleUp", "up"), ("scaleDown", "down")] {
-        let rules = behavior.get(key);
-        let mut keys = Vec::new();
-        if let Some(window) = rules.get("stabilizationWindowSeconds").whole() {
-            keys.push(format!("stabilization: {window}s"));
-        }
-        let mut policies = Vec::new();
-        for policy in rules.get("policies").items() {
-            let unit = match policy.get("type").text() {
-                Some("Percent") => "percent",
-                _ => "instances",
-            };
-            let value = policy.get("value").whole().unwrap_or(1).max(1);
-            let period = policy.get("periodSeconds").whole().unwrap_or(15).max(1);
-            policies.push(format!("{{{unit}: {value}, period: {period}s}}"));
-        }
-        if !policies.is_empty() {
-            keys.push(format!("policies: [{}]", policies.join(", ")));
-        }
-        match rules.get("selectPolicy").text() {
-            Some("Min") => keys.push("select: min".into()),
-            Some("Disabled") => keys.push("select: disabled".into()),
-            _ => {}
-        }
-        if !keys.is_empty() {
-            directions.push(format!("{own}: {{{}}}", keys.join(", ")));
-        }
-    }
-    match directions.is_empty() {
-        true => String::new(),
-        false => format!(", behavior: {{{}}}", directions.join(", ")),
-    }
+/// The rules of `behavior` for one direction.
+fn rules(rules: &Node) -> Option<FlowMap> {
+    let policy = |policy: &Node| {
+        let unit = match policy.get("type").text() {
+            Some("Percent") => "percent",
+            _ => "instances",
+        };
+        let value = policy.get("value").whole().unwrap_or(1).max(1);
+        let period = policy.get("periodSeconds").whole().unwrap_or(15).max(1);
+        format!("{{{unit}: {value}, period: {period}s}}")
+    };
+    let policies: Vec<String> = rules.get("policies").items().iter().map(policy).collect();
+    let policies = (!policies.is_empty()).then(|| format!("[{}]", policies.join(", ")));
+    let window = rules.get("stabilizationWindowSeconds").whole();
+    let select = match rules.get("selectPolicy").text() {
+        Some("Min") => Some("min"),
+        Some("Disabled") => Some("disabled"),
+        _ => None,
+    };
+    FlowMap::default()
+        .with_some("stabilization", window.map(|window| format!("{window}s")))
+        .with_some("policies", policies)
+        .with_some("select", select)
+        .non_empty()
 }

@@ -1,7 +1,8 @@
 //! The routes of Spring Cloud Gateway (4.3), with their filters.
 
+use super::super::files::authority;
+use super::super::notation::{self, FlowMap};
 use super::super::tree::Node;
-use super::super::units;
 use super::{MILLIS, Reader, get};
 use crate::settings::{Place, Settings};
 use crate::system::{Known, Origin, System};
@@ -26,13 +27,8 @@ impl Reader<'_> {
         };
         let timeout = gateway.at("httpclient.response-timeout");
         for route in gateway.get("routes").items() {
-            let uri = route.get("uri").str();
-            let host = uri
-                .split_once("://")
-                .map_or(uri, |(_, rest)| rest)
-                .split(['/', ':'])
-                .next()
-                .unwrap_or_default();
+            let server = authority(route.get("uri").str());
+            let host = server.split(':').next().unwrap_or_default();
             let to = self
                 .files
                 .service(host)
@@ -42,16 +38,8 @@ impl Reader<'_> {
             }
             system.route(from, &to, route.origin());
             system.service(from).entry = true;
-            let mut settings = Settings {
-                from: Some(from.to_owned()),
-                ..Settings::of(&to)
-            };
-            if let Some(span) = timeout.span(MILLIS) {
-                settings.layers.push((
-                    Place::Timeout,
-                    Known::new(format!("timeout: {span}"), timeout.origin()),
-                ));
-            }
+            let mut settings = Settings::between(from, &to);
+            settings.timeout(Place::Timeout, timeout.span(MILLIS), timeout.origin());
             // Each has its position in its list as its order, and those for all routes come first.
             let lists = [get(gateway, "defaultFilters"), route.get("filters")].map(Node::items);
             for at in 0..lists[0].len().max(lists[1].len()) {
@@ -153,20 +141,17 @@ impl Reader<'_> {
         let arguments = filter.get("args");
         let retries = arguments.get("retries").whole();
         let retries = retries.or(short.parse().ok()).unwrap_or(3);
-        let mut text = format!(
-            "retry: {{attempts: {}, retry_on: [error, unavailable, rejected, timeout]",
-            retries.min(99) + 1
-        );
         let backoff = arguments.get("backoff");
         let span = |key: &str| backoff.get(key).span(MILLIS);
-        if let Some(first) = span("firstBackoff") {
+        let exponential = |first: String| {
             let factor = backoff.get("factor").number().unwrap_or(2.0);
-            let factor = factor.clamp(1.0, 1000.0);
-            let factor = format!(", factor: {factor}");
-            text += ", ";
-            text += &units::exponential(&first, &factor, span("maxBackoff").as_deref());
-        }
-        settings.add(Place::Retry, text + "}", filter.origin());
+            let factor = Some(factor.clamp(1.0, 1000.0));
+            notation::exponential(&first, factor, span("maxBackoff").as_deref())
+        };
+        let keys = FlowMap::of("attempts", notation::attempts(retries))
+            .with("retry_on", "[error, unavailable, rejected, timeout]")
+            .with_some("backoff", span("firstBackoff").map(exponential));
+        settings.add(Place::Retry, format!("retry: {keys}"), filter.origin());
         let place = filter.location();
         if arguments.get("method").is_there() {
             let text =

@@ -1,0 +1,130 @@
+//! How the model language writes the settings that several tools have.
+
+use super::units::nanos;
+use crate::distribution::digits;
+use std::fmt::{self, Display};
+
+/// A YAML map on one line, with its keys in the order in which they were added.
+#[derive(Default)]
+pub(super) struct FlowMap(Vec<String>);
+
+impl FlowMap {
+    pub(super) fn of(key: &str, value: impl Display) -> Self {
+        Self::default().with(key, value)
+    }
+
+    pub(super) fn with(mut self, key: &str, value: impl Display) -> Self {
+        self.0.push(format!("{key}: {value}"));
+        self
+    }
+
+    /// Adds a key if it has a value.
+    pub(super) fn with_some(self, key: &str, value: Option<impl Display>) -> Self {
+        match value {
+            Some(value) => self.with(key, value),
+            None => self,
+        }
+    }
+
+    /// Adds the times of an outlier ejection. The longest is 300 s or, if that is more, the first (Envoy's
+    /// `max_ejection_time`).
+    pub(super) fn with_ejection_times(self, base: Option<String>, max: Option<String>) -> Self {
+        const DEFAULT_NS: f64 = 300e9;
+        let is_long = |time: &String| nanos(time, 1e9).is_some_and(|time| time > DEFAULT_NS);
+        let max = max.or(base.clone().filter(is_long));
+        self.with_some("base_ejection_time", base)
+            .with_some("max_ejection_time", max)
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// `None` without any key.
+    pub(super) fn non_empty(self) -> Option<Self> {
+        (!self.0.is_empty()).then_some(self)
+    }
+}
+
+impl Display for FlowMap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{{{}}}", self.0.join(", "))
+    }
+}
+
+/// A ratio of 0 to 1 in per cent.
+pub(super) fn percent(ratio: f64) -> String {
+    format!("{}%", digits(ratio.clamp(0.0, 1.0) * 100.0))
+}
+
+/// A list of kinds of failure, each once; `None` without any.
+pub(super) fn outcome_list<'a>(outcomes: impl Iterator<Item = &'a str>) -> Option<String> {
+    let mut distinct = Vec::new();
+    for outcome in outcomes {
+        if !distinct.contains(&outcome) {
+            distinct.push(outcome);
+        }
+    }
+    (!distinct.is_empty()).then(|| format!("[{}]", distinct.join(", ")))
+}
+
+/// The attempts of a call with so many retries, up to the most that a model allows.
+pub(super) fn attempts(retries: u32) -> u32 {
+    retries.min(99) + 1
+}
+
+/// An exponential back-off. If its maximum is below the first delay, it is the delay.
+pub(super) fn exponential(first: &str, factor: Option<f64>, max: Option<&str>) -> String {
+    let nanos = |text| nanos(text, 0.0).unwrap_or(0.0);
+    let max = max.filter(|max| nanos(max) > 0.0);
+    let first = max.filter(|max| nanos(max) < nanos(first)).unwrap_or(first);
+    let keys = FlowMap::of("initial", first).with_some("factor", factor);
+    FlowMap::of("exponential", keys.with_some("max", max)).to_string()
+}
+
+/// A balancer that gives each instance its share.
+pub(super) fn weighted(weights: &[u32]) -> String {
+    format!("{{weighted: {weights:?}}}")
+}
+
+/// Active health checks. A probe takes no longer than the pause to the next one.
+pub(super) fn health_check(
+    interval: &str,
+    timeout: Option<&str>,
+    unhealthy: u32,
+    healthy: u32,
+) -> String {
+    let nanos = |time: &str| nanos(time, 1e9).unwrap_or(f64::MAX);
+    let timeout = timeout.map(|time| {
+        if nanos(time) > nanos(interval) {
+            interval
+        } else {
+            time
+        }
+    });
+    let keys = FlowMap::of("interval", interval)
+        .with_some("timeout", timeout)
+        .with("unhealthy", unhealthy.max(1))
+        .with("healthy", healthy.max(1));
+    FlowMap::of("health_check", keys).to_string()
+}
+
+/// A fault that delays `share` per cent of the requests to a service; `None` if that is 0.
+pub(super) fn delay_fault(service: &str, delay: Option<String>, share: f64) -> Option<String> {
+    let mut add = delay.filter(|_| share > 0.0)?;
+    if share < 100.0 {
+        let (share, rest) = (digits(share), digits(100.0 - share));
+        add = format!(
+            "{{mixture: [{{weight: {share}, value: {add}}}, {{weight: {rest}, value: 0s}}]}}"
+        );
+    }
+    Some(format!(
+        "{{at: 0s, latency: {{to: {service}, add: {add}}}}}"
+    ))
+}
+
+/// A fault that fails `share` per cent of the requests to a service; `None` if that is 0.
+pub(super) fn error_fault(service: &str, share: f64) -> Option<String> {
+    let ratio = digits(share.min(100.0));
+    (share > 0.0).then(|| format!("{{at: 0s, errors: {{service: {service}, ratio: {ratio}%}}}}"))
+}
