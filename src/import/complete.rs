@@ -1,6 +1,7 @@
 //! Adds what a model needs and no file says: endpoints of services that were only configured, consumers, and
 //! workloads. Every guess is marked as one.
 
+use crate::config::is_asked_at_start;
 use crate::cycles;
 use crate::distribution::{Distribution, digits};
 use crate::names::{self, UsedNames};
@@ -49,7 +50,7 @@ pub(crate) fn complete(system: &mut System) {
 
 /// Adds an endpoint to services that no trace shows, with the calls that their configuration implies.
 fn configured_services(system: &mut System) {
-    let without_circles = acyclic(system);
+    let without_circles = cycles::acyclic_links(system);
     let unknown = |service: &Service| {
         service
             .endpoints
@@ -113,54 +114,6 @@ fn configured_services(system: &mut System) {
     }
 }
 
-/// The links of each service, without those that would send a request in a circle.
-fn acyclic(system: &mut System) -> Vec<Vec<String>> {
-    let mut places: Table<String, usize> = Table::default();
-    for (at, service) in system.services.iter().enumerate() {
-        places.insert(service.name.clone(), at);
-    }
-    let mut kept: Vec<Vec<usize>> = vec![Vec::new(); system.services.len()];
-    let mut names: Vec<Vec<String>> = vec![Vec::new(); system.services.len()];
-    // What a proxy passes on is certain; what others are told of may be for their start only.
-    let mut links = Vec::new();
-    for (from, service) in system.services.iter().enumerate() {
-        for link in &service.links {
-            let is_route = service.routes.iter().any(|(to, _)| *to == link.value);
-            links.push((!is_route, from, link.value.clone()));
-        }
-    }
-    links.sort_by_key(|(is_other, _, _)| *is_other);
-    for (_, from, to) in links {
-        let Some(place) = places.get(&to) else {
-            continue;
-        };
-        if leads_to(&kept, *place, from) {
-            let text = format!(
-                "names {to}, which leads back to it: the call would create a cycle, and is left out"
-            );
-            system.note(system.services[from].name.clone(), text);
-        } else {
-            kept[from].push(*place);
-            names[from].push(to);
-        }
-    }
-    names
-}
-
-fn leads_to(links: &[Vec<usize>], from: usize, to: usize) -> bool {
-    let mut seen = vec![false; links.len()];
-    let mut inside = vec![from];
-    while let Some(at) = inside.pop() {
-        if at == to {
-            return true;
-        }
-        if !std::mem::replace(&mut seen[at], true) {
-            inside.extend(&links[at]);
-        }
-    }
-    false
-}
-
 /// Adds consumers to queues without one.
 fn consumers(system: &mut System) {
     let without = |queue: &&mut Queue| queue.consumers.is_empty();
@@ -193,13 +146,9 @@ fn workloads(system: &mut System) {
     }
     let mut called: Table<String, ()> = Table::default();
     for service in &system.services {
-        let mut others = Table::default();
-        for endpoint in &service.endpoints {
-            calls(&endpoint.steps, &mut others);
-        }
-        // Who calls only itself is called from outside.
-        for (other, ()) in others.iter().filter(|(other, ())| *other != service.name) {
-            called.entry(other.clone());
+        // A service that only calls itself is called from outside.
+        for (other, _) in service.calls().filter(|(other, _)| *other != service.name) {
+            called.entry(other.to_owned());
         }
     }
     for (service, _) in system.queues.iter().flat_map(|queue| &queue.consumers) {
@@ -225,15 +174,8 @@ fn workloads(system: &mut System) {
         let mut services = system.services.iter();
         asked.extend(services.find(|service| !service.endpoints.is_empty()));
     }
-    let mut at_start = Vec::new();
-    idle.retain(|service| {
-        let is_asked = crate::config::is_asked_at_start(&service.name);
-        if is_asked {
-            at_start.push(service.name.clone());
-        }
-        !is_asked
-    });
-    let idle: Vec<String> = idle.iter().map(|service| service.name.clone()).collect();
+    let idle = idle.iter().map(|service| service.name.clone());
+    let (at_start, idle): (Vec<_>, Vec<_>) = idle.partition(|name| is_asked_at_start(name));
     let mut workloads = Vec::new();
     let mut taken = UsedNames::default();
     let nothing_calls = called.is_empty() && asked.len() > 1;
@@ -311,18 +253,4 @@ fn is_measured(service: &Service) -> bool {
         .endpoints
         .iter()
         .any(|endpoint| endpoint.steps.iter().any(measured))
-}
-
-fn calls(steps: &[Step], called: &mut Table<String, ()>) {
-    for step in steps {
-        match step {
-            Step::Call { service, .. } => {
-                called.entry(service.clone());
-            }
-            Step::Parallel(branches) => branches.iter().for_each(|steps| calls(steps, called)),
-            Step::Choose(ways) => ways.iter().for_each(|(_, steps)| calls(steps, called)),
-            Step::Repeat(_, steps) => calls(steps, called),
-            Step::Compute(_) | Step::Publish(_) | Step::Fail(_) => {}
-        }
-    }
 }

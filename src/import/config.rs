@@ -25,6 +25,7 @@ mod tree;
 mod units;
 mod variables;
 
+pub(crate) use notation::FlowMap;
 pub(crate) use observers::{is_asked_at_start, is_load};
 pub(crate) use prometheus::apply as apply_rates;
 pub(crate) use tree::Broken;

@@ -1,4 +1,5 @@
-//! Calls that would go in a circle without end. Only traces with parts of other traces, or repeated numbers, have them.
+//! Cycles of calls that would never end. Configuration has them where services know each other's addresses; traces
+//! only with parts of other traces, or repeated identifiers.
 
 use crate::system::{Step, System};
 use crate::table::Table;
@@ -12,9 +13,9 @@ pub(crate) fn cut(system: &mut System) {
     for service in &system.services {
         for endpoint in &service.endpoints {
             places.insert((service.name.clone(), endpoint.name.clone()), calls.len());
-            let mut certain = Vec::new();
-            add_certain(&endpoint.steps, &mut certain);
-            calls.push(certain);
+            let certain = Step::calls(&endpoint.steps, always_runs).into_iter();
+            let owned = |(service, endpoint): (&str, &str)| (service.into(), endpoint.into());
+            calls.push(certain.map(owned).collect());
         }
     }
     for (from, to) in closing(&calls, &places) {
@@ -35,22 +36,12 @@ pub(crate) fn cut(system: &mut System) {
     }
 }
 
-/// The calls that each request makes.
-fn add_certain(steps: &[Step], calls: &mut Vec<Place>) {
-    for step in steps {
-        match step {
-            Step::Call {
-                service, endpoint, ..
-            } => calls.push((service.clone(), endpoint.clone())),
-            Step::Parallel(branches) => {
-                branches
-                    .iter()
-                    .for_each(|branch| add_certain(branch, calls));
-            }
-            Step::Repeat(1.., body) => add_certain(body, calls),
-            Step::Choose(ways) if ways.len() == 1 => add_certain(&ways[0].1, calls),
-            _ => {}
-        }
+/// Whether each request runs all that is in a step.
+fn always_runs(step: &Step) -> bool {
+    match step {
+        Step::Repeat(times, _) => *times > 0,
+        Step::Choose(ways) => ways.len() == 1,
+        _ => true,
     }
 }
 
@@ -112,6 +103,54 @@ fn remove(steps: &mut Vec<Step>, to: &Place) {
         }
         _ => true,
     });
+}
+
+/// The links of each service, without those that would send a request in a circle.
+pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
+    let mut places: Table<String, usize> = Table::default();
+    for (at, service) in system.services.iter().enumerate() {
+        places.insert(service.name.clone(), at);
+    }
+    let mut kept: Vec<Vec<usize>> = vec![Vec::new(); system.services.len()];
+    let mut names: Vec<Vec<String>> = vec![Vec::new(); system.services.len()];
+    // What a proxy passes on is certain; what others are told of may be for their start only.
+    let mut links = Vec::new();
+    for (from, service) in system.services.iter().enumerate() {
+        for link in &service.links {
+            let is_route = service.routes.iter().any(|(to, _)| *to == link.value);
+            links.push((!is_route, from, link.value.clone()));
+        }
+    }
+    links.sort_by_key(|(is_other, _, _)| *is_other);
+    for (_, from, to) in links {
+        let Some(place) = places.get(&to) else {
+            continue;
+        };
+        if leads_to(&kept, *place, from) {
+            let text = format!(
+                "names {to}, which leads back to it: the call would create a cycle, and is left out"
+            );
+            system.note(system.services[from].name.clone(), text);
+        } else {
+            kept[from].push(*place);
+            names[from].push(to);
+        }
+    }
+    names
+}
+
+fn leads_to(links: &[Vec<usize>], from: usize, to: usize) -> bool {
+    let mut seen = vec![false; links.len()];
+    let mut inside = vec![from];
+    while let Some(at) = inside.pop() {
+        if at == to {
+            return true;
+        }
+        if !std::mem::replace(&mut seen[at], true) {
+            inside.extend(&links[at]);
+        }
+    }
+    false
 }
 
 #[cfg(test)]

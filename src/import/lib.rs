@@ -122,8 +122,8 @@ pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, U
     left_out.note(&mut system);
     if !spans.all.is_empty() {
         let requests = Requests::of(&mut spans);
-        let asked = traces::workloads::LoadOptions { rate: options.rate };
-        traces::system::add(&requests, &spans.names, asked, &mut system);
+
+        traces::system::add(&requests, &spans.names, options.rate, &mut system);
     }
     configuration.finish(&mut system);
     if system.services.is_empty() && system.settings.is_empty() {

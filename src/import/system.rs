@@ -140,6 +140,35 @@ pub(crate) enum Step {
     Fail(Known<f64>),
 }
 
+impl Step {
+    /// The lists of steps within this one.
+    fn inner(&self) -> Vec<&[Self]> {
+        match self {
+            Self::Parallel(branches) => branches.iter().map(Vec::as_slice).collect(),
+            Self::Choose(ways) => ways.iter().map(|(_, steps)| &**steps).collect(),
+            Self::Repeat(_, steps) => vec![steps],
+            Self::Compute(_) | Self::Call { .. } | Self::Publish(_) | Self::Fail(_) => Vec::new(),
+        }
+    }
+
+    /// Service and endpoint of the calls, in order. Skips steps that `enter` refuses, with all that is in them.
+    pub(crate) fn calls(steps: &[Self], enter: fn(&Self) -> bool) -> Vec<(&str, &str)> {
+        let mut calls = Vec::new();
+        for step in steps.iter().filter(|step| enter(step)) {
+            if let Self::Call {
+                service, endpoint, ..
+            } = step
+            {
+                calls.push((&**service, &**endpoint));
+            }
+            for steps in step.inner() {
+                calls.extend(Self::calls(steps, enter));
+            }
+        }
+        calls
+    }
+}
+
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Workload {
     pub(crate) name: String,
@@ -206,6 +235,12 @@ impl Service {
     pub(crate) fn infer_instances(&mut self, servers: usize, origin: Origin) {
         self.instances
             .get_or_insert(Known::new(servers as u32, origin));
+    }
+
+    /// Service and endpoint of all its calls, in order.
+    pub(crate) fn calls(&self) -> impl Iterator<Item = (&str, &str)> {
+        let endpoints = self.endpoints.iter();
+        endpoints.flat_map(|endpoint| Step::calls(&endpoint.steps, |_| true))
     }
 
     /// Sets a key that is copied to the model.

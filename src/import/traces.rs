@@ -2,6 +2,7 @@
 
 mod facts;
 mod handler;
+mod irregular;
 mod notes;
 mod operation;
 mod quota;

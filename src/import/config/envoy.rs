@@ -1,17 +1,19 @@
 //! Envoy's static configuration, APIs v2 and v3 (envoy 1.36): routes, retries, limits, faults.
 
+mod clusters;
+
+pub(super) use clusters::limits;
+
 use super::files::Files;
 use super::notation::{self, FlowMap};
-use super::observers::is_observer;
 use super::proxies::Proxy;
 use super::tree::Node;
 use super::units;
 use crate::distribution::duration;
 use crate::settings::{Place, Settings};
 use crate::system::System;
+use clusters::socket_addresses;
 
-/// A limit of at least this value is meant as "no limit".
-const NO_LIMIT: u32 = 1_000_000;
 const UNSET: &str = "not set: Envoy's default";
 
 /// The groups of servers, and the ports on which Envoy listens.
@@ -75,98 +77,6 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// The service behind a cluster, with its settings; `None` if it only observes the system.
-    fn cluster(&self, name: &str, cluster: &Node, system: &mut System) -> Option<String> {
-        let addresses = socket_addresses(cluster);
-        let addresses: Vec<&str> = addresses.iter().map(|address| &**address).collect();
-        let own = match *addresses {
-            [only] => only.starts_with("127.0.0.1") || only.starts_with("localhost"),
-            _ => false,
-        };
-        let to = match own && self.files.service(addresses[0]).is_none() {
-            // The address is that of the sidecar's own service, which is named after the file.
-            true => self.from.clone(),
-            false => self.files.of_servers(&addresses, name),
-        };
-        if is_observer(&to, None) {
-            let text = format!("{to} is monitoring: left out");
-            system.note_at(cluster, text);
-            return None;
-        }
-        if !own
-            && !addresses.is_empty()
-            && addresses
-                .iter()
-                .all(|address| address.starts_with("127.0.0.1:"))
-        {
-            let text = format!(
-                "{} are instances of {to}, which listens there",
-                addresses.join(", ")
-            );
-            system.note_at(cluster, text);
-        }
-        let service = system.service(&to);
-        if addresses.len() > 1 {
-            service.infer_instances(addresses.len(), cluster.origin());
-        }
-        self.cluster_settings(cluster, &to, system);
-        Some(to)
-    }
-
-    fn cluster_settings(&self, cluster: &Node, to: &str, system: &mut System) {
-        let balancer = cluster.get("lb_policy");
-        let picks = match balancer.text().map(str::to_ascii_lowercase).as_deref() {
-            Some("least_request") => "{least_requests: {choices: 2, with_replacement: true}}",
-            Some("random") => "random",
-            Some("ring_hash") => "{consistent_hash: {}}",
-            Some("maglev") => "maglev",
-            _ => "round_robin",
-        };
-        let origin = balancer.origin_or("Envoy's default");
-        system.service(to).set("balancer", picks, origin);
-        // The first threshold applies to requests of default priority.
-        let thresholds = cluster.at("circuit_breakers.thresholds");
-        let whole = |key: &str| thresholds.items().first()?.get(key).whole();
-        let limits = limits(
-            whole("max_connections"),
-            whole("max_pending_requests"),
-            whole("max_requests"),
-        );
-        match limits {
-            Some(bulkhead) => {
-                let mut settings = Settings::of(to);
-                settings.add(Place::Bulkhead, bulkhead, thresholds.origin());
-                system.settings.push(settings);
-                let text = "over HTTP/1 `max_connections` and `max_pending_requests` count, over HTTP/2 `max_requests`: \
-                            the model uses the lowest";
-                system.note_at(thresholds, text);
-            }
-            None if thresholds.is_there() => {
-                let text = "limits of a million or more count as unlimited: no bulkhead";
-                system.note_at(thresholds, text);
-            }
-            None => {}
-        }
-        let detection = cluster.get("outlier_detection");
-        if detection.is_there() {
-            let text = ejection(detection);
-            system
-                .service(to)
-                .set("outlier_ejection", text, detection.origin());
-        }
-        if let Some(check) = cluster.get("health_checks").items().first() {
-            let [interval, timeout] =
-                ["interval", "timeout"].map(|key| check.get(key).positive(1e9));
-            let unhealthy = check.get("unhealthy_threshold").whole().unwrap_or(3);
-            let healthy = check.get("healthy_threshold").whole().unwrap_or(1);
-            let interval = interval.as_deref().unwrap_or("5s");
-            let text = notation::health_check(interval, timeout.as_deref(), unhealthy, healthy);
-            system.service(to).set("discovery", text, check.origin());
-        }
-        let text = "`connect_timeout` is left out: connecting takes no time in a model";
-        system.note_if_set(cluster.get("connect_timeout"), text);
-    }
-
     fn route(&self, host: &Node, route: &Node, services: &[(&str, String)], system: &mut System) {
         let action = route.get("route");
         let mut clusters = vec![(action.get("cluster"), None)];
@@ -328,23 +238,6 @@ fn route_settings(host: &Node, action: &Node, to: &str) -> Settings {
     settings
 }
 
-fn ejection(detection: &Node) -> FlowMap {
-    let time = |key: &str| detection.get(key).positive(1e9);
-    let failures = detection.get("consecutive_5xx").whole();
-    let consecutive = failures.map(|count| match count {
-        0 => "none".to_owned(),
-        count => count.to_string(),
-    });
-    FlowMap::default()
-        .with_some("interval", time("interval"))
-        .with_ejection_times(time("base_ejection_time"), time("max_ejection_time"))
-        .with_some("consecutive", consecutive)
-        .with_some(
-            "max_ejection",
-            detection.get("max_ejection_percent").percent(),
-        )
-}
-
 /// The outcomes in a model for the conditions in `x-envoy-retry-on`.
 pub(super) fn retried_outcomes(conditions: &str) -> String {
     const MEANT: [(&str, &[&str]); 12] = [
@@ -368,22 +261,6 @@ pub(super) fn retried_outcomes(conditions: &str) -> String {
     notation::outcome_list(outcomes).unwrap_or_else(|| "[unavailable]".into())
 }
 
-/// Envoy's limits as a bulkhead. With HTTP/1.1 a request needs its own connection, and others wait for one;
-/// with HTTP/2 the number of requests is limited.
-pub(super) fn limits(
-    connections: Option<u32>,
-    pending: Option<u32>,
-    requests: Option<u32>,
-) -> Option<String> {
-    let real = |limit: Option<u32>| limit.filter(|limit| *limit < NO_LIMIT);
-    let most = real(connections).into_iter().chain(real(requests)).min()?;
-    let queue = real(pending).unwrap_or(1024);
-    let most = most.max(1);
-    Some(format!(
-        "bulkhead: {{max_concurrent: {most}, queue: {queue}}}"
-    ))
-}
-
 /// 100 if there is no value.
 fn percentage(node: &Node) -> f64 {
     let scale = match node.get("denominator").text() {
@@ -396,17 +273,4 @@ fn percentage(node: &Node) -> f64 {
         None => node.number().unwrap_or(100.0),
     };
     share.clamp(0.0, 100.0)
-}
-
-/// `host:port` of all endpoints of a cluster.
-fn socket_addresses(cluster: &Node) -> Vec<String> {
-    let address = |socket: &Node| {
-        let [host, port] = ["address", "port_value"].map(|key| socket.get(key).str());
-        format!("{host}:{port}")
-    };
-    cluster
-        .find_all("socket_address")
-        .into_iter()
-        .map(address)
-        .collect()
 }

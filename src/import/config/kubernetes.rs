@@ -3,15 +3,17 @@
 
 mod autoscale;
 mod links;
+mod notes;
+mod pods;
 
 use super::files::{Files, Version};
-use super::left_out::note_unread;
 use super::observers::{is_load, is_observer, role};
 use super::proxies::Container;
 use super::tree::Node;
-use super::{addresses, units};
+use super::units;
 use crate::system::{Known, Origin, System};
 use crate::table::Table;
+use pods::{containers, cpu, image, main_container, pod, probe, shutdown, startup};
 
 /// The smallest CPU limit that the kubelet sets: 1 ms of each 100 ms (`MilliCPUToQuota`).
 const LEAST_CORES: f64 = 0.01;
@@ -203,75 +205,6 @@ impl Manifests {
         }
     }
 
-    fn notes(&self, system: &mut System) {
-        for budget in &self.budgets {
-            let text = "a disruption budget only limits evictions, which are not simulated";
-            system.note_at(budget, text);
-        }
-        for object in &self.repeated {
-            let text = "is defined twice: the last one applies, as with `kubectl apply`";
-            system.note_at(object, text);
-        }
-        for ((source, key), value) in self.values.iter() {
-            if value.is_empty() && addresses::names_address(key) {
-                system.note(&**source, addresses::empty_address(key));
-            }
-        }
-        let (mut empty, mut unread) = (Vec::new(), Vec::new());
-        for (kind, count) in self.others.iter() {
-            let kinds = if says_nothing(kind) {
-                &mut empty
-            } else {
-                &mut unread
-            };
-            kinds.push(format!("{count} {kind}"));
-        }
-        let text = "do not affect the model";
-        system.note_list(&empty, text);
-        let text = "are of unsupported kinds, and are left out";
-        system.note_list(&unread, text);
-        let mut left_out: Table<&str, ()> = Table::default();
-        for workload in &self.workloads {
-            for setting in without_counterpart(workload) {
-                left_out.entry(setting);
-            }
-        }
-        let text = "of pods have no counterpart in the model, and are left out";
-        system.note_list(&left_out.keys(), text);
-        for scaler in &self.autoscalers {
-            note_unread(scaler, system);
-        }
-        let (mut unlimited, mut unprobed, mut uncounted) = (Vec::new(), Vec::new(), Vec::new());
-        for workload in &self.workloads {
-            note_unread(&workload.node, system);
-            if workload.node.get("kind").text() == Some("DaemonSet") {
-                let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
-                system.note(&*workload.name, text);
-            }
-            self.names(workload, system);
-            if cpu(workload, "limits").is_none() {
-                unlimited.push(&*workload.name);
-            }
-            if !main_container(workload).get("readinessProbe").is_there() {
-                unprobed.push(&*workload.name);
-            }
-            let is_counted = matches!(
-                workload.node.get("kind").text(),
-                Some("Deployment" | "StatefulSet" | "ReplicaSet")
-            );
-            if is_counted && !workload.node.at("spec.replicas").is_there() {
-                uncounted.push(&*workload.name);
-            }
-        }
-        let text = "no CPU limit is set: in the model, only `workers` bounds their work";
-        system.note_list(&unlimited, text);
-        let text =
-            "`replicas` is not set: the model uses one instance, or the autoscaler's minimum";
-        system.note_list(&uncounted, text);
-        let text = "no readiness probe is set: they get requests as soon as they run";
-        system.note_list(&unprobed, text);
-    }
-
     /// Records the other names of a workload.
     fn names(&self, workload: &Workload, system: &mut System) {
         let (service, names) = self.service_of(workload);
@@ -404,58 +337,6 @@ impl Manifests {
     }
 }
 
-/// Whether objects of this kind describe neither services nor calls.
-fn says_nothing(kind: &str) -> bool {
-    const KINDS: [&str; 18] = [
-        "Namespace",
-        "ServiceAccount",
-        "Role",
-        "RoleBinding",
-        "ClusterRole",
-        "ClusterRoleBinding",
-        "PersistentVolume",
-        "PersistentVolumeClaim",
-        "StorageClass",
-        "NetworkPolicy",
-        "Kustomization",
-        "CustomResourceDefinition",
-        "Certificate",
-        "ClusterIssuer",
-        "Issuer",
-        "ServiceMonitor",
-        "ResourceQuota",
-        "Gateway",
-    ];
-    KINDS.contains(&kind)
-}
-
-/// The settings of a workload that could change how it behaves, and that no model has.
-fn without_counterpart(workload: &Workload) -> Vec<&'static str> {
-    let pod = pod(&workload.node).get("spec");
-    let spec = workload.node.get("spec");
-    let mut found = Vec::new();
-    let memory = |container: &Node| container.at("resources.limits.memory").is_there();
-    if containers(workload).iter().any(memory) {
-        found.push("memory limits");
-    }
-    for (node, key, name) in [
-        (spec, "strategy", "`strategy` of updates"),
-        (spec, "minReadySeconds", "`minReadySeconds`"),
-        (pod, "affinity", "`affinity`"),
-        (
-            pod,
-            "topologySpreadConstraints",
-            "`topologySpreadConstraints`",
-        ),
-        (pod, "priorityClassName", "`priorityClassName`"),
-    ] {
-        if node.get(key).is_there() {
-            found.push(name);
-        }
-    }
-    found
-}
-
 impl Selector {
     fn selects(&self, labels: &[(String, String)]) -> bool {
         !self.labels.is_empty() && self.labels.iter().all(|label| labels.contains(label))
@@ -468,108 +349,4 @@ pub(super) fn labels(node: &Node) -> Vec<(String, String)> {
         labels.push((key.clone(), value.str().to_owned()));
     }
     labels
-}
-
-/// The template of an object's pods, or the pod that it is itself.
-fn pod(object: &Node) -> &Node {
-    object.at("spec.template").or(object)
-}
-
-fn containers(workload: &Workload) -> &[Node] {
-    pod(&workload.node).at("spec.containers").items()
-}
-
-/// The first container that does the service's own work.
-fn main_container(workload: &Workload) -> &Node {
-    let own = |container: &&Node| !is_beside(container);
-    let all = containers(workload);
-    all.iter()
-        .find(own)
-        .or(all.first())
-        .unwrap_or_else(|| workload.node.get(""))
-}
-
-/// Whether a container only monitors the one beside it.
-fn is_beside(container: &Node) -> bool {
-    let name = container.get("name").str();
-    name == "istio-proxy" || is_observer(name, container.get("image").text())
-}
-
-fn image(workload: &Workload) -> Option<&str> {
-    main_container(workload).get("image").text()
-}
-
-/// The cores that all containers together are sure to get, or may use at most.
-fn cpu<'a>(workload: &'a Workload, kind: &str) -> Option<(f64, &'a Node)> {
-    let mut sum = None;
-    for container in containers(workload) {
-        let node = container.get("resources").get(kind).get("cpu");
-        if !is_beside(container)
-            && let Some(cores) = node.parsed(units::cores)
-        {
-            let (known, first) = sum.unwrap_or((0.0, node));
-            sum = Some((known + cores, first));
-        }
-    }
-    sum.filter(|(cores, _)| *cores > 0.0)
-}
-
-/// The longest delay before a container's first probe: the pod is not ready sooner.
-fn startup(workload: &Workload) -> Option<(u32, &Node)> {
-    let mut longest = None;
-    for container in containers(workload) {
-        for probe in ["startupProbe", "readinessProbe"] {
-            let delay = container.get(probe).get("initialDelaySeconds");
-            let seconds = delay.whole().unwrap_or(0);
-            if seconds > longest.map_or(0, |(longest, _)| longest) {
-                longest = Some((seconds, delay));
-            }
-        }
-    }
-    longest
-}
-
-/// A probe, with Kubernetes' defaults.
-fn probe<'a>(container: &'a Node, kind: &str) -> Option<(String, &'a Node)> {
-    let probe = container.get(kind);
-    let whole = |key: &str, usual: u32| probe.get(key).whole().unwrap_or(usual).max(1);
-    let text = format!(
-        "{{interval: {}s, timeout: {}s, failures: {}}}",
-        whole("periodSeconds", 10),
-        whole("timeoutSeconds", 1),
-        whole("failureThreshold", 3),
-    );
-    probe.is_there().then_some((text, probe))
-}
-
-/// How long a pod continues to serve after it was asked to stop, and when it is killed.
-fn shutdown(workload: &Workload) -> Option<(String, &Node)> {
-    let grace = pod(&workload.node).at("spec.terminationGracePeriodSeconds");
-    let mut stop = None;
-    for container in containers(workload) {
-        let hook = container.at("lifecycle.preStop");
-        let seconds = hook.at("sleep.seconds").whole();
-        let seconds = seconds.or_else(|| sleep(hook.at("exec.command")));
-        stop = stop.or(seconds.map(|seconds| (seconds, hook)));
-    }
-    let (stop, node) = match stop {
-        None if !grace.is_there() => return None,
-        None => (0, grace),
-        Some(stop) => stop,
-    };
-    // If the hook takes longer, it is killed with the pod.
-    let grace = grace.whole().unwrap_or(30).max(1);
-    let stop = stop.min(grace - 1);
-    Some((format!("{{pre_stop: {stop}s, grace: {grace}s}}"), node))
-}
-
-/// The number of seconds in a hook that runs `sleep 10`.
-fn sleep(command: &Node) -> Option<u32> {
-    let mut words = Vec::new();
-    for part in command.items() {
-        words.extend(part.str().split_whitespace());
-    }
-    let is_sleep = |word: &&str| *word == "sleep" || word.ends_with("/sleep");
-    let at = words.iter().position(is_sleep)?;
-    words.get(at + 1)?.trim_end_matches(['s', ';']).parse().ok()
 }

@@ -6,20 +6,20 @@ use std::fmt::{self, Display};
 
 /// A YAML map on one line, with its keys in the order in which they were added.
 #[derive(Default)]
-pub(super) struct FlowMap(Vec<String>);
+pub(crate) struct FlowMap(Vec<String>);
 
 impl FlowMap {
-    pub(super) fn of(key: &str, value: impl Display) -> Self {
+    pub(crate) fn of(key: &str, value: impl Display) -> Self {
         Self::default().with(key, value)
     }
 
-    pub(super) fn with(mut self, key: &str, value: impl Display) -> Self {
+    pub(crate) fn with(mut self, key: &str, value: impl Display) -> Self {
         self.0.push(format!("{key}: {value}"));
         self
     }
 
     /// Adds a key if it has a value.
-    pub(super) fn with_some(self, key: &str, value: Option<impl Display>) -> Self {
+    pub(crate) fn with_some(self, key: &str, value: Option<impl Display>) -> Self {
         match value {
             Some(value) => self.with(key, value),
             None => self,

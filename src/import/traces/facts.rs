@@ -1,5 +1,6 @@
 //! Statistics over all requests, counted in one pass: a file may have millions of them.
 
+use super::quota::median;
 use super::requests::{Request, Requests, Target};
 use super::span::Name;
 use crate::table::Table;
@@ -39,7 +40,7 @@ impl Facts {
         let (mut first, mut last) = (u64::MAX, 0);
         for (place, request) in (0u32..).zip(&requests.all) {
             facts.requests_of[request.endpoint as usize].push(place);
-            let service = requests.endpoints[request.endpoint as usize].service;
+            let service = requests.service_of(request.endpoint);
             *facts.requests_at.entry(service) += 1;
             facts.failed[request.endpoint as usize] += usize::from(request.unsuccessful);
             if request.root {
@@ -50,14 +51,8 @@ impl Facts {
             facts.add_calls(requests, request, service);
         }
         facts.seconds = last.saturating_sub(first) as f64 / 1e9;
-        let mut ways = Vec::new();
-        for (_, some) in facts.ways.iter() {
-            ways.extend_from_slice(some);
-        }
-        let middle = ways.len() / 2;
-        if !ways.is_empty() {
-            facts.usual_way = *ways.select_nth_unstable(middle).1;
-        }
+        let ways = facts.ways.iter().flat_map(|(_, ways)| ways);
+        facts.usual_way = median(ways.copied());
         facts
     }
 

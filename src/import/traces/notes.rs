@@ -144,7 +144,7 @@ fn messages(
 ) {
     for (queue, consumers) in requests.consumers.iter() {
         for id in consumers {
-            let service = requests.endpoints[*id as usize].service;
+            let service = requests.service_of(*id);
             if facts.sends.has(&(service, *queue)) {
                 let text = "consumes its own messages: check that they do not loop forever";
                 system.note(&services[&service], text);
@@ -167,7 +167,7 @@ fn messages(
 fn loops(requests: &Requests, services: &Table<Name, String>, system: &mut System) {
     let mut most: Table<(Name, Target), usize> = Table::default();
     for request in &requests.all {
-        let from = requests.endpoints[request.endpoint as usize].service;
+        let from = requests.service_of(request.endpoint);
         for alike in requests
             .calls(request)
             .chunk_by(|a, b| a.target == b.target && !a.failed)
@@ -181,7 +181,7 @@ fn loops(requests: &Requests, services: &Table<Name, String>, system: &mut Syste
         if let Target::Endpoint(id) = target
             && *times > 2
         {
-            let to = requests.endpoints[*id as usize].service;
+            let to = requests.service_of(*id);
             let most = loops.entry((*from, to));
             *most = (*times).max(*most);
         }

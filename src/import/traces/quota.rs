@@ -98,7 +98,7 @@ impl Calls {
             ..Self::default()
         };
         let calls_it = |call: &requests::Call| match call.target {
-            Target::Endpoint(id) => requests.endpoints[id as usize].service == service,
+            Target::Endpoint(id) => requests.service_of(id) == service,
             Target::Queue(_) => false,
         };
         let mut callers: Vec<&Request> = requests.all.iter().collect();

@@ -1,6 +1,8 @@
 //! What services did for each request: how long they worked themselves, and which services they called when.
 
-use super::operation::store_in;
+mod calls;
+
+use super::irregular::{Inconsistencies, background, only_clients, without_fragments};
 use super::span::{Kind, Name, Names, Span, Spans};
 use super::tree::Tree;
 use crate::table::Table;
@@ -90,45 +92,6 @@ pub(crate) struct Requests {
     pub(crate) background: Table<(Name, Name), ()>,
 }
 
-/// The number of inconsistencies between spans.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Inconsistencies {
-    /// Spans whose parent is not in the file.
-    pub(crate) orphans: u64,
-    /// Spans that begin before the call that caused them, or after its end: the clocks disagree.
-    pub(crate) early: u64,
-    /// Spans that end after the one that caused them.
-    pub(crate) late: u64,
-    /// Spans that begin at a whole millisecond, or up to 10 µs later: some libraries add so much to keep their order.
-    pub(crate) coarse: u64,
-    /// Requests that came after the call that they name.
-    pub(crate) later: u64,
-    /// Calls without an end or another side.
-    pub(crate) open: u64,
-    pub(crate) spans: u64,
-    /// Whether a program has invented the spans.
-    pub(crate) invented: bool,
-}
-
-impl Inconsistencies {
-    /// Compares a span with the one that caused it. Messages may take any time.
-    fn add(&mut self, tree: &Tree<'_>, at: u32) {
-        let span = tree.span(at);
-        self.spans += 1;
-        self.coarse += u64::from(span.start % 1_000_000 < 10_000);
-        let Some(parent) = tree.parent(at).map(|parent| tree.span(parent)) else {
-            return;
-        };
-        let message = |kind| matches!(kind, Kind::Producer | Kind::Consumer);
-        if message(parent.kind) || message(span.kind) {
-            return;
-        }
-        let within = parent.start..=parent.end();
-        self.early += u64::from(span.service != parent.service && !within.contains(&span.start));
-        self.late += u64::from(span.end() > parent.end());
-    }
-}
-
 /// The name of handlers of which only the calls were recorded.
 const NOT_RECORDED: &str = "not recorded";
 
@@ -162,6 +125,30 @@ impl Requests {
 
     pub(crate) fn calls(&self, request: &Request) -> &[Call] {
         &self.calls[request.calls_at()]
+    }
+
+    /// The endpoints that a request calls.
+    pub(crate) fn callees(&self, request: &Request) -> impl Iterator<Item = EndpointId> {
+        self.calls(request)
+            .iter()
+            .filter_map(|call| match call.target {
+                Target::Endpoint(id) => Some(id),
+                Target::Queue(_) => None,
+            })
+    }
+
+    pub(crate) fn service_of(&self, endpoint: EndpointId) -> Name {
+        self.endpoints[endpoint as usize].service
+    }
+
+    /// An endpoint that has spans of its own.
+    fn recorded(&mut self, service: Name, operation: Name) -> EndpointId {
+        self.endpoint(Endpoint {
+            service,
+            operation,
+            silent: false,
+            store: false,
+        })
     }
 
     fn endpoint(&mut self, endpoint: Endpoint) -> EndpointId {
@@ -214,12 +201,7 @@ impl Requests {
     fn add_request(&mut self, tree: &Tree<'_>, at: u32, names: &mut Names) {
         let span = tree.span(at);
         let parent = tree.parent(at).map(|parent| tree.span(parent));
-        let endpoint = self.endpoint(Endpoint {
-            service: span.service,
-            operation: span.operation,
-            silent: false,
-            store: false,
-        });
+        let endpoint = self.recorded(span.service, span.operation);
         let queue = taken_from(span, parent, names);
         if let Some(queue) = queue {
             let consumers = self.consumers.entry(queue);
@@ -233,13 +215,8 @@ impl Requests {
         let first_call = self.calls.len();
         self.add_calls(tree, tree.children(at), names);
         let root = parent.is_none() && tree.is_first(at) && queue.is_none();
-        self.push_request(
-            endpoint,
-            [span.start, span.end()],
-            span.failed,
-            root,
-            first_call,
-        );
+        let times = [span.start, span.end()];
+        self.push_request(endpoint, times, span.failed, root, first_call);
     }
 
     /// Adds a handler of which only parts were recorded. The last call before it to an unknown target is
@@ -252,12 +229,7 @@ impl Requests {
         first_request: usize,
         names: &mut Names,
     ) {
-        let endpoint = self.endpoint(Endpoint {
-            service,
-            operation: names.number(NOT_RECORDED),
-            silent: false,
-            store: false,
-        });
+        let endpoint = self.recorded(service, names.number(NOT_RECORDED));
         let spans = parts.iter().map(|at| tree.span(*at));
         let start = spans.clone().map(|span| span.start).min().unwrap_or(0);
         let end = spans.map(Span::end).max().unwrap_or(0);
@@ -308,179 +280,6 @@ impl Requests {
             calls: calls.len() as u32,
         });
     }
-
-    /// Adds all calls and messages of a handler, in these spans and below them.
-    fn add_calls(&mut self, tree: &Tree<'_>, spans: &[u32], names: &mut Names) {
-        let mut inside = vec![spans];
-        while let Some(spans) = inside.pop() {
-            for &child in spans {
-                let span = tree.span(child);
-                // A part without a parent is no request from another service.
-                if tree.is_entry(child) && tree.parent(child).is_some() {
-                    // Only the callee was recorded.
-                    if span.kind != Kind::Consumer {
-                        let target = self.endpoint_of(span);
-                        self.push_call(span, target, None);
-                    }
-                    continue;
-                }
-                let ends = other_ends(tree, child);
-                match (span.kind, &*ends) {
-                    (Kind::Producer, _) => {
-                        let queue = queue_of(span, names);
-                        self.push_call(span, Target::Queue(queue), None);
-                    }
-                    (Kind::Client, []) if span.open => self.odd.open += 1,
-                    (Kind::Client, []) => {
-                        let target = self.silent(tree, child, names);
-                        self.push_call(span, target, None);
-                    }
-                    (Kind::Client, [callee]) => {
-                        let callee = tree.span(*callee);
-                        let target = self.endpoint_of(callee);
-                        self.push_call(span, target, Some(callee));
-                    }
-                    // Without a kind, a span around nothing but a request elsewhere is the call.
-                    (Kind::Unknown, [callee]) if tree.children(child) == [*callee] => {
-                        let callee = tree.span(*callee);
-                        let target = self.endpoint_of(callee);
-                        self.push_call(span, target, Some(callee));
-                    }
-                    (Kind::Unknown | Kind::Internal, [])
-                        if tree.children(child).is_empty()
-                            && (span.store || store_in(names.text(span.operation)).is_some()) =>
-                    {
-                        let target = self.silent(tree, child, names);
-                        self.push_call(span, target, None);
-                    }
-                    _ => inside.push(tree.children(child)),
-                }
-            }
-        }
-    }
-
-    fn endpoint_of(&mut self, callee: &Span) -> Target {
-        Target::Endpoint(self.endpoint(Endpoint {
-            service: callee.service,
-            operation: callee.operation,
-            silent: false,
-            store: false,
-        }))
-    }
-
-    /// The target of a call that only the caller has recorded.
-    fn silent(&mut self, tree: &Tree<'_>, at: u32, names: &mut Names) -> Target {
-        let span = tree.span(at);
-        let store = store_in(names.text(span.operation));
-        let is_store = span.store || store.is_some();
-        let caller = tree.parent(at).map(|parent| tree.span(parent).service);
-        let elsewhere = caller.is_some_and(|caller| caller != span.service);
-        let peer = if span.peer == span.service {
-            Name::NONE
-        } else {
-            span.peer
-        };
-        let service = match store {
-            _ if peer.is_some() => peer,
-            // A client may record its calls under the name of what it calls.
-            _ if elsewhere && tree.only_calls(span.service) => span.service,
-            Some(store) => names.number(store),
-            // The database of a service may have its name, or none.
-            None if is_store || span.peer.is_some() => {
-                let store = format!("{}-store", names.text(span.service));
-                names.number(&store)
-            }
-            None => Name::NONE,
-        };
-        Target::Endpoint(self.endpoint(Endpoint {
-            service,
-            operation: span.operation,
-            silent: true,
-            store: is_store,
-        }))
-    }
-
-    fn push_call(&mut self, span: &Span, target: Target, callee: Option<&Span>) {
-        // If the answer comes after the caller has continued, nothing is known about the network.
-        let on_the_way = callee.and_then(|callee| span.duration.checked_sub(callee.duration));
-        self.calls.push(Call {
-            target,
-            start: span.start,
-            end: span.end(),
-            failed: span.failed || callee.is_some_and(|callee| callee.failed),
-            subject: span.subject,
-            on_the_way,
-        });
-    }
-}
-
-/// Leaves out spans without an end, and without a start or a name, of which more was reported: Zipkin's clients may send
-/// a span in parts.
-fn without_fragments(spans: &mut Vec<Span>) {
-    let key = |span: &Span| (span.trace, span.id);
-    let is_fragment = |span: &Span| span.open && (span.start == 0 || !span.operation.is_some());
-    let fragments = spans.iter().filter(|span| is_fragment(span));
-    let mut fragments: Vec<(u64, u64)> = fragments.map(key).collect();
-    if fragments.is_empty() {
-        return;
-    }
-    fragments.sort_unstable();
-    fragments.dedup();
-    let place = |span: &Span| fragments.binary_search(&key(span)).ok();
-    let mut others = vec![false; fragments.len()];
-    for span in spans.iter().filter(|span| !is_fragment(span)) {
-        place(span).into_iter().for_each(|at| others[at] = true);
-    }
-    spans.retain(|span| !is_fragment(span) || !place(span).is_some_and(|at| others[at]));
-}
-
-/// Whether a service has only client spans, and none with which a request could enter, by its number.
-fn only_clients(spans: &[Span], names: &Names) -> Vec<bool> {
-    let mut calls = vec![false; names.len()];
-    let mut is_called = calls.clone();
-    for span in spans {
-        calls[span.service.place()] |= span.kind.is_outgoing();
-        is_called[span.service.place()] |= span.kind.is_incoming();
-    }
-    for (only, also) in calls.iter_mut().zip(is_called) {
-        *only &= !also;
-    }
-    calls
-}
-
-/// Spans within a service that are named as work in the background.
-fn background(spans: &[Span], names: &Names) -> Table<(Name, Name), ()> {
-    let says_so = |text: &str| {
-        let mut words = text.split(|c: char| !c.is_ascii_alphanumeric());
-        words.any(|word| {
-            word.eq_ignore_ascii_case("async") || word.eq_ignore_ascii_case("background")
-        })
-    };
-    let named: Vec<bool> = names.all().map(says_so).collect();
-    let mut found = Table::default();
-    for span in spans {
-        if named[span.operation.place()] && matches!(span.kind, Kind::Unknown | Kind::Internal) {
-            found.entry((span.service, span.operation));
-        }
-    }
-    found
-}
-
-/// The requests to other services that began below a span of a service, without those behind them.
-fn other_ends(tree: &Tree<'_>, at: u32) -> Vec<u32> {
-    let mut found = Vec::new();
-    let mut inside = vec![at];
-    while let Some(at) = inside.pop() {
-        for &child in tree.children(at) {
-            if tree.is_entry(child) {
-                found.push(child);
-            } else {
-                inside.push(child);
-            }
-        }
-    }
-    found.sort_unstable();
-    found
 }
 
 /// The queue that a request came from, if it was a message.

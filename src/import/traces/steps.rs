@@ -24,6 +24,12 @@ pub(super) struct Steps<'a> {
 }
 
 impl Steps<'_> {
+    /// The names of an endpoint's service and of itself in the model.
+    pub(super) fn names_of(&self, id: EndpointId) -> (String, String) {
+        let service = &self.services[&self.requests.service_of(id)];
+        (service.clone(), self.endpoints[id as usize].clone())
+    }
+
     /// One endpoint for each kind of request with the same name.
     pub(super) fn apart(&self, id: EndpointId, handler: &Handler) -> Vec<Endpoint> {
         let mut all: Vec<Vec<Target>> = Vec::new();
@@ -92,9 +98,7 @@ impl Steps<'_> {
     }
 
     fn of_variant(&self, id: EndpointId, variant: &Variant, handler: &Handler) -> Vec<Step> {
-        let quota = self
-            .quotas
-            .get(&self.requests.endpoints[id as usize].service);
+        let quota = self.quotas.get(&self.requests.service_of(id));
         let longest = quota.map_or(u64::MAX, Quota::longest_work);
         let mut computes = Vec::with_capacity(variant.requests.len());
         let mut failed = 0;
@@ -152,7 +156,7 @@ impl Steps<'_> {
         match target {
             Target::Queue(queue) => Step::Publish(self.queues[&queue].clone()),
             Target::Endpoint(id) => Step::Call {
-                service: self.services[&self.requests.endpoints[id as usize].service].clone(),
+                service: self.services[&self.requests.service_of(id)].clone(),
                 endpoint: self.endpoints[id as usize].clone(),
                 optional: handler.is_optional(target),
             },

@@ -7,16 +7,16 @@ use super::quota::{median, quotas};
 use super::requests::{EndpointId, Requests, Target};
 use super::span::{Name, Names};
 use super::steps::Steps;
-use super::workloads::{LoadOptions, Workloads, arrivals, measured};
+use super::workloads::{Workloads, arrivals, measured};
 use crate::config::is_load;
 use crate::distribution::{Distribution, digits, duration};
 use crate::names::{self, UsedNames};
-use crate::settings::{self, Settings};
+use crate::settings::{Place, Settings};
 use crate::system::{self, Known, Origin, Queue, Step, System};
 use crate::table::Table;
 
-/// Adds what the requests show to the system.
-pub(crate) fn add(requests: &Requests, names: &Names, asked: LoadOptions, system: &mut System) {
+/// Adds what the requests show to the system. `rate` is that of all workloads together, if the user has said it.
+pub(crate) fn add(requests: &Requests, names: &Names, rate: Option<f64>, system: &mut System) {
     let facts = Facts::of(requests);
     let services = service_names(requests, names);
     for (name, service) in services.iter() {
@@ -35,10 +35,10 @@ pub(crate) fn add(requests: &Requests, names: &Names, asked: LoadOptions, system
     };
     let mut workloads = Workloads {
         facts: &facts,
-        asked,
+        rate,
         names: UsedNames::default(),
     };
-    if asked.rate.is_none() {
+    if rate.is_none() {
         let text = "traces are often sampled or truncated: the request rate is a guess without `--rate` or metrics";
         system.note("rates", text);
     }
@@ -59,16 +59,13 @@ pub(crate) fn add(requests: &Requests, names: &Names, asked: LoadOptions, system
 
 fn add_endpoints(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut System) {
     let requests = steps.requests;
-    let service_of = |id: EndpointId| &steps.services[&requests.endpoints[id as usize].service];
+    let service_of = |id: EndpointId| &steps.services[&requests.service_of(id)];
     // A service that others call is a part of the system, whatever its name.
     let mut called: Table<&str, ()> = Table::default();
     for request in &requests.all {
         let from = service_of(request.endpoint);
-        for call in requests.calls(request) {
-            if let Target::Endpoint(id) = call.target
-                && service_of(id) != from
-                && !is_load(from)
-            {
+        for id in requests.callees(request) {
+            if service_of(id) != from && !is_load(from) {
                 called.entry(service_of(id));
             }
         }
@@ -84,10 +81,8 @@ fn add_endpoints(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut 
         is_named[*id as usize] = true;
     }
     for request in requests.all.iter().filter(|r| !makes_load(r.endpoint)) {
-        for call in requests.calls(request) {
-            if let Target::Endpoint(id) = call.target {
-                is_named[id as usize] = true;
-            }
+        for id in requests.callees(request) {
+            is_named[id as usize] = true;
         }
     }
     for (id, endpoint) in (0u32..).zip(&requests.endpoints) {
@@ -155,15 +150,12 @@ fn retries(steps: &Steps<'_>, handler: &Handler, service: &str, system: &mut Sys
         if retries.retried == 0 {
             continue;
         }
-        let callee = &steps.requests.endpoints[*id as usize];
+        let (callee, endpoint) = steps.names_of(*id);
+        let mut settings = Settings::between(service, &callee);
+        settings.endpoint = Some(endpoint);
         let text = format!("retry: {{attempts: {}}}", retries.attempts);
-        let origin = Origin::Measured(retries.calls as usize);
-        system.settings.push(Settings {
-            from: Some(service.to_owned()),
-            endpoint: Some(steps.endpoints[*id as usize].clone()),
-            layers: vec![(settings::Place::Retry, Known::new(text, origin))],
-            ..Settings::of(&steps.services[&callee.service])
-        });
+        settings.add(Place::Retry, text, Origin::Measured(retries.calls as usize));
+        system.settings.push(settings);
     }
 }
 
@@ -233,14 +225,8 @@ fn network(steps: &Steps<'_>, system: &mut System) {
 fn add_queues(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut System) {
     let requests = steps.requests;
     for (queue, name) in steps.queues.iter() {
-        let mut consumers = Vec::new();
-        for id in requests.consumers.get(queue).into_iter().flatten() {
-            let endpoint = &requests.endpoints[*id as usize];
-            consumers.push((
-                steps.services[&endpoint.service].clone(),
-                steps.endpoints[*id as usize].clone(),
-            ));
-        }
+        let ids = requests.consumers.get(queue).into_iter().flatten();
+        let consumers: Vec<_> = ids.map(|id| steps.names_of(*id)).collect();
         match system.queues.iter_mut().find(|known| known.name == *name) {
             Some(known) => known.consumers.extend(consumers),
             None => system.queues.push(Queue {

@@ -1,17 +1,10 @@
 //! Requests from outside: how often each endpoint is called, and how long the answers took.
 
 use super::facts::Facts;
-use super::requests::{EndpointId, Requests, Target};
+use super::requests::{EndpointId, Requests};
 use crate::names::UsedNames;
 use crate::system::{Known, Measured, Origin, Rate, System, Workload};
 use crate::table::Table;
-
-/// Settings that traces cannot provide.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(crate) struct LoadOptions {
-    /// Requests per second, of all workloads together.
-    pub(crate) rate: Option<f64>,
-}
 
 /// The endpoints that are called from outside, and how often. `makes_load` recognises a load generator by the
 /// name of its service: each endpoint that it calls gets a workload.
@@ -25,10 +18,8 @@ pub(super) fn arrivals(
             *arrivals.entry(request.endpoint) += 1;
             continue;
         }
-        for call in requests.calls(request) {
-            if let Target::Endpoint(id) = call.target {
-                *arrivals.entry(id) += 1;
-            }
+        for id in requests.callees(request) {
+            *arrivals.entry(id) += 1;
         }
     }
     if !arrivals.is_empty() || !requests.delivered.is_empty() {
@@ -38,10 +29,8 @@ pub(super) fn arrivals(
     // outside.
     let mut called = vec![false; requests.endpoints.len()];
     for request in &requests.all {
-        for call in requests.calls(request) {
-            if let Target::Endpoint(id) = call.target {
-                called[id as usize] = true;
-            }
+        for id in requests.callees(request) {
+            called[id as usize] = true;
         }
     }
     for request in &requests.all {
@@ -55,7 +44,8 @@ pub(super) fn arrivals(
 /// Creates workloads with unique names.
 pub(super) struct Workloads<'a> {
     pub(super) facts: &'a Facts,
-    pub(super) asked: LoadOptions,
+    /// Requests per second of all workloads together, if the user has said it.
+    pub(super) rate: Option<f64>,
     pub(super) names: UsedNames,
 }
 
@@ -63,7 +53,7 @@ impl Workloads<'_> {
     /// Adds a workload for an endpoint that got `seen` requests from outside.
     pub(super) fn add(&mut self, service: &str, endpoint: &str, seen: f64, system: &mut System) {
         let roots = self.facts.roots as f64;
-        let rate = match self.asked.rate {
+        let rate = match self.rate {
             Some(rate) => Known::new(
                 Rate::Constant(rate * seen / roots.max(seen)),
                 Origin::assumed("--rate, by its share of the traces"),
