@@ -162,8 +162,8 @@ fn out_of_range(model: &str) -> Option<Unreadable> {
     let key = mistake.key().rsplit('.').next()?;
     let why = mistake.message();
     // Other mistakes are those of the importer.
-    let is_a_limit = why.starts_with("expected") || why.contains("at most");
-    is_a_limit.then_some(Unreadable {
+    let is_in_the_file = mistake.kind() == model::DiagnosticKind::InvalidValue;
+    is_in_the_file.then_some(Unreadable {
         name: name.to_owned(),
         line: line.parse().ok()?,
         message: format!("this becomes `{key}` in the model: {why}; correct it"),

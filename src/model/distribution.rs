@@ -278,7 +278,7 @@ fn lognormal(shape: &LognormalShape, cx: &mut Reader<'_>) -> Option<Distribution
         // A lognormal of this mean and cv has sigma² = ln(1 + cv²), mu = ln(mean) - sigma²/2.
         let square = libm::log1p(cv.0 * cv.0);
         if !square.is_finite() {
-            cx.problem(cv.span, "this coefficient of variation is out of range");
+            cx.invalid_value(cv.span, "this coefficient of variation is out of range");
             return None;
         }
         return Some(Distribution::Lognormal {
@@ -303,7 +303,7 @@ fn gamma(shape: &MeanAndCv, cx: &mut Reader<'_>) -> Option<Distribution> {
     let (order, scale) = (1.0 / square, ns(&shape.mean) * square);
     if !(order > 0.0 && order.is_finite() && scale > 0.0 && scale.is_finite()) {
         let message = "this coefficient of variation is out of range";
-        cx.problem(shape.cv.span, message);
+        cx.invalid_value(shape.cv.span, message);
         return None;
     }
     Some(Distribution::Gamma {
@@ -333,7 +333,7 @@ fn hyperexponential(shape: &MeanAndCv, cx: &mut Reader<'_>) -> Option<Distributi
     let (mean, cv) = (ns(&shape.mean), shape.cv.0);
     if !(1.0..=1e4).contains(&cv) {
         let message = format!("expected a number from 1 to 10000, found `{cv}`");
-        cx.problem(shape.cv.span, message)
+        cx.invalid_value(shape.cv.span, message)
             .help("below 1 use `gamma` or `erlang`");
         return None;
     }

@@ -53,7 +53,7 @@ pub use experiment::{
 pub use files::Files;
 pub use lint::{lint, lint_effects};
 pub use quantity::parse_duration;
-pub use report::{Diagnostic, Location, Report};
+pub use report::{Diagnostic, DiagnosticKind, Location, Report};
 pub use scenarios::{Scenario, read_scenarios, scenarios};
 pub use schema::schema;
 pub use series::{CsvColumns, csv_rows};

@@ -1,5 +1,7 @@
 //! Problems that are found while a model is read, before they become a [`crate::Report`].
 
+use crate::report::DiagnosticKind;
+
 /// A range of bytes in one of the texts of a model.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Span {
@@ -38,6 +40,7 @@ pub(crate) struct Problem {
     pub(crate) span: Span,
     pub(crate) message: String,
     pub(crate) help: Option<String>,
+    pub(crate) kind: DiagnosticKind,
     /// Related places.
     pub(crate) notes: Vec<(Span, String)>,
     /// Whether it follows from another problem, and is not shown.
@@ -50,6 +53,7 @@ impl Problem {
             span,
             message: message.into(),
             help: None,
+            kind: DiagnosticKind::Other,
             notes: Vec::new(),
             implied: false,
         }

@@ -309,7 +309,7 @@ fn resolve_redelivery(shape: RedeliveryShape, cx: &mut Reader<'_>) -> Redelivery
         RedeliveryShape::Map(growing) => growing,
     };
     if growing.factor.0 < 1.0 {
-        cx.problem(growing.factor.span, "`factor` must be at least 1");
+        cx.invalid_value(growing.factor.span, "`factor` must be at least 1");
     }
     let initial = growing.initial.value;
     if growing.max.value < initial {

@@ -9,6 +9,7 @@ mod optional;
 
 use crate::Files;
 use crate::problem::{Problem, Span};
+use crate::report::DiagnosticKind;
 use crate::schema::{Defs, parsed};
 use crate::tree::{Kind, Node};
 use crate::types::{Distribution, Target};
@@ -74,21 +75,24 @@ impl<'a> Reader<'a> {
 
     /// Reports a mistake.
     pub(crate) fn problem(&mut self, at: Span, message: impl Into<String>) -> &mut Problem {
-        self.push(Problem::new(at, message))
-    }
-
-    fn push(&mut self, problem: Problem) -> &mut Problem {
         /// Enough for any report, and a bound for files that are wrong all over.
         const MOST: usize = 10_000;
         self.problems.truncate(MOST);
-        self.problems.push(problem);
+        self.problems.push(Problem::new(at, message));
         self.problems.last_mut().expect("just pushed")
+    }
+
+    /// Reports a value of the wrong type, or out of range.
+    pub(crate) fn invalid_value(&mut self, at: Span, message: impl Into<String>) -> &mut Problem {
+        let problem = self.problem(at, message);
+        problem.kind = DiagnosticKind::InvalidValue;
+        problem
     }
 
     /// Reports "expected …, found …" at a node.
     pub(crate) fn expected(&mut self, what: &str, node: &Node) -> &mut Problem {
         let message = format!("expected {what}, found {}", node.shown());
-        let problem = self.problem(node.span, message);
+        let problem = self.invalid_value(node.span, message);
         problem.implied = matches!(node.kind, Kind::Refused);
         problem
     }

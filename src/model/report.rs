@@ -23,10 +23,21 @@ pub struct Diagnostic {
     pub(crate) message: String,
     pub(crate) help: Option<String>,
     pub(crate) severity: Severity,
+    pub(crate) kind: DiagnosticKind,
     /// The place itself, then related places; byte ranges of `source`.
     pub(crate) labels: Vec<LabeledSpan>,
     /// `None` if its lines are too long to be shown.
     pub(crate) source: Option<NamedSource<Arc<str>>>,
+}
+
+/// What a diagnostic is about, for programs that act on it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum DiagnosticKind {
+    /// A single value has the wrong type, or is out of range.
+    InvalidValue,
+    /// Anything else, such as an unknown key, or keys that contradict each other.
+    Other,
 }
 
 /// A place in a file.
@@ -88,6 +99,11 @@ impl Diagnostic {
     /// Where it is.
     pub fn location(&self) -> &Location {
         &self.location
+    }
+
+    /// What it is about.
+    pub fn kind(&self) -> DiagnosticKind {
+        self.kind
     }
 
     /// The path of the key, joined by dots; empty for the whole file.

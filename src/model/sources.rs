@@ -132,6 +132,7 @@ impl Sources {
             message: plain(&problem.message),
             help: problem.help.as_deref().map(plain),
             severity: Severity::Error,
+            kind: problem.kind,
             labels,
         }
     }

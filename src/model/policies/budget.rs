@@ -131,7 +131,7 @@ pub(super) fn resolve_budget(budget: &BudgetShape, cx: &mut Reader<'_>) -> Optio
     }
     if let Some(grpc) = &budget.grpc {
         if grpc.max_tokens.0 > 1000.0 {
-            cx.problem(grpc.max_tokens.span, "gRPC allows at most 1000 tokens");
+            cx.invalid_value(grpc.max_tokens.span, "gRPC allows at most 1000 tokens");
         }
         return Some(RetryBudget::Grpc {
             max_tokens: grpc.max_tokens.0,

@@ -175,7 +175,7 @@ pub(super) fn resolve_throttle(shape: &ClientThrottleShape) -> ClientThrottleCon
 fn resolve_aimd(shape: &AimdShape, cx: &mut Reader<'_>) -> ConcurrencyAlgorithm {
     ordered(Some(&shape.min), &shape.initial, &shape.max, cx);
     if shape.backoff.0 < 0.5 {
-        cx.problem(shape.backoff.span, "`backoff` must be at least 0.5")
+        cx.invalid_value(shape.backoff.span, "`backoff` must be at least 0.5")
             .help("the limit is multiplied by it: 0.9 reduces the limit by a tenth");
     }
     ConcurrencyAlgorithm::Aimd {
