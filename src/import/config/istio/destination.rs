@@ -139,7 +139,7 @@ impl Destinations {
             let share = shares.iter().find(share_of).map_or(0, |(_, share)| *share);
             // Weights are multiples of 60, which most numbers of instances divide.
             for _ in 0..version.instances.min(1000) {
-                weights.push(share * 60 / version.instances);
+                weights.push(share.saturating_mul(60) / version.instances);
             }
         }
         let origin = route.origin();
