@@ -24,6 +24,7 @@ mod spring;
 mod tree;
 mod units;
 mod variables;
+mod yaml;
 
 pub(crate) use notation::FlowMap;
 pub(crate) use observers::{is_asked_at_start, is_load};
@@ -90,7 +91,7 @@ impl Configuration {
                 message: "this is a Helm template: import the output of `helm template`".into(),
             });
         }
-        let mut documents = match tree::parse(text) {
+        let mut documents = match yaml::parse(text) {
             Err(_) if is_other(name) => Vec::new(),
             parsed => parsed?,
         };

@@ -3,9 +3,9 @@
 mod kind;
 
 use crate::config::BadPush;
-use crate::names::Names;
+use crate::names::{Names, PlaceKind};
 use crate::reader::{At, List, Reader};
-use crate::types::{Fault, Occurrence};
+use crate::types::{Fault, Occurrence, Place};
 use clock::Instant;
 pub use kind::FaultKind;
 pub(crate) use kind::FaultShape;
@@ -59,4 +59,19 @@ fn occurrence(fault: &mut FaultShape) -> Option<Occurrence> {
         mtbf: fault.mtbf.take()?.value.0,
         mttr: fault.mttr.take()?.value,
     })
+}
+
+/// Both ends of a direction; `None` where one names an unknown place.
+fn ends(
+    from: &Option<At<String>>,
+    to: &Option<At<String>>,
+    names: &Names,
+    cx: &mut Reader<'_>,
+) -> Option<(Option<Place>, Option<Place>)> {
+    let mut end = |word: &Option<At<String>>| match word {
+        Some(word) => names.place(word, &PlaceKind::ALL, cx).map(Some),
+        None => Some(None),
+    };
+    let (from, to) = (end(from), end(to));
+    Some((from?, to?))
 }

@@ -20,7 +20,7 @@ pub(crate) struct Names {
     pub(crate) services: Option<Section<ServiceNames>>,
     pub(crate) workloads: Option<Section<String>>,
     pub(crate) policies: Option<Section<String>>,
-    pub(crate) stores: Option<Vec<StoreNames>>,
+    pub(crate) stores: Option<Section<StoreNames>>,
     pub(crate) queues: Option<Section<String>>,
     /// The tables that a complete order writes.
     pub(crate) effects: Option<Vec<String>>,
@@ -28,7 +28,7 @@ pub(crate) struct Names {
 
 /// What a section defines, in the order of the file, to be found by name in a model of any size.
 pub(crate) struct Section<T> {
-    entries: Vec<T>,
+    pub(crate) entries: Vec<T>,
     numbers: BTreeMap<String, usize>,
 }
 
@@ -41,15 +41,18 @@ impl<T: AsRef<str>> Section<T> {
         }
     }
 
-    fn names(&self) -> Vec<&str> {
-        self.entries.iter().map(AsRef::as_ref).collect()
-    }
-
     /// The number of a name; reports one that is not there. `kind` says what it names.
     fn number(&self, name: &str, at: Span, kind: &str, cx: &mut Reader<'_>) -> Option<usize> {
         let found = self.numbers.get(name).copied();
         if found.is_none() {
-            report_unknown(name, at, kind, &self.names(), cx);
+            let none = match kind {
+                "policy" => "the model has no `policies`".to_owned(),
+                _ => format!("the model has no `{kind}s`"),
+            };
+            let known: Vec<&str> = self.entries.iter().map(AsRef::as_ref).collect();
+            let message = format!("there is no {kind} `{}`", shortened(name));
+            cx.problem(at, message)
+                .help(did_you_mean(name, &known, "the model has", &none));
         }
         found
     }
@@ -60,6 +63,12 @@ pub(crate) struct StoreNames {
     /// `None` where it could not be read.
     pub(crate) owner: Option<ServiceId>,
     pub(crate) shape: Option<StoreShape>,
+}
+
+impl AsRef<str> for StoreNames {
+    fn as_ref(&self) -> &str {
+        &self.name
+    }
 }
 
 /// What others need to know of a service before all services are read. The flags are false where it
@@ -205,13 +214,7 @@ impl Names {
 
     /// The store of this name, which is written at `at`.
     pub(crate) fn store_at(&self, name: &str, at: Span, cx: &mut Reader<'_>) -> Option<usize> {
-        let stores = self.stores.as_ref()?;
-        let found = stores.iter().position(|store| store.name == name);
-        if found.is_none() {
-            let known: Vec<&str> = stores.iter().map(|store| store.name.as_str()).collect();
-            report_unknown(name, at, "store", &known, cx);
-        }
-        found
+        self.stores.as_ref()?.number(name, at, "store", cx)
     }
 
     /// The workload of this name.
@@ -225,16 +228,4 @@ impl Names {
 
 fn texts(names: &[String]) -> Vec<&str> {
     names.iter().map(String::as_str).collect()
-}
-
-/// Reports a name that is not among the `known` ones. `kind` says what it names.
-fn report_unknown(name: &str, at: Span, kind: &str, known: &[&str], cx: &mut Reader<'_>) {
-    let plural = match kind {
-        "policy" => "policies".to_owned(),
-        _ => format!("{kind}s"),
-    };
-    let none = format!("the model has no `{plural}`");
-    let help = did_you_mean(name, known, "the model has", &none);
-    let message = format!("there is no {kind} `{}`", shortened(name));
-    cx.problem(at, message).help(help);
 }

@@ -117,7 +117,8 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     // Only now, because changes may name more of them.
     model.policy_spans = std::mem::take(&mut cx.policy_spans);
     let tables = std::mem::take(&mut cx.tables);
-    model.stores = stores::resolve(names.stores.unwrap_or_default(), tables);
+    let stores = names.stores.map_or_else(Vec::new, |stores| stores.entries);
+    model.stores = stores::resolve(stores, tables);
     Some(model)
 }
 
@@ -187,8 +188,8 @@ fn all_names(root: &Root, tree: &Node, cx: &mut Reader<'_>) -> Names {
     names.policies = names.policies.or_else(|| none("policies"));
     names.queues = names.queues.or_else(|| none("queues"));
     names.stores = match &root.stores {
-        Some(shapes) => Some(stores::gather(shapes, &names, cx)),
-        None => absent("stores").then(Vec::new),
+        Some(shapes) => Some(Section::new(stores::gather(shapes, &names, cx))),
+        None => absent("stores").then(|| Section::new(Vec::new())),
     };
     names
 }

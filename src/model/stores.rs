@@ -127,7 +127,7 @@ pub(crate) fn check_owner(
     names: &Names,
     cx: &mut Reader<'_>,
 ) {
-    let stores = names.stores.as_deref().unwrap_or_default();
+    let stores = names.stores.as_ref().map_or(&[][..], |all| &all.entries);
     let Some(owner) = stores[store].owner.filter(|owner| *owner != service) else {
         return;
     };

@@ -1,7 +1,7 @@
 //! Configuration files inside of others: the values of a ConfigMap, and those of `configs` in Compose files.
 
-use super::tree::{self, Node};
-use super::{Configuration, formats};
+use super::tree::Node;
+use super::{Configuration, formats, yaml};
 
 impl Configuration {
     /// Adds the settings of callers and proxies that are values in a document.
@@ -32,7 +32,7 @@ impl Configuration {
         match formats::of_lines(content) {
             Some(known) => found.push(known),
             None => {
-                for document in tree::parse(content).unwrap_or_default() {
+                for document in yaml::parse(content).unwrap_or_default() {
                     found.extend(formats::of_document(&document));
                 }
             }

@@ -1,5 +1,6 @@
 //! The kinds of faults: for each its key and settings, what they mean, and its name in results.
 
+use super::ends;
 use crate::config::ConfigFault;
 use crate::distribution::NonZero;
 use crate::names::{Names, PlaceKind};
@@ -97,21 +98,14 @@ impl FaultKind {
     /// A short name for results: `payment slow x8`, `node a-1 crash`, `a | b partition`.
     pub fn label(&self, model: &Model) -> String {
         let name = |place: &Place| place.label(model);
+        let crash = |mode: &CrashMode| match mode {
+            CrashMode::Refuse => "crash",
+            CrashMode::Blackhole => "crash, unnoticed",
+        };
         match self {
-            FaultKind::Crash {
-                place,
-                mode: CrashMode::Refuse,
-            } => format!("{} crash", name(place)),
-            FaultKind::Crash {
-                place,
-                mode: CrashMode::Blackhole,
-            } => format!("{} crash, unnoticed", name(place)),
+            FaultKind::Crash { place, mode } => format!("{} {}", name(place), crash(mode)),
             FaultKind::CrashLeader { service, mode } => {
-                let name = &model.services[*service].name;
-                match mode {
-                    CrashMode::Refuse => format!("{name} leader crash"),
-                    CrashMode::Blackhole => format!("{name} leader crash, unnoticed"),
-                }
+                format!("{} leader {}", model.services[*service].name, crash(mode))
             }
             FaultKind::Pause { place } => format!("{} pause", name(place)),
             FaultKind::Slow { place, factor } => format!("{} slow x{factor}", name(place)),
@@ -141,10 +135,8 @@ impl FaultKind {
             FaultKind::Partition { groups } => {
                 let group =
                     |group: &Vec<Place>| group.iter().map(name).collect::<Vec<_>>().join(", ");
-                format!(
-                    "{} partition",
-                    groups.iter().map(group).collect::<Vec<_>>().join(" | ")
-                )
+                let groups: Vec<String> = groups.iter().map(group).collect();
+                format!("{} partition", groups.join(" | "))
             }
             FaultKind::Config { label, .. } => format!("config {label}"),
             FaultKind::Surge { workload, factor } => {
@@ -348,10 +340,8 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
         return Some(FaultKind::Pause { place });
     }
     if let Some(slow) = fault.slow {
-        return Some(FaultKind::Slow {
-            place: slow.place(names, cx)?,
-            factor: slow.factor.0,
-        });
+        let (place, factor) = (slow.place(names, cx)?, slow.factor.0);
+        return Some(FaultKind::Slow { place, factor });
     }
     if let Some(disk) = fault.slow_disk {
         return Some(FaultKind::SlowDisk {
@@ -361,10 +351,8 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
         });
     }
     if let Some(errors) = fault.errors {
-        return Some(FaultKind::Errors {
-            place: errors.place(names, cx)?,
-            ratio: errors.ratio.0,
-        });
+        let (place, ratio) = (errors.place(names, cx)?, errors.ratio.0);
+        return Some(FaultKind::Errors { place, ratio });
     }
     if let Some(At { value, .. }) = fault.latency {
         let (from, to) = ends(&value.from, &value.to, names, cx)?;
@@ -390,21 +378,6 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
         workload: names.workload(&surge.workload, cx)?,
         factor: surge.factor.0,
     })
-}
-
-/// Both ends of a direction; `None` where one names an unknown place.
-fn ends(
-    from: &Option<At<String>>,
-    to: &Option<At<String>>,
-    names: &Names,
-    cx: &mut Reader<'_>,
-) -> Option<(Option<Place>, Option<Place>)> {
-    let mut end = |word: &Option<At<String>>| match word {
-        Some(word) => names.place(word, &PlaceKind::ALL, cx).map(Some),
-        None => Some(None),
-    };
-    let (from, to) = (end(from), end(to));
-    Some((from?, to?))
 }
 
 fn way(model: &Model, from: Option<Place>, to: Option<Place>) -> String {

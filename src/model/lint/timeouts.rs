@@ -231,50 +231,30 @@ struct CallDuration {
 /// How long a call can last without an answer; `below` is how long the callee's own calls can last.
 fn persistence(graph: &Graph<'_>, site: &Site, below: Option<f64>) -> CallDuration {
     let mut bounded = false;
-    let mut lasting = CallDuration {
-        time: below,
-        retries: None,
-    };
+    let (mut time, mut retries) = (below, None);
     for layer in graph.layers(site).iter().rev() {
-        match layer {
-            LayerConfig::Timeout(span) => {
-                let most = graph.span(*span);
-                if bounded && lasting.time.is_some_and(|time| time <= most) {
-                    continue;
-                }
-                lasting = CallDuration {
-                    time: Some(most),
-                    retries: None,
-                };
-                bounded = true;
+        let each = time.unwrap_or(0.0);
+        if let LayerConfig::Timeout(span) = layer {
+            let limit = graph.span(*span);
+            if !bounded || limit < each {
+                (time, retries, bounded) = (Some(limit), None, true);
             }
-            LayerConfig::Hedge(hedge) if bounded => {
-                let each = lasting.time.unwrap_or(0.0);
-                let time = hedged_for(hedge, each);
-                if time > each {
-                    lasting = CallDuration {
-                        time: Some(time),
-                        retries: None,
-                    };
-                }
-            }
-            _ => {
-                if let Some(retry) = retry(layer)
-                    && bounded
-                    && retry.attempts > 1
-                    && retry.retry_on.contains(Outcome::Timeout)
-                {
-                    let each = lasting.time.unwrap_or(0.0);
-                    let pauses = pauses(retry);
-                    lasting = CallDuration {
-                        time: Some(f64::from(retry.attempts) * each + pauses),
-                        retries: Some((retry.attempts, each, pauses)),
-                    };
-                }
-            }
+        } else if !bounded {
+            continue;
+        } else if let LayerConfig::Hedge(hedge) = layer
+            && hedged_for(hedge, each) > each
+        {
+            (time, retries) = (Some(hedged_for(hedge, each)), None);
+        } else if let Some(retry) = retry(layer)
+            && retry.attempts > 1
+            && retry.retry_on.contains(Outcome::Timeout)
+        {
+            let pauses = pauses(retry);
+            time = Some(f64::from(retry.attempts) * each + pauses);
+            retries = Some((retry.attempts, each, pauses));
         }
     }
-    lasting
+    CallDuration { time, retries }
 }
 
 /// The sum of all back-offs of a call, at their longest.

@@ -1,0 +1,231 @@
+//! YAML and JSON text to a tree. It accepts what other tools accept: several documents, tags, merge keys, JSON with
+//! comments.
+
+use super::tree::{Broken, Node, Value};
+use crate::table::Table;
+use granit_parser::{Event, Parser, ScalarStyle};
+
+/// The maximum nesting, and the maximum number of values with aliases expanded.
+const MAX_DEPTH: usize = 200;
+const MAX_NODES: usize = 2_000_000;
+
+/// The documents of a file.
+pub(crate) fn parse(text: &str) -> Result<Vec<Node>, Broken> {
+    let text = without_comments(text);
+    let mut builder = Builder::default();
+    let mut options = granit_parser::options! { emit_unresolved_aliases: true };
+    options.set_emit_comments(false);
+    let mut understood = 0;
+    for event in Parser::new_from_str_with_options(&text, options) {
+        let (event, span) = event.map_err(|error| {
+            let end = error.marker().byte_offset().unwrap_or(understood);
+            let found = model::syntax_cause(&text, understood, end.max(understood));
+            let (line, why) = found.unwrap_or_else(|| (error.marker().line(), error.info()));
+            let message = format!("this is not YAML or JSON: {why}");
+            Broken { line, message }
+        })?;
+        understood = span.byte_range().map_or(understood, |range| range.start);
+        if let Event::Scalar(word, ScalarStyle::Plain, ..) = &event
+            && is_lost_key(&text, understood, word)
+            && let Some((line, message)) = model::syntax_cause(&text, understood, understood)
+        {
+            return Err(Broken { line, message });
+        }
+        builder.event(event, span.start.line())?;
+    }
+    Ok(builder.documents)
+}
+
+/// Whether a text begins its line like a key, but YAML does not take the space behind its colon for one.
+fn is_lost_key(file: &str, start: usize, text: &str) -> bool {
+    let is_odd_space = |sign: char| sign.is_whitespace() && !sign.is_ascii();
+    let is_like_key =
+        |(key, rest): (&str, &str)| !key.contains(' ') && rest.starts_with(is_odd_space);
+    text.split_once(':').is_some_and(is_like_key) && {
+        let before = file[..file.floor_char_boundary(start)].trim_end_matches([' ', '-']);
+        before.is_empty() || before.ends_with('\n')
+    }
+}
+
+/// Replaces the comments of a JSON file, `//` and `/* */` outside of strings, by spaces. YAML is unchanged.
+fn without_comments(text: &str) -> String {
+    if !text.trim_start().starts_with(['{', '/']) {
+        return text.to_owned();
+    }
+    let mut plain = String::with_capacity(text.len());
+    let mut rest = text;
+    let mut quoted = false;
+    while let Some(c) = rest.chars().next() {
+        let comment = match () {
+            () if quoted => None,
+            () if rest.starts_with("//") => Some(rest.find('\n').unwrap_or(rest.len())),
+            () if rest.starts_with("/*") => Some(rest.find("*/").map_or(rest.len(), |end| end + 2)),
+            () => None,
+        };
+        if let Some(end) = comment {
+            plain.extend(
+                rest[..end]
+                    .chars()
+                    .map(|c| if c == '\n' { '\n' } else { ' ' }),
+            );
+            rest = &rest[end..];
+            continue;
+        }
+        let escaped = quoted && c == '\\';
+        quoted ^= c == '"';
+        let taken = c.len_utf8() + usize::from(escaped && rest.len() > 1);
+        let taken = if rest.is_char_boundary(taken) {
+            taken
+        } else {
+            c.len_utf8()
+        };
+        plain.push_str(&rest[..taken]);
+        rest = &rest[taken..];
+    }
+    plain
+}
+
+/// A list or a map that has not ended yet.
+struct Open {
+    line: usize,
+    anchor: usize,
+    items: Vec<Node>,
+    /// `false` for a list. The keys and values of a map alternate in `items`.
+    is_map: bool,
+}
+
+#[derive(Default)]
+struct Builder {
+    documents: Vec<Node>,
+    open: Vec<Open>,
+    anchors: Table<usize, Node>,
+    nodes: usize,
+}
+
+impl Builder {
+    fn event(&mut self, event: Event<'_>, line: usize) -> Result<(), Broken> {
+        match event {
+            Event::Scalar(text, style, anchor, _) => {
+                let nothing = style == ScalarStyle::Plain && matches!(&*text, "" | "~" | "null");
+                let value = match nothing {
+                    true => Value::Null,
+                    false => Value::Text(text.into_owned()),
+                };
+                self.add(Node::new(line, value), anchor)
+            }
+            Event::SequenceStart(_, anchor, _) => self.open(line, anchor, false),
+            Event::MappingStart(_, anchor, _) => self.open(line, anchor, true),
+            Event::SequenceEnd | Event::MappingEnd => {
+                let Some(open) = self.open.pop() else {
+                    return Ok(());
+                };
+                let value = match open.is_map {
+                    true => Value::Map(entries(open.items)),
+                    false => Value::List(open.items),
+                };
+                let node = Node::new(open.line, value);
+                self.add(node, open.anchor)
+            }
+            Event::Alias(anchor) => {
+                let node = self.anchors.get(&anchor).cloned().unwrap_or_default();
+                self.nodes += node.size();
+                self.add(node, 0)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn open(&mut self, line: usize, anchor: usize, is_map: bool) -> Result<(), Broken> {
+        if self.open.len() >= MAX_DEPTH {
+            let message = format!("lists and maps are nested more than {MAX_DEPTH} deep");
+            return Err(Broken { line, message });
+        }
+        self.open.push(Open {
+            line,
+            anchor,
+            items: Vec::new(),
+            is_map,
+        });
+        Ok(())
+    }
+
+    fn add(&mut self, node: Node, anchor: usize) -> Result<(), Broken> {
+        self.nodes += 1;
+        if self.nodes > MAX_NODES {
+            let message = format!("the file has more than {MAX_NODES} values, aliases expanded");
+            return Err(Broken {
+                line: node.line,
+                message,
+            });
+        }
+        if anchor != 0 {
+            self.anchors.insert(anchor, node.clone());
+        }
+        match self.open.last_mut() {
+            Some(open) => open.items.push(node),
+            None => self.documents.push(node),
+        }
+        Ok(())
+    }
+}
+
+/// Keys and values as entries. `<<` adds the entries of other maps that the map does not have itself. Of a
+/// duplicate key the last value counts, as with most tools.
+fn entries(items: Vec<Node>) -> Vec<(String, Node)> {
+    let mut own: Vec<(String, Node)> = Vec::new();
+    let mut merged = Vec::new();
+    let mut items = items.into_iter();
+    while let (Some(key), Some(value)) = (items.next(), items.next()) {
+        let key = key.text().unwrap_or_default().to_owned();
+        if key == "<<" {
+            merged.extend(value.items().iter().flat_map(|map| map.entries().to_vec()));
+        } else if let Some((_, known)) = own.iter_mut().find(|(known, _)| *known == key) {
+            *known = value;
+        } else {
+            own.push((key, value));
+        }
+    }
+    for (key, value) in merged {
+        if !own.iter().any(|(known, _)| *known == key) {
+            own.push((key, value));
+        }
+    }
+    own
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn documents_anchors_and_merge_keys_are_read_with_their_lines() {
+        let text = "a: &x {n: 1, m: 2}\n---\nb:\n  c: 3\n";
+        let documents = parse(text).expect("YAML");
+        assert_eq!(documents.len(), 2);
+        assert_eq!(documents[1].at("b.c").number(), Some(3.0));
+        assert_eq!(documents[1].at("b.c").line, 4);
+        let merged = parse("a: &x {n: 1, m: 2}\nb: {<<: *x, n: 5}\n").expect("YAML");
+        let numbers = ["b.n", "b.m", "b.none"].map(|path| merged[0].at(path).whole());
+        assert_eq!(numbers, [Some(5), Some(2), None]);
+        let pointed = parse("{a: 4.0, b: 4.5}").expect("YAML");
+        assert_eq!(
+            ["a", "b"].map(|key| pointed[0].get(key).whole()),
+            [Some(4), None]
+        );
+    }
+
+    #[test]
+    fn json_may_have_comments_and_addresses() {
+        let text = "{ // the first\n  \"url\": \"http://x/\", /* two\n lines */ \"n\": 4, \"q\": \"a\\\"//b\" }";
+        let documents = parse(text).expect("JSON");
+        assert_eq!(documents[0].get("url").text(), Some("http://x/"));
+        assert_eq!(documents[0].get("n").line, 3);
+        assert_eq!(documents[0].get("q").text(), Some("a\"//b"));
+    }
+
+    #[test]
+    fn what_is_no_yaml_has_its_line() {
+        let broken = parse("a: 1\nb: [1, 2\nc: 3\n").expect_err("a list without an end");
+        assert!(broken.line >= 2, "{broken:?}");
+    }
+}
