@@ -1,12 +1,12 @@
 //! Adds what a model needs and no file says: endpoints of services that were only configured, consumers, and
 //! workloads. Every guess is marked as one.
 
-use crate::config::is_asked_at_start;
+use crate::config::is_called_at_startup;
 use crate::cycles;
 use crate::distribution::{Distribution, digits};
 use crate::names::{self, UsedNames};
-use crate::system::{Endpoint, Known, Origin, Queue, Rate, Service, Step, System, Workload};
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
+use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
 
 /// The work of a request if nothing is known about it, at an instance with a whole core. One with less is taken to
 /// have less to do.
@@ -50,7 +50,7 @@ pub(crate) fn complete(system: &mut System) {
 
 /// Adds an endpoint to services that no trace shows, with the calls that their configuration implies.
 fn configured_services(system: &mut System) {
-    let without_circles = cycles::acyclic_links(system);
+    let without_cycles = cycles::acyclic_links(system);
     let unknown = |service: &Service| {
         service
             .endpoints
@@ -73,13 +73,13 @@ fn configured_services(system: &mut System) {
         }
         for endpoint in endpoints {
             let compute = Distribution::Constant(WORK_NS * cores);
-            let compute = Known::new(compute, Origin::assumed("no trace shows this service"));
+            let compute = Sourced::new(compute, Origin::assumed("no trace shows this service"));
             endpoint.steps.push(Step::Compute(compute));
         }
     }
     for at in silent {
         let (mut links, mut routes, mut all_weighted) = (Vec::new(), Vec::new(), true);
-        for link in &without_circles[at] {
+        for link in &without_cycles[at] {
             let Some(endpoint) = system.service(link).endpoints.first() else {
                 continue;
             };
@@ -124,7 +124,7 @@ fn consumers(system: &mut System) {
         made.push((queue.name.clone(), service));
     }
     for (queue, service) in made {
-        let compute = Known::new(
+        let compute = Sourced::new(
             Distribution::Constant(WORK_NS),
             Origin::assumed("no consumer was recorded"),
         );
@@ -144,7 +144,7 @@ fn workloads(system: &mut System) {
     if !system.workloads.is_empty() {
         return;
     }
-    let mut called: Table<String, ()> = Table::default();
+    let mut called: SortedMap<String, ()> = SortedMap::default();
     for service in &system.services {
         // A service that only calls itself is called from outside.
         for (other, _) in service.calls().filter(|(other, _)| *other != service.name) {
@@ -159,7 +159,7 @@ fn workloads(system: &mut System) {
     let (mut asked, mut idle) = (Vec::new(), Vec::new());
     for service in &system.services {
         if !called.has(&service.name) && !service.endpoints.is_empty() {
-            match service.entry || !service.links.is_empty() {
+            match service.entry || !service.callees.is_empty() {
                 true => asked.push(service),
                 false => idle.push(service),
             }
@@ -175,7 +175,7 @@ fn workloads(system: &mut System) {
         asked.extend(services.find(|service| !service.endpoints.is_empty()));
     }
     let idle = idle.iter().map(|service| service.name.clone());
-    let (at_start, idle): (Vec<_>, Vec<_>) = idle.partition(|name| is_asked_at_start(name));
+    let (at_start, idle): (Vec<_>, Vec<_>) = idle.partition(|name| is_called_at_startup(name));
     let mut workloads = Vec::new();
     let mut taken = UsedNames::default();
     let nothing_calls = called.is_empty() && asked.len() > 1;
@@ -193,7 +193,7 @@ fn workloads(system: &mut System) {
                     .map(|(_, users)| users.clone()),
                 service: service.name.clone(),
                 endpoint: endpoint.name.clone(),
-                rate: Known::new(
+                rate: Sourced::new(
                     Rate::Constant(RATE),
                     Origin::assumed("no file gives the request rate: see --rate"),
                 ),

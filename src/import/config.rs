@@ -13,23 +13,23 @@ mod grpc;
 mod haproxy;
 mod istio;
 mod kubernetes;
-mod left_out;
 mod nginx;
 mod notation;
-mod observers;
 mod prometheus;
 mod proxies;
 mod resilience4j;
+mod roles;
 mod spring;
 mod tree;
 mod units;
+mod unread;
 mod variables;
 mod yaml;
 
 pub(crate) use notation::FlowMap;
-pub(crate) use observers::{is_asked_at_start, is_load};
 pub(crate) use prometheus::apply as apply_rates;
-pub(crate) use tree::Broken;
+pub(crate) use roles::{is_called_at_startup, is_load_generator};
+pub(crate) use tree::ParseError;
 
 use crate::system::System;
 use files::Files;
@@ -42,7 +42,7 @@ pub(crate) struct Configuration {
     files: Files,
     manifests: kubernetes::Manifests,
     rules: istio::Rules,
-    compose: compose::Composed,
+    compose: compose::ComposeServices,
     /// The settings of callers and proxies.
     callers: Vec<Caller>,
     /// File and line of each document that nothing reads.
@@ -63,7 +63,7 @@ pub(crate) const NOTHING_KNOWN: &str = "nothing in it is recognised";
 
 impl Configuration {
     /// Adds a file; returns its format.
-    pub(crate) fn add(&mut self, name: &str, text: &str) -> Result<&'static str, Broken> {
+    pub(crate) fn add(&mut self, name: &str, text: &str) -> Result<&'static str, ParseError> {
         let file = self.files.add(name);
         for text in [name, text].into_iter().filter(|text| !text.is_ascii()) {
             let ends =
@@ -86,7 +86,7 @@ impl Configuration {
             return Ok(format.name);
         }
         if let Some(line) = text.lines().position(is_template) {
-            return Err(Broken {
+            return Err(ParseError {
                 line: line + 1,
                 message: "this is a Helm template: import the output of `helm template`".into(),
             });
@@ -100,7 +100,7 @@ impl Configuration {
             document.set_file(name);
             self.add_embedded(file, document, text);
             let known = self.document(file, document);
-            if known.is_none() && document.is_there() {
+            if known.is_none() && document.exists() {
                 self.unknown.push(document.location());
             }
             kind = kind.or(known);
@@ -108,7 +108,7 @@ impl Configuration {
         kind.ok_or_else(|| {
             self.unknown.truncate(known_before);
             let message = NOTHING_KNOWN.into();
-            Broken { line: 0, message }
+            ParseError { line: 0, message }
         })
     }
 
@@ -130,7 +130,7 @@ impl Configuration {
             .get("kind")
             .text()
             .is_some_and(|kind| kind.ends_with("List"))
-            && document.get("items").is_there()
+            && document.get("items").exists()
         {
             for item in document.get("items").items() {
                 self.document(file, item);
@@ -140,7 +140,7 @@ impl Configuration {
         if version.starts_with("networking.istio.io/") && self.rules.add(document) {
             return Some("Istio");
         }
-        if !version.is_empty() && document.get("kind").is_there() {
+        if !version.is_empty() && document.get("kind").exists() {
             self.manifests.add(document);
             return Some("Kubernetes");
         }
@@ -151,7 +151,7 @@ impl Configuration {
         }
         // Settings of .NET have a name of their own, whatever is in them.
         let name = files::file_name(document.file());
-        let is_dotnet = name.starts_with("appsettings") && document.is_there();
+        let is_dotnet = name.starts_with("appsettings") && document.exists();
         let dotnet = || is_dotnet.then(|| (dotnet::parse(document), &formats::DOTNET));
         let (document, format) = caller.or_else(dotnet)?;
         self.add_caller(file, document, format);
@@ -188,7 +188,7 @@ impl Configuration {
         self.compose.note_unread(system);
         self.files.complete = !self.files.hosts.is_empty();
         self.rules.finish(&mut self.files, system);
-        left_out::note_all(system);
+        unread::note_all(system);
         for text in &self.foreign {
             system.original(&crate::names::service(text), text);
         }
@@ -234,7 +234,7 @@ fn read_all(callers: Vec<Caller>, files: &Files, system: &mut System) {
         }
         files.resolve(&mut caller.document);
         (caller.format.read)(caller.file, &caller.document, files, system);
-        left_out::note_unread(&caller.document, system);
+        unread::note_unread(&caller.document, system);
     }
 }
 

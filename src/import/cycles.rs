@@ -1,24 +1,24 @@
 //! Cycles of calls that would never end. Configuration has them where services know each other's addresses; traces
 //! only with parts of other traces, or repeated identifiers.
 
+use crate::sorted_map::SortedMap;
 use crate::system::{Step, System};
-use crate::table::Table;
 
-type Place = (String, String);
+type EndpointName = (String, String);
 
-/// Leaves out the calls that close a circle from which no request would come back.
+/// Leaves out the calls that close a cycle from which no request would come back.
 pub(crate) fn cut(system: &mut System) {
-    let mut places: Table<Place, usize> = Table::default();
+    let mut positions: SortedMap<EndpointName, usize> = SortedMap::default();
     let mut calls = Vec::new();
     for service in &system.services {
         for endpoint in &service.endpoints {
-            places.insert((service.name.clone(), endpoint.name.clone()), calls.len());
+            positions.insert((service.name.clone(), endpoint.name.clone()), calls.len());
             let certain = Step::calls(&endpoint.steps, always_runs).into_iter();
             let owned = |(service, endpoint): (&str, &str)| (service.into(), endpoint.into());
             calls.push(certain.map(owned).collect());
         }
     }
-    for (from, to) in closing(&calls, &places) {
+    for (from, to) in closing(&calls, &positions) {
         let mut endpoints = system
             .services
             .iter_mut()
@@ -46,36 +46,39 @@ fn always_runs(step: &Step) -> bool {
 }
 
 /// The calls that lead back to an endpoint on the way to them, found depth first.
-fn closing(calls: &[Vec<Place>], places: &Table<Place, usize>) -> Vec<(usize, Place)> {
+fn closing(
+    calls: &[Vec<EndpointName>],
+    positions: &SortedMap<EndpointName, usize>,
+) -> Vec<(usize, EndpointName)> {
     #[derive(Clone, Copy, PartialEq)]
     enum CycleSearch {
-        Not,
-        OnTheWay,
+        Unvisited,
+        OnPath,
         Done,
     }
-    let mut seen = vec![CycleSearch::Not; calls.len()];
+    let mut seen = vec![CycleSearch::Unvisited; calls.len()];
     let mut found = Vec::new();
     for start in 0..calls.len() {
         // Each with the number of its calls that have been followed.
-        let mut way = vec![(start, 0)];
-        while let Some((at, followed)) = way.last_mut() {
+        let mut path = vec![(start, 0)];
+        while let Some((at, followed)) = path.last_mut() {
             let at = *at;
             if *followed == 0 {
                 if seen[at] == CycleSearch::Done {
-                    way.pop();
+                    path.pop();
                     continue;
                 }
-                seen[at] = CycleSearch::OnTheWay;
+                seen[at] = CycleSearch::OnPath;
             }
             let Some(to) = calls[at].get(*followed) else {
                 seen[at] = CycleSearch::Done;
-                way.pop();
+                path.pop();
                 continue;
             };
             *followed += 1;
-            match places.get(to).map(|next| (*next, seen[*next])) {
-                Some((_, CycleSearch::OnTheWay)) => found.push((at, to.clone())),
-                Some((next, CycleSearch::Not)) => way.push((next, 0)),
+            match positions.get(to).map(|next| (*next, seen[*next])) {
+                Some((_, CycleSearch::OnPath)) => found.push((at, to.clone())),
+                Some((next, CycleSearch::Unvisited)) => path.push((next, 0)),
                 _ => {}
             }
         }
@@ -83,7 +86,7 @@ fn closing(calls: &[Vec<Place>], places: &Table<Place, usize>) -> Vec<(usize, Pl
     found
 }
 
-fn remove(steps: &mut Vec<Step>, to: &Place) {
+fn remove(steps: &mut Vec<Step>, to: &EndpointName) {
     steps.retain_mut(|step| match step {
         Step::Call {
             service, endpoint, ..
@@ -98,32 +101,32 @@ fn remove(steps: &mut Vec<Step>, to: &Place) {
             !body.is_empty()
         }
         Step::Choose(ways) => {
-            ways.iter_mut().for_each(|(_, way)| remove(way, to));
+            ways.iter_mut().for_each(|(_, path)| remove(path, to));
             true
         }
         _ => true,
     });
 }
 
-/// The links of each service, without those that would send a request in a circle.
+/// The links of each service, without those that would send a request in a cycle.
 pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
-    let mut places: Table<String, usize> = Table::default();
+    let mut positions: SortedMap<String, usize> = SortedMap::default();
     for (at, service) in system.services.iter().enumerate() {
-        places.insert(service.name.clone(), at);
+        positions.insert(service.name.clone(), at);
     }
     let mut kept: Vec<Vec<usize>> = vec![Vec::new(); system.services.len()];
     let mut names: Vec<Vec<String>> = vec![Vec::new(); system.services.len()];
     // What a proxy passes on is certain; what others are told of may be for their start only.
     let mut links = Vec::new();
     for (from, service) in system.services.iter().enumerate() {
-        for link in &service.links {
+        for link in &service.callees {
             let is_route = service.routes.iter().any(|(to, _)| *to == link.value);
             links.push((!is_route, from, link.value.clone()));
         }
     }
     links.sort_by_key(|(is_other, _, _)| *is_other);
     for (_, from, to) in links {
-        let Some(place) = places.get(&to) else {
+        let Some(place) = positions.get(&to) else {
             continue;
         };
         if leads_to(&kept, *place, from) {
@@ -179,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn the_call_that_closes_a_circle_is_left_out() {
+    fn the_call_that_closes_a_cycle_is_left_out() {
         let mut system = system([
             ("a", vec![call("b")]),
             (
@@ -196,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_circle_that_some_requests_leave_stays() {
+    fn a_cycle_that_some_requests_leave_stays() {
         let ways = vec![(1, vec![call("a")]), (1, vec![])];
         let before = system([
             ("a", vec![call("b")]),

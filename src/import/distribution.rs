@@ -30,7 +30,7 @@ const CLOSE: f64 = 0.08;
 
 impl Distribution {
     /// The simplest distribution with the quantiles of the samples, which are sorted.
-    pub(crate) fn of(samples: &mut [u64]) -> Self {
+    pub(crate) fn fit(samples: &mut [u64]) -> Self {
         samples.sort_unstable();
         let median = match samples.len() {
             0 => return Self::Constant(0.0),
@@ -105,7 +105,7 @@ impl Distribution {
 
     /// For samples that are the sum of two equal parts (one in each direction): the distribution of one part.
     pub(crate) fn each_way(samples: &mut [u64]) -> Self {
-        match Self::of(samples) {
+        match Self::fit(samples) {
             Self::Constant(ns) => Self::Constant(ns / 2.0),
             // A slow sample is slow in one of the two directions.
             Self::Mixture(share, [usual, slow]) => {
@@ -308,11 +308,11 @@ mod tests {
         };
         let exponential = Distribution::Exponential { mean: 5e6 };
         assert_eq!(
-            Distribution::of(&mut drawn(&exponential, 500)).to_string(),
+            Distribution::fit(&mut drawn(&exponential, 500)).to_string(),
             "{exponential: {mean: 5ms}}"
         );
         let skewed = Distribution::Lognormal(lognormal(2e6, 9e6));
-        let Distribution::Lognormal(found) = Distribution::of(&mut drawn(&skewed, 500)) else {
+        let Distribution::Lognormal(found) = Distribution::fit(&mut drawn(&skewed, 500)) else {
             panic!("a lognormal distribution");
         };
         let quantiles = [0.0, Z_99].map(|z| libm::exp(found.mu + z * found.sigma) / 1e6);
@@ -321,7 +321,7 @@ mod tests {
             "{quantiles:?}"
         );
         let two = Distribution::Mixture(0.7, [lognormal(1e6, 2e6), lognormal(1e8, 2e8)]);
-        let Distribution::Mixture(share, parts) = Distribution::of(&mut drawn(&two, 500)) else {
+        let Distribution::Mixture(share, parts) = Distribution::fit(&mut drawn(&two, 500)) else {
             panic!("two kinds of request");
         };
         assert!((share - 0.7).abs() < 0.01, "{share}");
@@ -335,10 +335,10 @@ mod tests {
     #[test]
     fn a_few_samples_are_their_median() {
         assert_eq!(
-            Distribution::of(&mut [3_000, 1_000, 2_000]).to_string(),
+            Distribution::fit(&mut [3_000, 1_000, 2_000]).to_string(),
             "2us"
         );
-        assert_eq!(Distribution::of(&mut []).to_string(), "0s");
+        assert_eq!(Distribution::fit(&mut []).to_string(), "0s");
     }
 
     #[test]

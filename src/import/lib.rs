@@ -6,19 +6,19 @@
 
 mod complete;
 mod config;
+mod contradictions;
 mod cycles;
 mod distribution;
-mod fit;
 mod names;
 mod settings;
+mod sorted_map;
 mod system;
-mod table;
 mod traces;
 mod write;
 
 pub use system::{Measured, Note};
 
-use config::{Broken, Configuration, NOTHING_KNOWN};
+use config::{Configuration, NOTHING_KNOWN, ParseError};
 use std::io::{BufRead, Read};
 use system::System;
 use traces::requests::Requests;
@@ -72,7 +72,7 @@ const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo)
                        HAProxy, nginx, gRPC's service config, Resilience4j, Polly and Prometheus range queries";
 
 /// The maximum size of a configuration file; traces may have any size.
-const MOST_BYTES: u64 = 64 << 20;
+const MAX_BYTES: u64 = 64 << 20;
 
 impl std::fmt::Display for Unreadable {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -106,7 +106,7 @@ pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, U
             Ok(kind) => made_of.push(format!("{name}: {kind}")),
             // Spans that were read cannot be taken back.
             Err(broken) if found && spans.all.len() == before => left_out.add(name, broken),
-            Err(Broken { line, mut message }) => {
+            Err(ParseError { line, mut message }) => {
                 if message == NOTHING_KNOWN {
                     message += FORMATS;
                 }
@@ -121,7 +121,7 @@ pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, U
     let mut system = System::default();
     left_out.note(&mut system);
     if !spans.all.is_empty() {
-        let requests = Requests::of(&mut spans);
+        let requests = Requests::from_spans(&mut spans);
 
         traces::system::add(&requests, &spans.names, options.rate, &mut system);
     }
@@ -141,7 +141,7 @@ pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, U
         });
     }
     complete::complete(&mut system);
-    fit::check(&mut system);
+    contradictions::check(&mut system);
     let model = write::write(&options.name, &made_of, options.workers, &system);
     if let Some(refusal) = out_of_range(&model) {
         return Err(refusal);
@@ -175,8 +175,8 @@ fn out_of_range(model: &str) -> Option<Unreadable> {
 struct LeftOut(Vec<(String, Vec<String>)>);
 
 impl LeftOut {
-    fn add(&mut self, name: String, broken: Broken) {
-        let Broken { line, message } = broken;
+    fn add(&mut self, name: String, broken: ParseError) {
+        let ParseError { line, message } = broken;
         let known = self.0.iter_mut().find(|(reason, _)| *reason == message);
         let place = match line {
             0 => name,
@@ -204,9 +204,9 @@ fn read(
     content: &mut dyn BufRead,
     spans: &mut Spans,
     configuration: &mut Configuration,
-) -> Result<String, Broken> {
+) -> Result<String, ParseError> {
     const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
-    let whole = |message| Broken { line: 0, message };
+    let whole = |message| ParseError { line: 0, message };
     let io = |error: std::io::Error| whole(error.to_string());
     if content.fill_buf().map_err(io)?.starts_with(BYTE_ORDER_MARK) {
         content.consume(BYTE_ORDER_MARK.len());
@@ -230,7 +230,7 @@ fn read(
 }
 
 /// Adds the spans of a file, which may begin with comments.
-fn add_traces(content: &mut dyn BufRead, spans: &mut Spans) -> Result<(), Broken> {
+fn add_traces(content: &mut dyn BufRead, spans: &mut Spans) -> Result<(), ParseError> {
     let start = content.fill_buf().unwrap_or_default();
     let comments = comments(start);
     let lines = start[..comments]
@@ -242,7 +242,7 @@ fn add_traces(content: &mut dyn BufRead, spans: &mut Spans) -> Result<(), Broken
 }
 
 /// What is wrong with traces, which begin behind this many lines of comments.
-fn not_json(error: &serde_json::Error, lines: usize) -> Broken {
+fn not_json(error: &serde_json::Error, lines: usize) -> ParseError {
     let text = error.to_string();
     let why = text.split(" at line ").next().unwrap_or_default();
     let message = match why {
@@ -259,7 +259,7 @@ fn not_json(error: &serde_json::Error, lines: usize) -> Broken {
         }
         why => why,
     };
-    Broken {
+    ParseError {
         line: error.line() + if error.line() > 0 { lines } else { 0 },
         message: message.to_owned(),
     }
@@ -300,12 +300,12 @@ fn is_traces(head: &[u8]) -> bool {
 
 fn text(content: &mut dyn BufRead) -> Result<String, String> {
     let mut bytes = Vec::new();
-    let read = content.take(MOST_BYTES + 1).read_to_end(&mut bytes);
+    let read = content.take(MAX_BYTES + 1).read_to_end(&mut bytes);
     read.map_err(|error| error.to_string())?;
-    if bytes.len() as u64 > MOST_BYTES {
+    if bytes.len() as u64 > MAX_BYTES {
         return Err(format!(
             "it is larger than {} MiB, and has no traces",
-            MOST_BYTES >> 20
+            MAX_BYTES >> 20
         ));
     }
     model::decode(bytes)

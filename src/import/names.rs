@@ -1,13 +1,13 @@
 //! Valid names for a model: letters from A to Z, digits, `-` and `_`, at most 100.
 
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
 
 const LONGEST: usize = 60;
 
 /// A name for each text: the text itself, without its domain or namespace if the names still differ.
-pub(crate) fn services<'a>(texts: &[&'a str]) -> Table<&'a str, String> {
-    let mut names: Table<&str, String> = Table::default();
-    let mut short: Table<String, usize> = Table::default();
+pub(crate) fn services<'a>(texts: &[&'a str]) -> SortedMap<&'a str, String> {
+    let mut names: SortedMap<&str, String> = SortedMap::default();
+    let mut short: SortedMap<String, usize> = SortedMap::default();
     for text in texts {
         if !names.has(text) {
             *short.entry(plain(host(text), '-')) += 1;
@@ -60,7 +60,7 @@ pub(crate) fn endpoint(operation: &str) -> String {
 }
 
 /// Names in use, with the number of names derived from each.
-pub(crate) type UsedNames = Table<String, u32>;
+pub(crate) type UsedNames = SortedMap<String, u32>;
 
 /// The name, or if it is in use, the name with a number.
 pub(crate) fn unused(name: &str, taken: &mut UsedNames) -> String {

@@ -1,11 +1,11 @@
 //! The policy of a caller for calls to a service, as configured: its layers.
 
-use crate::system::{Known, Origin};
+use crate::system::{Origin, Sourced};
 
 /// The position of a layer in a policy, the outermost first. The order is that of Envoy, and of Resilience4j's
 /// annotations: `Retry ( CircuitBreaker ( RateLimiter ( TimeLimiter ( Bulkhead ( Function ) ) ) ) )`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Place {
+pub(crate) enum Slot {
     Fallback,
     /// For the call with all its attempts.
     Timeout,
@@ -21,25 +21,25 @@ pub(crate) enum Place {
     AttemptTimeout,
 }
 
-impl Place {
+impl Slot {
     pub(crate) const COUNT: usize = Self::AttemptTimeout as usize + 1;
 }
 
 /// The settings of calls to a service.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Settings {
+pub(crate) struct CallSettings {
     /// The caller; any if the file does not say it.
     pub(crate) from: Option<String>,
     pub(crate) to: String,
     /// The called endpoint; any if the file does not say it.
     pub(crate) endpoint: Option<String>,
     /// Layers as the model language writes them, such as `timeout: 5s`.
-    pub(crate) layers: Vec<(Place, Known<String>)>,
+    pub(crate) layers: Vec<(Slot, Sourced<String>)>,
 }
 
-impl Settings {
+impl CallSettings {
     /// For the calls of any caller.
-    pub(crate) fn of(to: &str) -> Self {
+    pub(crate) fn to(to: &str) -> Self {
         Self {
             from: None,
             to: to.to_owned(),
@@ -51,32 +51,32 @@ impl Settings {
     pub(crate) fn between(from: &str, to: &str) -> Self {
         Self {
             from: Some(from.to_owned()),
-            ..Self::of(to)
+            ..Self::to(to)
         }
     }
 
     /// The layer at this position.
-    pub(crate) fn layer(&self, place: Place) -> Option<&Known<String>> {
-        let layer = self.layers.iter().find(|(known, _)| *known == place);
+    pub(crate) fn layer(&self, slot: Slot) -> Option<&Sourced<String>> {
+        let layer = self.layers.iter().find(|(known, _)| *known == slot);
         layer.map(|(_, layer)| layer)
     }
 
     /// Adds a layer.
-    pub(crate) fn add(&mut self, place: Place, text: impl Into<String>, origin: Origin) {
-        self.layers.push((place, Known::new(text.into(), origin)));
+    pub(crate) fn add(&mut self, slot: Slot, text: impl Into<String>, origin: Origin) {
+        self.layers.push((slot, Sourced::new(text.into(), origin)));
     }
 
     /// Adds a timeout, if there is one.
-    pub(crate) fn timeout(&mut self, place: Place, time: Option<String>, origin: Origin) {
+    pub(crate) fn timeout(&mut self, slot: Slot, time: Option<String>, origin: Origin) {
         if let Some(time) = time {
-            self.add(place, format!("timeout: {time}"), origin);
+            self.add(slot, format!("timeout: {time}"), origin);
         }
     }
 
     /// Adds a tool's default for a layer that the file has not set.
-    pub(crate) fn assume(&mut self, place: Place, text: &str, why: &str) {
-        if self.layer(place).is_none() {
-            self.add(place, text, Origin::assumed(why));
+    pub(crate) fn assume(&mut self, slot: Slot, text: &str, why: &str) {
+        if self.layer(slot).is_none() {
+            self.add(slot, text, Origin::assumed(why));
         }
     }
 

@@ -2,8 +2,8 @@
 //! model.
 
 use crate::distribution::Distribution;
-use crate::settings::Settings;
-use crate::table::Table;
+use crate::settings::CallSettings;
+use crate::sorted_map::SortedMap;
 use std::borrow::Borrow;
 
 /// The origin of a value, which becomes a comment behind it in the model.
@@ -12,7 +12,7 @@ pub(crate) enum Origin {
     /// Measured in this many requests or calls.
     Measured(usize),
     /// Derived from the times of this many calls, some of which were stopped by a CPU limit.
-    Stopped(usize),
+    Throttled(usize),
     /// Written in a file, at this place.
     Declared(String),
     /// Found in no file; with the reason for this value.
@@ -29,7 +29,7 @@ impl Origin {
         match self {
             Self::Measured(1) => "measured: 1 request".into(),
             Self::Measured(requests) => format!("measured: {requests} requests"),
-            Self::Stopped(calls) => format!("measured: how often {calls} calls were stopped"),
+            Self::Throttled(calls) => format!("measured: how often {calls} calls were stopped"),
             Self::Declared(place) => format!("declared: {place}"),
             Self::Assumed(why) => format!("assumed: {why}"),
         }
@@ -38,12 +38,12 @@ impl Origin {
 
 /// A value and its origin.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Known<T> {
+pub(crate) struct Sourced<T> {
     pub(crate) value: T,
     pub(crate) origin: Origin,
 }
 
-impl<T> Known<T> {
+impl<T> Sourced<T> {
     pub(crate) fn new(value: T, origin: Origin) -> Self {
         Self { value, origin }
     }
@@ -59,19 +59,19 @@ pub(crate) struct System {
     pub(crate) queues: Vec<Queue>,
     pub(crate) network: Network,
     /// Settings of callers for calls to a service.
-    pub(crate) settings: Vec<Settings>,
-    pub(crate) faults: Vec<Known<String>>,
+    pub(crate) settings: Vec<CallSettings>,
+    pub(crate) faults: Vec<Sourced<String>>,
     /// Services that load generators call, with the number of users.
-    pub(crate) users: Vec<(String, Known<u32>)>,
+    pub(crate) users: Vec<(String, Sourced<u32>)>,
     /// Rates from metrics, kept until all workloads are known.
     pub(crate) recorded: Vec<Recorded>,
     /// The duration of recorded rates in seconds.
     pub(crate) length: Option<(f64, Origin)>,
     pub(crate) notes: Vec<Note>,
     /// Settings that no reader has asked for: the file and the key, with the lines.
-    pub(crate) unread: Table<(String, String), Vec<usize>>,
+    pub(crate) unread: SortedMap<(String, String), Vec<usize>>,
     /// What services are called in the files, where a model cannot have that name.
-    pub(crate) originals: Table<String, String>,
+    pub(crate) originals: SortedMap<String, String>,
 }
 
 /// Something that is missing in the model, or differs from the files.
@@ -100,19 +100,19 @@ pub struct Measured {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Service {
     pub(crate) name: String,
-    pub(crate) instances: Option<Known<u32>>,
+    pub(crate) instances: Option<Sourced<u32>>,
     /// Its CPU limit, in cores.
-    pub(crate) cores: Option<Known<f64>>,
+    pub(crate) cores: Option<Sourced<f64>>,
     /// The CPU that it is guaranteed, in cores.
-    pub(crate) requested: Option<Known<f64>>,
+    pub(crate) requested: Option<Sourced<f64>>,
     /// Settings that are copied to the model: the key, and its value in YAML.
-    pub(crate) keys: Vec<(&'static str, Known<String>)>,
+    pub(crate) keys: Vec<(&'static str, Sourced<String>)>,
     pub(crate) endpoints: Vec<Endpoint>,
     /// Whether requests reach it from outside.
     pub(crate) entry: bool,
     /// Services that it calls according to configuration; used if no trace shows its handlers.
-    pub(crate) links: Vec<Known<String>>,
-    /// Those of the links to which it passes requests on, as a proxy: each request takes one. With the share of the
+    pub(crate) callees: Vec<Sourced<String>>,
+    /// Those of the callees to which it passes requests on, as a proxy: each request takes one. With the share of the
     /// requests if a file says it.
     pub(crate) routes: Vec<(String, Option<u32>)>,
 }
@@ -125,7 +125,7 @@ pub(crate) struct Endpoint {
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum Step {
-    Compute(Known<Distribution>),
+    Compute(Sourced<Distribution>),
     Call {
         service: String,
         endpoint: String,
@@ -137,7 +137,7 @@ pub(crate) enum Step {
     /// Alternatives, with the number of requests that took each.
     Choose(Vec<(u32, Vec<Step>)>),
     Repeat(u32, Vec<Step>),
-    Fail(Known<f64>),
+    Fail(Sourced<f64>),
 }
 
 impl Step {
@@ -174,9 +174,9 @@ pub(crate) struct Workload {
     pub(crate) name: String,
     pub(crate) service: String,
     pub(crate) endpoint: String,
-    pub(crate) rate: Known<Rate>,
+    pub(crate) rate: Sourced<Rate>,
     /// The number of users, each of which waits for its answer; replaces the rate.
-    pub(crate) users: Option<Known<u32>>,
+    pub(crate) users: Option<Sourced<u32>>,
 }
 
 /// Requests per second.
@@ -212,7 +212,7 @@ impl Rate {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Recorded {
     pub(crate) service: Option<String>,
-    pub(crate) rate: Known<Rate>,
+    pub(crate) rate: Sourced<Rate>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -225,16 +225,16 @@ pub(crate) struct Queue {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Network {
     /// In one direction, between any two services.
-    pub(crate) latency: Option<Known<Distribution>>,
+    pub(crate) latency: Option<Sourced<Distribution>>,
     /// Exceptions: from, to, and the time of both directions together.
-    pub(crate) links: Vec<(String, String, Known<Distribution>)>,
+    pub(crate) links: Vec<(String, String, Sourced<Distribution>)>,
 }
 
 impl Service {
     /// Sets the number of instances by a proxy's list of servers, unless another file gives it.
     pub(crate) fn infer_instances(&mut self, servers: usize, origin: Origin) {
         self.instances
-            .get_or_insert(Known::new(servers as u32, origin));
+            .get_or_insert(Sourced::new(servers as u32, origin));
     }
 
     /// Service and endpoint of all its calls, in order.
@@ -245,7 +245,7 @@ impl Service {
 
     /// Sets a key that is copied to the model.
     pub(crate) fn set(&mut self, key: &'static str, value: impl ToString, origin: Origin) {
-        let known = Known::new(value.to_string(), origin);
+        let known = Sourced::new(value.to_string(), origin);
         match self.keys.iter_mut().find(|(other, _)| *other == key) {
             Some((_, old)) => *old = known,
             None => self.keys.push((key, known)),
@@ -272,16 +272,16 @@ impl System {
 
     pub(crate) fn add_fault(&mut self, fault: Option<String>, origin: Origin) {
         self.faults
-            .extend(fault.map(|fault| Known::new(fault, origin)));
+            .extend(fault.map(|fault| Sourced::new(fault, origin)));
     }
 
     /// Notes that a service calls another one. Returns `false` if that was known.
-    pub(crate) fn link(&mut self, from: &str, to: &str, origin: Origin) -> bool {
+    pub(crate) fn add_call(&mut self, from: &str, to: &str, origin: Origin) -> bool {
         self.service(to);
         let service = self.service(from);
-        let new = from != to && !service.links.iter().any(|link| link.value == to);
+        let new = from != to && !service.callees.iter().any(|link| link.value == to);
         if new {
-            service.links.push(Known::new(to.to_owned(), origin));
+            service.callees.push(Sourced::new(to.to_owned(), origin));
         }
         new
     }
@@ -299,7 +299,7 @@ impl System {
         weight: Option<u32>,
         origin: Origin,
     ) {
-        self.link(from, to, origin);
+        self.add_call(from, to, origin);
         let routes = &mut self.service(from).routes;
         if from != to && !routes.iter().any(|(known, _)| known == to) {
             routes.push((to.to_owned(), weight));

@@ -1,6 +1,5 @@
 //! Reads traces in any of the common formats: what services did, and which services they called.
 
-mod facts;
 mod handler;
 mod irregular;
 mod notes;
@@ -10,6 +9,7 @@ mod read;
 pub(crate) mod requests;
 mod scalar;
 pub(crate) mod span;
+mod statistics;
 mod steps;
 pub(crate) mod system;
 mod tree;

@@ -5,7 +5,7 @@ mod policies;
 use crate::config::FlowMap;
 use crate::distribution::{digits, duration};
 use crate::system::{
-    Endpoint, Known, Network, Origin, Queue, Rate, Service, Step, System, Workload,
+    Endpoint, Network, Origin, Queue, Rate, Service, Sourced, Step, System, Workload,
 };
 use policies::Policies;
 
@@ -22,7 +22,7 @@ pub(crate) fn write(
     workers: Option<u32>,
     system: &System,
 ) -> String {
-    let policies = Policies::of(system);
+    let policies = Policies::new(system);
     let mut out = Writer {
         text: String::new(),
         system,
@@ -106,11 +106,11 @@ impl Writer<'_> {
         self.section("network:");
         let comment = "between services; traces do not show the latency to users";
         self.commented(1, "links:".into(), comment);
-        if let Some(Known { value, origin }) = latency {
+        if let Some(Sourced { value, origin }) = latency {
             let link = format!("- {{from: default, to: default, latency: {value}}}");
             self.known(2, link, origin);
         }
-        for (from, to, Known { value, origin }) in links {
+        for (from, to, Sourced { value, origin }) in links {
             let link = format!("- {{from: {from}, to: {to}, latency: {value}}}");
             self.commented(2, link, &format!("{}; round trip", origin.comment()));
             self.line(2, format!("- {{from: {to}, to: {from}}}"));
@@ -123,7 +123,7 @@ impl Writer<'_> {
         }
         for (layers, name) in &self.policies.named {
             self.line(1, format!("{name}:"));
-            for Known { value, origin } in layers {
+            for Sourced { value, origin } in layers {
                 self.known(2, format!("- {value}"), origin);
             }
         }
@@ -150,7 +150,7 @@ impl Writer<'_> {
         if let Some(policy) = self.policies.of_call("", service, endpoint) {
             self.line(2, format!("policy: {policy}"));
         }
-        if let Some(Known { value, origin }) = &workload.users {
+        if let Some(Sourced { value, origin }) = &workload.users {
             let closed = format!("closed: {{users: {value}, think: 5s}}");
             let comment = format!("{}; the back-off is assumed", origin.comment());
             self.commented(2, closed, &comment);
@@ -167,10 +167,10 @@ impl Writer<'_> {
             Some(original) => self.commented(1, key, original),
             None => self.line(1, key),
         }
-        if let Some(Known { value, origin }) = &service.instances {
+        if let Some(Sourced { value, origin }) = &service.instances {
             self.known(2, format!("instances: {value}"), origin);
         }
-        if let Some(Known { value, origin }) = &service.cores {
+        if let Some(Sourced { value, origin }) = &service.cores {
             self.known(2, format!("cores: {}", digits(*value)), origin);
             // The limit of a container is enforced by throttling.
             if !matches!(origin, Origin::Assumed(_)) {
@@ -180,7 +180,7 @@ impl Writer<'_> {
         let (workers, why) = workers.map_or((WORKERS, "more than enough"), |n| (n, "--workers"));
         self.known(2, format!("workers: {workers}"), &Origin::assumed(why));
         self.line(2, "threading: async");
-        for (key, Known { value, origin }) in &service.keys {
+        for (key, Sourced { value, origin }) in &service.keys {
             self.known(2, format!("{key}: {value}"), origin);
         }
         self.line(2, "endpoints:");
@@ -194,7 +194,7 @@ impl Writer<'_> {
     fn steps(&mut self, caller: &str, steps: &[Step], depth: usize) {
         for step in steps {
             match step {
-                Step::Compute(Known { value, origin }) => {
+                Step::Compute(Sourced { value, origin }) => {
                     self.known(depth, format!("- compute: {value}"), origin);
                 }
                 Step::Call { .. } => {
@@ -202,7 +202,7 @@ impl Writer<'_> {
                     self.line(depth, format!("- {call}"));
                 }
                 Step::Publish(queue) => self.line(depth, format!("- publish: {queue}")),
-                Step::Fail(Known { value, origin }) => {
+                Step::Fail(Sourced { value, origin }) => {
                     self.known(depth, format!("- fail: {}%", digits(value * 100.0)), origin);
                 }
                 Step::Parallel(branches) => {
@@ -244,12 +244,12 @@ impl Writer<'_> {
     /// A call or a message as a map on one line; `None` for other steps.
     fn one_line(&self, caller: &str, step: &Step) -> Option<String> {
         let keys = match step {
-            Step::Publish(queue) => FlowMap::of("publish", queue),
+            Step::Publish(queue) => FlowMap::new("publish", queue),
             Step::Call {
                 service,
                 endpoint,
                 optional,
-            } => FlowMap::of("call", format!("{service}.{endpoint}"))
+            } => FlowMap::new("call", format!("{service}.{endpoint}"))
                 .with_some("policy", self.policies.of_call(caller, service, endpoint))
                 .with_some("optional", optional.then_some(true)),
             _ => return None,

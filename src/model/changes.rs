@@ -4,13 +4,13 @@
 //! A change is put into a copy of the model's tree, which is read again. So it is checked like the
 //! model, and a mistake in it is reported where it stands.
 
-use crate::cycles;
+use crate::endless_calls;
 use crate::reader::{Reader, Value};
 use crate::root;
 use crate::schema::{Defs, parsed};
 use crate::set::{put, values_by_path};
 use crate::suggest::did_you_mean;
-use crate::tree::{Key, Kind, Node, shortened};
+use crate::tree::{Key, Node, NodeKind, truncated};
 use crate::types::{Edition, Model, ServiceId};
 use serde_json::Value as Json;
 
@@ -19,7 +19,7 @@ use serde_json::Value as Json;
 pub(crate) struct Changes(Vec<(Key, Node)>);
 
 /// The keys of a service that can change while it runs.
-const OF_A_SERVICE: [&str; 6] = [
+const CHANGEABLE_KEYS: [&str; 6] = [
     "workers",
     "queue",
     "abandoned",
@@ -63,13 +63,13 @@ fn check_path(key: &Key, cx: &mut Reader<'_>) {
             "only the steps of an endpoint can change during the run".to_owned(),
             "write the path up to the endpoint, such as `.endpoints.NAME`".to_owned(),
         ),
-        ["services", _, known, ..] if OF_A_SERVICE.contains(&known) => return,
+        ["services", _, known, ..] if CHANGEABLE_KEYS.contains(&known) => return,
         ["services", _, other, ..] => (
-            format!("`{}` of a service cannot change during the run", shortened(other)),
-            did_you_mean(other, &OF_A_SERVICE, "what can change is", ""),
+            format!("`{}` of a service cannot change during the run", truncated(other)),
+            did_you_mean(other, &CHANGEABLE_KEYS, "what can change is", ""),
         ),
         _ => (
-            format!("`{}` cannot change during the run", shortened(&key.text)),
+            format!("`{}` cannot change during the run", truncated(&key.text)),
             "a change is of `policies.NAME…`, or of `services.NAME.…`: workers, queue.capacity, abandoned, \
              admission, degrade, endpoints"
                 .to_owned(),
@@ -85,14 +85,14 @@ impl Changes {
             return String::new();
         };
         let value = match &value.kind {
-            Kind::Scalar(scalar) => shortened(&scalar.text).into_owned(),
+            NodeKind::Scalar(scalar) => truncated(&scalar.text).into_owned(),
             _ => "…".to_owned(),
         };
         let more = match self.0.len() {
             1 => String::new(),
             n => format!(" and {} more", n - 1),
         };
-        format!("{} = {value}{more}", shortened(&key.text))
+        format!("{} = {value}{more}", truncated(&key.text))
     }
 
     /// Applies the changes to a tree.
@@ -113,14 +113,14 @@ impl Changes {
     }
 
     /// Reports changes of another service than the one that is deployed.
-    pub(crate) fn check_of(&self, service: &str, cx: &mut Reader<'_>) {
+    pub(crate) fn check_only_changes(&self, service: &str, cx: &mut Reader<'_>) {
         for (key, _) in &self.0 {
             let mut segments = key.text.split('.');
             if segments.next() == Some("services")
                 && let Some(other) = segments.next()
                 && other != service
             {
-                let other = shortened(other);
+                let other = truncated(other);
                 let message = format!("a version of `{service}` cannot change `{other}`");
                 cx.problem(key.span, message).help(format!(
                     "change `services.{service}.…`, or deploy `{other}` too"
@@ -199,7 +199,7 @@ pub(crate) fn editions(
                     policies,
                     ..model.clone()
                 };
-                cycles::check(&whole, cx);
+                endless_calls::check(&whole, cx);
                 let mut services = whole.services;
                 made.push(Edition {
                     service,

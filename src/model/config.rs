@@ -5,7 +5,7 @@ use crate::deployments::{RollbackShape, resolve_rollback};
 use crate::names::Names;
 use crate::problem::Span;
 use crate::quantity::{Count, PositiveDuration};
-use crate::reader::{At, List, Reader};
+use crate::reader::{List, Reader, Spanned};
 use crate::shape::{choice, record};
 use crate::sort::sorted;
 use crate::types::{ConfigCentre, Distribution, Propagation, Push};
@@ -75,7 +75,7 @@ pub(crate) struct BadPush {
     pub(crate) fault: usize,
     pub(crate) at: Duration,
     pub(crate) lasts: Option<Duration>,
-    pub(crate) set: At<Changes>,
+    pub(crate) set: Spanned<Changes>,
 }
 
 /// A push before its number is known.
@@ -88,7 +88,7 @@ struct PlannedPush {
 
 enum Change {
     Set(Changes),
-    BackTo(At<u32>),
+    BackTo(Spanned<u32>),
     /// By the fault of this index, which lasts so long.
     Bad(Changes, usize, Option<Duration>),
 }
@@ -169,7 +169,7 @@ pub(crate) fn resolve(
 fn plan(push: PushShape) -> Option<PlannedPush> {
     let change = match (push.set, push.back_to) {
         (Some(set), None) => Change::Set(set.value),
-        (None, Some(back)) => Change::BackTo(At {
+        (None, Some(back)) => Change::BackTo(Spanned {
             value: back.0,
             span: back.span,
         }),
@@ -184,7 +184,7 @@ fn plan(push: PushShape) -> Option<PlannedPush> {
 }
 
 /// Reports a `back_to` of a configuration that has not been pushed yet.
-fn check_number(to: &At<u32>, pushed: usize, cx: &mut Reader<'_>) {
+fn check_number(to: &Spanned<u32>, pushed: usize, cx: &mut Reader<'_>) {
     if to.value as usize > pushed {
         let message = format!("only {pushed} configurations are pushed before this");
         cx.problem(to.span, message)

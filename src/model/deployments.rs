@@ -69,7 +69,7 @@ record! {
         /// Other values of the service or of its policies, as PATH: VALUE.
         optional set: Changes,
     }
-    some_of { "slow", "errors", "corrupt", "set" }
+    any_of { "slow", "errors", "corrupt", "set" }
 }
 
 /// Deployments in the order of their times, and the versions that they make, in that order.
@@ -98,7 +98,7 @@ pub(crate) fn resolve(
         }
         if let StrategyShape::BlueGreen = shape.strategy.value {
             let (what, at) = ("blue_green", shape.strategy.span);
-            check_beside(service, (what, at), names, cx);
+            check_can_surge(service, (what, at), names, cx);
             if names.is_autoscaled(service) {
                 let message = "`blue_green` does not work for an autoscaled service: its number of instances changes";
                 cx.problem(at, message)
@@ -133,7 +133,12 @@ pub(crate) fn resolve(
 }
 
 /// Reports services that cannot have new instances beside the old ones, as `what` needs.
-fn check_beside(service: ServiceId, (what, at): (&str, Span), names: &Names, cx: &mut Reader<'_>) {
+fn check_can_surge(
+    service: ServiceId,
+    (what, at): (&str, Span),
+    names: &Names,
+    cx: &mut Reader<'_>,
+) {
     let reasons = [
         (
             names.is_replicated(service),
@@ -156,7 +161,7 @@ fn check_beside(service: ServiceId, (what, at): (&str, Span), names: &Names, cx:
 /// What a deployment changes.
 fn version(service: ServiceId, change: ChangeShape, names: &Names, cx: &mut Reader<'_>) -> Version {
     if let Some(set) = &change.set {
-        set.check_of(names.service_name(service), cx);
+        set.check_only_changes(names.service_name(service), cx);
     }
     Version {
         service,

@@ -3,11 +3,11 @@
 
 use crate::problem::Span;
 use crate::quantity::{Count, Number, PositiveDuration, PositiveNumber, parse_duration};
-use crate::reader::{At, List, Reader, Value};
+use crate::reader::{List, Reader, Spanned, Value};
 use crate::schema::Defs;
 use crate::series::{Column, Decimal, TimeUnit, read_durations};
 use crate::shape::{choice, record};
-use crate::tree::{Kind, Node};
+use crate::tree::{Node, NodeKind};
 use crate::types::Distribution;
 use clock::Duration;
 use serde_json::{Value as Json, json};
@@ -18,8 +18,8 @@ const Z_99: f64 = 2.326_347_874_040_841;
 impl Value for Distribution {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let advice = match &node.kind {
-            Kind::Map(_) => return Shape::read(node, cx)?.resolve(cx),
-            Kind::Scalar(scalar) => match parse_duration(&scalar.text) {
+            NodeKind::Map(_) => return DistributionShape::read(node, cx)?.resolve(cx),
+            NodeKind::Scalar(scalar) => match parse_duration(&scalar.text) {
                 Ok(duration) => return Some(Self::Constant(duration)),
                 Err(advice) => advice,
             },
@@ -35,7 +35,7 @@ impl Value for Distribution {
         defs.named("Distribution", &|defs| {
             json!({
                 "description": "A distribution of durations; a single duration is a constant.",
-                "oneOf": [Duration::schema(defs), Shape::schema(defs)],
+                "oneOf": [Duration::schema(defs), DistributionShape::schema(defs)],
                 "examples": ["5ms", {"exponential": {"mean": "5ms"}}, {"lognormal": {"p50": "4ms", "p99": "30ms"}}],
             })
         })
@@ -76,7 +76,7 @@ impl Value for NonZero {
 
 choice! {
     /// A distribution of durations.
-    "a distribution": Shape {
+    "a distribution": DistributionShape {
         /// Exponential: the time until the next of many independent events.
         "exponential" => Exponential(ExponentialShape),
         /// Uniform between two ends.
@@ -97,7 +97,7 @@ choice! {
         /// Two exponentials with balanced means; at least as variable as one (cv from 1).
         "hyperexponential" => Hyperexponential(MeanAndCv),
         /// One of several distributions, by weight.
-        "mixture" => Mixture(List<Part, 1>),
+        "mixture" => Mixture(List<MixturePart, 1>),
         /// Measured values from a CSV file, by inverse-CDF sampling with linear interpolation.
         "empirical" => Empirical(EmpiricalShape),
     }
@@ -144,7 +144,7 @@ record! {
         optional p99: PositiveDuration,
     }
     one_of { "mean", "p50" }
-    needs { "mean" => "cv", "cv" => "mean", "p50" => "p99", "p99" => "p50" }
+    requires { "mean" => "cv", "cv" => "mean", "p50" => "p99", "p99" => "p50" }
 }
 
 record! {
@@ -191,7 +191,7 @@ record! {
 
 record! {
     /// One part of a mixture.
-    Part {
+    MixturePart {
         /// Its weight, above 0; its probability is its share of the sum of weights.
         required weight: PositiveNumber,
         /// Its distribution.
@@ -213,11 +213,11 @@ record! {
     }
 }
 
-fn ns(duration: &At<PositiveDuration>) -> f64 {
+fn ns(duration: &Spanned<PositiveDuration>) -> f64 {
     duration.0.as_nanos() as f64
 }
 
-impl Shape {
+impl DistributionShape {
     /// The distribution with the parameters of a sampler.
     fn resolve(self, cx: &mut Reader<'_>) -> Option<Distribution> {
         Some(match self {
@@ -350,7 +350,7 @@ fn hyperexponential(shape: &MeanAndCv, cx: &mut Reader<'_>) -> Option<Distributi
     })
 }
 
-fn mixture(parts: Vec<Part>) -> Option<Distribution> {
+fn mixture(parts: Vec<MixturePart>) -> Option<Distribution> {
     let total: f64 = parts.iter().map(|part| part.weight.0).sum();
     if parts.is_empty() || !total.is_finite() {
         return None;

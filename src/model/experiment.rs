@@ -9,16 +9,16 @@ mod shape;
 use crate::files::{MAX_FILE, read_limited};
 use crate::problem::Span;
 use crate::quantity::Count;
-use crate::reader::{At, OptionalKey, Reader, ShortOrMap, Value};
+use crate::reader::{OptionalKey, Reader, ShortOrMap, Spanned, Value};
 use crate::report::Report;
 use crate::schema::Defs;
 use crate::set::Set;
 use crate::suggest::did_you_mean;
-use crate::tree::shortened;
+use crate::tree::truncated;
 use crate::{file_stem, parse, report, sources, unreadable};
 pub use axis::Axis;
 use policy::custom::Registry;
-pub(crate) use shape::flow;
+pub(crate) use shape::flow_yaml;
 use shape::{ExperimentShape, ReplicationsShape, SamplingShape};
 use std::path::{Path, PathBuf};
 
@@ -185,7 +185,7 @@ fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Ex
         let left = constraint.0.left.as_str();
         if !paths.contains(&left) {
             let help = did_you_mean(left, &paths, "`vary` has", "`vary` is empty");
-            cx.problem(at, format!("`{}` is not varied", shortened(left)))
+            cx.problem(at, format!("`{}` is not varied", truncated(left)))
                 .help(help);
         }
     }
@@ -203,7 +203,7 @@ fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Ex
     })
 }
 
-fn resolve_replications(shape: &At<ReplicationsShape>, cx: &mut Reader<'_>) -> Replications {
+fn resolve_replications(shape: &Spanned<ReplicationsShape>, cx: &mut Reader<'_>) -> Replications {
     let range = match &shape.value {
         &ShortOrMap::Short(Count(count)) => {
             return Replications {

@@ -4,7 +4,7 @@ mod kind;
 
 use crate::config::BadPush;
 use crate::names::{Names, PlaceKind};
-use crate::reader::{At, List, Reader};
+use crate::reader::{List, Reader, Spanned};
 use crate::types::{Fault, Occurrence, Place};
 use clock::Instant;
 pub use kind::FaultKind;
@@ -22,7 +22,7 @@ pub(crate) fn resolve(
     for mut fault in faults.0 {
         let when = occurrence(&mut fault);
         let kind = match fault.config.take() {
-            Some(At { value, span }) => {
+            Some(Spanned { value, span }) => {
                 let label = value.set.label();
                 match when {
                     Some(Occurrence::Once { at, lasts }) => pushes.push(BadPush {
@@ -63,12 +63,12 @@ fn occurrence(fault: &mut FaultShape) -> Option<Occurrence> {
 
 /// Both ends of a direction; `None` where one names an unknown place.
 fn ends(
-    from: &Option<At<String>>,
-    to: &Option<At<String>>,
+    from: &Option<Spanned<String>>,
+    to: &Option<Spanned<String>>,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Option<(Option<Place>, Option<Place>)> {
-    let mut end = |word: &Option<At<String>>| match word {
+    let mut end = |word: &Option<Spanned<String>>| match word {
         Some(word) => names.place(word, &PlaceKind::ALL, cx).map(Some),
         None => Some(None),
     };

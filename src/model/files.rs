@@ -29,7 +29,7 @@ pub(crate) struct Folder(PathBuf);
 
 impl Folder {
     /// The folder in which a file is. Standard input and pipes have none: paths are relative to the current one.
-    pub(crate) fn of(file: &Path) -> Self {
+    pub(crate) fn containing(file: &Path) -> Self {
         let folder = file.parent().filter(|folder| !folder.starts_with("/dev"));
         Self(folder.map_or_else(PathBuf::new, Path::to_path_buf))
     }

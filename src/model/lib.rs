@@ -6,9 +6,9 @@
 
 mod changes;
 mod config;
-mod cycles;
 mod deployments;
 mod distribution;
+mod endless_calls;
 mod experiment;
 mod faults;
 mod files;
@@ -37,12 +37,12 @@ mod sources;
 mod steps;
 mod stores;
 mod suggest;
+mod synonyms;
 mod template;
 mod text;
 mod transactions;
 mod tree;
 mod types;
-mod words;
 mod workloads;
 mod yaml;
 
@@ -67,7 +67,7 @@ pub use yaml::syntax_cause;
 use crate::files::{Folder, MAX_FILE, read_limited};
 use crate::problem::{Problem, Span};
 use crate::reader::Reader;
-use crate::sources::Text;
+use crate::sources::SourceText;
 use crate::text::NotText;
 use policy::custom::Registry;
 use std::io;
@@ -97,7 +97,7 @@ pub fn load(path: &Path, sets: &[Set]) -> Result<Loaded, Report> {
 pub fn load_with(path: &Path, sets: &[Set], registry: &Registry) -> Result<Loaded, Report> {
     let name = path.display().to_string();
     let text = read_limited(path, MAX_FILE).map_err(|error| unreadable(&name, sets, &error))?;
-    read_with(&text, &name, &Folder::of(path), sets, registry)
+    read_with(&text, &name, &Folder::containing(path), sets, registry)
 }
 
 fn unreadable(name: &str, sets: &[Set], error: &io::Error) -> Report {
@@ -201,8 +201,8 @@ fn drop_extensions(tree: &mut tree::Node) {
 }
 
 fn sources(text: &str, name: &str, sets: &[Set]) -> Sources {
-    let texts = std::iter::once(Text::of_file(name, text))
-        .chain(sets.iter().map(Text::of_set))
+    let texts = std::iter::once(SourceText::of_file(name, text))
+        .chain(sets.iter().map(SourceText::of_set))
         .collect();
     Sources { texts, tree: None }
 }
@@ -210,11 +210,11 @@ fn sources(text: &str, name: &str, sets: &[Set]) -> Sources {
 /// A report of the problems, first those of the file, then those of the sets, each in order.
 fn report(sources: &Sources, mut problems: Vec<Problem>) -> Report {
     /// More are of no use: it is probably the wrong file.
-    const MOST: usize = 100;
+    const MAX: usize = 100;
     problems.retain(|problem| !problem.implied);
     problems = sort::sorted(problems, |problem| problem.span.order());
     problems.dedup_by(|a, b| a.span == b.span && a.message == b.message);
-    problems.truncate(MOST);
+    problems.truncate(MAX);
     Report::new(
         problems
             .iter()

@@ -11,10 +11,9 @@ mod discovery;
 mod flow;
 mod format;
 mod graph;
-mod idle;
+mod latency;
 mod layers;
 mod lifecycle;
-mod links;
 mod load;
 mod no_effect;
 mod placement;
@@ -22,6 +21,7 @@ mod pools;
 mod queues;
 mod retries;
 mod rules;
+mod unused_settings;
 
 #[cfg(test)]
 mod tests;
@@ -63,7 +63,7 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
     balancing::never_ejects(&graph, &mut warnings);
     balancing::few_connections(&graph, &mut warnings);
     balancing::never_fails_over(&graph, &mut warnings);
-    idle::check(&graph, &mut warnings);
+    unused_settings::check(&graph, &mut warnings);
     placement::replicas(&graph, &mut warnings);
     placement::check(&graph, &mut warnings);
     without_effect(&graph, &mut warnings);

@@ -4,10 +4,10 @@
 mod places;
 
 use crate::problem::Span;
-use crate::reader::{At, Reader};
+use crate::reader::{Reader, Spanned};
 use crate::stores::StoreShape;
 use crate::suggest::{did_you_mean, listed};
-use crate::tree::shortened;
+use crate::tree::truncated;
 use crate::types::{Place, PolicyId, QueueId, ServiceId, Target};
 pub(crate) use places::PlaceKind;
 use std::collections::BTreeMap;
@@ -50,7 +50,7 @@ impl<T: AsRef<str>> Section<T> {
                 _ => format!("the model has no `{kind}s`"),
             };
             let known: Vec<&str> = self.entries.iter().map(AsRef::as_ref).collect();
-            let message = format!("there is no {kind} `{}`", shortened(name));
+            let message = format!("there is no {kind} `{}`", truncated(name));
             cx.problem(at, message)
                 .help(did_you_mean(name, &known, "the model has", &none));
         }
@@ -99,14 +99,14 @@ impl Names {
     }
 
     /// The endpoint that `SERVICE.ENDPOINT` names.
-    pub(crate) fn target(&self, word: &At<String>, cx: &mut Reader<'_>) -> Option<Target> {
+    pub(crate) fn target(&self, word: &Spanned<String>, cx: &mut Reader<'_>) -> Option<Target> {
         cx.target_spans.push(word.span);
         let (name, endpoint) = word.split_once('.').unwrap_or((word, ""));
         let service = self.service_at(name, word.span, cx)?;
         let (_, endpoints) = self.services()[service].known.as_ref()?;
         if endpoint.is_empty() {
             let targets: Vec<String> = endpoints.iter().map(|e| format!("{name}.{e}")).collect();
-            let message = format!("`{}` names no endpoint", shortened(word));
+            let message = format!("`{}` names no endpoint", truncated(word));
             cx.problem(word.span, message)
                 .help(format!("write {}", listed(&texts(&targets))));
             return None;
@@ -114,7 +114,7 @@ impl Names {
         let found = endpoints.iter().position(|known| known == endpoint);
         if found.is_none() {
             let help = did_you_mean(endpoint, &texts(endpoints), "it has", "it has none");
-            let endpoint = shortened(endpoint);
+            let endpoint = truncated(endpoint);
             let message = format!("service `{name}` has no endpoint `{endpoint}`");
             cx.problem(word.span, message).help(help);
         }
@@ -125,7 +125,7 @@ impl Names {
     }
 
     /// The service of this name.
-    pub(crate) fn service(&self, word: &At<String>, cx: &mut Reader<'_>) -> Option<ServiceId> {
+    pub(crate) fn service(&self, word: &Spanned<String>, cx: &mut Reader<'_>) -> Option<ServiceId> {
         self.service_at(word, word.span, cx)
     }
 
@@ -156,7 +156,11 @@ impl Names {
     }
 
     /// The service of this name, which must have a leader.
-    pub(crate) fn replicated(&self, word: &At<String>, cx: &mut Reader<'_>) -> Option<ServiceId> {
+    pub(crate) fn replicated(
+        &self,
+        word: &Spanned<String>,
+        cx: &mut Reader<'_>,
+    ) -> Option<ServiceId> {
         let service = self.service(word, cx)?;
         let names = &self.services()[service];
         if names.known.is_some() && !names.replicated {
@@ -176,7 +180,7 @@ impl Names {
     }
 
     /// The policy of this name.
-    pub(crate) fn policy(&self, word: &At<String>, cx: &mut Reader<'_>) -> Option<PolicyId> {
+    pub(crate) fn policy(&self, word: &Spanned<String>, cx: &mut Reader<'_>) -> Option<PolicyId> {
         let policies = self.policies.as_ref()?;
         policies.number(word, word.span, "policy", cx)
     }
@@ -185,14 +189,14 @@ impl Names {
     pub(crate) fn pool(
         &self,
         service: ServiceId,
-        word: &At<String>,
+        word: &Spanned<String>,
         cx: &mut Reader<'_>,
     ) -> Option<usize> {
         let service = &self.services()[service];
         let pools = service.pools.as_ref()?;
         let found = pools.iter().position(|pool| *pool == word.value);
         if found.is_none() {
-            let (name, pool) = (&service.name, shortened(word));
+            let (name, pool) = (&service.name, truncated(word));
             let none = format!("add `pools: {{{pool}: {{size: 10}}}}` to the service");
             let help = did_you_mean(word, &texts(pools), "it has", &none);
             let message = format!("service `{name}` has no pool `{pool}`");
@@ -202,13 +206,13 @@ impl Names {
     }
 
     /// The queue of this name.
-    pub(crate) fn queue(&self, word: &At<String>, cx: &mut Reader<'_>) -> Option<QueueId> {
+    pub(crate) fn queue(&self, word: &Spanned<String>, cx: &mut Reader<'_>) -> Option<QueueId> {
         let queues = self.queues.as_ref()?;
         queues.number(word, word.span, "queue", cx)
     }
 
     /// The store of this name.
-    pub(crate) fn store(&self, word: &At<String>, cx: &mut Reader<'_>) -> Option<usize> {
+    pub(crate) fn store(&self, word: &Spanned<String>, cx: &mut Reader<'_>) -> Option<usize> {
         self.store_at(word, word.span, cx)
     }
 
@@ -218,7 +222,7 @@ impl Names {
     }
 
     /// The workload of this name.
-    pub(crate) fn workload(&self, word: &At<String>, cx: &mut Reader<'_>) -> Option<usize> {
+    pub(crate) fn workload(&self, word: &Spanned<String>, cx: &mut Reader<'_>) -> Option<usize> {
         match self.place(word, &[PlaceKind::Workload], cx) {
             Some(Place::Workload(workload)) => Some(workload),
             _ => None,

@@ -2,7 +2,7 @@
 
 use crate::names::{Names, PlaceKind};
 use crate::quantity::{Count, Ratio};
-use crate::reader::{At, List, Reader};
+use crate::reader::{List, Reader, Spanned};
 use crate::shape::record;
 use crate::types::{Distribution, Link, LinkRule, Network};
 use clock::Duration;
@@ -53,11 +53,11 @@ record! {
 
 /// Looks up the places that links name.
 pub(crate) fn resolve(
-    network: Option<At<NetworkShape>>,
+    network: Option<Spanned<NetworkShape>>,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Network {
-    let Some(At { value: network, .. }) = network else {
+    let Some(Spanned { value: network, .. }) = network else {
         let none = Link {
             latency: Distribution::Constant(Duration::ZERO),
             loss: 0.0,
@@ -68,7 +68,7 @@ pub(crate) fn resolve(
             links: Vec::new(),
         };
     };
-    let link = |latency: At<Distribution>, loss: At<Ratio>| Link {
+    let link = |latency: Spanned<Distribution>, loss: Spanned<Ratio>| Link {
         latency: latency.value,
         loss: loss.0,
     };

@@ -2,7 +2,7 @@
 
 use crate::names::Names;
 use crate::quantity::{PositiveDuration, Ratio};
-use crate::reader::{Named, OptionalKey, OrNone, Reader, Value};
+use crate::reader::{NamedMap, Nullable, OptionalKey, Reader, Value};
 use crate::schema::{Defs, parsed};
 use crate::shape::record;
 use crate::tree::Node;
@@ -11,7 +11,7 @@ use clock::Duration;
 use serde_json::{Value as Json, json};
 
 /// The longest period: a century, as of any duration.
-const MOST_DAYS: u64 = 36_500;
+const MAX_DAYS: u64 = 36_500;
 
 record! {
     /// The objectives that a run is checked against.
@@ -26,9 +26,9 @@ record! {
         /// use part of the period's error budget; when absent each run must meet the objectives itself.
         optional period: PeriodShape,
         /// Objectives of single workloads, which replace those above; `none` removes one.
-        optional workloads: Named<WorkloadSloShape>,
+        optional workloads: NamedMap<WorkloadSloShape>,
         /// Objectives of message queues.
-        optional queues: Named<QueueSloShape>,
+        optional queues: NamedMap<QueueSloShape>,
     }
 }
 
@@ -52,11 +52,11 @@ record! {
     /// The objectives of one workload.
     WorkloadSloShape {
         /// The minimum share of requests that succeed.
-        optional availability: OrNone<Ratio>,
+        optional availability: Nullable<Ratio>,
         /// The maximum latency at each quantile; absent ones are those of all workloads.
-        optional latency: OrNone<LatencyShape>,
+        optional latency: Nullable<LatencyShape>,
         /// The maximum share of degraded answers: from a fallback, or without an optional call.
-        optional degraded: OrNone<Ratio>,
+        optional degraded: Nullable<Ratio>,
     }
 }
 
@@ -77,7 +77,7 @@ impl Value for PeriodShape {
         if let Some(days) = node.text().strip_suffix('d')
             && let Ok(days) = days.parse::<u64>()
         {
-            if (1..=MOST_DAYS).contains(&days) {
+            if (1..=MAX_DAYS).contains(&days) {
                 return Some(Self(Duration::from_secs(days * 86_400)));
             }
             cx.expected("a period of 1 to 36500 days", node);

@@ -1,13 +1,13 @@
 //! `orders`: which requests are orders, and which writes make one complete.
 
 use crate::names::Names;
-use crate::reader::{At, List, Reader};
+use crate::reader::{List, Reader, Spanned};
 use crate::shape::record;
 use crate::stores;
 use crate::types::{Orders, Service, Step, Table};
 
 /// The most effects of an order.
-pub(crate) const MOST_EFFECTS: usize = 16;
+pub(crate) const MAX_EFFECTS: usize = 16;
 
 record! {
     /// Treats the requests of a workload as orders, and reports the outcome of each.
@@ -15,7 +15,7 @@ record! {
         /// The workload.
         required workload: String,
         /// The tables, as STORE.TABLE, that a complete order has written exactly once each.
-        required effects: List<At<String>, 1>,
+        required effects: List<Spanned<String>, 1>,
     }
 }
 
@@ -26,8 +26,8 @@ pub(crate) fn resolve(
     cx: &mut Reader<'_>,
 ) -> Option<Orders> {
     let workload = names.workload(&shape.workload, cx);
-    if shape.effects.0.len() > MOST_EFFECTS {
-        let message = format!("an order has at most {MOST_EFFECTS} effects");
+    if shape.effects.0.len() > MAX_EFFECTS {
+        let message = format!("an order has at most {MAX_EFFECTS} effects");
         cx.problem(shape.effects.span, message);
         return None;
     }

@@ -17,9 +17,9 @@ use crate::policies::custom::{CustomShape, resolve_custom};
 use crate::policies::hedge::{HedgeShape, resolve_hedge};
 use crate::policies::rate_limit::{RateLimitShape, resolve_rate_limit};
 use crate::policies::retry::{RetryShape, resolve_retry};
-use crate::problem::Span as Place;
+use crate::problem::Span as TextSpan;
 use crate::quantity::Count;
-use crate::reader::{At, Keyed, List, Named, Reader, apply_keys};
+use crate::reader::{List, NamedMap, Reader, Spanned, WithKeySpans, apply_keys};
 use crate::shape::{choice, record, words};
 use crate::types::{Distribution, Policy};
 use clock::Duration;
@@ -29,23 +29,23 @@ use policy::config::{
 use policy::{Attempt, Outcome, OutcomeSet};
 
 /// The layers of a policy, outermost first.
-pub(crate) type Layers = List<At<Layer>>;
+pub(crate) type Layers = List<Spanned<Layer>>;
 
 choice! {
     /// One layer of a policy. The layers after it are inside of it.
     "a policy layer": Layer {
         /// All layers that a library or proxy puts around a call, in its order.
-        "preset" => Preset(Stack),
+        "preset" => Preset(PolicyPreset),
         /// Answers with a substitute when the call fails; the answer counts as degraded.
         "fallback" => Fallback(FallbackShape),
         /// Tries again when the call fails.
-        "retry" => Retry(Box<Keyed<RetryShape>>),
+        "retry" => Retry(Box<WithKeySpans<RetryShape>>),
         /// Sends further copies of a slow call.
         "hedge" => Hedge(HedgeShape),
         /// Rejects calls at once while too many fail.
-        "circuit_breaker" => CircuitBreaker(Box<Keyed<BreakerShape>>),
+        "circuit_breaker" => CircuitBreaker(Box<WithKeySpans<BreakerShape>>),
         /// Limits the rate of calls.
-        "rate_limit" => RateLimit(Keyed<RateLimitShape>),
+        "rate_limit" => RateLimit(WithKeySpans<RateLimitShape>),
         /// Limits the number of concurrent calls.
         "bulkhead" => Bulkhead(BulkheadShape),
         /// Limits the number of concurrent calls, and adapts the limit to their latency.
@@ -55,16 +55,16 @@ choice! {
         /// Gives up after this time.
         "timeout" => Timeout(NonZero),
         /// A layer from another crate.
-        "custom" => Custom(Keyed<CustomShape>),
+        "custom" => Custom(WithKeySpans<CustomShape>),
     }
 }
 
 /// The layers of a library or proxy.
-pub(crate) struct Stack(PolicyConfig);
+pub(crate) struct PolicyPreset(PolicyConfig);
 
 words! {
     /// A library or proxy with all layers that it puts around a call.
-    "a preset": Stack {
+    "a preset": PolicyPreset {
         /// The annotations of Resilience4j, with its defaults.
         "resilience4j" => Self(PolicyConfig::resilience4j()),
         /// .NET's standard resilience handler, with its defaults.
@@ -130,7 +130,7 @@ record! {
         /// The maximum number of concurrent calls.
         default max_concurrent: Count<1, 1_000_000> = "25",
         /// How many more may wait; with 0 they are rejected at once. With `max_wait` the default is no limit.
-        usual queue: Count<0, 10_000_000> = "0",
+        optional queue: Count<0, 10_000_000> = "0",
         /// The longest wait; unlimited when absent.
         optional max_wait: Duration,
         /// What shares the limit.
@@ -139,13 +139,13 @@ record! {
 }
 
 /// Turns what was read into policies; names keep their places.
-pub(crate) fn resolve(layers: Named<Layers>, cx: &mut Reader<'_>) -> Vec<Policy> {
+pub(crate) fn resolve(layers: NamedMap<Layers>, cx: &mut Reader<'_>) -> Vec<Policy> {
     let mut policies = Vec::with_capacity(layers.0.len());
     for (name, layers) in layers.0 {
         let layers = layers.map_or_else(Vec::new, |list| list.0);
         let mut config = PolicyConfig::default();
         let mut hedge = None;
-        for At { value, span } in layers {
+        for Spanned { value, span } in layers {
             if let Layer::Preset(stack) = value {
                 config.layers.extend(stack.value.0.layers);
                 continue;
@@ -172,7 +172,7 @@ pub(crate) fn resolve(layers: Named<Layers>, cx: &mut Reader<'_>) -> Vec<Policy>
 
 /// Retries inside retries multiply; the attempts of a call and the timers of an attempt have small
 /// numbers.
-fn check_sizes(config: &PolicyConfig, at: Place, cx: &mut Reader<'_>) {
+fn check_sizes(config: &PolicyConfig, at: TextSpan, cx: &mut Reader<'_>) {
     let (mut attempts, mut hedges) = (1_u64, Vec::new());
     for layer in &config.layers {
         let runs = match layer {
@@ -240,7 +240,7 @@ fn resolve_layer(layer: Layer, cx: &mut Reader<'_>) -> Option<LayerConfig> {
             distribution => Span::Sampled(index_of(distribution, &mut cx.policy_spans)),
         }),
         Layer::Custom(custom) => {
-            let Keyed { value: shape, keys } = custom.value;
+            let WithKeySpans { value: shape, keys } = custom.value;
             resolve_custom(&shape.implementation, shape.with, [Role::Other], &keys, cx)?
         }
     })

@@ -11,7 +11,7 @@ mod tests;
 pub use duration::parse_duration;
 pub(crate) use number::{CoreCount, Count, Number, PositiveNumber, parse_number};
 pub(crate) use rate::{Rate, parse_rate};
-pub(crate) use ratio::{Ratio, SurplusRatio, parse_percent};
+pub(crate) use ratio::{OverprovisioningFactor, Ratio, parse_percent};
 
 use crate::reader::{Plain, Reader, Value};
 use crate::schema::Defs;
@@ -60,7 +60,7 @@ restricted! {
 
 restricted! {
     /// A ratio above 0 and below 1.
-    OpenRatio(f64): Ratio, "a ratio above 0 and below 1", |ratio| ratio > 0.0 && ratio < 1.0
+    ExclusiveRatio(f64): Ratio, "a ratio above 0 and below 1", |ratio| ratio > 0.0 && ratio < 1.0
 }
 
 /// Help for a number with a comma.

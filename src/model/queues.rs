@@ -4,16 +4,18 @@ mod presets;
 
 use crate::names::Names;
 use crate::quantity::{Count, PositiveDuration, PositiveNumber, Ratio};
-use crate::reader::{At, List, Named, OptionalKey, OrNone, Reader, ShortOrMap, apply_keys};
+use crate::reader::{
+    List, NamedMap, Nullable, OptionalKey, Reader, ShortOrMap, Spanned, apply_keys,
+};
 use crate::shape::{choice, record, words};
 use crate::types::{
     Distribution, MessageQueue, QueueId, Redelivery, Service, Sharing, Target, WhenFull,
 };
 use clock::Duration;
-use presets::{Preset, constant, usual};
+use presets::{Preset, constant, defaults};
 
 /// The most consumer groups of a queue.
-const MOST_GROUPS: usize = 64;
+const MAX_GROUPS: usize = 64;
 
 record! {
     /// A message queue: `publish` steps add messages, and consumers get each at least once.
@@ -26,48 +28,48 @@ record! {
         /// The endpoint, as SERVICE.ENDPOINT, that handles the messages. Each message goes to one instance.
         optional consumer: String,
         /// Several consumer groups, each of which gets every message.
-        optional consumers: List<At<String>, 1>,
+        optional consumers: List<Spanned<String>, 1>,
         /// The number of partitions, over which messages are spread by the key of their request.
-        usual partitions: Count<1, 1_000> = "1",
+        optional partitions: Count<1, 1_000> = "1",
         /// How the instances of a consumer share the partitions.
-        usual sharing: SharingShape = "competing",
+        optional sharing: SharingShape = "competing",
         /// The maximum number of messages, waiting or at consumers.
-        usual capacity: OrNone<Count<1, 1_000_000_000>> = "none",
+        optional capacity: Nullable<Count<1, 1_000_000_000>> = "none",
         /// What happens to a message when the queue is full.
-        usual when_full: WhenFull = "refuse",
+        optional when_full: WhenFull = "refuse",
         /// The number of messages that an instance may have at a time; its number of workers when absent.
         optional prefetch: Count<1, 1_000_000>,
         /// How long a consumer may take before its message is delivered again.
-        usual ack_timeout: OrNone<PositiveDuration> = "30s",
+        optional ack_timeout: Nullable<PositiveDuration> = "30s",
         /// The number of deliveries after which a message becomes a dead letter.
-        usual max_deliveries: OrNone<Count<1, 1_000_000>> = "none",
+        optional max_deliveries: Nullable<Count<1, 1_000_000>> = "none",
         /// Whether `max_deliveries` counts messages that a consumer failed to handle, and not only those whose
         /// consumer crashed or was too slow.
-        usual count_rejected: bool = "true",
+        optional count_rejected: bool = "true",
         /// Whether a consumer gets up to `prefetch` messages at once, handles them, and leaves its group if that
         /// takes longer than `ack_timeout` (Kafka); with `exclusive` partitions.
-        usual polls: bool = "false",
+        optional polls: bool = "false",
         /// How long after its publication a message can be delivered (RabbitMQ's message TTL). Then it expires,
         /// unless it is at a consumer.
-        usual expire_after: OrNone<PositiveDuration> = "none",
+        optional expire_after: Nullable<PositiveDuration> = "none",
         /// The queue for dead letters and expired messages; when absent they are counted and dropped.
         optional dead_letter: String,
         /// The time from a failed delivery to the next one.
-        usual redelivery: RedeliveryShape = "0s",
+        optional redelivery: RedeliveryShape = "0s",
         /// Whether a message that failed is delivered again when `ack_timeout` has passed since its last
         /// delivery, and not after `redelivery` (the visibility timeout of SQS).
-        usual redeliver_at_timeout: bool = "false",
+        optional redeliver_at_timeout: bool = "false",
         /// How messages are published.
         optional producer: ProducerShape,
         /// The time for one write to a partition's log; a message is acknowledged after it.
-        usual force: Distribution = "0s",
+        optional force: Distribution = "0s",
         /// How long consumers remember handled messages, and ignore them when they are delivered again.
-        usual deduplicate_for: Duration = "0s",
+        optional deduplicate_for: Duration = "0s",
         /// Whether the messages of a crashed consumer are delivered again at once, and not after
         /// `ack_timeout`.
-        usual requeue: bool = "true",
+        optional requeue: bool = "true",
         /// The share of messages that no consumer can handle.
-        usual poison: Ratio = "0",
+        optional poison: Ratio = "0",
     }
     one_of { "consumer", "consumers" }
 }
@@ -106,7 +108,7 @@ words! {
 
 record! {
     /// A delay that grows with each failed delivery.
-    GrowingShape {
+    GrowingDelay {
         /// The delay after the first failure.
         required initial: Duration,
         /// The factor for each further one, at least 1.
@@ -120,22 +122,22 @@ record! {
     /// How messages are published.
     ProducerShape {
         /// How long one attempt waits for the broker's acknowledgement.
-        usual timeout: PositiveDuration = "1s",
+        optional timeout: PositiveDuration = "1s",
         /// The number of further attempts.
-        usual retries: Count<0, 1_000_000> = "3",
+        optional retries: Count<0, 1_000_000> = "3",
         /// Whether the broker recognises a repeated message, and keeps it once.
-        usual idempotent: bool = "false",
+        optional idempotent: bool = "false",
         /// Whether the handler waits for the acknowledgement; else it does not notice a lost message.
-        usual wait: bool = "true",
+        optional wait: bool = "true",
     }
 }
 
 /// A duration, or one that grows.
-type RedeliveryShape = ShortOrMap<Duration, GrowingShape>;
+type RedeliveryShape = ShortOrMap<Duration, GrowingDelay>;
 
 /// Looks up what queues name, and checks what does not fit together.
 pub(crate) fn resolve(
-    shapes: Named<MessageQueueShape>,
+    shapes: NamedMap<MessageQueueShape>,
     services: &[Service],
     names: &Names,
     cx: &mut Reader<'_>,
@@ -192,7 +194,7 @@ fn queue(
     let broker = shape.broker.as_ref();
     let broker = broker.and_then(|word| resolve_broker(word, names, cx));
     let preset = shape.preset.as_ref().map(|preset| preset.value);
-    let mut queue = usual(preset, workers(&consumers, services));
+    let mut queue = defaults(preset, workers(&consumers, services));
     (queue.name, queue.broker, queue.consumers) = (name, broker, consumers);
     if let Some(word) = &shape.dead_letter {
         queue.dead_letter = Some(names.queue(word, cx)?);
@@ -278,16 +280,16 @@ fn set_delivery(queue: &mut MessageQueue, shape: MessageQueueShape, cx: &mut Rea
     }
 }
 
-fn resolve_consumers(words: &[At<String>], names: &Names, cx: &mut Reader<'_>) -> Vec<Target> {
-    if let Some(word) = words.get(MOST_GROUPS) {
-        let message = format!("a queue has at most {MOST_GROUPS} consumers");
+fn resolve_consumers(words: &[Spanned<String>], names: &Names, cx: &mut Reader<'_>) -> Vec<Target> {
+    if let Some(word) = words.get(MAX_GROUPS) {
+        let message = format!("a queue has at most {MAX_GROUPS} consumers");
         cx.problem(word.span, message);
     }
     let targets = words.iter().filter_map(|word| names.target(word, cx));
     targets.collect()
 }
 
-fn resolve_broker(word: &At<String>, names: &Names, cx: &mut Reader<'_>) -> Option<usize> {
+fn resolve_broker(word: &Spanned<String>, names: &Names, cx: &mut Reader<'_>) -> Option<usize> {
     let service = names.service(word, cx)?;
     if names.is_autoscaled(service) {
         let message = "a broker cannot be autoscaled: partitions do not move between its instances";

@@ -11,9 +11,11 @@ use crate::Files;
 use crate::problem::{Problem, Span};
 use crate::report::DiagnosticKind;
 use crate::schema::{Defs, parsed};
-use crate::tree::{Kind, Node};
+use crate::tree::{Node, NodeKind};
 use crate::types::{Distribution, Target};
-pub(crate) use collections::{Keyed, List, NAME_LENGTH, Named, OrNone, ShortOrMap, is_name};
+pub(crate) use collections::{
+    List, NAME_LENGTH, NamedMap, Nullable, ShortOrMap, WithKeySpans, is_name,
+};
 pub(crate) use optional::{OptionalKey, Plain, apply_keys};
 use policy::custom::Registry;
 use serde_json::Value as Json;
@@ -76,8 +78,8 @@ impl<'a> Reader<'a> {
     /// Reports a mistake.
     pub(crate) fn problem(&mut self, at: Span, message: impl Into<String>) -> &mut Problem {
         /// Enough for any report, and a bound for files that are wrong all over.
-        const MOST: usize = 10_000;
-        self.problems.truncate(MOST);
+        const MAX: usize = 10_000;
+        self.problems.truncate(MAX);
         self.problems.push(Problem::new(at, message));
         self.problems.last_mut().expect("just pushed")
     }
@@ -93,7 +95,7 @@ impl<'a> Reader<'a> {
     pub(crate) fn expected(&mut self, what: &str, node: &Node) -> &mut Problem {
         let message = format!("expected {what}, found {}", node.shown());
         let problem = self.invalid_value(node.span, message);
-        problem.implied = matches!(node.kind, Kind::Refused);
+        problem.implied = matches!(node.kind, NodeKind::Refused);
         problem
     }
 
@@ -106,19 +108,19 @@ impl<'a> Reader<'a> {
 
 /// A value and its place in the text.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct At<T> {
+pub(crate) struct Spanned<T> {
     pub(crate) value: T,
     pub(crate) span: Span,
 }
 
-impl<T> Deref for At<T> {
+impl<T> Deref for Spanned<T> {
     type Target = T;
     fn deref(&self) -> &T {
         &self.value
     }
 }
 
-impl<T: Value> Value for At<T> {
+impl<T: Value> Value for Spanned<T> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         crate::shape::read(Some(node), cx)
     }
@@ -147,14 +149,16 @@ impl<T: Value> Value for Box<T> {
 impl Value for String {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         match &node.kind {
-            Kind::Scalar(scalar) if scalar.text.is_empty() => {
+            NodeKind::Scalar(scalar) if scalar.text.is_empty() => {
                 cx.problem(node.span, "this must not be empty");
             }
-            Kind::Scalar(scalar) if scalar.plain && matches!(&*scalar.text, "true" | "false") => {
+            NodeKind::Scalar(scalar)
+                if scalar.plain && matches!(&*scalar.text, "true" | "false") =>
+            {
                 cx.expected("a text", node)
                     .help("if it is a text, put it in quotes");
             }
-            Kind::Scalar(scalar) => return Some(scalar.text.clone()),
+            NodeKind::Scalar(scalar) => return Some(scalar.text.clone()),
             _ => {
                 cx.expected("a text", node);
             }

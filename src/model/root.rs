@@ -2,8 +2,8 @@
 
 use crate::changes;
 use crate::config::{self, ConfigShape};
-use crate::cycles::{self};
 use crate::deployments::{self, DeploymentShape};
+use crate::endless_calls::{self};
 use crate::faults::{self, FaultShape};
 use crate::names::{Names, Section, ServiceNames};
 use crate::network::{self, NetworkShape, ZoneShape};
@@ -11,7 +11,7 @@ use crate::objectives::{self, SloShape};
 use crate::orders::{self, OrdersShape};
 use crate::policies::{self, Layers};
 use crate::queues::{self, MessageQueueShape};
-use crate::reader::{At, List, Named, Reader, Value};
+use crate::reader::{List, NamedMap, Reader, Spanned, Value};
 use crate::run::{RunShape, resolve_run};
 use crate::scenarios::Scenarios;
 use crate::services::{self, ServiceShape};
@@ -33,21 +33,21 @@ record! {
         optional slo: SloShape,
         /// Zones and their nodes. Instances are spread over the zones in turn, and over the nodes of
         /// each. When absent there is one zone, `default`, with one node per instance.
-        optional zones: Named<ZoneShape, 1>,
+        optional zones: NamedMap<ZoneShape, 1>,
         /// Latency and loss of messages; none when absent.
         optional network: NetworkShape,
         /// Policies of callers: each a list of layers, the outermost first.
-        optional policies: Named<Layers>,
+        optional policies: NamedMap<Layers>,
         /// The services and their endpoints.
-        needed services: Named<ServiceShape, 1>,
+        required_lenient services: NamedMap<ServiceShape, 1>,
         /// Data that only one service may write.
-        optional stores: Named<StoreShape>,
+        optional stores: NamedMap<StoreShape>,
         /// The load from outside.
-        needed workloads: Named<WorkloadShape, 1>,
+        required_lenient workloads: NamedMap<WorkloadShape, 1>,
         /// Configuration changes during the run.
         optional config: ConfigShape,
         /// Message queues between services.
-        optional queues: Named<MessageQueueShape>,
+        optional queues: NamedMap<MessageQueueShape>,
         /// The workload whose requests are orders, with the writes that complete one.
         optional orders: OrdersShape,
         /// New versions of services that are rolled out during the run.
@@ -111,7 +111,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         faults,
     };
     if cx.problems.is_empty() {
-        cycles::check(&model, cx);
+        endless_calls::check(&model, cx);
         changes::editions(tree, &mut model, &pushes, &versions, cx);
     }
     // Only now, because changes may name more of them.
@@ -145,10 +145,10 @@ fn check_burn_rates(slo: &Slo, cx: &mut Reader<'_>) {
     }
 }
 
-fn entries<T, const MIN: usize>(section: Option<At<Named<T, MIN>>>) -> Named<T, MIN> {
+fn entries<T, const MIN: usize>(section: Option<Spanned<NamedMap<T, MIN>>>) -> NamedMap<T, MIN> {
     match section {
         Some(section) => section.value,
-        None => Named::empty(),
+        None => NamedMap::empty(),
     }
 }
 
@@ -195,7 +195,7 @@ fn all_names(root: &Root, tree: &Node, cx: &mut Reader<'_>) -> Names {
 }
 
 /// A zone's name and number of nodes; one that could not be read has any number.
-fn zone_nodes((name, zone): &(At<String>, Option<ZoneShape>)) -> (String, Option<u32>) {
+fn zone_nodes((name, zone): &(Spanned<String>, Option<ZoneShape>)) -> (String, Option<u32>) {
     let nodes = zone.as_ref().map_or(u32::MAX, |zone| zone.nodes.0);
     (name.value.clone(), Some(nodes))
 }

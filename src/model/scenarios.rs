@@ -1,7 +1,7 @@
 //! `scenarios`: named variants of a model, kept in its file. Each is put into a copy of the model's tree,
 //! which is read like any other, so that a mistake in a scenario is reported where it stands.
 
-use crate::experiment::flow;
+use crate::experiment::flow_yaml;
 use crate::faults::FaultShape;
 use crate::files::Folder;
 use crate::problem::{Problem, Span};
@@ -11,7 +11,7 @@ use crate::schema::{Defs, parsed};
 use crate::set::{Set, put, values_by_path};
 use crate::shape::record;
 use crate::sources::Sources;
-use crate::tree::{Key, Kind, Node, shortened};
+use crate::tree::{Key, Node, NodeKind, truncated};
 use crate::types::Model;
 use crate::{Files, Loaded, drop_extensions, report, root};
 use policy::custom::Registry;
@@ -33,11 +33,11 @@ record! {
     /// A variant of the model.
     ScenarioShape {
         /// New values, as PATH: VALUE; the paths are those of `--set`.
-        optional set: Values,
+        optional set: ScenarioSets,
         /// Faults in addition to the model's own.
         optional faults: List<FaultShape, 1>,
     }
-    some_of { "set", "faults" }
+    any_of { "set", "faults" }
 }
 
 /// Scenarios by name; names may have spaces. Reading them only checks their form: the changed models
@@ -52,7 +52,7 @@ const ALL: &str = "all";
 
 impl Value for Scenarios {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let Kind::Map(entries) = &node.kind else {
+        let NodeKind::Map(entries) = &node.kind else {
             cx.expected("a map with a name for each scenario", node)
                 .help("such as `{outage: {set: {services.db.instances: 1}}}`");
             return None;
@@ -77,7 +77,7 @@ fn check_name(key: &Key, cx: &mut Reader<'_>) {
     let name = key.text.as_str();
     let fits = (1..=NAME_LENGTH).contains(&name.chars().count());
     if !fits || name.contains(char::is_control) {
-        let message = format!("`{}` is not a valid name for a scenario", shortened(name));
+        let message = format!("`{}` is not a valid name for a scenario", truncated(name));
         cx.problem(key.span, message).help(format!(
             "a name has 1 to {NAME_LENGTH} letters, spaces and other characters"
         ));
@@ -89,9 +89,9 @@ fn check_name(key: &Key, cx: &mut Reader<'_>) {
 }
 
 /// New values by path; they are checked when the changed model is read.
-pub(crate) struct Values;
+pub(crate) struct ScenarioSets;
 
-impl Value for Values {
+impl Value for ScenarioSets {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         values_by_path(node, cx).map(|_| Self)
     }
@@ -116,7 +116,7 @@ pub fn scenarios(
     file: &Path,
     registry: &Registry,
 ) -> Result<Vec<Scenario>, Report> {
-    read_scenarios(loaded, &Folder::of(file), registry)
+    read_scenarios(loaded, &Folder::containing(file), registry)
 }
 
 /// [`scenarios`], with another source of files.
@@ -165,7 +165,7 @@ pub fn read_scenarios(
 /// Names the scenario in a problem that is reported outside of it.
 fn placed(mut problem: Problem, name: &Key, changes: &Node) -> Problem {
     if !changes.extent.holds(problem.span) {
-        let name = shortened(&name.text);
+        let name = truncated(&name.text);
         problem.message = format!("with the scenario `{name}`: {}", problem.message);
     }
     problem
@@ -179,12 +179,12 @@ fn changed(sources: &Sources, changes: &Node, cx: &mut Reader<'_>) -> Option<(No
     drop_extensions(&mut tree);
     let mut sets = Vec::new();
     for (path, value) in changes.get("set").map_or(&[][..], Node::entries) {
-        sets.push(Set::new(&*path.text, flow(value)));
+        sets.push(Set::new(&*path.text, flow_yaml(value)));
         insert(&mut tree, &path.text, value.clone(), path.span, cx);
     }
     if let Some(added) = changes.get("faults") {
         let faults = joined(tree.get("faults"), added);
-        sets.push(Set::new("faults", flow(&faults)));
+        sets.push(Set::new("faults", flow_yaml(&faults)));
         insert(&mut tree, "faults", faults, added.span, cx);
     }
     for text in &sources.texts[1..] {
@@ -208,7 +208,8 @@ fn insert(tree: &mut Node, path: &str, value: Node, at: Span, cx: &mut Reader<'_
 /// The model's own faults, then those of the scenario.
 fn joined(own: Option<&Node>, added: &Node) -> Node {
     let mut joined = added.clone();
-    if let (Some(Kind::List(own)), Kind::List(items)) = (own.map(|own| &own.kind), &mut joined.kind)
+    if let (Some(NodeKind::List(own)), NodeKind::List(items)) =
+        (own.map(|own| &own.kind), &mut joined.kind)
     {
         items.splice(0..0, own.iter().cloned());
     }

@@ -91,7 +91,7 @@ fn record_schema(record: &Record, defs: &mut Defs) -> Json {
         }
         properties.insert(field.key.to_owned(), schema);
     }
-    for (name, key) in record.also {
+    for (name, key) in record.aliases {
         let mut schema = properties[*key].clone();
         schema["description"] = json!(format!("Another name of `{key}`."));
         if let Some(schema) = schema.as_object_mut() {
@@ -102,12 +102,12 @@ fn record_schema(record: &Record, defs: &mut Defs) -> Json {
     let mut schema = object(record.doc, properties, &required);
     let one_of = record.one_of.iter().map(|keys| exactly_one(keys));
     let groups: Vec<Json> = one_of
-        .chain(record.some_of.iter().map(|keys| at_least_one(keys)))
+        .chain(record.any_of.iter().map(|keys| at_least_one(keys)))
         .collect();
     if !groups.is_empty() {
         schema["allOf"] = json!(groups);
     }
-    for (key, other) in record.needs {
+    for (key, other) in record.requires {
         schema["dependentRequired"][*key] = json!([other]);
     }
     schema

@@ -5,27 +5,27 @@ mod cells;
 mod date;
 mod error;
 mod export;
+mod header;
 mod number;
-mod place;
 mod rows;
 mod time;
 mod total;
 
 use crate::problem::Problem;
 use crate::quantity::parse_duration;
-use crate::reader::{At, Reader};
+use crate::reader::{Reader, Spanned};
 use crate::shape::words;
-use crate::tree::shortened;
+use crate::tree::truncated;
 use cells::Cells;
-pub(crate) use date::StampKind;
-use error::{CORRECT, ColumnError};
+pub(crate) use date::TimestampKind;
+use error::{ColumnError, FIX_OR_REMOVE};
 pub use export::CsvColumns;
 pub(crate) use number::Decimal;
 use number::{plain, split, unit};
 use rows::Sheet;
 pub use rows::csv_rows;
-pub(crate) use time::read_moment;
-use time::{falling, moment};
+pub(crate) use time::parse_start_time;
+use time::{out_of_order, parse_time};
 
 /// The largest CSV file, in bytes.
 pub(crate) const MAX_CSV: usize = 64 << 20;
@@ -56,9 +56,9 @@ impl TimeUnit {
 
 /// A column of a file, as a model names it.
 pub(crate) struct Column<'a> {
-    pub(crate) file: &'a At<String>,
+    pub(crate) file: &'a Spanned<String>,
     /// A name in the header, or a number counted from 1.
-    pub(crate) name: &'a At<String>,
+    pub(crate) name: &'a Spanned<String>,
     pub(crate) decimal: Option<Decimal>,
 }
 
@@ -90,7 +90,7 @@ fn read_values(
         cells.each(unit, &mut |line, cell| {
             let value = parse(cell, decimal).ok_or_else(|| no_number(line, cell))?;
             if value < 0.0 {
-                return Err(ColumnError::of_cell(line, cell, expected, CORRECT));
+                return Err(ColumnError::of_cell(line, cell, expected, FIX_OR_REMOVE));
             }
             values.push(value);
             Ok(value)
@@ -105,7 +105,7 @@ pub(crate) enum Recording {
     /// Since the start of the recording, in the unit of the column.
     Numbers(Vec<f64>),
     /// In nanoseconds, since 1970, since midnight, or since the start of the recording.
-    Stamps(Vec<i64>, Option<StampKind>),
+    Timestamps(Vec<i64>, Option<TimestampKind>),
 }
 
 /// Seconds above this are counted from 1970: it is 1985 there, and 16 years in any other count.
@@ -122,10 +122,10 @@ pub(crate) fn read_times(
         let decimal = cells.decimal(column.decimal)?;
         let order = cells.day_order()?;
         let (mut numbers, mut stamps) = (Vec::new(), Vec::new());
-        let mut kind: Option<Option<StampKind>> = None;
+        let mut kind: Option<Option<TimestampKind>> = None;
         let (mut latest, mut before) = (0, String::new());
         cells.each(Some(unit), &mut |line, cell| {
-            let (format, number, ns) = moment(line, cell, unit, decimal, order)?;
+            let (format, number, ns) = parse_time(line, cell, unit, decimal, order)?;
             if *kind.get_or_insert(format) != format {
                 return Err(ColumnError::of_column(
                     format!("line {line} of the file has another time format than the lines before: `{cell}`"),
@@ -133,7 +133,7 @@ pub(crate) fn read_times(
                 ));
             }
             if ns < latest {
-                return Err(falling(line, cell, &before));
+                return Err(out_of_order(line, cell, &before));
             }
             latest = ns;
             before.clear();
@@ -148,13 +148,13 @@ pub(crate) fn read_times(
         })?;
         Ok(match stamps.is_empty() {
             true => Recording::Numbers(numbers),
-            false => Recording::Stamps(stamps, kind.flatten()),
+            false => Recording::Timestamps(stamps, kind.flatten()),
         })
     })
 }
 
 fn no_number(line: u64, cell: &str) -> ColumnError {
-    ColumnError::of_cell(line, cell, "number", CORRECT)
+    ColumnError::of_cell(line, cell, "number", FIX_OR_REMOVE)
 }
 
 /// A number without a unit.
@@ -197,7 +197,7 @@ fn read<T>(
             return None;
         }
         Err(error) => {
-            let shown = shortened(file).into_owned();
+            let shown = truncated(file).into_owned();
             let missing = error.kind() == std::io::ErrorKind::NotFound;
             let problem = cx.problem(file.span, format!("`{shown}` cannot be read: {error}"));
             if missing {
@@ -223,7 +223,7 @@ fn read<T>(
 
 fn find<'t>(text: &'t str, column: &Column<'_>) -> Result<Cells<'t>, ColumnError> {
     let mut sheet = Sheet::new(text);
-    place::check_commas(&mut sheet, column.name, column.decimal)?;
-    let place = place::find(&sheet, column.name)?;
-    Ok(Cells { sheet, place })
+    header::check_commas(&mut sheet, column.name, column.decimal)?;
+    let position = header::find(&sheet, column.name)?;
+    Ok(Cells { sheet, position })
 }

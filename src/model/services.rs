@@ -14,13 +14,13 @@ mod replication;
 
 use crate::names::Names;
 use crate::quantity::{CoreCount, Count, PositiveDuration};
-use crate::reader::{At, List, Named, Reader};
+use crate::reader::{List, NamedMap, Reader, Spanned};
 use crate::services::admission::{AdmissionShape, DegradeShape, resolve_admission};
 use crate::services::autoscale::{AutoscaleShape, resolve_autoscale};
 use crate::services::balancer::{BalancerKey, resolve_balancing};
 use crate::services::balancing::resolve_slow_start;
-use crate::services::cores::{ContentionShape, QuotaShape, SchedulingWord, resolve_scheduling};
-use crate::services::discovery::{DiscoveryShape, check_agreement, resolve_discovery};
+use crate::services::cores::{ContentionShape, QuotaShape, SchedulingMode, resolve_scheduling};
+use crate::services::discovery::{DiscoveryShape, check_shared_registries, resolve_discovery};
 use crate::services::lifecycle::{
     ProbeShape, ShutdownShape, StartupKey, WarmUpShape, resolve_probe, resolve_shutdown,
     resolve_startup,
@@ -42,7 +42,7 @@ record! {
         /// The zone of all instances. Without it and `zones` they are spread over all zones in turn.
         optional zone: String,
         /// The zones over which the instances are spread in turn, in this order.
-        optional zones: List<At<String>, 1>,
+        optional zones: List<Spanned<String>, 1>,
         /// Whether the service runs outside of the system, and so in no zone.
         default external: bool = "false",
         /// The number of requests that one instance serves at the same time.
@@ -50,7 +50,7 @@ record! {
         /// Whether a request holds its worker while it waits for calls.
         default threading: Threading = "blocking",
         /// How requests share the workers; when absent `processor_sharing` with `cores` or `quota`, else `fcfs`.
-        optional scheduling: SchedulingWord,
+        optional scheduling: SchedulingMode,
         /// The number of cores that `processor_sharing` divides, such as 0.5; 1 when absent.
         optional cores: CoreCount,
         /// Limits the core time of each period, as for a container with a CPU limit; no limit when absent.
@@ -60,7 +60,7 @@ record! {
         /// How much requests slow each other down while an instance computes for them; not at all when absent.
         optional contention: ContentionShape,
         /// Pools of connections, by name, which requests hold for the steps of a `hold`; each instance has its own.
-        optional pools: Named<PoolShape>,
+        optional pools: NamedMap<PoolShape>,
         /// What happens to a request whose caller has given up.
         default abandoned: Abandoned = "serve",
         /// How callers choose an instance.
@@ -86,7 +86,7 @@ record! {
         /// How an instance stops when a deployment or an autoscaler removes it.
         default shutdown: ShutdownShape = "{}",
         /// The endpoints, each a list of steps.
-        needed endpoints: Named<Steps, 1>,
+        required_lenient endpoints: NamedMap<Steps, 1>,
     }
 }
 
@@ -153,11 +153,11 @@ record! {
 
 /// Looks up what services name; one that could not be read is left out.
 pub(crate) fn resolve(
-    services: Named<ServiceShape, 1>,
+    services: NamedMap<ServiceShape, 1>,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Vec<Service> {
-    check_agreement(&services, names, cx);
+    check_shared_registries(&services, names, cx);
     let mut resolved = Vec::with_capacity(services.0.len());
     for (id, (name, shape)) in services.0.into_iter().enumerate() {
         if let Some(shape) = shape {
@@ -262,7 +262,7 @@ fn resolve_service(
 
 fn resolve_endpoints(
     service: ServiceId,
-    shapes: Option<At<Named<Steps, 1>>>,
+    shapes: Option<Spanned<NamedMap<Steps, 1>>>,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Vec<Endpoint> {

@@ -5,7 +5,7 @@ mod path;
 
 use crate::problem::{Problem, Span};
 use crate::reader::Reader;
-use crate::tree::{Key, Kind, Node, shortened};
+use crate::tree::{Key, Node, NodeKind, truncated};
 use crate::yaml::parse;
 pub(crate) use path::{find, put};
 use std::fmt;
@@ -44,18 +44,18 @@ impl FromStr for Set {
         let Some((path, value)) = text.split_once('=') else {
             return Err(SetError(format!(
                 "expected PATH=VALUE, found `{}`",
-                shortened(text)
+                truncated(text)
             )));
         };
         let (path, value) = (path.trim(), value.trim());
         if path.is_empty() || path.split('.').any(str::is_empty) {
             return Err(SetError(format!(
                 "`{}` is not a path: write keys joined by dots",
-                shortened(path)
+                truncated(path)
             )));
         }
         if value.is_empty() {
-            return Err(SetError(format!("`{}` has no value", shortened(path))));
+            return Err(SetError(format!("`{}` has no value", truncated(path))));
         }
         Ok(Self::new(path, value))
     }
@@ -130,21 +130,21 @@ fn shift(node: &mut Node, offset: u32) {
     node.span = shifted(node.span, offset);
     node.extent = shifted(node.extent, offset);
     match &mut node.kind {
-        Kind::List(items) => items.iter_mut().for_each(|item| shift(item, offset)),
-        Kind::Map(entries) => {
+        NodeKind::List(items) => items.iter_mut().for_each(|item| shift(item, offset)),
+        NodeKind::Map(entries) => {
             for (key, value) in entries.iter_mut() {
                 key.span = shifted(key.span, offset);
                 shift(value, offset);
             }
         }
-        Kind::Null | Kind::Refused | Kind::Scalar(_) => {}
+        NodeKind::Null | NodeKind::Refused | NodeKind::Scalar(_) => {}
     }
 }
 
 /// The entries of a map of new values, written as PATH: VALUE; at least one.
 pub(crate) fn values_by_path<'n>(node: &'n Node, cx: &mut Reader<'_>) -> Option<&'n [(Key, Node)]> {
     const EXAMPLE: &str = "such as `{services.payment.workers: 2}`";
-    let Kind::Map(entries) = &node.kind else {
+    let NodeKind::Map(entries) = &node.kind else {
         cx.expected("a map of paths and values", node).help(EXAMPLE);
         return None;
     };

@@ -18,15 +18,15 @@ pub(crate) struct Record {
     pub(crate) doc: &'static str,
     pub(crate) fields: &'static [Field],
     /// Keys that are reserved, and refused as not supported yet.
-    pub(crate) later: &'static [&'static str],
+    pub(crate) reserved: &'static [&'static str],
     /// Groups of keys of which exactly one is there.
     pub(crate) one_of: &'static [&'static [&'static str]],
     /// Groups of keys of which at least one is there.
-    pub(crate) some_of: &'static [&'static [&'static str]],
+    pub(crate) any_of: &'static [&'static [&'static str]],
     /// The first key needs the second.
-    pub(crate) needs: &'static [(&'static str, &'static str)],
+    pub(crate) requires: &'static [(&'static str, &'static str)],
     /// Other names of keys that may be absent, each with its key.
-    pub(crate) also: &'static [(&'static str, &'static str)],
+    pub(crate) aliases: &'static [(&'static str, &'static str)],
 }
 
 /// A key of a [`Record`].
@@ -46,18 +46,18 @@ pub(crate) struct Choice {
     pub(crate) doc: &'static str,
     /// What it is in messages, with its article: "a balancer".
     pub(crate) what: &'static str,
-    pub(crate) options: &'static [Alternative],
+    pub(crate) options: &'static [ChoiceOption],
 }
 
 /// A word of a [`Choice`].
-pub(crate) struct Alternative {
+pub(crate) struct ChoiceOption {
     pub(crate) word: &'static str,
     pub(crate) doc: &'static str,
-    pub(crate) settings: Option<Settings>,
+    pub(crate) settings: Option<SettingsSchema>,
 }
 
 /// What a word of a [`Choice`] maps to.
-pub(crate) struct Settings {
+pub(crate) struct SettingsSchema {
     pub(crate) schema: fn(&mut Defs) -> Json,
     /// Whether the word may stand alone, because no setting is required.
     pub(crate) optional: bool,
@@ -83,7 +83,7 @@ impl Record {
             }
             index += 1;
         }
-        self.one_of.is_empty() && self.some_of.is_empty()
+        self.one_of.is_empty() && self.any_of.is_empty()
     }
 }
 
@@ -112,14 +112,14 @@ pub(crate) const fn key(field: &'static str) -> &'static str {
 /// | kind of key | |
 /// | --- | --- |
 /// | `required` | must be there |
-/// | `needed` | must be there too, but the rest is checked without it |
+/// | `required_lenient` | must be there too, but the other keys are still checked without it |
 /// | `optional` | may be absent |
+/// | `optional k: T = "text"` | may be absent; the schema shows this default, but a preset may change it |
 /// | `default k: T = "text"` | read from this text when absent |
-/// | `usual k: T = "text"` | may be absent; the schema shows this default, but a preset may change it |
 ///
-/// `one_of {…}`: exactly one of these optional keys is there. `some_of {…}`: at least one is.
-/// `needs {"a" => "b"}`: `a` needs `b`. `also {"a" => "b"}`: `a` is another name of `b`, an `optional` or `usual` key.
-/// `later {…}`: refused as not supported yet.
+/// `one_of {…}`: exactly one of these optional keys is there. `any_of {…}`: at least one is.
+/// `requires {"a" => "b"}`: `a` needs `b`. `aliases {"a" => "b"}`: `a` is another name of the optional key `b`.
+/// `reserved {…}`: refused as not supported yet.
 macro_rules! record {
     (
         $(#[doc = $doc:literal])*
@@ -128,10 +128,10 @@ macro_rules! record {
             $( $(#[doc = $fdoc:literal])* $kind:ident $field:ident : $ty:ty $(= $default:literal)? ),* $(,)?
         }
         $(one_of { $($one:literal),* $(,)? })*
-        $(some_of { $($some:literal),* $(,)? })*
-        $(needs { $($key:literal => $other:literal),* $(,)? })?
-        $(also { $($alias:literal => $meant:literal),* $(,)? })?
-        $(later { $($later:literal),* $(,)? })?
+        $(any_of { $($some:literal),* $(,)? })*
+        $(requires { $($key:literal => $other:literal),* $(,)? })?
+        $(aliases { $($alias:literal => $meant:literal),* $(,)? })?
+        $(reserved { $($reserved:literal),* $(,)? })?
     ) => {
         $(#[doc = $doc])*
         $(#[derive($($derive),*)])?
@@ -151,11 +151,11 @@ macro_rules! record {
                     default: $crate::shape::record!(@default $($default)?),
                     schema: <$ty as $crate::reader::Value>::schema,
                 } ),*],
-                later: &[$($($later),*)?],
+                reserved: &[$($($reserved),*)?],
                 one_of: &[$(&[$($one),*]),*],
-                some_of: &[$(&[$($some),*]),*],
-                needs: &[$($(($key, $other)),*)?],
-                also: &[$($(($alias, $meant)),*)?],
+                any_of: &[$(&[$($some),*]),*],
+                requires: &[$($(($key, $other)),*)?],
+                aliases: &[$($(($alias, $meant)),*)?],
             };
         }
 
@@ -180,14 +180,14 @@ macro_rules! record {
         }
     };
 
-    (@type required $ty:ty) => { $crate::reader::At<$ty> };
-    (@type default $ty:ty) => { $crate::reader::At<$ty> };
-    (@type $kind:ident $ty:ty) => { Option<$crate::reader::At<$ty>> };
+    (@type required $ty:ty) => { $crate::reader::Spanned<$ty> };
+    (@type default $ty:ty) => { $crate::reader::Spanned<$ty> };
+    (@type $kind:ident $ty:ty) => { Option<$crate::reader::Spanned<$ty>> };
 
     (@read required, $node:ident, $key:expr, $cx:ident) => {
         $crate::shape::read($crate::shape::required($node, $key, Self::RECORD, $cx), $cx)
     };
-    (@read needed, $node:ident, $key:expr, $cx:ident) => {
+    (@read required_lenient, $node:ident, $key:expr, $cx:ident) => {
         $crate::shape::read($crate::shape::required($node, $key, Self::RECORD, $cx), $cx)
     };
     (@read default, $node:ident, $key:expr, $cx:ident, $default:literal) => {
@@ -202,7 +202,7 @@ macro_rules! record {
     (@take $kind:ident $field:ident) => { $field };
 
     (@required required) => { true };
-    (@required needed) => { true };
+    (@required required_lenient) => { true };
     (@required $kind:ident) => { false };
 
     (@default) => { None };
@@ -226,7 +226,7 @@ macro_rules! choice {
         $(#[derive($($derive),*)])?
         #[allow(dead_code, reason = "some settings only allow a word to stand in a map")]
         pub(crate) enum $name {
-            $( $(#[doc = $vdoc])* $variant $( ($crate::reader::At<$ty>) )? ),*
+            $( $(#[doc = $vdoc])* $variant $( ($crate::reader::Spanned<$ty>) )? ),*
         }
 
         impl $name {
@@ -234,7 +234,7 @@ macro_rules! choice {
                 name: concat!(module_path!(), "::", stringify!($name)),
                 doc: concat!($($doc),*),
                 what: $what,
-                options: &[$( $crate::shape::Alternative {
+                options: &[$( $crate::shape::ChoiceOption {
                     word: $word,
                     doc: concat!($($vdoc),*),
                     settings: $crate::shape::choice!(@settings $($ty)?),
@@ -263,7 +263,7 @@ macro_rules! choice {
 
     (@settings) => { None };
     (@settings $ty:ty) => {
-        Some($crate::shape::Settings {
+        Some($crate::shape::SettingsSchema {
             schema: <$ty as $crate::reader::Value>::schema,
             optional: <$ty as $crate::reader::Value>::MAY_BE_EMPTY,
         })
@@ -291,7 +291,7 @@ macro_rules! words {
                 name: concat!(module_path!(), "::", stringify!($ty)),
                 doc: concat!($($doc),*),
                 what: $what,
-                options: &[$( $crate::shape::Alternative {
+                options: &[$( $crate::shape::ChoiceOption {
                     word: $word,
                     doc: concat!($($vdoc),*),
                     settings: None,

@@ -3,7 +3,7 @@
 use crate::problem::{Problem, Span};
 use crate::report::{Diagnostic, Location};
 use crate::set::{Set, find};
-use crate::text::harmless;
+use crate::text::sanitized;
 use crate::tree::Node;
 use miette::{LabeledSpan, NamedSource, Severity};
 use std::borrow::Cow;
@@ -12,14 +12,14 @@ use std::sync::{Arc, OnceLock};
 /// The texts of a model, and the places of its keys in them.
 #[derive(Clone, Debug)]
 pub struct Sources {
-    pub(crate) texts: Vec<Text>,
+    pub(crate) texts: Vec<SourceText>,
     /// The tree that was read, `--set`s included.
     pub(crate) tree: Option<Node>,
 }
 
 /// A file, or a `--set`.
 #[derive(Clone, Debug)]
-pub(crate) struct Text {
+pub(crate) struct SourceText {
     pub(crate) name: String,
     pub(crate) text: Arc<str>,
     /// The path to which its tree belongs.
@@ -29,7 +29,7 @@ pub(crate) struct Text {
     shown: OnceLock<Arc<str>>,
 }
 
-impl Text {
+impl SourceText {
     pub(crate) fn of_file(name: &str, text: &str) -> Self {
         Self {
             name: name.to_owned(),
@@ -48,7 +48,7 @@ impl Text {
     }
 
     fn shown(&self) -> Arc<str> {
-        let make = || match harmless(&self.text) {
+        let make = || match sanitized(&self.text) {
             Cow::Borrowed(_) => Arc::clone(&self.text),
             Cow::Owned(text) => text.into(),
         };
@@ -107,7 +107,7 @@ impl Sources {
             || text.base.clone(),
             |tree| tree.path_to(problem.span, &text.base),
         );
-        let plain = |words: &str| harmless(words).into_owned();
+        let plain = |words: &str| sanitized(words).into_owned();
         let label = |span: Span, note: Option<String>| {
             let (start, end) = (floor(&text.text, span.start), floor(&text.text, span.end));
             LabeledSpan::new(note, start, end - start)

@@ -1,8 +1,8 @@
 //! The steps of an endpoint.
 
 mod cache;
+mod conditional_writes;
 mod resolve;
-mod unchanged;
 
 use crate::quantity::{Count, Number, Ratio};
 use crate::reader::{List, Reader, Value};
@@ -10,7 +10,7 @@ use crate::schema::Defs;
 use crate::shape::{record, unknown};
 use crate::suggest::listed;
 use crate::transactions::TransactionStep;
-use crate::tree::{Key, Kind, Node};
+use crate::tree::{Key, Node, NodeKind};
 use crate::types::Distribution;
 use cache::CacheStep;
 pub(crate) use resolve::resolve_steps;
@@ -195,7 +195,7 @@ record! {
 
 impl Value for Step {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let Kind::Map(entries) = &node.kind else {
+        let NodeKind::Map(entries) = &node.kind else {
             cx.expected("a step", node)
                 .help(format!("a step is a map with one of {}", listed(&kinds())));
             return None;
@@ -277,7 +277,7 @@ impl Step {
             Self::Parallel(step) => {
                 // Counted in the file, because branches that could not be read are left out.
                 let branches = match node.get("parallel").map(|node| &node.kind) {
-                    Some(Kind::List(branches)) => branches.len(),
+                    Some(NodeKind::List(branches)) => branches.len(),
                     _ => return,
                 };
                 if let Some(require) = &step.require

@@ -2,14 +2,14 @@
 
 use crate::names::{Names, StoreNames};
 use crate::quantity::{Count, PositiveDuration};
-use crate::reader::{At, Named, Reader, is_name};
+use crate::reader::{NamedMap, Reader, Spanned, is_name};
 use crate::shape::record;
-use crate::tree::shortened;
+use crate::tree::truncated;
 use crate::types::{Distribution, ServiceId, Snapshot, Store, Table};
 use clock::Duration;
 
 /// The most tables of a store.
-const MOST_TABLES: usize = 10_000;
+const MAX_TABLES: usize = 10_000;
 
 record! {
     /// Data that only one service may write.
@@ -39,7 +39,7 @@ record! {
 
 /// The names of stores, and who owns them.
 pub(crate) fn gather(
-    shapes: &Named<StoreShape>,
+    shapes: &NamedMap<StoreShape>,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Vec<StoreNames> {
@@ -90,11 +90,11 @@ pub(crate) fn resolve(names: Vec<StoreNames>, tables: Vec<Vec<String>>) -> Vec<S
 }
 
 /// The table that `STORE.TABLE` names; a new name makes a new table.
-pub(crate) fn table(word: &At<String>, names: &Names, cx: &mut Reader<'_>) -> Option<Table> {
+pub(crate) fn table(word: &Spanned<String>, names: &Names, cx: &mut Reader<'_>) -> Option<Table> {
     let (name, table) = word.split_once('.').unwrap_or((word, ""));
     let store = names.store_at(name, word.span, cx)?;
     if !is_name(table) {
-        let message = format!("`{}` names no table", shortened(word));
+        let message = format!("`{}` names no table", truncated(word));
         cx.problem(word.span, message)
             .help(format!("write `{name}.TABLE`, such as `{name}.items`"));
         return None;
@@ -108,8 +108,8 @@ pub(crate) fn table(word: &At<String>, names: &Names, cx: &mut Reader<'_>) -> Op
         tables.push(table.to_owned());
         tables.len() - 1
     });
-    if number >= MOST_TABLES {
-        let message = format!("a store has at most {MOST_TABLES} tables");
+    if number >= MAX_TABLES {
+        let message = format!("a store has at most {MAX_TABLES} tables");
         cx.problem(word.span, message);
         return None;
     }
@@ -121,7 +121,7 @@ pub(crate) fn table(word: &At<String>, names: &Names, cx: &mut Reader<'_>) -> Op
 
 /// Reports a write by a service that does not own the store.
 pub(crate) fn check_owner(
-    word: &At<String>,
+    word: &Spanned<String>,
     store: usize,
     service: ServiceId,
     names: &Names,

@@ -1,7 +1,7 @@
 //! Suggestions for a word that is not known: the nearest one, and the list of what is allowed.
 
 use crate::reader::NAME_LENGTH;
-use crate::tree::shortened;
+use crate::tree::truncated;
 
 /// The name among `known` that is probably meant: one or two typing errors away, or much alike.
 pub(crate) fn nearest<'k>(word: &str, known: &[&'k str]) -> Option<&'k str> {
@@ -25,7 +25,7 @@ pub(crate) fn nearest<'k>(word: &str, known: &[&'k str]) -> Option<&'k str> {
 }
 
 /// Whether a word is one typing error away from one of `known`.
-pub(crate) fn is_misspelt(word: &str, known: &[&str]) -> bool {
+pub(crate) fn is_misspelled(word: &str, known: &[&str]) -> bool {
     word.len() <= NAME_LENGTH
         && known
             .iter()
@@ -34,11 +34,11 @@ pub(crate) fn is_misspelt(word: &str, known: &[&str]) -> bool {
 
 /// "`a`, `b`, `c`", cut where it would fill the screen.
 pub(crate) fn listed(names: &[&str]) -> String {
-    const MOST: usize = 32;
-    let shown = names.iter().take(MOST);
-    let mut text: Vec<String> = shown.map(|name| format!("`{}`", shortened(name))).collect();
-    if names.len() > MOST {
-        text.push(format!("and {} more", names.len() - MOST));
+    const MAX: usize = 32;
+    let shown = names.iter().take(MAX);
+    let mut text: Vec<String> = shown.map(|name| format!("`{}`", truncated(name))).collect();
+    if names.len() > MAX {
+        text.push(format!("and {} more", names.len() - MAX));
     }
     text.join(", ")
 }

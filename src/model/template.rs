@@ -30,7 +30,7 @@ impl Template {
         let name = path.display().to_string();
         let text = read_limited(path, MAX_FILE).map_err(|error| unreadable(&name, &[], &error))?;
         let files = CachedFiles {
-            folder: Folder::of(path),
+            folder: Folder::containing(path),
             texts: Mutex::default(),
         };
         let mut problems = Vec::new();

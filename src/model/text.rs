@@ -1,7 +1,7 @@
 //! The text of a file, whatever program saved it: with or without a byte-order mark, in UTF-8 or UTF-16,
 //! with any kind of line end. Code pages are refused, because a file does not say which one it has.
 
-use crate::tree::shortened;
+use crate::tree::truncated;
 use std::borrow::Cow;
 use std::fmt;
 
@@ -75,7 +75,7 @@ fn utf8(bytes: Vec<u8>) -> Result<String, NotText> {
         let message = format!(
             "it is not UTF-8 (line {line}): `{}`; it may be in an older code page, such as \
              Windows-1252: save it as UTF-8",
-            shortened(shown.trim())
+            truncated(shown.trim())
         );
         let before = String::from_utf8_lossy(&bytes[..at]).into_owned();
         NotText { message, before }
@@ -97,23 +97,23 @@ fn old_line_ends(text: String) -> String {
     if !text.match_indices('\r').any(|(at, _)| alone(at)) {
         return text;
     }
-    let mut signs = text.chars().peekable();
+    let mut chars = text.chars().peekable();
     let mut made = String::with_capacity(text.len());
-    while let Some(sign) = signs.next() {
-        let ends = sign == '\r' && signs.peek() != Some(&'\n');
-        made.push(if ends { '\n' } else { sign });
+    while let Some(ch) = chars.next() {
+        let ends = ch == '\r' && chars.peek() != Some(&'\n');
+        made.push(if ends { '\n' } else { ch });
     }
     made
 }
 
 /// A text that is safe to print: characters that control a terminal or change the direction of writing are
 /// replaced by others of the same number of bytes, so that places in it stay.
-pub(crate) fn harmless(text: &str) -> Cow<'_, str> {
-    if !text.chars().any(is_harmful) {
+pub(crate) fn sanitized(text: &str) -> Cow<'_, str> {
+    if !text.chars().any(is_unsafe_to_print) {
         return Cow::Borrowed(text);
     }
-    let replaced = |sign: char| match (is_harmful(sign), sign.len_utf8()) {
-        (false, _) => sign,
+    let replaced = |ch: char| match (is_unsafe_to_print(ch), ch.len_utf8()) {
+        (false, _) => ch,
         (true, 1) => '?',
         (true, 2) => '¿',
         (true, _) => '\u{fffd}',
@@ -122,16 +122,16 @@ pub(crate) fn harmless(text: &str) -> Cow<'_, str> {
 }
 
 /// Control characters other than tabs and line ends, and those that change the direction of writing.
-fn is_harmful(sign: char) -> bool {
+fn is_unsafe_to_print(ch: char) -> bool {
     let turns =
-        matches!(sign, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    turns || sign.is_control() && !matches!(sign, '\t' | '\n' | '\r')
+        matches!(ch, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    turns || ch.is_control() && !matches!(ch, '\t' | '\n' | '\r')
 }
 
 /// Whether this looks like a space, but is none in YAML.
-pub(crate) fn is_odd_space(sign: char) -> bool {
-    let unseen = matches!(sign, '\u{200b}' | '\u{2060}' | '\u{feff}');
-    unseen || sign.is_whitespace() && !sign.is_ascii()
+pub(crate) fn is_odd_space(ch: char) -> bool {
+    let unseen = matches!(ch, '\u{200b}' | '\u{2060}' | '\u{feff}');
+    unseen || ch.is_whitespace() && !ch.is_ascii()
 }
 
 #[cfg(test)]
@@ -182,7 +182,7 @@ mod tests {
     #[test]
     fn terminal_control_characters_are_replaced() {
         let text = "a\u{1b}[31mb\u{9b}2Jc\u{202e}d\te\n";
-        let shown = harmless(text);
+        let shown = sanitized(text);
         assert_eq!(shown, "a?[31mb¿2Jc\u{fffd}d\te\n");
         assert_eq!(shown.len(), text.len());
     }

@@ -3,7 +3,7 @@
 use crate::names::Names;
 use crate::problem::Span;
 use crate::quantity::{Count, Number, PositiveDuration};
-use crate::reader::{At, List, OptionalKey, Reader, ShortOrMap};
+use crate::reader::{List, OptionalKey, Reader, ShortOrMap, Spanned};
 use crate::shape::{choice, record, words};
 use crate::types::{
     Distribution, OnConflict, Participant, Target, Transaction, TransactionKeys,
@@ -25,7 +25,7 @@ record! {
         /// The protocol by which they agree.
         required protocol: CommitProtocol,
         /// The participants: SERVICE.ENDPOINT, or a map of `work`, `undo` and `confirm`.
-        required participants: List<Part, 1>,
+        required participants: List<ParticipantKey, 1>,
         /// How long all votes (or a saga's step, or all tries) may take before the transaction aborts.
         default prepare_timeout: PositiveDuration = "1s",
         /// The time after which an unanswered message of the protocol is sent again.
@@ -84,7 +84,7 @@ record! {
 
 record! {
     /// A participant of a transaction.
-    PartShape {
+    ParticipantShape {
         /// The endpoint, as SERVICE.ENDPOINT, that does the work: before the vote, as a saga's step, or as a
         /// try.
         required work: String,
@@ -98,7 +98,7 @@ record! {
 }
 
 /// A participant: its work alone, or a map.
-type Part = ShortOrMap<At<String>, PartShape>;
+type ParticipantKey = ShortOrMap<Spanned<String>, ParticipantShape>;
 
 /// The endpoints that a transaction may run, in the order of the file.
 pub(crate) fn targets(transaction: &Transaction) -> impl Iterator<Item = Target> {
@@ -181,15 +181,15 @@ fn check_protocol(shape: &TransactionShape, cx: &mut Reader<'_>) {
     );
 }
 
-fn participant(part: Part, names: &Names, cx: &mut Reader<'_>) -> Option<Participant> {
+fn participant(part: ParticipantKey, names: &Names, cx: &mut Reader<'_>) -> Option<Participant> {
     let (word, undo, confirm) = match part {
-        Part::Short(work) => (work, None, None),
-        Part::Map(part) => (part.work, part.undo, part.confirm),
+        ParticipantKey::Short(work) => (work, None, None),
+        ParticipantKey::Map(part) => (part.work, part.undo, part.confirm),
     };
     let work_span = word.span;
     let work = names.target(&word, cx);
     // `None` where it could not be read.
-    let mut at_same_service = |word: Option<At<String>>| -> Option<Option<Target>> {
+    let mut at_same_service = |word: Option<Spanned<String>>| -> Option<Option<Target>> {
         let Some(word) = word else { return Some(None) };
         let target = names.target(&word, cx)?;
         if let Some(work) = work

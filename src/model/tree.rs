@@ -9,7 +9,7 @@ use std::borrow::Cow;
 /// A value of the tree.
 #[derive(Clone, Debug)]
 pub(crate) struct Node {
-    pub(crate) kind: Kind,
+    pub(crate) kind: NodeKind,
     /// From the first to the last byte.
     pub(crate) extent: Span,
     /// The place for messages: the value itself if it is on one line, else its key or its first entry.
@@ -17,7 +17,7 @@ pub(crate) struct Node {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) enum Kind {
+pub(crate) enum NodeKind {
     /// Nothing, `~` or `null`.
     Null,
     /// A value that was reported already; nothing more is said about it.
@@ -43,7 +43,7 @@ pub(crate) struct Key {
 
 impl Node {
     /// A value on one line.
-    pub(crate) fn new(kind: Kind, span: Span) -> Self {
+    pub(crate) fn new(kind: NodeKind, span: Span) -> Self {
         Self {
             kind,
             extent: span,
@@ -53,19 +53,19 @@ impl Node {
 
     /// An empty map in place of a value that was not written.
     pub(crate) fn empty_map(span: Span) -> Self {
-        Self::new(Kind::Map(Vec::new().into()), span)
+        Self::new(NodeKind::Map(Vec::new().into()), span)
     }
 
     /// A scalar in place of a value that was not written, such as a default.
     pub(crate) fn plain(text: &str, span: Span) -> Self {
         let text = text.to_owned();
-        Self::new(Kind::Scalar(Scalar { text, plain: true }), span)
+        Self::new(NodeKind::Scalar(Scalar { text, plain: true }), span)
     }
 
     /// The text of a scalar, and whether it stands without quotes and so may be a number.
     pub(crate) fn scalar(&self) -> Option<(&str, bool)> {
         match &self.kind {
-            Kind::Scalar(scalar) => Some((&scalar.text, scalar.plain)),
+            NodeKind::Scalar(scalar) => Some((&scalar.text, scalar.plain)),
             _ => None,
         }
     }
@@ -78,14 +78,14 @@ impl Node {
     /// The entries of a map; none for any other value.
     pub(crate) fn entries(&self) -> &[(Key, Self)] {
         match &self.kind {
-            Kind::Map(entries) => entries,
+            NodeKind::Map(entries) => entries,
             _ => &[],
         }
     }
 
     /// Removes the entries of a map whose keys match.
     pub(crate) fn remove_keys(&mut self, matches: fn(&str) -> bool) {
-        if let Kind::Map(entries) = &mut self.kind {
+        if let NodeKind::Map(entries) = &mut self.kind {
             entries.retain(|(key, _)| !matches(&key.text));
         }
     }
@@ -99,12 +99,12 @@ impl Node {
     /// A description for messages: "`5`", "a list", "a map".
     pub(crate) fn shown(&self) -> String {
         match &self.kind {
-            Kind::Null | Kind::Refused => "nothing".to_owned(),
-            Kind::Scalar(s) if s.plain => format!("`{}`", shortened(&s.text)),
-            Kind::Scalar(s) => format!("`\"{}\"`", shortened(&s.text)),
-            Kind::List(_) => "a list".to_owned(),
-            Kind::Map(entries) if entries.is_empty() => "an empty map".to_owned(),
-            Kind::Map(_) => "a map".to_owned(),
+            NodeKind::Null | NodeKind::Refused => "nothing".to_owned(),
+            NodeKind::Scalar(s) if s.plain => format!("`{}`", truncated(&s.text)),
+            NodeKind::Scalar(s) => format!("`\"{}\"`", truncated(&s.text)),
+            NodeKind::List(_) => "a list".to_owned(),
+            NodeKind::Map(entries) if entries.is_empty() => "an empty map".to_owned(),
+            NodeKind::Map(_) => "a map".to_owned(),
         }
     }
 
@@ -117,14 +117,14 @@ impl Node {
                 return path;
             }
             let found = match &node.kind {
-                Kind::Map(entries) => {
+                NodeKind::Map(entries) => {
                     let holds = |(key, value): &&(Key, Self)| {
                         key.span == at || key.span.start <= at.start && at.end <= value.extent.end
                     };
                     let entry = entries.iter().rfind(holds);
                     entry.map(|(key, value)| (key.text.clone(), value, key.span == at))
                 }
-                Kind::List(items) => {
+                NodeKind::List(items) => {
                     let index = items.iter().rposition(|item| item.extent.holds(at));
                     index.map(|i| (i.to_string(), &items[i], false))
                 }
@@ -136,7 +136,7 @@ impl Node {
             if !path.is_empty() {
                 path.push('.');
             }
-            path.push_str(&shortened(&segment));
+            path.push_str(&truncated(&segment));
             if arrived {
                 return path;
             }
@@ -147,15 +147,15 @@ impl Node {
     /// The number of values in this one, itself included.
     pub(crate) fn size(&self) -> usize {
         1 + match &self.kind {
-            Kind::List(items) => items.iter().map(Self::size).sum(),
-            Kind::Map(entries) => entries.iter().map(|(_, value)| value.size()).sum(),
+            NodeKind::List(items) => items.iter().map(Self::size).sum(),
+            NodeKind::Map(entries) => entries.iter().map(|(_, value)| value.size()).sum(),
             _ => 0,
         }
     }
 }
 
 /// At most 60 characters of a text, on one line.
-pub(crate) fn shortened(text: &str) -> Cow<'_, str> {
+pub(crate) fn truncated(text: &str) -> Cow<'_, str> {
     if text.chars().count() <= 60 && !text.contains(char::is_control) {
         return Cow::Borrowed(text);
     }

@@ -5,10 +5,10 @@ mod recording;
 use crate::distribution::NonZero;
 use crate::names::Names;
 use crate::quantity::{Count, Number, Rate};
-use crate::reader::{At, List, Named, Reader, Value};
+use crate::reader::{List, NamedMap, Reader, Spanned, Value};
 use crate::schema::Defs;
 use crate::shape::{choice, record};
-use crate::tree::{Kind, Node};
+use crate::tree::{Node, NodeKind};
 use crate::types::{Distribution, Keys, MmppState, RateProfile, RateSegment, Source, Workload};
 use clock::{Duration, Instant};
 use recording::{TraceShape, resolve_trace};
@@ -33,7 +33,7 @@ record! {
         optional batch: BatchShape,
     }
     one_of { "arrivals", "closed", "batch" }
-    later { "weight" }
+    reserved { "weight" }
 }
 
 record! {
@@ -126,7 +126,7 @@ pub(crate) struct ProfileShape(RateProfile);
 
 impl Value for ProfileShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        if !matches!(node.kind, Kind::List(_)) {
+        if !matches!(node.kind, NodeKind::List(_)) {
             let rate = Rate::read(node, cx)?.0;
             return Some(Self(RateProfile(vec![RateSegment {
                 at: Instant::ZERO,
@@ -184,7 +184,7 @@ fn check_order(last: Option<&SegmentShape>, segment: &SegmentShape, cx: &mut Rea
 
 /// Looks up what workloads name; one that could not be read is left out.
 pub(crate) fn resolve(
-    workloads: Named<WorkloadShape, 1>,
+    workloads: NamedMap<WorkloadShape, 1>,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Vec<Workload> {
@@ -213,9 +213,9 @@ pub(crate) fn resolve(
 }
 
 fn resolve_source(
-    arrivals: Option<At<Arrivals>>,
-    closed: Option<At<ClosedShape>>,
-    batch: Option<At<BatchShape>>,
+    arrivals: Option<Spanned<Arrivals>>,
+    closed: Option<Spanned<ClosedShape>>,
+    batch: Option<Spanned<BatchShape>>,
     cx: &mut Reader<'_>,
 ) -> Option<Source> {
     if let Some(closed) = closed {

@@ -6,7 +6,7 @@ mod merge;
 
 use crate::problem::{Problem, Span};
 use crate::text::is_odd_space;
-use crate::tree::{Key, Kind, Node, Scalar, shortened};
+use crate::tree::{Key, Node, NodeKind, Scalar, truncated};
 use granit_parser::{Event, Parser, ScalarStyle, ScanError};
 use std::collections::BTreeMap;
 
@@ -99,13 +99,13 @@ impl Builder<'_> {
                     true => value.trim_matches(is_odd_space),
                     false => &*value,
                 };
-                if plain && let Some((sign, (message, help))) = causes::in_word(value) {
-                    self.problem(self.first(sign, at), message).help(help);
+                if plain && let Some((ch, (message, help))) = causes::in_word(value) {
+                    self.problem(self.first(ch, at), message).help(help);
                     return self.refused(at);
                 }
                 let kind = match value {
-                    "" | "~" | "null" if plain => Kind::Null,
-                    text => Kind::Scalar(Scalar {
+                    "" | "~" | "null" if plain => NodeKind::Null,
+                    text => NodeKind::Scalar(Scalar {
                         text: text.to_owned(),
                         plain,
                     }),
@@ -134,7 +134,7 @@ impl Builder<'_> {
                 }
             },
             Event::UnresolvedAlias(name) => {
-                let name = shortened(&name);
+                let name = truncated(&name);
                 self.problem(
                     at,
                     format!("`*{name}` names no anchor: there is no `&{name}` before it"),
@@ -158,13 +158,13 @@ impl Builder<'_> {
     }
 
     /// The first occurrence of a character within a place.
-    fn first(&self, sign: char, at: Span) -> Span {
+    fn first(&self, ch: char, at: Span) -> Span {
         let text = self.text.get(at.start as usize..at.end as usize);
-        let found = text.and_then(|text| text.find(sign));
+        let found = text.and_then(|text| text.find(ch));
         let start = at.start + found.unwrap_or(0) as u32;
         Span {
             start,
-            end: start + sign.len_utf8() as u32,
+            end: start + ch.len_utf8() as u32,
             ..at
         }
     }
@@ -246,12 +246,12 @@ impl Builder<'_> {
             Collection::List(mut items) => {
                 items.shrink_to_fit();
                 let first = items.first().map(|item| item.span);
-                (Kind::List(items.into()), first)
+                (NodeKind::List(items.into()), first)
             }
             Collection::Map { mut entries, .. } => {
                 entries.shrink_to_fit();
                 let first = entries.first().map(|(key, _)| key.span);
-                (Kind::Map(entries.into()), first)
+                (NodeKind::Map(entries.into()), first)
             }
         };
         let extent = Span {
@@ -276,7 +276,7 @@ impl Builder<'_> {
     }
 
     fn refused(&mut self, at: Span) -> Option<()> {
-        self.add(Node::new(Kind::Refused, at), 0, 1)
+        self.add(Node::new(NodeKind::Refused, at), 0, 1)
     }
 
     /// Adds a finished node as the root, an entry of a list, a key, or the value of a key.
@@ -301,7 +301,7 @@ impl Builder<'_> {
                     *waiting = Some(key);
                 }
                 Some(Some(key)) => {
-                    let collection = matches!(node.kind, Kind::List(_) | Kind::Map(_));
+                    let collection = matches!(node.kind, NodeKind::List(_) | NodeKind::Map(_));
                     if collection && several_lines || node.extent.start == node.extent.end {
                         node.span = key.span;
                     }
@@ -318,10 +318,10 @@ impl Builder<'_> {
 fn key(node: Node, seen: &mut BTreeMap<String, Span>, problems: &mut Vec<Problem>) -> Option<Key> {
     let span = node.span;
     let text = match node.kind {
-        Kind::Scalar(scalar) => scalar.text,
-        Kind::Null => "null".to_owned(),
-        Kind::Refused => return None,
-        Kind::List(_) | Kind::Map(_) => {
+        NodeKind::Scalar(scalar) => scalar.text,
+        NodeKind::Null => "null".to_owned(),
+        NodeKind::Refused => return None,
+        NodeKind::List(_) | NodeKind::Map(_) => {
             problems.push(Problem::new(
                 span,
                 "a key must be a text, not a list or a map",
@@ -330,7 +330,7 @@ fn key(node: Node, seen: &mut BTreeMap<String, Span>, problems: &mut Vec<Problem
         }
     };
     if let Some(earlier) = seen.get(&text) {
-        let mut problem = Problem::new(span, format!("duplicate key `{}`", shortened(&text)));
+        let mut problem = Problem::new(span, format!("duplicate key `{}`", truncated(&text)));
         problem.note(*earlier, "first here");
         if text == merge::KEY {
             problem.help("merge several maps with a list: `<<: [*one, *other]`");

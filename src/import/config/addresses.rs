@@ -1,14 +1,14 @@
 //! The addresses of other services in settings: variables, arguments, files.
 
 use super::files::Files;
-use super::observers;
+use super::roles;
 use super::tree::Node;
-use crate::settings::{Place, Settings};
-use crate::system::{Known, System};
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Sourced, System};
 
 impl Files {
     /// Records that a service gets the address of another one, in a setting with this name.
-    pub(super) fn link(
+    pub(super) fn add_calls_in(
         &self,
         from: &str,
         key: &str,
@@ -45,12 +45,12 @@ impl Files {
                 .rsplit_once(':')
                 .map(|(_, port)| port.parse::<u16>().is_ok());
             let sure = names_one || is_url || port.is_some();
-            if !sure || observers::is_observer(host, None) {
+            if !sure || roles::is_monitoring(host, None) {
                 continue;
             }
             if let Some(to) = self.service(address) {
-                if !observers::is_asked_at_start(to) {
-                    system.link(from, to, node.origin());
+                if !roles::is_called_at_startup(to) {
+                    system.add_call(from, to, node.origin());
                     called = Some(to.to_owned());
                 }
             } else if is_url && is_outside(host) {
@@ -67,7 +67,7 @@ impl Files {
                         "a third-party service"
                     }
                 };
-                system.link(from, &name, node.origin());
+                system.add_call(from, &name, node.origin());
                 let text = format!("no file describes `{host}`: it is treated as {taken}");
                 system.note_at(node, text);
                 called = Some(name);
@@ -83,8 +83,8 @@ impl Files {
                 "a connection pool limits concurrent calls to {to}: {most} from each instance"
             );
             system.note_at(node, note);
-            let mut settings = Settings::between(from, &to);
-            settings.add(Place::Bulkhead, text, node.origin());
+            let mut settings = CallSettings::between(from, &to);
+            settings.add(Slot::Bulkhead, text, node.origin());
             system.settings.push(settings);
         }
     }
@@ -102,7 +102,7 @@ impl Files {
         for (_, value, _) in variables {
             for (address, _) in addresses(value) {
                 if let Some(to) = self.service(address) {
-                    let users = Known::new(users, node.origin());
+                    let users = Sourced::new(users, node.origin());
                     system.users.push((to.to_owned(), users));
                     return;
                 }

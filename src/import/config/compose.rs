@@ -2,17 +2,18 @@
 //! services get.
 
 mod dependencies;
+mod hosts;
 mod instances;
 mod join;
-mod own;
+mod paths;
 
 use super::files::{Files, Version};
-use super::left_out::note_unread;
-use super::observers::{is_asked_at_start, is_load, is_observer, role, runs_once};
 use super::proxies::Container;
+use super::roles::{is_called_at_startup, is_load_generator, is_monitoring, role, runs_once};
 use super::tree::Node;
 use super::units;
-use crate::system::{Known, Origin, System};
+use super::unread::note_unread;
+use crate::system::{Origin, Sourced, System};
 
 /// A service in a file.
 struct Service {
@@ -23,15 +24,15 @@ struct Service {
 
 /// Services, kept until all files are read.
 #[derive(Default)]
-pub(crate) struct Composed {
+pub(crate) struct ComposeServices {
     services: Vec<Service>,
     /// The paths of the files in `configs` and `secrets`: the number of the Compose file, their name, and the path.
     configs: Vec<(usize, String, String)>,
     /// The names of the services in the model.
-    called: Vec<String>,
+    model_names: Vec<String>,
 }
 
-impl Composed {
+impl ComposeServices {
     pub(crate) fn add(&mut self, file: usize, document: &Node) {
         for (name, service) in document.get("services").entries() {
             self.services.push(Service {
@@ -74,12 +75,12 @@ impl Composed {
             .map(|one| runs_once(&one.name) || awaited(&one.name))
             .collect();
         for (service, ends) in all.into_iter().zip(ends) {
-            if ends && !service.node.get("ports").is_there() {
+            if ends && !service.node.get("ports").exists() {
                 once.push(service.name);
                 continue;
             }
             let image = service.node.get("image").text();
-            if is_observer(&service.name, image) || is_load(&service.name) {
+            if is_monitoring(&service.name, image) || is_load_generator(&service.name) {
                 names.push(service.name.clone());
                 left_out.push(service);
             } else {
@@ -100,17 +101,17 @@ impl Composed {
             let found = readers.iter().find(|(known, _)| *known == file);
             found.map(|(_, reader)| *reader)
         };
-        self.called = instances::names(&self.services, &reader, files, system);
+        self.model_names = instances::names(&self.services, &reader, files, system);
         self.add_hosts(files);
         let is_swarm = self.is_swarm(files);
-        for (service, called) in self.services.iter().zip(&self.called) {
-            service.add(called, files, system);
-            service.add_health(called, is_swarm, system);
-            service.add_links(called, files, system);
+        for (service, model_name) in self.services.iter().zip(&self.model_names) {
+            service.add(model_name, files, system);
+            service.add_health(model_name, is_swarm, system);
+            service.add_links(model_name, files, system);
         }
-        dependencies::ways(&self.services, system);
+        dependencies::note_shared_resources(&self.services, system);
         for service in &left_out {
-            if is_load(&service.name) {
+            if is_load_generator(&service.name) {
                 files.users(&environment(&service.node, files), system);
             }
         }
@@ -118,25 +119,25 @@ impl Composed {
 
     /// Records by what each service is reached, and which files it reads.
     fn add_hosts(&self, files: &mut Files) {
-        let services = || self.services.iter().zip(&self.called);
-        for (service, called) in services() {
-            for name in own::names(service) {
-                files.hosts.insert(name, called.clone());
+        let services = || self.services.iter().zip(&self.model_names);
+        for (service, model_name) in services() {
+            for name in hosts::names(service) {
+                files.hosts.insert(name, model_name.clone());
             }
         }
-        for (service, called) in services() {
-            for (port, _) in own::published(&service.node) {
-                files.published.insert(port, called.clone());
+        for (service, model_name) in services() {
+            for (port, _) in hosts::published(&service.node) {
+                files.published.insert(port, model_name.clone());
             }
             // An alias may hold in one network only.
-            for other in own::others(service, files) {
+            for other in hosts::aliases(service, files) {
                 if !files.hosts.has(&other) {
-                    files.hosts.insert(other, called.clone());
+                    files.hosts.insert(other, model_name.clone());
                 }
             }
-            let ports = own::published(&service.node).into_iter();
+            let ports = hosts::published(&service.node).into_iter();
             files.containers.push(Container {
-                service: called.clone(),
+                service: model_name.clone(),
                 image: image(&service.node).unwrap_or_default(),
                 ports: ports.map(|(_, inside)| inside).collect(),
             });
@@ -146,7 +147,7 @@ impl Composed {
         }
         for file in files.settings.clone() {
             let reads = services().filter(|(service, _)| self.reads(service, file, files));
-            let mut readers: Vec<&String> = reads.map(|(_, called)| called).collect();
+            let mut readers: Vec<&String> = reads.map(|(_, model_name)| model_name).collect();
             readers.dedup();
             // Of a folder that several services read, each takes the file with its name.
             let path = &files.names[file];
@@ -181,10 +182,10 @@ impl Composed {
             .iter()
             .any(|other| other.name != service.name && Some(&*other.name) == name);
         let mut configs = self.configs.iter();
-        own::mentions(&service.node, path, base)
-            || own::is_built_of(&service.node, path, base) && !is_of_another
+        paths::mentions(&service.node, path, base)
+            || paths::is_built_of(&service.node, path, base) && !is_of_another
             || configs.any(|(source, name, config)| {
-                named(name, *source) && own::is_path(config, path, base)
+                named(name, *source) && paths::is_path(config, path, base)
             })
     }
 
@@ -206,17 +207,17 @@ impl Composed {
             let deploy = service.node.get("deploy");
             let name = files.names[service.file].to_ascii_lowercase();
             let named = ["stack", "swarm"].iter().any(|word| name.contains(word));
-            named || KEYS.iter().any(|key| deploy.get(key).is_there())
+            named || KEYS.iter().any(|key| deploy.get(key).exists())
         })
     }
 }
 
 impl Service {
-    fn add(&self, called: &str, files: &mut Files, system: &mut System) {
+    fn add(&self, model_name: &str, files: &mut Files, system: &mut System) {
         let node = &self.node;
 
         let replicas = node.at("deploy.replicas").or(node.get("scale"));
-        let count = replicas.whole();
+        let count = replicas.integer();
         if node.at("deploy.mode").text() == Some("global") {
             let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
             system.note_at(&node.at("deploy.mode"), text);
@@ -225,18 +226,18 @@ impl Service {
             system.note_at(&replicas, "has no replicas: the model uses one instance");
         }
         let origin = if count.is_some() { replicas } else { node }.origin();
-        let instances = Known::new(count.unwrap_or(1).max(1), origin);
+        let instances = Sourced::new(count.unwrap_or(1).max(1), origin);
         if let Some(role) = node.get("image").text().and_then(role) {
-            system.note(called, role);
+            system.note(model_name, role);
         }
-        let service = system.service(called);
+        let service = system.service(model_name);
         let version = Version {
-            service: called.to_owned(),
+            service: model_name.to_owned(),
             labels: Vec::new(),
             instances: instances.value,
         };
         // Manifests of Kubernetes may describe the same service: their number counts.
-        let of_compose = |known: &Version| known.service == called && known.labels.is_empty();
+        let of_compose = |known: &Version| known.service == model_name && known.labels.is_empty();
         match &mut service.instances {
             Some(known) if matches!(known.origin, Origin::Declared(..)) => {
                 if files.versions.iter().any(of_compose) {
@@ -245,8 +246,9 @@ impl Service {
             }
             known => *known = Some(instances),
         }
-        service.entry |=
-            !node.get("ports").items().is_empty() && !is_store(node) && !is_asked_at_start(called);
+        service.entry |= !node.get("ports").items().is_empty()
+            && !is_store(node)
+            && !is_called_at_startup(model_name);
         let limit = node.at("deploy.resources.limits.cpus").or(node.get("cpus"));
         let cores = limit
             .text()
@@ -260,35 +262,39 @@ impl Service {
                 Some(known) if before > 0.0 && known.value != cores => {
                     known.value = (known.value * before + cores * count) / (before + count);
                     let text = format!(
-                        "instances of {called} have different CPU limits: in the model, all have the mean"
+                        "instances of {model_name} have different CPU limits: in the model, all have the mean"
                     );
                     system.note_at(&limit, text);
                 }
                 Some(_) => {}
-                none => *none = Some(Known::new(cores, limit.origin())),
+                none => *none = Some(Sourced::new(cores, limit.origin())),
             }
         }
         files.versions.push(version);
     }
 
     /// Adds its health check, and the time that it has to end.
-    fn add_health(&self, called: &str, is_swarm: bool, system: &mut System) {
+    fn add_health(&self, model_name: &str, is_swarm: bool, system: &mut System) {
         let grace = self.node.get("stop_grace_period");
         if let Some(span) = grace.positive(1e9) {
             let text = format!("{{pre_stop: 0s, grace: {span}}}");
-            system.service(called).set("shutdown", text, grace.origin());
+            system
+                .service(model_name)
+                .set("shutdown", text, grace.origin());
         }
         let check = self.node.get("healthcheck");
-        if !check.is_there() || check.get("disable").is_true() {
+        if !check.exists() || check.get("disable").is_true() {
             return;
         }
         let span = |key: &str| check.get(key).positive(1e9).unwrap_or_else(|| "30s".into());
-        let failures = check.get("retries").whole().unwrap_or(3).max(1);
+        let failures = check.get("retries").integer().unwrap_or(3).max(1);
         let (interval, timeout) = (span("interval"), span("timeout"));
         if is_swarm {
             let text =
                 format!("{{interval: {interval}, timeout: {timeout}, failures: {failures}}}");
-            system.service(called).set("liveness", text, check.origin());
+            system
+                .service(model_name)
+                .set("liveness", text, check.origin());
         } else {
             let text = "`healthcheck`: Compose only lets others wait for it, and does nothing about an unhealthy container \
                         (a swarm replaces it): it is left out";
@@ -297,10 +303,10 @@ impl Service {
     }
 
     /// Adds a call to each service that variables, arguments or dependencies name.
-    fn add_links(&self, called: &str, files: &Files, system: &mut System) {
+    fn add_links(&self, model_name: &str, files: &Files, system: &mut System) {
         let node = &self.node;
         for (key, value, variable) in environment(node, files) {
-            files.link(called, &key, &value, variable, system);
+            files.add_calls_in(model_name, &key, &value, variable, system);
         }
         for path in env_files(node) {
             if files.variables_of(path.str()).is_empty() {
@@ -312,7 +318,7 @@ impl Service {
         for key in ["command", "entrypoint"] {
             for argument in node.get(key).items() {
                 let text = files.expanded(argument.str());
-                files.link(called, "", &text, argument, system);
+                files.add_calls_in(model_name, "", &text, argument, system);
             }
         }
     }
@@ -365,7 +371,7 @@ fn env_files(node: &Node) -> impl Iterator<Item = &Node> {
 fn image(node: &Node) -> Option<String> {
     let build = node.get("build");
     let keys = ["context", "dockerfile", "target"].map(|key| build.get(key).text());
-    let built = build.is_there().then(|| match build.text() {
+    let built = build.exists().then(|| match build.text() {
         Some(context) => context.to_owned(),
         None => keys.map(Option::unwrap_or_default).join(" "),
     });

@@ -1,8 +1,8 @@
 //! Tables of rates over time, as Grafana exports them: a column with the time, and one for each series, or a row for each
 //! series and time. They become what Prometheus answers.
 
-use super::tree::{Broken, Node, Value};
-use crate::table::Table;
+use super::tree::{Node, ParseError, Value};
+use crate::sorted_map::SortedMap;
 use model::CsvColumns;
 
 /// The names of the column with the times.
@@ -26,8 +26,8 @@ pub(super) fn begins_with_header(text: &str) -> bool {
 }
 
 /// The series in a table.
-pub(super) fn parse(text: &str) -> Result<Node, Broken> {
-    let whole = |message| Broken { line: 0, message };
+pub(super) fn parse(text: &str) -> Result<Node, ParseError> {
+    let whole = |message| ParseError { line: 0, message };
     let rows = model::csv_rows(text).map_err(whole)?;
     let column = |cells: &[String], names: &[&str]| {
         let is_named = |cell: &String| names.iter().any(|name| cell.eq_ignore_ascii_case(name));
@@ -45,12 +45,12 @@ pub(super) fn parse(text: &str) -> Result<Node, Broken> {
     if let Some((line, _)) = rows.iter().find(|(_, cells)| is_too_long(cells)) {
         let message =
             "this row has more cells than the header; numbers with a comma need quotes".into();
-        return Err(Broken {
+        return Err(ParseError {
             line: *line as usize,
             message,
         });
     }
-    let columns = CsvColumns::of(text);
+    let columns = CsvColumns::new(text);
     let times: Vec<_> = rows
         .iter()
         .map(|(line, cells)| (*line, cell(cells, time)))
@@ -58,7 +58,7 @@ pub(super) fn parse(text: &str) -> Result<Node, Broken> {
     let times = columns.times(&times).map_err(whole)?;
 
     let rows_of_series = column(names, &["series", "metric"]).zip(column(names, &["value"]));
-    let mut series: Table<&str, Series<'_>> = Table::default();
+    let mut series: SortedMap<&str, Series<'_>> = SortedMap::default();
     for ((line, cells), at) in rows.iter().zip(times) {
         let named = match rows_of_series {
             Some((name, value)) => vec![(cell(cells, name), value)],
@@ -103,8 +103,8 @@ fn answer(
     name: &str,
     (times, cells): &Series<'_>,
     columns: CsvColumns,
-) -> Result<Option<Node>, Broken> {
-    let numbers = columns.numbers(cells).map_err(|why| Broken {
+) -> Result<Option<Node>, ParseError> {
+    let numbers = columns.numbers(cells).map_err(|why| ParseError {
         line: 0,
         message: format!("`{name}`: {why}"),
     })?;
@@ -122,7 +122,7 @@ fn answer(
             let message = format!(
                 "`{cell}` of `{name}` is not a number: correct it, or leave the cell empty"
             );
-            return Err(Broken { line, message });
+            return Err(ParseError { line, message });
         }
     }
     let line = values[0].line;

@@ -7,9 +7,9 @@ mod policies;
 
 use super::addresses::{addresses, is_own_address, names_address, with_port};
 use super::files::Files;
-use super::observers::is_observer;
+use super::roles::is_monitoring;
 use super::tree::Node;
-use crate::settings::{Place, Settings};
+use crate::settings::{CallSettings, Slot};
 use crate::system::System;
 use policies::{add_layers, is_policy, span};
 
@@ -33,16 +33,16 @@ const OTHERS: [&str; 14] = [
 
 /// The settings in a document.
 pub(crate) fn parse(document: &Node) -> Node {
-    gateways::with_usual_keys(document)
+    gateways::with_canonical_keys(document)
 }
 
 /// Whether a document has any of these settings.
-pub(crate) fn is_there(document: &Node) -> bool {
+pub(crate) fn recognises(document: &Node) -> bool {
     let document = &parse(document);
-    let has = |key: &str| document.get(key).is_there();
+    let has = |key: &str| document.get(key).exists();
     has("ConnectionStrings")
         || has("Logging") && has("AllowedHosts")
-        || gateways::is_there(document)
+        || gateways::recognises(document)
         || has_policy(document)
 }
 
@@ -64,7 +64,7 @@ struct Client<'a> {
 struct Calls<'a> {
     clients: Vec<Client<'a>>,
     /// The policies for all clients.
-    usual: Option<&'a Node>,
+    default: Option<&'a Node>,
     /// Names and values of settings with addresses, each with the section around it.
     addresses: Vec<(&'a str, &'a str, &'a Node)>,
 }
@@ -72,7 +72,7 @@ struct Calls<'a> {
 impl<'a> Calls<'a> {
     /// Adds what a section says, and those inside of it.
     fn add(&mut self, name: &'a str, section: &'a Node) {
-        const OF_OBSERVERS: [&str; 6] = [
+        const MONITORING: [&str; 6] = [
             "otlp",
             "telemetry",
             "observab",
@@ -81,7 +81,7 @@ impl<'a> Calls<'a> {
             "zipkin",
         ];
         let lower = name.to_ascii_lowercase();
-        let observes = OF_OBSERVERS.iter().any(|word| lower.contains(word));
+        let observes = MONITORING.iter().any(|word| lower.contains(word));
         let logs = lower.starts_with("log") && !lower.starts_with("login");
         if observes || logs || OTHERS.contains(&&*lower) || gateways::is_section(name, section) {
             return;
@@ -95,7 +95,7 @@ impl<'a> Calls<'a> {
         };
         if !name.is_empty() {
             match own {
-                Some(policy) if is_general(name) => self.usual = Some(policy),
+                Some(policy) if is_general(name) => self.default = Some(policy),
                 Some(_) => self.clients.push(Client { name, section, own }),
                 None if names_client(name, section) => {
                     self.clients.push(Client { name, section, own });
@@ -103,7 +103,7 @@ impl<'a> Calls<'a> {
                 None => {}
             }
         } else if let Some(policy) = own {
-            self.usual = Some(policy);
+            self.default = Some(policy);
         }
         for (key, value) in section.entries() {
             let is_part =
@@ -136,7 +136,7 @@ fn is_general(name: &str) -> bool {
 }
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
-    let from = match files.stem(file, system) {
+    let from = match files.configured_service(file, system) {
         stem if stem == "appsettings" => "application".to_owned(),
         stem => stem,
     };
@@ -144,20 +144,20 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let mut calls = Calls::default();
     calls.add("", document);
     for Client { name, section, own } in &calls.clients {
-        let Some(policy) = own.or(calls.usual) else {
+        let Some(policy) = own.or(calls.default) else {
             continue;
         };
-        if own.is_some() && calls.usual.is_some() {
+        if own.is_some() && calls.default.is_some() {
             let text = format!("applies only to {name}, instead of the default policies");
             system.note_at(policy, text);
         }
         let to = client(name);
-        let to = files.like(&to).unwrap_or(to);
-        let mut settings = Settings::between(&from, &to);
+        let to = files.similar(&to).unwrap_or(to);
+        let mut settings = CallSettings::between(&from, &to);
         if let Some((span, node)) = span(section, &["timeout"])
             && !own.is_some_and(|own| std::ptr::eq(own, *section))
         {
-            settings.timeout(Place::Timeout, Some(span), node.origin());
+            settings.timeout(Slot::Timeout, Some(span), node.origin());
         }
         add_layers(policy, &mut settings, system);
         if files.service(&to).is_none() {
@@ -165,7 +165,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 .service(&to)
                 .set("external", "true", section.origin());
         }
-        system.link(&from, &to, section.origin());
+        system.add_call(&from, &to, section.origin());
         system.settings.push(settings);
     }
     let named: Vec<&str> = calls.clients.iter().map(|client| client.name).collect();
@@ -174,7 +174,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             address(section, key, value, &from, files, system);
         }
     }
-    if let (true, Some(policy)) = (calls.clients.is_empty(), calls.usual) {
+    if let (true, Some(policy)) = (calls.clients.is_empty(), calls.default) {
         for_all(policy, &from, system);
     }
     // An application without calls still serves requests.
@@ -199,7 +199,7 @@ fn address(section: &str, key: &str, value: &Node, from: &str, files: &Files, sy
     let published = files.published.get(port).filter(|_| local(host));
 
     if files.service(host).is_some() || (*is_url && !local(host) && published.is_none()) {
-        files.link(from, key, &text, value, system);
+        files.add_calls_in(from, key, &text, value, system);
         return;
     }
     if !files.hosts.is_empty() && published.is_none() {
@@ -210,17 +210,17 @@ fn address(section: &str, key: &str, value: &Node, from: &str, files: &Files, sy
         Some(service) => service.clone(),
         None if local(host) => {
             let name = named_after(section, key);
-            let links = system.service(from).links.iter();
+            let links = system.service(from).callees.iter();
             let mut known = links.map(|link| &link.value);
             let same = known
                 .find(|known| known.eq_ignore_ascii_case(&name))
                 .cloned();
-            same.or_else(|| files.like(&name)).unwrap_or(name)
+            same.or_else(|| files.similar(&name)).unwrap_or(name)
         }
         None => crate::names::service(host.split(':').next().unwrap_or_default()),
     };
-    if !is_observer(&to, None) && to != from {
-        system.link(from, &to, value.origin());
+    if !is_monitoring(&to, None) && to != from {
+        system.add_call(from, &to, value.origin());
     }
 }
 
@@ -254,18 +254,18 @@ fn named_after(section: &str, key: &str) -> String {
 /// Policies for all clients, in a file that names no client: they apply to the services that other files say are called.
 fn for_all(policy: &Node, from: &str, system: &mut System) {
     const OTHERS: &str = "backend";
-    let links = system.service(from).links.iter();
+    let links = system.service(from).callees.iter();
     let mut called: Vec<String> = links.map(|link| link.value.clone()).collect();
     if called.is_empty() {
         let text = format!(
             "applies to all calls of {from}, whose targets are unknown: `{OTHERS}` is a placeholder"
         );
         system.note_at(policy, text);
-        system.link(from, OTHERS, policy.origin());
+        system.add_call(from, OTHERS, policy.origin());
         called.push(OTHERS.to_owned());
     }
     for to in called {
-        let mut settings = Settings::between(from, &to);
+        let mut settings = CallSettings::between(from, &to);
         add_layers(policy, &mut settings, system);
         system.settings.push(settings);
     }

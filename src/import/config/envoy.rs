@@ -10,7 +10,7 @@ use super::proxies::Proxy;
 use super::tree::Node;
 use super::units;
 use crate::distribution::duration;
-use crate::settings::{Place, Settings};
+use crate::settings::{CallSettings, Slot};
 use crate::system::System;
 use clusters::socket_addresses;
 
@@ -45,7 +45,10 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let from = match (own.and_then(|name| files.service(name)), files.reader(file)) {
         (_, Some(reader)) => reader.to_owned(),
         (Some(service), None) => service.to_owned(),
-        (None, None) => own.map_or_else(|| files.stem(file, system), crate::names::service),
+        (None, None) => own.map_or_else(
+            || files.configured_service(file, system),
+            crate::names::service,
+        ),
     };
     let resources = document.get("static_resources");
     let reader = Reader { files, from };
@@ -67,7 +70,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         }
     }
     reader.faults(resources, system);
-    reader.odd(document, system);
+    reader.note_ineffective(document, system);
 }
 
 struct Reader<'a> {
@@ -81,11 +84,11 @@ impl Reader<'_> {
         let action = route.get("route");
         let mut clusters = vec![(action.get("cluster"), None)];
         for cluster in action.at("weighted_clusters.clusters").items() {
-            clusters.push((cluster.get("name"), cluster.get("weight").whole()));
+            clusters.push((cluster.get("name"), cluster.get("weight").integer()));
         }
         let condition = route.get("match");
         for key in ["headers", "query_parameters"] {
-            if condition.get(key).is_there() {
+            if condition.get(key).exists() {
                 let text =
                     "applies to some requests only, and their share is unknown: it is left out";
                 system.note_at(condition, text);
@@ -121,7 +124,7 @@ impl Reader<'_> {
             .flat_map(Node::items)
         {
             let name = filter.get("name").str();
-            let Some((_, usual)) = FILTERS.iter().find(|(known, _)| name.ends_with(known)) else {
+            let Some((_, default)) = FILTERS.iter().find(|(known, _)| name.ends_with(known)) else {
                 continue;
             };
             let clusters = ["cluster_name", "cluster"]
@@ -134,7 +137,7 @@ impl Reader<'_> {
             let Some((_, to)) = found.next() else {
                 continue;
             };
-            let mut settings = Settings::between(&self.from, to);
+            let mut settings = CallSettings::between(&self.from, to);
             let config = filter.get("typed_config");
             let is_strict = match config.get("failure_mode_deny") {
                 deny if name.ends_with("ratelimit") => deny.is_true(),
@@ -142,13 +145,13 @@ impl Reader<'_> {
             };
             if !is_strict {
                 // If it does not answer, the request continues.
-                settings.add(Place::Fallback, "fallback: {}", filter.origin());
+                settings.add(Slot::Fallback, "fallback: {}", filter.origin());
             }
             if let Some(timeout) = timeouts.first() {
-                settings.timeout(Place::Timeout, timeout.positive(1e9), timeout.origin());
+                settings.timeout(Slot::Timeout, timeout.positive(1e9), timeout.origin());
             }
-            settings.assume(Place::Timeout, &format!("timeout: {usual}"), UNSET);
-            system.link(&self.from, to, filter.origin());
+            settings.assume(Slot::Timeout, &format!("timeout: {default}"), UNSET);
+            system.add_call(&self.from, to, filter.origin());
             system.settings.push(settings);
         }
     }
@@ -169,7 +172,7 @@ impl Reader<'_> {
     }
 
     /// Notes settings that Envoy would refuse or ignore.
-    fn odd(&self, document: &Node, system: &mut System) {
+    fn note_ineffective(&self, document: &Node, system: &mut System) {
         for key in [
             "thresholds",
             "access_log",
@@ -209,32 +212,32 @@ impl Reader<'_> {
     }
 }
 
-fn route_settings(host: &Node, action: &Node, to: &str) -> Settings {
-    let mut settings = Settings::of(to);
+fn route_settings(host: &Node, action: &Node, to: &str) -> CallSettings {
+    let mut settings = CallSettings::to(to);
     let timeout = action.get("timeout");
     // A timeout of 0 turns the default off.
-    if timeout.span(1e9).is_none() {
-        settings.assume(Place::Timeout, "timeout: 15s", UNSET);
+    if timeout.duration(1e9).is_none() {
+        settings.assume(Slot::Timeout, "timeout: 15s", UNSET);
     }
-    settings.timeout(Place::Timeout, timeout.positive(1e9), timeout.origin());
+    settings.timeout(Slot::Timeout, timeout.positive(1e9), timeout.origin());
     let retry = action.get("retry_policy").or(host.get("retry_policy"));
-    if !retry.is_there() {
+    if !retry.exists() {
         return settings;
     }
     let nanos = |key: &str| units::nanos(retry.get("retry_back_off").get(key).text()?, 1e9);
     let backoff = nanos("base_interval").map(|initial| {
         let max = nanos("max_interval").unwrap_or(10.0 * initial).max(initial);
-        let keys = FlowMap::of("initial", duration(initial)).with("max", duration(max));
-        FlowMap::of("exponential", keys)
+        let keys = FlowMap::new("initial", duration(initial)).with("max", duration(max));
+        FlowMap::new("exponential", keys)
     });
-    let retries = retry.get("num_retries").whole().unwrap_or(1);
-    let keys = FlowMap::of("preset", "envoy")
+    let retries = retry.get("num_retries").integer().unwrap_or(1);
+    let keys = FlowMap::new("preset", "envoy")
         .with("attempts", notation::attempts(retries))
         .with("retry_on", retried_outcomes(retry.get("retry_on").str()))
         .with_some("backoff", backoff);
-    settings.add(Place::Retry, format!("retry: {keys}"), retry.origin());
+    settings.add(Slot::Retry, format!("retry: {keys}"), retry.origin());
     let each = retry.get("per_try_timeout");
-    settings.timeout(Place::AttemptTimeout, each.positive(1e9), each.origin());
+    settings.timeout(Slot::AttemptTimeout, each.positive(1e9), each.origin());
     settings
 }
 

@@ -2,8 +2,8 @@
 
 use super::proxies::{Container, Proxy};
 use super::variables::Variables;
+use crate::sorted_map::SortedMap;
 use crate::system::System;
-use crate::table::Table;
 
 /// The files, and the services behind the hosts in them.
 #[derive(Default)]
@@ -14,23 +14,23 @@ pub(crate) struct Files {
     /// The length of the path of the folder in which all files are; 0 for a single file.
     common_folder: usize,
     /// For a file inside of another: what it is called there.
-    inside: Table<usize, String>,
+    inside: SortedMap<usize, String>,
     /// By host name, `:port` of this machine, or name of a socket: the service.
-    pub(super) hosts: Table<String, String>,
+    pub(super) hosts: SortedMap<String, String>,
     /// By port of the machine on which the containers run: the service.
-    pub(super) published: Table<String, String>,
+    pub(super) published: SortedMap<String, String>,
     /// Whether all services are known, so that any other name is not a service.
     pub(super) complete: bool,
     /// The versions of services.
     pub(super) versions: Vec<Version>,
     /// By file: the service that reads it.
-    pub(super) readers: Table<usize, String>,
+    pub(super) readers: SortedMap<usize, String>,
     /// Files of variables, with their names.
     pub(super) variables: Vec<(String, Variables)>,
     /// The profiles of Spring that are active.
     pub(super) profiles: Vec<String>,
     /// Spring's properties, by their paths.
-    pub(super) properties: Table<String, String>,
+    pub(super) properties: SortedMap<String, String>,
     pub(super) proxies: Vec<Proxy>,
     pub(super) containers: Vec<Container>,
 }
@@ -110,7 +110,7 @@ impl Files {
 
     /// The service that a file configures: the one that reads it, otherwise one with a similar name, otherwise one
     /// with the name of the file.
-    pub(super) fn stem(&self, file: usize, system: &System) -> String {
+    pub(super) fn configured_service(&self, file: usize, system: &System) -> String {
         if let Some(reader) = self.reader(file) {
             return reader.to_owned();
         }
@@ -165,7 +165,7 @@ impl Files {
     }
 
     /// The service that a name in code refers to: `inventoryService` is `inventory-service`.
-    pub(super) fn like(&self, name: &str) -> Option<String> {
+    pub(super) fn similar(&self, name: &str) -> Option<String> {
         let plain = |text: &str| -> String {
             let letters = text.chars().filter(char::is_ascii_alphanumeric);
             let text: String = letters.map(|c| c.to_ascii_lowercase()).collect();

@@ -90,7 +90,7 @@ pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {
 /// The settings in a document of YAML or JSON, if their format is known.
 pub(super) fn of_document(document: &Node) -> Option<(Node, &'static Format)> {
     for (key, format) in [("static_resources", &ENVOY), ("methodConfig", &GRPC)] {
-        if document.get(key).is_there() {
+        if document.get(key).exists() {
             return Some((document.clone(), format));
         }
     }
@@ -101,11 +101,11 @@ pub(super) fn of_document(document: &Node) -> Option<(Node, &'static Format)> {
             return Some((resilience4j::nested(document), format));
         }
     }
-    if prometheus::is_there(document) {
+    if prometheus::recognises(document) {
         return Some((document.clone(), &PROMETHEUS));
     }
     let is_compose = !document.get("services").entries().is_empty();
-    if !is_compose && dotnet::is_there(document) {
+    if !is_compose && dotnet::recognises(document) {
         return Some((dotnet::parse(document), &DOTNET));
     }
     None

@@ -3,11 +3,11 @@
 use super::files::Files;
 use super::notation::{self, FlowMap};
 use super::tree::Node;
-use crate::settings::{Place, Settings};
+use crate::settings::{CallSettings, Slot};
 use crate::system::System;
 
 /// gRPC treats more attempts as five.
-const MOST_ATTEMPTS: u32 = 5;
+const MAX_ATTEMPTS: u32 = 5;
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
     let throttling = document.get("retryThrottling");
@@ -39,7 +39,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 .filter(|method| !method.is_empty())
                 .map(crate::names::endpoint);
             let to = if full.is_empty() {
-                let to = files.stem(file, system);
+                let to = files.configured_service(file, system);
                 let text = format!(
                     "applies to all methods of a service that the file does not name: {to} is a placeholder"
                 );
@@ -47,8 +47,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
                 to
             } else {
                 let short = full.rsplit('.').next().unwrap_or(full);
-                let like = files.like(short);
-                like.unwrap_or_else(|| crate::names::service(short))
+                let similar = files.similar(short);
+                similar.unwrap_or_else(|| crate::names::service(short))
             };
             if let Some(method) = &method {
                 system.endpoint(&to, method);
@@ -60,24 +60,24 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             let service = system.service(&to);
             service.entry = true;
             service.set("balancer", balancer, origin.clone());
-            system.settings.push(Settings {
+            system.settings.push(CallSettings {
                 endpoint: method,
                 to,
                 ..settings.clone()
             });
         }
         let hedge = methods.get("hedgingPolicy");
-        if hedge.is_there() && !hedge.get("nonFatalStatusCodes").is_there() {
+        if hedge.exists() && !hedge.get("nonFatalStatusCodes").exists() {
             let text = "no `nonFatalStatusCodes`: any failure ends the call";
             system.note_at(hedge, text);
         }
         let retry = methods.get("retryPolicy");
-        if retry.is_there() && !retry.get("maxAttempts").is_there() {
+        if retry.exists() && !retry.get("maxAttempts").exists() {
             let text =
                 "no `maxAttempts`, which gRPC requires: the model uses gRPC's maximum of five";
             system.note_at(retry, text);
         }
-        if !methods.get("timeout").is_there() {
+        if !methods.get("timeout").exists() {
             system.note_at(methods, "no `timeout`: gRPC waits without a limit");
         }
     }
@@ -101,37 +101,37 @@ fn balancer(document: &Node) -> &'static str {
 }
 
 /// The settings of a group of methods, without their service.
-fn method_settings(methods: &Node, budget: Option<&str>) -> Settings {
-    let mut settings = Settings::of("");
+fn method_settings(methods: &Node, budget: Option<&str>) -> CallSettings {
+    let mut settings = CallSettings::to("");
     let timeout = methods.get("timeout");
-    settings.timeout(Place::Timeout, timeout.span(1e9), timeout.origin());
+    settings.timeout(Slot::Timeout, timeout.duration(1e9), timeout.origin());
     let budget = budget.unwrap_or("none");
-    let delay = |node: &Node| node.span(1e9).unwrap_or_else(|| "0s".into());
+    let delay = |node: &Node| node.duration(1e9).unwrap_or_else(|| "0s".into());
     let keys = |policy: &Node| {
-        let attempts = policy.get("maxAttempts").whole().unwrap_or(MOST_ATTEMPTS);
-        FlowMap::of("preset", "grpc").with("attempts", attempts.min(MOST_ATTEMPTS))
+        let attempts = policy.get("maxAttempts").integer().unwrap_or(MAX_ATTEMPTS);
+        FlowMap::new("preset", "grpc").with("attempts", attempts.min(MAX_ATTEMPTS))
     };
     let retry = methods.get("retryPolicy");
-    if retry.is_there() {
+    if retry.exists() {
         let initial = delay(retry.get("initialBackoff"));
         let factor = retry.get("backoffMultiplier").number().unwrap_or(1.0);
-        let max = retry.get("maxBackoff").span(1e9);
+        let max = retry.get("maxBackoff").duration(1e9);
         let backoff = notation::exponential(&initial, Some(factor.max(1.0)), max.as_deref());
         let on = outcomes(retry.get("retryableStatusCodes"));
         let keys = keys(retry)
             .with("backoff", backoff)
             .with("retry_on", on.as_deref().unwrap_or("[unavailable]"))
             .with("budget", budget);
-        settings.add(Place::Retry, format!("retry: {keys}"), retry.origin());
+        settings.add(Slot::Retry, format!("retry: {keys}"), retry.origin());
     }
     let hedge = methods.get("hedgingPolicy");
-    if hedge.is_there() {
+    if hedge.exists() {
         let on = outcomes(hedge.get("nonFatalStatusCodes"));
         let keys = keys(hedge)
             .with("delay", delay(hedge.get("hedgingDelay")))
             .with("hedge_on", on.as_deref().unwrap_or("[]"))
             .with("budget", budget);
-        settings.add(Place::Retry, format!("hedge: {keys}"), hedge.origin());
+        settings.add(Slot::Retry, format!("hedge: {keys}"), hedge.origin());
     }
     settings
 }

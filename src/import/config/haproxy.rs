@@ -1,12 +1,12 @@
 //! HAProxy's configuration (3.2): backends with their servers, checks, limits and timeouts.
 
 use super::files::{Files, is_socket};
-use super::left_out::note_unread_directives;
 use super::notation::{self, FlowMap, weighted};
 use super::proxies::Proxy;
 use super::tree::{Node, Value};
 use super::units;
-use crate::settings::{Place, Settings};
+use super::unread::note_unread_directives;
+use crate::settings::{CallSettings, Slot};
 use crate::system::{Origin, System};
 
 /// Numbers without a unit are milliseconds.
@@ -72,7 +72,7 @@ pub(crate) fn describe(file: usize, document: &Node) -> Proxy {
 }
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
-    let from = files.stem(file, system);
+    let from = files.configured_service(file, system);
     let sections = document.entries();
     let defaults: Vec<&Node> = sections
         .iter()
@@ -176,13 +176,13 @@ impl<'a> Backend<'a> {
         let service = system.service(&to);
         service.infer_instances(count as usize, first.origin());
         // The options of a server, or those of all servers.
-        let usual = self
+        let default = self
             .after("default-server")
             .map_or("", |(options, _)| options);
         let own = first.str();
         let options: Vec<&str> = own
             .split_whitespace()
-            .chain(usual.split_whitespace())
+            .chain(default.split_whitespace())
             .collect();
         if options.contains(&"check") {
             let interval = option(&options, "inter").and_then(|text| units::positive(text, MILLIS));
@@ -230,10 +230,10 @@ impl<'a> Backend<'a> {
         first: &Node,
         options: &[&str],
         system: &mut System,
-    ) -> Settings {
-        let mut settings = Settings::between(from, to);
+    ) -> CallSettings {
+        let mut settings = CallSettings::between(from, to);
         if let Some((span, node)) = self.timeout("server") {
-            settings.add(Place::Timeout, format!("timeout: {span}"), node.origin());
+            settings.add(Slot::Timeout, format!("timeout: {span}"), node.origin());
             let text =
                 "`timeout server` limits inactivity; in the model it limits the whole answer";
             system.note_at(node, text);
@@ -249,7 +249,7 @@ impl<'a> Backend<'a> {
             let attempts = notation::attempts(retries);
             let text = format!("retry: {{attempts: {attempts}, retry_on: {on}}}");
             let assumed = Origin::assumed("HAProxy's default");
-            settings.add(Place::Retry, text, node.map_or(assumed, Node::origin));
+            settings.add(Slot::Retry, text, node.map_or(assumed, Node::origin));
         }
         if let (Some(node), None) = (node, on) {
             let text = "`retries` apply to failed connections: HTTP errors are not retried";
@@ -257,11 +257,11 @@ impl<'a> Backend<'a> {
         }
         if let Some(most) = whole(options, "maxconn").filter(|most| *most > 0) {
             let wait = self.timeout("queue").or_else(|| self.timeout("connect"));
-            let keys = FlowMap::of("max_concurrent", most)
+            let keys = FlowMap::new("max_concurrent", most)
                 .with("queue", 10_000)
                 .with_some("max_wait", wait.map(|(span, _)| span))
                 .with("scope", "instance");
-            settings.add(Place::Bulkhead, format!("bulkhead: {keys}"), first.origin());
+            settings.add(Slot::Bulkhead, format!("bulkhead: {keys}"), first.origin());
         }
         for name in ["client", "http-keep-alive", "http-request", "connect"] {
             if let Some((_, node)) = self.timeout(name) {

@@ -4,10 +4,10 @@ mod destination;
 
 use super::envoy::retried_outcomes;
 use super::files::Files;
-use super::left_out::note_unread;
 use super::notation::{self, FlowMap};
 use super::tree::Node;
-use crate::settings::{Place, Settings};
+use super::unread::note_unread;
+use crate::settings::{CallSettings, Slot};
 use crate::system::System;
 use destination::Destinations;
 
@@ -87,9 +87,9 @@ fn service(host: &Node, files: &Files, system: &mut System) -> Option<String> {
         return Some(name);
     }
     let alike = |known: &str| name.ends_with(known) || known.ends_with(name);
-    let like = files.hosts.iter().find(|(known, _)| alike(known));
-    let hint = match like {
-        Some((like, _)) => format!(" (did you mean `{like}`?)"),
+    let similar = files.hosts.iter().find(|(known, _)| alike(known));
+    let hint = match similar {
+        Some((similar, _)) => format!(" (did you mean `{similar}`?)"),
         None => String::new(),
     };
     system.note_at(host,
@@ -149,7 +149,7 @@ fn virtual_service(rule: &Node, destinations: &Destinations, files: &Files, syst
         }
         destinations.weights(route, &to, files, system);
         let fault = route.get("fault");
-        if fault.is_there() {
+        if fault.exists() {
             faults(fault, &to, system);
             let text = "Istio applies neither retries nor timeouts of a route that has a `fault`";
             system.note_if_set(route.get("retries"), text);
@@ -187,17 +187,17 @@ fn conditions(route: &Node) -> Vec<&str> {
     keys
 }
 
-fn route_settings(route: &Node, to: &str, destinations: &Destinations) -> Settings {
-    let mut settings = Settings::of(to);
+fn route_settings(route: &Node, to: &str, destinations: &Destinations) -> CallSettings {
+    let mut settings = CallSettings::to(to);
 
     let timeout = route.get("timeout");
-    settings.timeout(Place::Timeout, timeout.positive(1e9), timeout.origin());
+    settings.timeout(Slot::Timeout, timeout.positive(1e9), timeout.origin());
     let retries = route.get("retries");
-    let count = retries.get("attempts").whole();
+    let count = retries.get("attempts").integer();
     let budget = destinations
         .most_retries(to)
         .map(|most| format!("{{envoy: {{share: 0%, min_concurrency: {most}}}}}"));
-    let keys = FlowMap::of("preset", "istio")
+    let keys = FlowMap::new("preset", "istio")
         .with_some("attempts", count.map(notation::attempts))
         .with_some(
             "retry_on",
@@ -206,13 +206,13 @@ fn route_settings(route: &Node, to: &str, destinations: &Destinations) -> Settin
         .with_some("budget", budget);
     if count != Some(0) {
         settings.add(
-            Place::Retry,
+            Slot::Retry,
             format!("retry: {keys}"),
             retries.or(route).origin(),
         );
     }
     let each = retries.get("perTryTimeout");
-    settings.timeout(Place::AttemptTimeout, each.positive(1e9), each.origin());
+    settings.timeout(Slot::AttemptTimeout, each.positive(1e9), each.origin());
     settings
 }
 
@@ -227,7 +227,7 @@ fn faults(fault: &Node, to: &str, system: &mut System) {
         system.add_fault(text, delay.origin());
     }
     let abort = fault.get("abort");
-    if abort.is_there() && share(abort) > 0.0 {
+    if abort.exists() && share(abort) > 0.0 {
         system.add_fault(notation::error_fault(to, share(abort)), abort.origin());
         let text = format!("Istio fails these requests at the caller; in the model, {to} does");
         system.note_at(abort, text);

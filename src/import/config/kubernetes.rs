@@ -2,17 +2,17 @@
 //! in the API reference of Kubernetes 1.34 (apps/v1, v1, autoscaling/v1 and v2, policy/v1).
 
 mod autoscale;
-mod links;
+mod calls;
 mod notes;
 mod pods;
 
 use super::files::{Files, Version};
-use super::observers::{is_load, is_observer, role};
 use super::proxies::Container;
+use super::roles::{is_load_generator, is_monitoring, role};
 use super::tree::Node;
 use super::units;
-use crate::system::{Known, Origin, System};
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
+use crate::system::{Origin, Sourced, System};
 use pods::{containers, cpu, image, main_container, pod, probe, shutdown, startup};
 
 /// The smallest CPU limit that the kubelet sets: 1 ms of each 100 ms (`MilliCPUToQuota`).
@@ -39,9 +39,9 @@ pub(crate) struct Manifests {
     workloads: Vec<Workload>,
     services: Vec<Selector>,
     /// The values of ConfigMaps and Secrets, by kind with name, and key.
-    values: Table<(String, String), String>,
+    values: SortedMap<(String, String), String>,
     /// ConfigMaps and keys whose values are read as files of their own.
-    apart: Table<(String, String), ()>,
+    apart: SortedMap<(String, String), ()>,
     autoscalers: Vec<Node>,
     budgets: Vec<Node>,
     /// Names of services behind an Ingress or a route.
@@ -51,7 +51,7 @@ pub(crate) struct Manifests {
     /// Objects that occur twice.
     repeated: Vec<Node>,
     /// The number of objects of each other kind.
-    others: Table<String, usize>,
+    others: SortedMap<String, usize>,
 }
 
 impl Manifests {
@@ -103,7 +103,7 @@ impl Manifests {
             "HorizontalPodAutoscaler" => self.autoscalers.push(object.clone()),
             "PodDisruptionBudget" => self.budgets.push(object.clone()),
             "Ingress" | "HTTPRoute" | "GRPCRoute" => {
-                links::backends(object.get("spec"), &mut self.open);
+                calls::backends(object.get("spec"), &mut self.open);
             }
             _ => *self.others.entry(kind.to_owned()) += 1,
         }
@@ -111,7 +111,7 @@ impl Manifests {
 
     fn add_pods(&mut self, name: &str, object: &Node) {
         // A ReplicaSet of a Deployment is a part of it.
-        if object.at("metadata.ownerReferences").is_there() {
+        if object.at("metadata.ownerReferences").exists() {
             return;
         }
         let workload = Workload {
@@ -137,7 +137,8 @@ impl Manifests {
         let all = std::mem::take(&mut self.workloads);
         let (mut left_out, mut names) = (Vec::new(), Vec::new());
         for workload in all {
-            if is_observer(&workload.name, image(&workload)) || is_load(&workload.name) {
+            if is_monitoring(&workload.name, image(&workload)) || is_load_generator(&workload.name)
+            {
                 names.push(workload.name.clone());
                 left_out.push(workload);
             } else {
@@ -275,12 +276,12 @@ impl Manifests {
             let cores = cores.max(LEAST_CORES);
             service
                 .cores
-                .get_or_insert(Known::new(cores, node.origin()));
+                .get_or_insert(Sourced::new(cores, node.origin()));
         }
         if let Some((cores, node)) = cpu(workload, "requests") {
             service
                 .requested
-                .get_or_insert(Known::new(cores, node.origin()));
+                .get_or_insert(Sourced::new(cores, node.origin()));
         }
         if let Some((probe, node)) = probe(main_container(workload), "readinessProbe") {
             let text = format!("{{kubernetes: {{readiness: {probe}}}}}");
@@ -317,23 +318,23 @@ impl Manifests {
         });
     }
 
-    fn instances(&self, workload: &Workload) -> Known<u32> {
+    fn instances(&self, workload: &Workload) -> Sourced<u32> {
         let replicas = workload.node.at("spec.replicas");
-        if let Some(count) = replicas.whole() {
-            return Known::new(count, replicas.origin());
+        if let Some(count) = replicas.integer() {
+            return Sourced::new(count, replicas.origin());
         }
         for scaler in &self.autoscalers {
             let least = scaler.at("spec.minReplicas");
             if autoscale::target(scaler) == Some(&*workload.name)
-                && let Some(count) = least.whole()
+                && let Some(count) = least.integer()
             {
                 let place = least.location();
                 let text = format!("{place}, as `replicas` is not set");
-                return Known::new(count, Origin::Declared(text));
+                return Sourced::new(count, Origin::Declared(text));
             }
         }
         let why = "Kubernetes runs one where `replicas` is not set";
-        Known::new(1, Origin::assumed(why))
+        Sourced::new(1, Origin::assumed(why))
     }
 }
 

@@ -2,12 +2,12 @@
 //! them.
 
 use super::files::{Files, authority};
-use super::left_out::note_unread_directives;
 use super::notation::{self, FlowMap, weighted};
 use super::proxies::Proxy;
 use super::tree::{Node, Value};
 use super::units;
-use crate::settings::{Place, Settings};
+use super::unread::note_unread_directives;
+use crate::settings::{CallSettings, Slot};
 use crate::system::{Origin, System};
 
 pub(super) fn begins_block(line: &str) -> bool {
@@ -102,7 +102,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         .any(|node| node.entries().iter().any(|(key, _)| key == "http"));
     let from = match is_part && files.hosts.is_empty() {
         true => "nginx".to_owned(),
-        false => files.stem(file, system),
+        false => files.configured_service(file, system),
     };
     let reader = Reader { files };
     let mut upstreams = Vec::new();
@@ -223,14 +223,14 @@ impl Reader<'_> {
             let span = span.unwrap_or_else(|| "10s".into());
             // A server that failed is left out for no time, or never.
             if fails > 0 && span != "0s" {
-                let keys = FlowMap::of("preset", "nginx").with("consecutive", fails);
+                let keys = FlowMap::new("preset", "nginx").with("consecutive", fails);
                 let keys = keys.with_ejection_times(Some(span), None);
                 service.set("outlier_ejection", keys, node.origin());
             }
             if let Some(most) = whole(server, "max_conns").filter(|most| *most > 0) {
                 let text = format!("bulkhead: {{max_concurrent: {most}, scope: instance}}");
-                let mut settings = Settings::of(&to);
-                settings.add(Place::Bulkhead, text, node.origin());
+                let mut settings = CallSettings::to(&to);
+                settings.add(Slot::Bulkhead, text, node.origin());
                 system.settings.push(settings);
             }
         }
@@ -309,16 +309,16 @@ impl Reader<'_> {
             return;
         }
         system.route(from, &to, node.origin());
-        let mut settings = Settings::between(from, &to);
-        for (name, place) in [
-            ("read_timeout", Place::AttemptTimeout),
-            ("next_upstream_timeout", Place::Timeout),
+        let mut settings = CallSettings::between(from, &to);
+        for (name, slot) in [
+            ("read_timeout", Slot::AttemptTimeout),
+            ("next_upstream_timeout", Slot::Timeout),
         ] {
             if let Some((text, node)) = of_kind(name) {
-                settings.timeout(place, units::positive(text, 1e9), node.origin());
+                settings.timeout(slot, units::positive(text, 1e9), node.origin());
             }
         }
-        settings.assume(Place::AttemptTimeout, "timeout: 60s", "nginx's default");
+        settings.assume(Slot::AttemptTimeout, "timeout: 60s", "nginx's default");
         let conditions = of_kind("next_upstream").map_or("error timeout", |(text, _)| text);
         let tries = of_kind("next_upstream_tries")
             .and_then(|(text, _)| text.parse().ok())
@@ -326,7 +326,7 @@ impl Reader<'_> {
         let attempts = tries.unwrap_or(servers).min(servers);
         if let Some(on) = outcomes(conditions).filter(|_| attempts > 1) {
             let text = format!("retry: {{attempts: {attempts}, retry_on: {on}, another: true}}");
-            settings.add(Place::Retry, text, node.origin());
+            settings.add(Slot::Retry, text, node.origin());
         }
         system.settings.push(settings);
     }

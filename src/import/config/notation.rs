@@ -9,7 +9,7 @@ use std::fmt::{self, Display};
 pub(crate) struct FlowMap(Vec<String>);
 
 impl FlowMap {
-    pub(crate) fn of(key: &str, value: impl Display) -> Self {
+    pub(crate) fn new(key: &str, value: impl Display) -> Self {
         Self::default().with(key, value)
     }
 
@@ -78,8 +78,8 @@ pub(super) fn exponential(first: &str, factor: Option<f64>, max: Option<&str>) -
     let nanos = |text| nanos(text, 0.0).unwrap_or(0.0);
     let max = max.filter(|max| nanos(max) > 0.0);
     let first = max.filter(|max| nanos(max) < nanos(first)).unwrap_or(first);
-    let keys = FlowMap::of("initial", first).with_some("factor", factor);
-    FlowMap::of("exponential", keys.with_some("max", max)).to_string()
+    let keys = FlowMap::new("initial", first).with_some("factor", factor);
+    FlowMap::new("exponential", keys.with_some("max", max)).to_string()
 }
 
 /// A balancer that gives each instance its share.
@@ -102,11 +102,11 @@ pub(super) fn health_check(
             time
         }
     });
-    let keys = FlowMap::of("interval", interval)
+    let keys = FlowMap::new("interval", interval)
         .with_some("timeout", timeout)
         .with("unhealthy", unhealthy.max(1))
         .with("healthy", healthy.max(1));
-    FlowMap::of("health_check", keys).to_string()
+    FlowMap::new("health_check", keys).to_string()
 }
 
 /// A fault that delays `share` per cent of the requests to a service; `None` if that is 0.

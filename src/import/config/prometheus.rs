@@ -2,7 +2,7 @@
 
 use super::files::Files;
 use super::tree::Node;
-use crate::system::{Known, Origin, Rate, Recorded, System};
+use crate::system::{Origin, Rate, Recorded, Sourced, System};
 
 /// Labels that only metrics of requests have.
 const OF_REQUESTS: [&str; 12] = [
@@ -32,8 +32,8 @@ const OF_SERVICE: [&str; 9] = [
     "container",
 ];
 
-pub(crate) fn is_there(document: &Node) -> bool {
-    document.at("data.resultType").is_there()
+pub(crate) fn recognises(document: &Node) -> bool {
+    document.at("data.resultType").exists()
 }
 
 pub(crate) fn add(_: usize, document: &Node, files: &Files, system: &mut System) {
@@ -52,7 +52,7 @@ pub(crate) fn add(_: usize, document: &Node, files: &Files, system: &mut System)
     for series in result.items() {
         let labels = series.get("metric");
         let name = labels.get("__name__").text().unwrap_or(query);
-        let requests = OF_REQUESTS.iter().any(|label| labels.get(label).is_there())
+        let requests = OF_REQUESTS.iter().any(|label| labels.get(label).exists())
             || ["request", "rps", "qps", "hits"]
                 .iter()
                 .any(|word| name.contains(word));
@@ -112,7 +112,7 @@ pub(crate) fn add(_: usize, document: &Node, files: &Files, system: &mut System)
         };
         system.recorded.push(Recorded {
             service: sum.service,
-            rate: Known::new(rate, sum.first.origin()),
+            rate: Sourced::new(rate, sum.first.origin()),
         });
     }
     if others > 0 {
@@ -168,9 +168,9 @@ fn increases(points: &[(f64, f64)]) -> Vec<(f64, f64)> {
 /// A rate over time, with as few points as keep it within a twentieth. If it begins after the `start` of the file, its
 /// first value holds until then.
 fn profile(points: &[(f64, f64)], start: f64) -> Rate {
-    const MOST: usize = 60;
+    const MAX: usize = 60;
     // If there are many points, means over equal times.
-    let each = points.len().div_ceil(MOST);
+    let each = points.len().div_ceil(MAX);
     let means: Vec<(f64, f64)> = points
         .chunks(each)
         .map(|part| {
@@ -212,7 +212,7 @@ pub(crate) fn apply(system: &mut System) {
         for workload in &mut system.workloads {
             if of(&workload.service) {
                 let share = workload.rate.value.mean() / all;
-                workload.rate = Known::new(rate.value.scaled(share), rate.origin.clone());
+                workload.rate = Sourced::new(rate.value.scaled(share), rate.origin.clone());
             }
         }
         if let Rate::Profile(_, length) = rate.value {

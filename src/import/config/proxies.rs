@@ -47,11 +47,11 @@ impl Files {
             if self.reader(proxy.file).is_some() {
                 continue;
             }
-            let is_taken = |container: &&Container| {
+            let is_free = |container: &&Container| {
                 let mut known = self.proxies.iter().filter_map(|one| self.reader(one.file));
                 !known.any(|reader| reader == container.service)
             };
-            let mut found: Vec<&Container> = self.containers.iter().filter(is_taken).collect();
+            let mut found: Vec<&Container> = self.containers.iter().filter(is_free).collect();
             let mut is_sure = false;
             let signs: [&dyn Fn(&&Container) -> bool; 3] = [
                 &|container| container.runs(proxy.program),

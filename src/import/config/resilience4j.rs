@@ -10,9 +10,9 @@ use super::addresses::names_address;
 use super::files::Files;
 use super::notation::{self, FlowMap};
 use super::tree::Node;
-use crate::settings::{Place, Settings};
-use crate::system::{Known, System};
-use crate::table::Table;
+use crate::settings::{CallSettings, Slot};
+use crate::sorted_map::SortedMap;
+use crate::system::{Sourced, System};
 
 /// Numbers without a unit are milliseconds.
 const MILLIS: f64 = 1e6;
@@ -41,8 +41,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let used = reader.gateway(&from, system);
     reader.clients(&from, system);
     let resilience = document.get("resilience4j");
-    reader.odd(resilience, system);
-    let mut names: Table<&str, ()> = Table::default();
+    reader.note_ineffective(resilience, system);
+    let mut names: SortedMap<&str, ()> = SortedMap::default();
     for (_, module) in resilience.entries() {
         for (name, _) in instances(module).entries() {
             names.entry(name);
@@ -53,7 +53,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         if name == "default" || used.has(name) {
             continue;
         }
-        let routes = document.at("spring.cloud.gateway").is_there();
+        let routes = document.at("spring.cloud.gateway").exists();
         if routes {
             system.note_at(
                 resilience,
@@ -61,7 +61,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             );
             continue;
         }
-        let to = match files.like(name) {
+        let to = match files.similar(name) {
             Some(service) => service,
             None => {
                 let text = format!(
@@ -79,11 +79,11 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             );
             system.note_at(resilience, text);
         }
-        system.link(&from, &to, resilience.origin());
-        system.settings.push(Settings {
+        system.add_call(&from, &to, resilience.origin());
+        system.settings.push(CallSettings {
             from: Some(from.clone()),
             layers,
-            ..Settings::of(&to)
+            ..CallSettings::to(&to)
         });
     }
 }
@@ -118,36 +118,36 @@ impl Reader<'_> {
             .map_or(key, |(_, old)| old);
         let places = [(own, key), (own, old), (base, key), (base, old)];
         let mut found = places.into_iter().map(|(node, key)| get(node, key));
-        found.find(|node| node.is_there()).unwrap_or(own.get(""))
+        found.find(|node| node.exists()).unwrap_or(own.get(""))
     }
 
     /// All modules that have an instance of this name.
-    fn layers(&self, name: &str) -> Vec<(Place, Known<String>)> {
+    fn layers(&self, name: &str) -> Vec<(Slot, Sourced<String>)> {
         let modules = self.document.get("resilience4j");
         let mut layers = Vec::new();
         for (module, place) in [
-            ("retry", Place::Retry),
-            ("circuitbreaker", Place::Breaker),
-            ("ratelimiter", Place::RateLimit),
-            ("timelimiter", Place::TimeLimit),
-            ("bulkhead", Place::Bulkhead),
-            ("thread-pool-bulkhead", Place::Bulkhead),
+            ("retry", Slot::Retry),
+            ("circuitbreaker", Slot::Breaker),
+            ("ratelimiter", Slot::RateLimit),
+            ("timelimiter", Slot::TimeLimit),
+            ("bulkhead", Slot::Bulkhead),
+            ("thread-pool-bulkhead", Slot::Bulkhead),
         ] {
             let instance = get(instances(get(modules, module)), name);
             // The plain bulkhead counts if there is one with a thread pool, too.
-            let known = |(known, _): &(Place, Known<String>)| *known == place;
-            if !instance.is_there() || layers.iter().any(known) {
+            let known = |(known, _): &(Slot, Sourced<String>)| *known == place;
+            if !instance.exists() || layers.iter().any(known) {
                 continue;
             }
             let text = match place {
-                Place::Retry => self.retry(name),
-                Place::Breaker => self.breaker(name),
-                Place::RateLimit => self.rate_limiter(name),
-                Place::TimeLimit => self.time_limiter(name),
+                Slot::Retry => self.retry(name),
+                Slot::Breaker => self.breaker(name),
+                Slot::RateLimit => self.rate_limiter(name),
+                Slot::TimeLimit => self.time_limiter(name),
                 _ if module == "thread-pool-bulkhead" => self.thread_pool(name),
                 _ => self.bulkhead(name),
             };
-            layers.push((place, Known::new(text, instance.origin())));
+            layers.push((place, Sourced::new(text, instance.origin())));
         }
         layers
     }
@@ -155,7 +155,7 @@ impl Reader<'_> {
     fn rate_limiter(&self, name: &str) -> String {
         let get = |key: &str| self.setting("ratelimiter", name, key);
         let period = get("limitRefreshPeriod").positive(MILLIS);
-        let wait = get("timeoutDuration").span(MILLIS);
+        let wait = get("timeoutDuration").duration(MILLIS);
         format!(
             "rate_limit: {{cycles: {{limit: {}, period: {}}}, max_wait: {}}}",
             get("limitForPeriod").count().unwrap_or(50),
@@ -167,7 +167,7 @@ impl Reader<'_> {
     fn time_limiter(&self, name: &str) -> String {
         let span = self
             .setting("timelimiter", name, "timeoutDuration")
-            .span(MILLIS);
+            .duration(MILLIS);
         format!("timeout: {}", span.as_deref().unwrap_or("1s"))
     }
 
@@ -188,7 +188,7 @@ impl Reader<'_> {
         let most = self.setting("bulkhead", name, "maxConcurrentCalls").count();
         let wait = self.setting("bulkhead", name, "maxWaitDuration");
         let wait = wait.positive(MILLIS);
-        let keys = FlowMap::of("max_concurrent", most.unwrap_or(25))
+        let keys = FlowMap::new("max_concurrent", most.unwrap_or(25))
             .with_some("queue", wait.as_ref().map(|_| 10_000))
             .with_some("max_wait", wait);
         format!("bulkhead: {keys}")
@@ -196,7 +196,9 @@ impl Reader<'_> {
 
     fn retry(&self, name: &str) -> String {
         let get = |key: &str| self.setting("retry", name, key);
-        let mut backoff = get("waitDuration").span(MILLIS).unwrap_or("500ms".into());
+        let mut backoff = get("waitDuration")
+            .duration(MILLIS)
+            .unwrap_or("500ms".into());
         if get("enableExponentialBackoff").is_true() {
             let factor = get("exponentialBackoffMultiplier").number();
             let factor = factor.unwrap_or(1.5).clamp(1.0, 1000.0);
@@ -204,7 +206,7 @@ impl Reader<'_> {
             backoff = notation::exponential(&backoff, Some(factor), max.as_deref());
         }
         let jitter = || notation::percent(get("randomizedWaitFactor").number().unwrap_or(0.5));
-        let keys = FlowMap::of("preset", "resilience4j")
+        let keys = FlowMap::new("preset", "resilience4j")
             .with_some("attempts", get("maxAttempts").count().map(|n| n.min(100)))
             .with("backoff", backoff)
             .with_some("jitter", get("enableRandomizedWait").is_true().then(jitter));
@@ -219,11 +221,11 @@ impl Reader<'_> {
         };
         let slow_call = |time| {
             let rate = get("slowCallRateThreshold").percent();
-            FlowMap::of("longer_than", time).with("rate", rate.as_deref().unwrap_or("100%"))
+            FlowMap::new("longer_than", time).with("rate", rate.as_deref().unwrap_or("100%"))
         };
         let trial_calls = get("permittedNumberOfCallsInHalfOpenState").count();
         let slow = get("slowCallDurationThreshold").positive(MILLIS);
-        let keys = FlowMap::of("preset", "resilience4j")
+        let keys = FlowMap::new("preset", "resilience4j")
             .with_some("window", get("slidingWindowSize").count().map(window))
             .with_some("minimum_calls", get("minimumNumberOfCalls").count())
             .with_some("half_open_calls", trial_calls)
@@ -243,14 +245,14 @@ impl Reader<'_> {
             if name == "default" {
                 continue;
             }
-            let like = self.files.like(name);
-            let to = like.unwrap_or_else(|| crate::names::service(name));
+            let similar = self.files.similar(name);
+            let to = similar.unwrap_or_else(|| crate::names::service(name));
             let time = get(settings, "readTimeout").or(get(clients.get("default"), "readTimeout"));
-            system.link(from, &to, settings.origin());
-            if let Some(span) = time.span(MILLIS) {
-                let mut settings = Settings::between(from, &to);
+            system.add_call(from, &to, settings.origin());
+            if let Some(span) = time.duration(MILLIS) {
+                let mut settings = CallSettings::between(from, &to);
                 let origin = time.origin();
-                settings.add(Place::AttemptTimeout, format!("timeout: {span}"), origin);
+                settings.add(Slot::AttemptTimeout, format!("timeout: {span}"), origin);
                 system.settings.push(settings);
             }
         }
@@ -258,10 +260,10 @@ impl Reader<'_> {
         let source = spring.get("datasource");
         let url = (self.files).expanded(source.get("url").str());
         if !url.is_empty() {
-            let size = get(source.get("hikari"), "maximumPoolSize").whole();
+            let size = get(source.get("hikari"), "maximumPoolSize").integer();
             // HikariCP has ten connections by default.
             let url = format!("{url} maximum pool size={}", size.unwrap_or(10));
-            self.files.link(from, "url", &url, source, system);
+            self.files.add_calls_in(from, "url", &url, source, system);
         }
     }
 
@@ -305,12 +307,12 @@ impl Reader<'_> {
                 _ => text.to_owned(),
             };
             self.files
-                .link(from, key, &self.files.expanded(&text), value, system);
+                .add_calls_in(from, key, &self.files.expanded(&text), value, system);
         }
     }
 
     /// Notes settings without an effect or a counterpart.
-    fn odd(&self, resilience: &Node, system: &mut System) {
+    fn note_ineffective(&self, resilience: &Node, system: &mut System) {
         let mut times = Vec::new();
         resilience.bare_times(&mut times);
         self.document.at("spring.cloud").bare_times(&mut times);
@@ -321,7 +323,7 @@ impl Reader<'_> {
         for (name, module) in resilience.entries() {
             let place = module.location();
             let configs = module.get("configs");
-            if configs.is_there() && !instances(module).is_there() {
+            if configs.exists() && !instances(module).exists() {
                 let text = format!(
                     "`{name}` has configurations and no instance that uses them: it does nothing"
                 );
@@ -330,7 +332,7 @@ impl Reader<'_> {
             for (_, instance) in instances(module).entries() {
                 let base = instance.get("baseConfig");
                 if base.text().is_some_and(|base| base != "default")
-                    && configs.get("default").is_there()
+                    && configs.get("default").exists()
                 {
                     let text = "does not inherit from `default`: what it leaves out is the library's default";
                     system.note_at(base, text);

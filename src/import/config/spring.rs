@@ -32,12 +32,12 @@ impl Files {
     /// The service whose settings a document has. Those in a ConfigMap that no pod mounts may be for all; its routes are
     /// those of the gateway.
     pub(super) fn owner(&self, file: usize, document: &Node, system: &System) -> Option<String> {
-        let stem = self.stem(file, system);
+        let stem = self.configured_service(file, system);
         let is_known = system.services.iter().any(|service| service.name == stem);
         if self.name_inside(file).is_none() || self.hosts.is_empty() || is_known {
             return Some(stem);
         }
-        let has_routes = document.at("spring.cloud.gateway").is_there();
+        let has_routes = document.at("spring.cloud.gateway").exists();
         let mut gateways = self
             .hosts
             .iter()

@@ -14,25 +14,25 @@ pub(crate) struct Node {
     /// The name of its file; empty for a value that is missing.
     file: Option<Arc<str>>,
     pub(crate) value: Value,
-    used: Used,
+    used: Usage,
 }
 
 /// What readers have done with a value. Those that none uses, or understands, are reported as left out.
 #[derive(Debug, Default)]
-struct Used(AtomicU8);
+struct Usage(AtomicU8);
 
 /// A reader has asked for the value, has tried to read it as a number or a time, and has succeeded in that.
 const ASKED: u8 = 1;
 const TRIED: u8 = 2;
 const UNDERSTOOD: u8 = 4;
 
-impl Clone for Used {
+impl Clone for Usage {
     fn clone(&self) -> Self {
         Self(AtomicU8::new(self.0.load(Ordering::Relaxed)))
     }
 }
 
-impl PartialEq for Used {
+impl PartialEq for Usage {
     fn eq(&self, _: &Self) -> bool {
         true
     }
@@ -49,7 +49,7 @@ pub(crate) enum Value {
 
 /// Why a file is not YAML, and the line.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Broken {
+pub(crate) struct ParseError {
     pub(crate) line: usize,
     pub(crate) message: String,
 }
@@ -62,7 +62,7 @@ impl Node {
             line,
             file: None,
             value,
-            used: Used(AtomicU8::new(0)),
+            used: Usage(AtomicU8::new(0)),
         }
     }
 
@@ -95,7 +95,7 @@ impl Node {
 
     /// Its origin or, if it is missing, this assumption.
     pub(crate) fn origin_or(&self, assumption: &str) -> Origin {
-        match self.is_there() {
+        match self.exists() {
             true => self.origin(),
             false => Origin::assumed(assumption),
         }
@@ -152,7 +152,7 @@ impl Node {
         found.map_or(&NOTHING, |(_, value)| value)
     }
 
-    pub(crate) fn is_there(&self) -> bool {
+    pub(crate) fn exists(&self) -> bool {
         self.used.0.fetch_or(ASKED, Ordering::Relaxed);
         self.value != Value::Null
     }
@@ -172,7 +172,7 @@ impl Node {
 
     /// This node or, if it is missing, another one.
     pub(crate) fn or<'a>(&'a self, other: &'a Self) -> &'a Self {
-        if self.is_there() { self } else { other }
+        if self.exists() { self } else { other }
     }
 
     /// The texts in a list.
@@ -202,7 +202,7 @@ impl Node {
         self.parsed(|text| text.parse().ok().filter(|number: &f64| number.is_finite()))
     }
 
-    pub(crate) fn whole(&self) -> Option<u32> {
+    pub(crate) fn integer(&self) -> Option<u32> {
         self.parsed(|text| {
             // Some programs write whole numbers as `4.0`.
             let whole = text
@@ -214,7 +214,7 @@ impl Node {
 
     /// A number of things, of which there is one at least, and no more than any setting of a model takes.
     pub(crate) fn count(&self) -> Option<u32> {
-        self.whole().map(|count| count.clamp(1, 1_000_000))
+        self.integer().map(|count| count.clamp(1, 1_000_000))
     }
 
     /// A percentage, as the model language writes it.
@@ -224,13 +224,13 @@ impl Node {
     }
 
     /// A duration as the model language writes it. A number without a unit is one of `bare` nanoseconds.
-    pub(crate) fn span(&self, bare: f64) -> Option<String> {
+    pub(crate) fn duration(&self, bare: f64) -> Option<String> {
         self.parsed(|text| units::duration(text, bare))
     }
 
     /// The same for what must last some time.
     pub(crate) fn positive(&self, bare: f64) -> Option<String> {
-        self.span(bare).filter(|span| span != "0s")
+        self.duration(bare).filter(|span| span != "0s")
     }
 
     /// Adds all times below this node that have no unit.
@@ -281,7 +281,7 @@ impl System {
 
     /// Adds a note about a setting, if the file has it.
     pub(crate) fn note_if_set(&mut self, node: &Node, text: impl Into<String>) {
-        if node.is_there() {
+        if node.exists() {
             self.note_at(node, text);
         }
     }

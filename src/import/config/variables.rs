@@ -74,13 +74,17 @@ impl Files {
     pub(super) fn expanded(&self, value: &str) -> String {
         replaced(value, |inside| {
             let end = inside.find([':', '-', '?']).unwrap_or(inside.len());
-            let (name, usual) = inside.split_at(end);
-            let usual = usual.strip_prefix(':').unwrap_or(usual);
-            let usual = usual.strip_prefix('-').unwrap_or(usual);
-            let usual = if usual.starts_with('?') { "" } else { usual };
+            let (name, default) = inside.split_at(end);
+            let default = default.strip_prefix(':').unwrap_or(default);
+            let default = default.strip_prefix('-').unwrap_or(default);
+            let default = if default.starts_with('?') {
+                ""
+            } else {
+                default
+            };
             let property = || self.properties.get(name).cloned();
             let value = self.variable(name).or_else(property);
-            value.unwrap_or_else(|| usual.to_owned())
+            value.unwrap_or_else(|| default.to_owned())
         })
     }
 
@@ -102,7 +106,7 @@ impl Files {
 
     /// The host that the name of a variable contains, if it is known.
     pub(super) fn host_in(&self, variable: &str) -> Option<String> {
-        let service = self.like(stem(variable)?);
+        let service = self.similar(stem(variable)?);
         let host = (self.hosts.iter()).find(|(_, to)| Some(to) == service.as_ref());
         host.map(|(host, _)| host.clone())
     }

@@ -1,8 +1,8 @@
 //! YAML and JSON text to a tree. It accepts what other tools accept: several documents, tags, merge keys, JSON with
 //! comments.
 
-use super::tree::{Broken, Node, Value};
-use crate::table::Table;
+use super::tree::{Node, ParseError, Value};
+use crate::sorted_map::SortedMap;
 use granit_parser::{Event, Parser, ScalarStyle};
 
 /// The maximum nesting, and the maximum number of values with aliases expanded.
@@ -10,7 +10,7 @@ const MAX_DEPTH: usize = 200;
 const MAX_NODES: usize = 2_000_000;
 
 /// The documents of a file.
-pub(crate) fn parse(text: &str) -> Result<Vec<Node>, Broken> {
+pub(crate) fn parse(text: &str) -> Result<Vec<Node>, ParseError> {
     let text = without_comments(text);
     let mut builder = Builder::default();
     let mut options = granit_parser::options! { emit_unresolved_aliases: true };
@@ -22,14 +22,14 @@ pub(crate) fn parse(text: &str) -> Result<Vec<Node>, Broken> {
             let found = model::syntax_cause(&text, understood, end.max(understood));
             let (line, why) = found.unwrap_or_else(|| (error.marker().line(), error.info()));
             let message = format!("this is not YAML or JSON: {why}");
-            Broken { line, message }
+            ParseError { line, message }
         })?;
         understood = span.byte_range().map_or(understood, |range| range.start);
         if let Event::Scalar(word, ScalarStyle::Plain, ..) = &event
             && is_lost_key(&text, understood, word)
             && let Some((line, message)) = model::syntax_cause(&text, understood, understood)
         {
-            return Err(Broken { line, message });
+            return Err(ParseError { line, message });
         }
         builder.event(event, span.start.line())?;
     }
@@ -86,7 +86,7 @@ fn without_comments(text: &str) -> String {
 }
 
 /// A list or a map that has not ended yet.
-struct Open {
+struct OpenCollection {
     line: usize,
     anchor: usize,
     items: Vec<Node>,
@@ -97,13 +97,13 @@ struct Open {
 #[derive(Default)]
 struct Builder {
     documents: Vec<Node>,
-    open: Vec<Open>,
-    anchors: Table<usize, Node>,
+    open: Vec<OpenCollection>,
+    anchors: SortedMap<usize, Node>,
     nodes: usize,
 }
 
 impl Builder {
-    fn event(&mut self, event: Event<'_>, line: usize) -> Result<(), Broken> {
+    fn event(&mut self, event: Event<'_>, line: usize) -> Result<(), ParseError> {
         match event {
             Event::Scalar(text, style, anchor, _) => {
                 let nothing = style == ScalarStyle::Plain && matches!(&*text, "" | "~" | "null");
@@ -135,12 +135,12 @@ impl Builder {
         }
     }
 
-    fn open(&mut self, line: usize, anchor: usize, is_map: bool) -> Result<(), Broken> {
+    fn open(&mut self, line: usize, anchor: usize, is_map: bool) -> Result<(), ParseError> {
         if self.open.len() >= MAX_DEPTH {
             let message = format!("lists and maps are nested more than {MAX_DEPTH} deep");
-            return Err(Broken { line, message });
+            return Err(ParseError { line, message });
         }
-        self.open.push(Open {
+        self.open.push(OpenCollection {
             line,
             anchor,
             items: Vec::new(),
@@ -149,11 +149,11 @@ impl Builder {
         Ok(())
     }
 
-    fn add(&mut self, node: Node, anchor: usize) -> Result<(), Broken> {
+    fn add(&mut self, node: Node, anchor: usize) -> Result<(), ParseError> {
         self.nodes += 1;
         if self.nodes > MAX_NODES {
             let message = format!("the file has more than {MAX_NODES} values, aliases expanded");
-            return Err(Broken {
+            return Err(ParseError {
                 line: node.line,
                 message,
             });
@@ -205,11 +205,11 @@ mod tests {
         assert_eq!(documents[1].at("b.c").number(), Some(3.0));
         assert_eq!(documents[1].at("b.c").line, 4);
         let merged = parse("a: &x {n: 1, m: 2}\nb: {<<: *x, n: 5}\n").expect("YAML");
-        let numbers = ["b.n", "b.m", "b.none"].map(|path| merged[0].at(path).whole());
+        let numbers = ["b.n", "b.m", "b.none"].map(|path| merged[0].at(path).integer());
         assert_eq!(numbers, [Some(5), Some(2), None]);
         let pointed = parse("{a: 4.0, b: 4.5}").expect("YAML");
         assert_eq!(
-            ["a", "b"].map(|key| pointed[0].get(key).whole()),
+            ["a", "b"].map(|key| pointed[0].get(key).integer()),
             [Some(4), None]
         );
     }
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_yaml_has_its_line() {
+    fn syntax_errors_have_their_line() {
         let broken = parse("a: 1\nb: [1, 2\nc: 3\n").expect_err("a list without an end");
         assert!(broken.line >= 2, "{broken:?}");
     }

@@ -101,7 +101,7 @@ spec:
 }
 
 #[test]
-fn who_is_told_of_whom_is_read_in_every_place() {
+fn addresses_in_variables_arguments_and_files_are_calls() {
     let pods = |name: &str, spec: &str| {
         format!(
             "---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}}}\nspec: {{template: {{spec: {spec}}}}}\n"
@@ -366,7 +366,7 @@ backend servers
 }
 
 #[test]
-fn settings_that_contradict_each_other_are_told() {
+fn contradicting_settings_are_noted() {
     let routes = "
 spring:
   application: {name: gate}
@@ -503,7 +503,7 @@ fn tables_of_grafana_are_the_load() {
 }
 
 #[test]
-fn what_is_no_system_is_refused_with_the_reason() {
+fn files_without_services_are_refused_with_the_reason() {
     assert!(refused(&[("notes.yaml", "a: 1\n")]).contains("nothing in it is recognised"));
     let cpu = r#"{"data": {"resultType": "matrix", "result": [{"metric": {"pod": "a"}, "values": [[1, "0"], [2, "1"]]}]}}"#;
     assert!(refused(&[("cpu.json", cpu)]).contains("do not look like request rates"));

@@ -134,7 +134,7 @@ fn gateways_in_json_have_routes_like_other_proxies() {
 }
 
 #[test]
-fn settings_that_say_nothing_of_calls_are_those_of_a_service() {
+fn settings_without_calls_describe_a_service() {
     let files = [(
         "Shop.Api/appsettings.Development.json",
         r#"{"DetailedErrors": true}"#,

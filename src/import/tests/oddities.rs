@@ -11,7 +11,7 @@ fn has(model: &str, lines: &[&str]) {
 }
 
 #[test]
-fn pods_have_probes_of_any_length_and_a_least_share_of_a_core() {
+fn long_probes_and_tiny_cpu_limits_are_accepted() {
     let pod = "
 apiVersion: v1
 kind: Pod
@@ -165,7 +165,7 @@ fn settings_of_an_application_are_about_its_folder() {
 }
 
 #[test]
-fn settings_without_an_effect_are_no_settings() {
+fn settings_without_effect_are_left_out() {
     let upstream = |server: &str, next: &str| {
         format!(
             "http {{\n upstream api {{\n  server api1:80 {server};\n  server api2:80 {server};\n }}\n \

@@ -85,7 +85,7 @@ fn failures_of_a_database_are_its_own() {
 }
 
 #[test]
-fn in_a_loop_the_same_again_is_a_retry() {
+fn a_repeated_call_in_a_loop_is_a_retry() {
     let spans: &[Made] = &[
         (1, 0, "SERVER", "cars", "find", 0, 50, ""),
         (
@@ -250,7 +250,7 @@ fn the_first_format_of_zipkin_is_refused() {
 }
 
 #[test]
-fn calls_of_a_pool_of_threads_are_no_more_at_once_than_it_has() {
+fn parallel_calls_are_limited_to_the_thread_pool() {
     let span = |id: u32, parent: u32, service: &str, start: u32, length: u32| {
         format!(
             r#"{{"traceId":"1","id":"{id}","parentId":"{parent}","kind":"SERVER","name":"{service}","timestamp":{start}000,"duration":{length}000,"localEndpoint":{{"serviceName":"{service}"}}}}"#

@@ -181,7 +181,7 @@ services:
 }
 
 #[test]
-fn what_runs_once_is_no_service() {
+fn one_off_containers_are_left_out() {
     let compose = "
 services:
   web: {image: web, depends_on: {prepare: {condition: service_completed_successfully}, db-migrate: {condition: service_started}}}
@@ -197,7 +197,7 @@ services:
 }
 
 #[test]
-fn servers_may_be_left_out_for_longer_than_usual() {
+fn ejections_may_be_longer_than_the_default_maximum() {
     let nginx = "http {\n upstream u {\n  server a1:80 fail_timeout=10m;\n  server a2:80;\n }\n}";
     let (model, _) = imported(&[("nginx.conf", nginx)]);
     has(
@@ -227,7 +227,7 @@ static_resources:
 }
 
 #[test]
-fn settings_without_a_counterpart_are_told() {
+fn unsupported_settings_are_noted() {
     let nginx = "http {\n keepalive_timeout 65;\n server {\n  location / {\n   proxy_connect_timeout 3s;\n   proxy_pass http://a;\n  }\n }\n}";
     let (_, notes) = imported(&[("nginx.conf", nginx)]);
     let told = "nginx.conf: left out as unsupported or without effect (line): `keepalive_timeout` (2), \

@@ -206,7 +206,7 @@ metadata: {name: x}
 }
 
 #[test]
-fn comments_in_mounted_files_name_nobody() {
+fn hosts_in_comments_of_mounted_files_are_ignored() {
     let text = "
 apiVersion: v1
 kind: ConfigMap
@@ -249,7 +249,7 @@ fn settings_of_dotnet_are_for_the_clients_that_they_name() {
 }
 
 #[test]
-fn settings_of_dotnet_for_all_clients_are_for_whom_the_service_calls() {
+fn dotnet_defaults_apply_to_all_callees() {
     let settings = r#"{"HttpStandardResilienceOptions": {
         "Retry": {"MaxRetryAttempts": 3}, "TotalRequestTimeout": {"Timeout": "00:01:00"}
     }}"#;

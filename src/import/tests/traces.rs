@@ -130,7 +130,7 @@ fn calls_recorded_under_another_name_belong_to_the_process() {
 /// A service with a fifth of a core may work 20 ms in each period of 100 ms. A request costs it 5 ms, of which its span
 /// shows one, so that every fifth call waits for the next period.
 #[test]
-fn calls_that_a_cpu_limit_stops_give_the_limit() {
+fn throttled_calls_reveal_the_cpu_limit() {
     let mut text = String::new();
     for trace in 1..=12 {
         let begin = u64::from(trace) * 1000;
@@ -259,7 +259,7 @@ fn zipkin_and_jaeger_say_the_same() {
 
 /// By their names, both are programs that make load.
 #[test]
-fn only_what_nobody_calls_makes_the_load() {
+fn a_load_generator_that_is_called_is_a_service() {
     let spans = r#"[
         {"traceId": "1", "id": "1", "kind": "CLIENT", "name": "buy", "timestamp": 1000, "duration": 9000, "localEndpoint": {"serviceName": "k6"}},
         {"traceId": "1", "id": "2", "parentId": "1", "kind": "SERVER", "name": "buy", "timestamp": 2000, "duration": 6000, "localEndpoint": {"serviceName": "shop"}},

@@ -2,7 +2,7 @@
 //! of its requests. Each request shows one path, and the handler is what they have in common.
 
 use super::requests::{Call, Requests, Target};
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
 
 /// Calls, with how often each is made in one request: in parallel if they are in a group, otherwise one after
 /// the other.
@@ -10,17 +10,17 @@ type Group = Vec<(Target, u32)>;
 
 /// A step of a handler.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Place {
+pub(crate) struct Stage {
     /// The calls that are made there in parallel.
     pub(crate) group: Group,
     /// For each number of repetitions, the number of requests that had it.
-    pub(crate) times: Table<u32, u32>,
+    pub(crate) times: SortedMap<u32, u32>,
 }
 
 /// Requests of an endpoint that make the same calls in the same order, all of them or some.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Variant {
-    pub(crate) places: Vec<Place>,
+    pub(crate) stages: Vec<Stage>,
     /// By their positions in [`Requests::all`].
     pub(crate) requests: Vec<u32>,
 }
@@ -39,25 +39,25 @@ pub(crate) struct Retries {
 pub(crate) struct Handler {
     /// The most frequent first.
     pub(crate) variants: Vec<Variant>,
-    pub(crate) retries: Table<Target, Retries>,
+    pub(crate) retries: SortedMap<Target, Retries>,
     /// How many calls failed in spite of their retries, and after how many of them the request succeeded.
-    failures: Table<Target, [u32; 2]>,
+    failures: SortedMap<Target, [u32; 2]>,
     /// The most calls to each target that one request had at the same time: a pool of threads may make them.
-    widths: Table<Target, u32>,
+    widths: SortedMap<Target, u32>,
     /// The number of requests with rare orders, which belong to no variant.
     pub(crate) left_out: u32,
 }
 
 /// The maximum number of different orders of calls in the model.
-const MOST_VARIANTS: usize = 12;
+const MAX_VARIANTS: usize = 12;
 /// The maximum number of different orders of calls that are examined.
-const MOST_SHAPES: usize = 2_000;
+const MAX_SHAPES: usize = 2_000;
 /// The longest sequence of calls that is recognised as the body of a loop.
 const LONGEST_BODY: usize = 8;
 
 impl Handler {
     /// For the requests at these positions, which are all to one endpoint.
-    pub(crate) fn of(requests: &Requests, places: &[u32]) -> Self {
+    pub(crate) fn infer(requests: &Requests, places: &[u32]) -> Self {
         let mut handler = Self::default();
         let looped = looped(requests, places);
         let mut seen: Vec<Vec<Call>> = Vec::with_capacity(places.len());
@@ -79,13 +79,13 @@ impl Handler {
             }
             seen.push(calls);
         }
-        let overlaps = Overlaps::of(&seen);
-        let mut shapes: Table<Vec<Group>, Variant> = Table::default();
+        let overlaps = Overlaps::new(&seen);
+        let mut shapes: SortedMap<Vec<Group>, Variant> = SortedMap::default();
         for (place, calls) in places.iter().zip(&seen) {
             let steps = folded(&overlaps.groups(calls));
             let (shape, times): (Vec<Group>, Vec<u32>) = steps.into_iter().unzip();
             if !shapes.has(&shape) {
-                if shapes.len() == MOST_SHAPES {
+                if shapes.len() == MAX_SHAPES {
                     handler.left_out += 1;
                     continue;
                 }
@@ -99,7 +99,7 @@ impl Handler {
             if variants.any(|variant| variant.take_in(&mut shape)) {
                 continue;
             }
-            match handler.variants.len() < MOST_VARIANTS {
+            match handler.variants.len() < MAX_VARIANTS {
                 true => handler.variants.push(shape),
                 false => handler.left_out += shape.requests.len() as u32,
             }
@@ -168,7 +168,7 @@ impl Handler {
 
 /// Targets that many requests call again after a successful answer.
 fn looped(requests: &Requests, places: &[u32]) -> Vec<Target> {
-    let mut again: Table<Target, usize> = Table::default();
+    let mut again: SortedMap<Target, usize> = SortedMap::default();
     for place in places {
         let calls = requests.calls(&requests.all[*place as usize]);
         let mut last = None;
@@ -191,40 +191,40 @@ fn commonest_first(mut variants: Vec<Variant>) -> Vec<Variant> {
 
 impl Variant {
     fn new(shape: &[Group]) -> Self {
-        let places = shape.iter().map(|group| Place {
+        let places = shape.iter().map(|group| Stage {
             group: group.clone(),
-            times: Table::default(),
+            times: SortedMap::default(),
         });
         Self {
-            places: places.collect(),
+            stages: places.collect(),
             requests: Vec::new(),
         }
     }
 
     fn add(&mut self, request: u32, times: &[u32]) {
         self.requests.push(request);
-        for (place, times) in self.places.iter_mut().zip(times) {
+        for (place, times) in self.stages.iter_mut().zip(times) {
             *place.times.entry(*times) += 1;
         }
     }
 
     /// Merges two variants if one of them makes a good part of the other's calls and no others.
     fn take_in(&mut self, other: &mut Self) -> bool {
-        let longer = self.places.len() >= other.places.len();
+        let longer = self.stages.len() >= other.stages.len();
         let (long, short) = if longer {
             (&*self, &*other)
         } else {
             (&*other, &*self)
         };
-        let few = short.places.is_empty() || short.places.len() * 2 < long.places.len();
+        let few = short.stages.is_empty() || short.stages.len() * 2 < long.stages.len();
         if few || !short.is_part_of(long) {
             return false;
         }
         if !longer {
             std::mem::swap(self, other);
         }
-        let mut rest = other.places.iter().peekable();
-        for place in &mut self.places {
+        let mut rest = other.stages.iter().peekable();
+        for place in &mut self.stages {
             match rest.next_if(|next| next.group == place.group) {
                 Some(same) => {
                     for (times, seen) in same.times.iter() {
@@ -240,20 +240,20 @@ impl Variant {
 
     /// Whether all steps of this variant are in the other one, in the same order.
     fn is_part_of(&self, other: &Self) -> bool {
-        let mut others = other.places.iter();
-        let mut places = self.places.iter();
+        let mut others = other.stages.iter();
+        let mut places = self.stages.iter();
         places.all(|place| others.any(|other| other.group == place.group))
     }
 }
 
 /// Which calls of an endpoint overlap, in any request: in a single request they can look as if they were made
 /// one after the other.
-struct Overlaps(Table<(Target, Target), [u32; 2]>);
+struct Overlaps(SortedMap<(Target, Target), [u32; 2]>);
 
 impl Overlaps {
-    fn of(requests: &[Vec<Call>]) -> Self {
+    fn new(requests: &[Vec<Call>]) -> Self {
         // How often both were there, and how often they overlapped.
-        let mut pairs: Table<_, [u32; 2]> = Table::default();
+        let mut pairs: SortedMap<_, [u32; 2]> = SortedMap::default();
         for calls in requests {
             for (at, first) in calls.iter().enumerate() {
                 // Longer sequences are loops, whatever they call.
@@ -374,29 +374,29 @@ mod tests {
             end,
             failed,
             subject: 0,
-            on_the_way: None,
+            transit: None,
         }
     }
 
     #[test]
     fn calls_that_overlap_in_one_request_are_made_at_once_in_all() {
-        let together = vec![
+        let merged = vec![
             call(1, 0, 10, false),
             call(2, 1, 9, false),
             call(3, 12, 20, false),
         ];
-        let apart = vec![
+        let split = vec![
             call(2, 0, 3, false),
             call(1, 4, 8, false),
             call(3, 12, 20, false),
         ];
-        let overlaps = Overlaps::of(&[together.clone(), apart.clone()]);
-        assert_eq!(overlaps.groups(&together), overlaps.groups(&apart));
-        assert_eq!(overlaps.groups(&apart).len(), 2);
+        let overlaps = Overlaps::new(&[merged.clone(), split.clone()]);
+        assert_eq!(overlaps.groups(&merged), overlaps.groups(&split));
+        assert_eq!(overlaps.groups(&split).len(), 2);
     }
 
     #[test]
-    fn a_part_of_the_calls_is_the_same_handler_and_others_are_not() {
+    fn a_subset_of_the_calls_is_the_same_variant() {
         let variant = |text: &str, requests: &[u32]| {
             let mut variant = Variant::new(&steps(text));
             for request in requests {
@@ -406,7 +406,7 @@ mod tests {
         };
         let mut all = variant("abcd", &[0, 1]);
         assert!(all.take_in(&mut variant("acd", &[2])));
-        assert_eq!(*all.places[1].times, [(0, 1), (1, 2)]);
+        assert_eq!(*all.stages[1].times, [(0, 1), (1, 2)]);
         assert_eq!(all.requests, [0, 1, 2]);
         assert!(!all.take_in(&mut variant("acb", &[3])));
         assert!(!all.take_in(&mut variant("", &[4])));

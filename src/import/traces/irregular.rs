@@ -1,12 +1,12 @@
 //! Spans that are not what they seem: fragments, clocks that disagree, clients under a name of their own.
 
-use super::span::{Kind, Name, Names, Span};
+use super::span::{Name, Names, Span, SpanKind};
 use super::tree::Tree;
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
 
 /// The number of inconsistencies between spans.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Inconsistencies {
+pub(crate) struct Irregularities {
     /// Spans whose parent is not in the file.
     pub(crate) orphans: u64,
     /// Spans that begin before the call that caused them, or after its end: the clocks disagree.
@@ -24,7 +24,7 @@ pub(crate) struct Inconsistencies {
     pub(crate) invented: bool,
 }
 
-impl Inconsistencies {
+impl Irregularities {
     /// Compares a span with the one that caused it. Messages may take any time.
     pub(super) fn add(&mut self, tree: &Tree<'_>, at: u32) {
         let span = tree.span(at);
@@ -33,7 +33,7 @@ impl Inconsistencies {
         let Some(parent) = tree.parent(at).map(|parent| tree.span(parent)) else {
             return;
         };
-        let message = |kind| matches!(kind, Kind::Producer | Kind::Consumer);
+        let message = |kind| matches!(kind, SpanKind::Producer | SpanKind::Consumer);
         if message(parent.kind) || message(span.kind) {
             return;
         }
@@ -68,8 +68,8 @@ pub(super) fn only_clients(spans: &[Span], names: &Names) -> Vec<bool> {
     let mut calls = vec![false; names.len()];
     let mut is_called = calls.clone();
     for span in spans {
-        calls[span.service.place()] |= span.kind.is_outgoing();
-        is_called[span.service.place()] |= span.kind.is_incoming();
+        calls[span.service.index()] |= span.kind.is_outgoing();
+        is_called[span.service.index()] |= span.kind.is_incoming();
     }
     for (only, also) in calls.iter_mut().zip(is_called) {
         *only &= !also;
@@ -78,7 +78,7 @@ pub(super) fn only_clients(spans: &[Span], names: &Names) -> Vec<bool> {
 }
 
 /// Spans within a service that are named as work in the background.
-pub(super) fn background(spans: &[Span], names: &Names) -> Table<(Name, Name), ()> {
+pub(super) fn background(spans: &[Span], names: &Names) -> SortedMap<(Name, Name), ()> {
     let says_so = |text: &str| {
         let mut words = text.split(|c: char| !c.is_ascii_alphanumeric());
         words.any(|word| {
@@ -86,9 +86,11 @@ pub(super) fn background(spans: &[Span], names: &Names) -> Table<(Name, Name), (
         })
     };
     let named: Vec<bool> = names.all().map(says_so).collect();
-    let mut found = Table::default();
+    let mut found = SortedMap::default();
     for span in spans {
-        if named[span.operation.place()] && matches!(span.kind, Kind::Unknown | Kind::Internal) {
+        if named[span.operation.index()]
+            && matches!(span.kind, SpanKind::Unknown | SpanKind::Internal)
+        {
             found.entry((span.service, span.operation));
         }
     }

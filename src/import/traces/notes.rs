@@ -1,35 +1,39 @@
 //! Notes for readers of the model about the traces behind it.
 
-use super::facts::Facts;
-use super::quota::STOPPED;
+use super::quota::THROTTLED;
 use super::requests::{Endpoint, Requests, Target};
 use super::span::{Name, Names};
-use super::steps::Steps;
+use super::statistics::Statistics;
+use super::steps::StepBuilder;
 use crate::distribution::duration;
+use crate::sorted_map::SortedMap;
 use crate::system::System;
-use crate::table::Table;
 
 /// With fewer requests of an endpoint, its times are samples and not a distribution.
 const FEW: usize = 8;
 
-pub(super) fn add(steps: &Steps<'_>, names: &Names, system: &mut System) {
-    let (requests, facts, services) = (steps.requests, steps.facts, steps.services);
-    if facts.roots < FEW {
+pub(super) fn add(steps: &StepBuilder<'_>, names: &Names, system: &mut System) {
+    let (requests, stats, services) = (steps.requests, steps.stats, steps.services);
+    if stats.roots < FEW {
         let text = "the traces contain only a few requests: too few for distributions, and calls that look sequential may be \
              parallel";
         system.note("times", text);
     }
-    let mut silent: Table<&str, ()> = Table::default();
-    for endpoint in requests.endpoints.iter().filter(|endpoint| endpoint.silent) {
-        silent.entry(&services[&endpoint.service]);
+    let mut unrecorded: SortedMap<&str, ()> = SortedMap::default();
+    for endpoint in requests
+        .endpoints
+        .iter()
+        .filter(|endpoint| endpoint.unrecorded)
+    {
+        unrecorded.entry(&services[&endpoint.service]);
     }
 
     let text = "recorded by callers only: the time of a call, less the usual round trip, is treated as work";
-    system.note_list(&silent.keys(), text);
-    if silent.has("outside") {
+    system.note_list(&unrecorded.keys(), text);
+    if unrecorded.has("outside") {
         system.note("outside", "is a placeholder for callees that no span names");
     }
-    let nameless = |endpoint: &Endpoint| !endpoint.silent && !endpoint.service.is_some();
+    let nameless = |endpoint: &Endpoint| !endpoint.unrecorded && !endpoint.service.is_some();
     if requests.endpoints.iter().any(nameless) {
         let text = "is a placeholder for services whose spans do not name them";
         system.note("outside", text);
@@ -47,11 +51,15 @@ pub(super) fn add(steps: &Steps<'_>, names: &Names, system: &mut System) {
     }
     after_hosts(requests, services, names, system);
     const LONG_NS: u64 = 20_000_000;
-    if facts.usual_way > LONG_NS {
-        let longest = facts.ways.iter().flat_map(|(_, ways)| ways).max();
+    if stats.median_transit > LONG_NS {
+        let longest = stats
+            .transits
+            .iter()
+            .flat_map(|(_, transits)| transits)
+            .max();
         let text = format!(
             "callers waited {} longer than the callees worked, and up to {}: it is treated as the network round trip",
-            duration(facts.usual_way as f64),
+            duration(stats.median_transit as f64),
             duration(longest.copied().unwrap_or(0) as f64)
         );
         system.note("latency", text);
@@ -63,41 +71,41 @@ pub(super) fn add(steps: &Steps<'_>, names: &Names, system: &mut System) {
             system.note(names.text(*service), text);
         }
     }
-    messages(requests, facts, services, system);
+    messages(requests, stats, services, system);
     if !requests.consumers.is_empty() {
         system.note("queues", "partitions, acknowledgements and redelivery are not in a trace: see `queues` in docs/model.md");
     }
     loops(requests, services, system);
-    stopped(steps, system);
+    throttled(steps, system);
 }
 
 /// What is unusual about the spans themselves.
 fn spans(requests: &Requests, system: &mut System) {
-    let odd = requests.odd;
-    let coarse = match odd.coarse > 1 && odd.coarse * 10 > odd.spans {
-        true => odd.coarse,
+    let irregular = requests.irregular;
+    let coarse = match irregular.coarse > 1 && irregular.coarse * 10 > irregular.spans {
+        true => irregular.coarse,
         false => 0,
     };
     for (count, what) in [
         (
-            odd.later,
+            irregular.later,
             "requests came after the call that they name had ended, as when a browser follows a redirect: they are \
              treated as requests from outside",
         ),
         (
-            odd.open,
+            irregular.open,
             "calls have neither an end nor a span of the callee, and are left out",
         ),
         (
-            odd.orphans,
+            irregular.orphans,
             "name a parent that is not in the file: they are fragments, and do not count as requests",
         ),
         (
-            odd.early,
+            irregular.early,
             "do not begin within the call that caused them: clocks disagree, so only durations are compared",
         ),
         (
-            odd.late,
+            irregular.late,
             "end after the span that caused them: that part is work for which no caller waits",
         ),
         (
@@ -109,7 +117,7 @@ fn spans(requests: &Requests, system: &mut System) {
             system.note("spans", format!("{count} {what}"));
         }
     }
-    if odd.invented {
+    if irregular.invented {
         let text = "come from a trace generator: they show the call graph, but no real times";
         system.note("spans", text);
     }
@@ -118,11 +126,11 @@ fn spans(requests: &Requests, system: &mut System) {
 /// Proxies name their spans after the host and the port of the callee.
 fn after_hosts(
     requests: &Requests,
-    services: &Table<Name, String>,
+    services: &SortedMap<Name, String>,
     names: &Names,
     system: &mut System,
 ) {
-    let mut all: Table<&str, ()> = Table::default();
+    let mut all: SortedMap<&str, ()> = SortedMap::default();
     for endpoint in &requests.endpoints {
         let operation = names.text(endpoint.operation);
         if operation.contains(':') && crate::names::endpoint(operation) == "request" {
@@ -138,20 +146,20 @@ fn after_hosts(
 /// Notes what traces do not show about consumers.
 fn messages(
     requests: &Requests,
-    facts: &Facts,
-    services: &Table<Name, String>,
+    stats: &Statistics,
+    services: &SortedMap<Name, String>,
     system: &mut System,
 ) {
     for (queue, consumers) in requests.consumers.iter() {
         for id in consumers {
             let service = requests.service_of(*id);
-            if facts.sends.has(&(service, *queue)) {
+            if stats.sends.has(&(service, *queue)) {
                 let text = "consumes its own messages: check that they do not loop forever";
                 system.note(&services[&service], text);
             }
             let (failed, all) = (
-                facts.failed[*id as usize],
-                facts.requests_of[*id as usize].len(),
+                stats.failed[*id as usize],
+                stats.requests_of[*id as usize].len(),
             );
             if failed > 0 {
                 let text = format!(
@@ -164,8 +172,8 @@ fn messages(
 }
 
 /// Consecutive calls without a failure are easily mistaken for retries.
-fn loops(requests: &Requests, services: &Table<Name, String>, system: &mut System) {
-    let mut most: Table<(Name, Target), usize> = Table::default();
+fn loops(requests: &Requests, services: &SortedMap<Name, String>, system: &mut System) {
+    let mut most: SortedMap<(Name, Target), usize> = SortedMap::default();
     for request in &requests.all {
         let from = requests.service_of(request.endpoint);
         for alike in requests
@@ -176,7 +184,7 @@ fn loops(requests: &Requests, services: &Table<Name, String>, system: &mut Syste
             *most = alike.len().max(*most);
         }
     }
-    let mut loops: Table<(Name, Name), usize> = Table::default();
+    let mut loops: SortedMap<(Name, Name), usize> = SortedMap::default();
     for ((from, target), times) in most.iter() {
         if let Target::Endpoint(id) = target
             && *times > 2
@@ -196,10 +204,13 @@ fn loops(requests: &Requests, services: &Table<Name, String>, system: &mut Syste
 }
 
 /// Notes calls that look as if a CPU limit had stopped the callee, where no limit explains all of their times.
-fn stopped(steps: &Steps<'_>, system: &mut System) {
-    for ((from, to), ways) in steps.facts.ways.iter() {
-        let calls = ways.len();
-        let long = ways.iter().filter(|way| STOPPED.contains(way)).count();
+fn throttled(steps: &StepBuilder<'_>, system: &mut System) {
+    for ((from, to), transits) in steps.stats.transits.iter() {
+        let calls = transits.len();
+        let long = transits
+            .iter()
+            .filter(|transit| THROTTLED.contains(transit))
+            .count();
         if calls >= FEW && long * 20 > calls && !steps.quotas.has(to) {
             let text = format!(
                 "{long} of {calls} calls to {} took 60 to 300 ms longer than the work there. Likely causes are CPU \

@@ -6,17 +6,17 @@
 //! before as in the traces. The limit and the work with which they take as long as they did are taken for those of
 //! the service.
 
-use super::facts::Facts;
 use super::requests::{self, EndpointId, Request, Requests, Target};
 use super::span::Name;
-use crate::table::Table;
+use super::statistics::Statistics;
+use crate::sorted_map::SortedMap;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 /// The period of CPU limits in Linux and Kubernetes, unless it was changed.
 const PERIOD: u64 = 100_000_000;
 /// How much longer than the callee's work a call takes if the callee was stopped meanwhile.
-pub(super) const STOPPED: std::ops::Range<u64> = PERIOD * 6 / 10..PERIOD * 3;
+pub(super) const THROTTLED: std::ops::Range<u64> = PERIOD * 6 / 10..PERIOD * 3;
 /// CPU limits that people write, in thousandths of a core.
 const LIMITS: [u64; 11] = [50, 100, 150, 200, 250, 300, 400, 500, 750, 1000, 2000];
 /// With fewer calls, their times say too little.
@@ -38,7 +38,7 @@ pub(super) struct Quota {
     /// The CPU time of a request outside of its span: reading it, sending the answer, reporting the span.
     pub(super) around: u64,
     /// The network time of a call, both ways together.
-    pub(super) way: u64,
+    pub(super) transit: u64,
     /// The number of calls that show this.
     pub(super) calls: usize,
 }
@@ -51,17 +51,20 @@ impl Quota {
 }
 
 /// The limits of all services that are stopped often.
-pub(super) fn quotas(requests: &Requests, facts: &Facts) -> Table<Name, Quota> {
-    let mut all: Table<Name, Vec<u64>> = Table::default();
-    for ((_, callee), ways) in facts.ways.iter() {
-        all.entry(*callee).extend_from_slice(ways);
+pub(super) fn quotas(requests: &Requests, stats: &Statistics) -> SortedMap<Name, Quota> {
+    let mut all: SortedMap<Name, Vec<u64>> = SortedMap::default();
+    for ((_, callee), transits) in stats.transits.iter() {
+        all.entry(*callee).extend_from_slice(transits);
     }
-    let mut quotas = Table::default();
-    for (service, ways) in all.values_mut() {
-        let stopped = ways.iter().filter(|way| STOPPED.contains(way)).count();
-        if ways.len() >= FEW && stopped * 20 > ways.len() {
-            ways.sort_unstable();
-            if let Some(quota) = Calls::to(*service, requests, facts).quota(ways) {
+    let mut quotas = SortedMap::default();
+    for (service, transits) in all.values_mut() {
+        let throttled = transits
+            .iter()
+            .filter(|transit| THROTTLED.contains(transit))
+            .count();
+        if transits.len() >= FEW && throttled * 20 > transits.len() {
+            transits.sort_unstable();
+            if let Some(quota) = Calls::to(*service, requests, stats).quota(transits) {
                 quotas.insert(*service, quota);
             }
         }
@@ -91,7 +94,7 @@ struct Calls {
 }
 
 impl Calls {
-    fn to(service: Name, requests: &Requests, facts: &Facts) -> Self {
+    fn to(service: Name, requests: &Requests, stats: &Statistics) -> Self {
         let recorded = requests.instances.get(&service).map_or(1, Vec::len);
         let mut calls = Self {
             instances: recorded.max(1),
@@ -106,7 +109,7 @@ impl Calls {
         callers.sort_unstable_by_key(|request| request.start);
         let first = callers.first().map_or(0, |request| request.start);
         // By endpoint: the usual work, and the usual time in which it waits.
-        let mut usual: Table<EndpointId, [u64; 2]> = Table::default();
+        let mut usual: SortedMap<EndpointId, [u64; 2]> = SortedMap::default();
         for request in callers {
             let mut own: Vec<Call> = Vec::new();
             let mut before = [request.start; 2];
@@ -115,7 +118,7 @@ impl Calls {
                     continue;
                 };
                 if !usual.has(&id) {
-                    usual.insert(id, work_and_waits(id, requests, facts));
+                    usual.insert(id, work_and_waits(id, requests, stats));
                 }
                 let [work, waits] = usual[&id];
                 let [start, end] = before;
@@ -145,11 +148,11 @@ impl Calls {
 
     /// The limit with which the calls take as long as they did, if there is one. `ways` are the times that calls took
     /// beyond the work of the callee, sorted.
-    fn quota(&self, ways: &[u64]) -> Option<Quota> {
+    fn quota(&self, transits: &[u64]) -> Option<Quota> {
         // Work that lasts for periods hides its stops, and calls that always wait as long have another cause.
         let calls = self.handlers.iter().flat_map(|(_, calls)| calls);
         let longest = calls.map(|call| call.work).max()?;
-        if longest.max(ways[ways.len() * 4 / 10]) > PERIOD {
+        if longest.max(transits[transits.len() * 4 / 10]) > PERIOD {
             return None;
         }
         // For each limit, the best error.
@@ -157,12 +160,12 @@ impl Calls {
         for limit in LIMITS {
             let mut best = (CLOSE, None);
             // A call that was not stopped takes the CPU time around the request, and the way.
-            for undisturbed in [2, 3, 4].map(|tenth| ways[ways.len() * tenth / 10]) {
+            for undisturbed in [2, 3, 4].map(|tenth| transits[transits.len() * tenth / 10]) {
                 for around in (3..=12).map(|twelfth| undisturbed * twelfth / 12) {
                     let quota = Quota {
                         cores: limit as f64 / 1000.0,
                         around,
-                        way: undisturbed - around,
+                        transit: undisturbed - around,
                         calls: self.measured.len(),
                     };
                     let error = difference(&self.simulated(quota), &self.measured);
@@ -192,8 +195,8 @@ impl Calls {
             let calls = &self.handlers[handler].1;
             let call = calls[at];
             let server = &mut servers[times.len() % self.instances];
-            let worked = server.work(now + quota.way / 2, call.work + quota.around, quota);
-            let end = worked + call.waits + quota.way / 2;
+            let worked = server.work(now + quota.transit / 2, call.work + quota.around, quota);
+            let end = worked + call.waits + quota.transit / 2;
             times.push(end - now);
             if let Some(then) = calls.get(at + 1) {
                 let from = if then.overlaps { now } else { end };
@@ -236,8 +239,8 @@ impl Server {
 }
 
 /// The usual work of an endpoint, and the usual time in which it waits for others.
-fn work_and_waits(id: EndpointId, requests: &Requests, facts: &Facts) -> [u64; 2] {
-    let all = facts.requests_of[id as usize].iter();
+fn work_and_waits(id: EndpointId, requests: &Requests, stats: &Statistics) -> [u64; 2] {
+    let all = stats.requests_of[id as usize].iter();
     let all = all.map(|place| &requests.all[*place as usize]);
     let work = median(all.clone().map(|request| request.compute));
     let whole = median(all.map(|request| request.duration));

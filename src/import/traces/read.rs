@@ -6,8 +6,8 @@
 //! `zipkin2-api.yaml`.
 
 use super::operation;
-use super::scalar::{Attributes, Id, Simple, Whole};
-use super::span::{Kind, Name, Span, Spans};
+use super::scalar::{Attributes, Id, Integer, Scalar};
+use super::span::{Name, Span, SpanKind, Spans};
 use serde::de::{
     Deserialize, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor,
 };
@@ -15,9 +15,9 @@ use std::fmt::{Formatter, Result as Formatted};
 use std::io::{BufRead, BufReader};
 
 /// The maximum number of spans: each needs 56 bytes, and as much again when they are grouped.
-const MOST_SPANS: usize = 8_000_000;
+const MAX_SPANS: usize = 8_000_000;
 /// The maximum number of names. There can only be more if names contain identifiers.
-const MOST_NAMES: usize = 50_000;
+const MAX_NAMES: usize = 50_000;
 
 /// Adds all spans of one or more consecutive JSON documents, with or without line breaks between them.
 pub(crate) fn read(input: &mut dyn BufRead, spans: &mut Spans) -> Result<(), serde_json::Error> {
@@ -25,15 +25,15 @@ pub(crate) fn read(input: &mut dyn BufRead, spans: &mut Spans) -> Result<(), ser
     let mut json = serde_json::Deserializer::from_reader(BufReader::with_capacity(1 << 16, input));
     // `end` fails if another document follows, and does not consume it.
     while json.end().is_err() {
-        Anything(spans).deserialize(&mut json)?;
+        SpanSearch(spans).deserialize(&mut json)?;
     }
     Ok(())
 }
 
 /// A value that is a span, or may contain spans.
-struct Anything<'a>(&'a mut Spans);
+struct SpanSearch<'a>(&'a mut Spans);
 
-impl<'de> DeserializeSeed<'de> for Anything<'_> {
+impl<'de> DeserializeSeed<'de> for SpanSearch<'_> {
     type Value = ();
 
     fn deserialize<D: Deserializer<'de>>(self, source: D) -> Result<(), D::Error> {
@@ -44,7 +44,7 @@ impl<'de> DeserializeSeed<'de> for Anything<'_> {
 /// The relevant keys of an object, with the formats that use them.
 #[derive(serde::Deserialize)]
 #[serde(field_identifier)]
-enum Key {
+enum SpanField {
     #[serde(
         rename = "resourceSpans",
         alias = "resource_spans",
@@ -90,7 +90,7 @@ enum Key {
     #[serde(rename = "name", alias = "operationName")]
     Operation,
     #[serde(rename = "kind")]
-    Kind,
+    SpanKind,
     #[serde(rename = "startTimeUnixNano", alias = "start_time_unix_nano")]
     StartNanos,
     #[serde(rename = "endTimeUnixNano", alias = "end_time_unix_nano")]
@@ -117,7 +117,7 @@ enum Key {
 
 /// The service of a span: OTLP's resource, Jaeger's process, Zipkin's endpoint.
 #[derive(serde::Deserialize, Default)]
-struct Owner {
+struct SpanOwner {
     #[serde(default, rename = "serviceName")]
     service: Option<String>,
     #[serde(default, alias = "tags")]
@@ -135,24 +135,24 @@ struct Reference {
 
 /// The parts of an object that may turn out to be a span.
 #[derive(Default)]
-struct Parts {
+struct SpanFields {
     trace: Option<Id>,
     id: Option<Id>,
     parent: Id,
     linked: Id,
     operation: Option<String>,
-    kind: Kind,
+    kind: SpanKind,
     start: u64,
     end: u64,
     duration: Option<u64>,
     attributes: Attributes,
     failed: bool,
-    owner: Owner,
-    remote: Owner,
+    owner: SpanOwner,
+    remote: SpanOwner,
     process: Option<String>,
 }
 
-impl<'de> Visitor<'de> for Anything<'_> {
+impl<'de> Visitor<'de> for SpanSearch<'_> {
     type Value = ();
 
     fn expecting(&self, f: &mut Formatter<'_>) -> Formatted {
@@ -160,27 +160,29 @@ impl<'de> Visitor<'de> for Anything<'_> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<(), A::Error> {
-        while list.next_element_seed(Anything(self.0))?.is_some() {}
+        while list.next_element_seed(SpanSearch(self.0))?.is_some() {}
         Ok(())
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
         let spans = self.0;
         let first = spans.all.len();
-        let mut parts = Parts::default();
+        let mut parts = SpanFields::default();
         // Jaeger refers to the process of a span by a key that is explained after the spans.
         let mut processes = Vec::new();
-        while let Some(key) = map.next_key::<Key>()? {
+        while let Some(key) = map.next_key::<SpanField>()? {
             match key {
-                Key::Inside => map.next_value_seed(Anything(spans))?,
-                Key::Resource | Key::Process | Key::Local => parts.owner = owner(&mut map)?,
-                Key::Remote => parts.remote = owner(&mut map)?,
-                Key::Processes => processes = map.next_value::<Keyed>()?.0,
-                Key::ProcessId => parts.process = map.next_value::<Simple>()?.text(),
-                Key::Trace => parts.trace = Some(map.next_value()?),
-                Key::Id => parts.id = Some(map.next_value()?),
-                Key::Parent => parts.parent = map.next_value()?,
-                Key::References | Key::Links => {
+                SpanField::Inside => map.next_value_seed(SpanSearch(spans))?,
+                SpanField::Resource | SpanField::Process | SpanField::Local => {
+                    parts.owner = owner(&mut map)?
+                }
+                SpanField::Remote => parts.remote = owner(&mut map)?,
+                SpanField::Processes => processes = map.next_value::<ProcessMap>()?.0,
+                SpanField::ProcessId => parts.process = map.next_value::<Scalar>()?.text(),
+                SpanField::Trace => parts.trace = Some(map.next_value()?),
+                SpanField::Id => parts.id = Some(map.next_value()?),
+                SpanField::Parent => parts.parent = map.next_value()?,
+                SpanField::References | SpanField::Links => {
                     let references: Option<Vec<Reference>> = map.next_value()?;
                     for reference in references.into_iter().flatten() {
                         match reference.kind.as_deref() {
@@ -189,27 +191,27 @@ impl<'de> Visitor<'de> for Anything<'_> {
                         }
                     }
                 }
-                Key::Operation => parts.operation = map.next_value::<Simple>()?.text(),
-                Key::Kind => {
-                    let kind = map.next_value::<Simple>()?.text();
-                    parts.kind = Kind::of(&kind.unwrap_or_default());
+                SpanField::Operation => parts.operation = map.next_value::<Scalar>()?.text(),
+                SpanField::SpanKind => {
+                    let kind = map.next_value::<Scalar>()?.text();
+                    parts.kind = SpanKind::parse(&kind.unwrap_or_default());
                 }
-                Key::StartNanos => parts.start = map.next_value::<Whole>()?.0,
-                Key::EndNanos => parts.end = map.next_value::<Whole>()?.0,
-                Key::StartMicros => parts.start = micros(&mut map)?,
-                Key::Micros => parts.duration = Some(micros(&mut map)?),
-                Key::Attributes => parts.attributes = map.next_value()?,
-                Key::Status => {
+                SpanField::StartNanos => parts.start = map.next_value::<Integer>()?.0,
+                SpanField::EndNanos => parts.end = map.next_value::<Integer>()?.0,
+                SpanField::StartMicros => parts.start = micros(&mut map)?,
+                SpanField::Micros => parts.duration = Some(micros(&mut map)?),
+                SpanField::Attributes => parts.attributes = map.next_value()?,
+                SpanField::Status => {
                     let status: Attributes = map.next_value()?;
                     let code = status.any(&["code"]);
                     parts.failed |= matches!(code, Some("2" | "STATUS_CODE_ERROR"));
                 }
-                Key::Old => {
+                SpanField::Old => {
                     return Err(serde::de::Error::custom(
                         "these spans are in Zipkin's format 1: get them from /api/v2/traces, which converts them",
                     ));
                 }
-                Key::Other => {
+                SpanField::Other => {
                     map.next_value::<IgnoredAny>()?;
                 }
             }
@@ -267,14 +269,14 @@ impl<'de> Visitor<'de> for Anything<'_> {
 }
 
 fn within_limits<E: serde::de::Error>(spans: &Spans) -> Result<(), E> {
-    if spans.all.len() > MOST_SPANS {
+    if spans.all.len() > MAX_SPANS {
         return Err(E::custom(format_args!(
-            "there are more than {MOST_SPANS} spans: export a shorter time, or a sample"
+            "there are more than {MAX_SPANS} spans: export a shorter time, or a sample"
         )));
     }
-    if spans.names.len() > MOST_NAMES {
+    if spans.names.len() > MAX_NAMES {
         return Err(E::custom(format_args!(
-            "there are more than {MOST_NAMES} names of services, instances and operations: the names of operations seem \
+            "there are more than {MAX_NAMES} names of services, instances and operations: the names of operations seem \
              to have identifiers in them, which belong in attributes"
         )));
     }
@@ -288,15 +290,15 @@ fn process_key(key: &str) -> String {
 
 /// Processes, each with its key.
 #[derive(Default)]
-struct Keyed(Vec<(String, Owner)>);
+struct ProcessMap(Vec<(String, SpanOwner)>);
 
-impl<'de> Deserialize<'de> for Keyed {
+impl<'de> Deserialize<'de> for ProcessMap {
     fn deserialize<D: Deserializer<'de>>(source: D) -> Result<Self, D::Error> {
         source.deserialize_map(Self::default())
     }
 }
 
-impl<'de> Visitor<'de> for Keyed {
+impl<'de> Visitor<'de> for ProcessMap {
     type Value = Self;
 
     fn expecting(&self, f: &mut Formatter<'_>) -> Formatted {
@@ -311,17 +313,17 @@ impl<'de> Visitor<'de> for Keyed {
     }
 }
 
-fn owner<'de, A: MapAccess<'de>>(map: &mut A) -> Result<Owner, A::Error> {
-    let owner: Option<Owner> = map.next_value()?;
+fn owner<'de, A: MapAccess<'de>>(map: &mut A) -> Result<SpanOwner, A::Error> {
+    let owner: Option<SpanOwner> = map.next_value()?;
     Ok(owner.unwrap_or_default())
 }
 
 fn micros<'de, A: MapAccess<'de>>(map: &mut A) -> Result<u64, A::Error> {
-    let micros: Whole = map.next_value()?;
+    let micros: Integer = map.next_value()?;
     Ok(micros.0.saturating_mul(1000))
 }
 
-impl Owner {
+impl SpanOwner {
     /// The service, and its instance.
     fn names(&self, spans: &mut Spans) -> (Name, Name) {
         const INSTANCE: [&str; 6] = [
@@ -345,18 +347,18 @@ impl Owner {
     }
 }
 
-impl Parts {
+impl SpanFields {
     fn span(&self, Id(trace): Id, Id(id): Id, spans: &mut Spans) -> Span {
         let tags = &self.attributes;
         let kind = match self.kind {
-            Kind::Unknown => Kind::of(tags.any(&["span.kind"]).unwrap_or_default()),
+            SpanKind::Unknown => SpanKind::parse(tags.any(&["span.kind"]).unwrap_or_default()),
             kind => kind,
         };
         let (mut service, instance) = self.owner.names(spans);
         if let (false, Some(process)) = (service.is_some(), &self.process) {
             service = spans.names.number(&process_key(process));
         }
-        let linked = if kind == Kind::Consumer {
+        let linked = if kind == SpanKind::Consumer {
             self.linked
         } else {
             Id(0)
@@ -397,7 +399,7 @@ mod tests {
     #[test]
     fn too_many_names_are_refused_at_their_line() {
         let mut spans = Spans::default();
-        for number in 0..MOST_NAMES {
+        for number in 0..MAX_NAMES {
             spans.names.number(&format!("GET user {number:05}"));
         }
         let mut text: &[u8] = b"[\n{\"traceId\": \"1\", \"id\": \"1\", \"name\": \"one more\"}\n]";

@@ -2,10 +2,10 @@
 
 mod calls;
 
-use super::irregular::{Inconsistencies, background, only_clients, without_fragments};
-use super::span::{Kind, Name, Names, Span, Spans};
+use super::irregular::{Irregularities, background, only_clients, without_fragments};
+use super::span::{Name, Names, Span, SpanKind, Spans};
 use super::tree::Tree;
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
 
 /// An operation of a service, by its number in [`Requests::endpoints`].
 pub(crate) type EndpointId = u32;
@@ -16,7 +16,7 @@ pub(crate) struct Endpoint {
     pub(crate) service: Name,
     pub(crate) operation: Name,
     /// Whether it has no spans of its own, and was only seen by its callers.
-    pub(crate) silent: bool,
+    pub(crate) unrecorded: bool,
     /// Whether it is a data store.
     pub(crate) store: bool,
 }
@@ -39,7 +39,7 @@ pub(crate) struct Call {
     /// See [`Span::subject`].
     pub(crate) subject: u16,
     /// How much longer the caller waited than the callee worked, if both were recorded.
-    pub(crate) on_the_way: Option<u64>,
+    pub(crate) transit: Option<u64>,
 }
 
 /// One request at one service.
@@ -73,23 +73,23 @@ impl Request {
 #[derive(Debug, Default)]
 pub(crate) struct Requests {
     pub(crate) endpoints: Vec<Endpoint>,
-    numbers: Table<Endpoint, EndpointId>,
+    numbers: SortedMap<Endpoint, EndpointId>,
     pub(crate) all: Vec<Request>,
     calls: Vec<Call>,
     /// The endpoints that consume the messages of a queue.
-    pub(crate) consumers: Table<Name, Vec<EndpointId>>,
+    pub(crate) consumers: SortedMap<Name, Vec<EndpointId>>,
     /// The recorded instances of each service.
-    pub(crate) instances: Table<Name, Vec<Name>>,
+    pub(crate) instances: SortedMap<Name, Vec<Name>>,
     /// The number of traces.
     pub(crate) traces: u64,
     /// Messages that came from outside, by queue.
-    pub(crate) delivered: Table<Name, u64>,
+    pub(crate) delivered: SortedMap<Name, u64>,
     /// Services that only call others: second names, under which processes record their calls.
     pub(crate) clients: Vec<Name>,
     /// Inconsistencies of the spans.
-    pub(crate) odd: Inconsistencies,
+    pub(crate) irregular: Irregularities,
     /// Parts of handlers that are called work in the background, each with its service.
-    pub(crate) background: Table<(Name, Name), ()>,
+    pub(crate) background: SortedMap<(Name, Name), ()>,
 }
 
 /// The name of handlers of which only the calls were recorded.
@@ -97,7 +97,7 @@ const NOT_RECORDED: &str = "not recorded";
 
 impl Requests {
     /// Groups spans into requests, trace by trace. Empties `spans`.
-    pub(crate) fn of(spans: &mut Spans) -> Self {
+    pub(crate) fn from_spans(spans: &mut Spans) -> Self {
         spans.all.sort_unstable();
         // Spans that were exported twice occur twice.
         spans
@@ -110,9 +110,9 @@ impl Requests {
             background: background(&all, &spans.names),
             ..Self::default()
         };
-        requests.odd.invented = spans.invented;
+        requests.irregular.invented = spans.invented;
         for service in all.iter().map(|span| span.service) {
-            if clients[service.place()] && !requests.clients.contains(&service) {
+            if clients[service.index()] && !requests.clients.contains(&service) {
                 requests.clients.push(service);
             }
         }
@@ -146,7 +146,7 @@ impl Requests {
         self.endpoint(Endpoint {
             service,
             operation,
-            silent: false,
+            unrecorded: false,
             store: false,
         })
     }
@@ -164,7 +164,7 @@ impl Requests {
     fn add(&mut self, tree: &Tree<'_>, names: &mut Names) {
         let first_request = self.all.len();
         // Parts of handlers whose own spans are missing, by service.
-        let mut loose: Table<Name, Vec<u32>> = Table::default();
+        let mut loose: SortedMap<Name, Vec<u32>> = SortedMap::default();
         for at in 0..tree.spans.len() as u32 {
             let span = tree.span(at);
             if span.instance.is_some() {
@@ -173,13 +173,13 @@ impl Requests {
                     known.push(span.instance);
                 }
             }
-            self.odd.add(tree, at);
+            self.irregular.add(tree, at);
             if !tree.is_entry(at) {
                 continue;
             }
             let orphan = tree.parent(at).is_none() && !tree.is_first(at);
-            self.odd.later += u64::from(span.parent != 0 && tree.is_first(at));
-            self.odd.orphans += u64::from(orphan);
+            self.irregular.later += u64::from(span.parent != 0 && tree.is_first(at));
+            self.irregular.orphans += u64::from(orphan);
             if orphan && !span.kind.is_incoming() {
                 loose.entry(span.service).push(at);
             } else if tree.only_delivers(at) {
@@ -238,7 +238,7 @@ impl Requests {
         let unknown = |at: &usize| match self.calls[*at].target {
             Target::Endpoint(id) => {
                 let callee = &self.endpoints[id as usize];
-                callee.silent && !callee.service.is_some()
+                callee.unrecorded && !callee.service.is_some()
             }
             Target::Queue(_) => false,
         };
@@ -246,7 +246,7 @@ impl Requests {
             .filter(|at| self.calls[*at].start <= start)
             .filter(unknown);
         if let Some(cause) = before.max_by_key(|at| self.calls[*at].start) {
-            self.odd.late += u64::from(self.calls[cause].end < end);
+            self.irregular.late += u64::from(self.calls[cause].end < end);
             self.calls[cause].target = Target::Endpoint(endpoint);
         }
         let first_call = self.calls.len();
@@ -285,10 +285,10 @@ impl Requests {
 /// The queue that a request came from, if it was a message.
 fn taken_from(span: &Span, parent: Option<&Span>, names: &mut Names) -> Option<Name> {
     match parent {
-        Some(parent) if matches!(parent.kind, Kind::Producer | Kind::Consumer) => {
+        Some(parent) if matches!(parent.kind, SpanKind::Producer | SpanKind::Consumer) => {
             Some(queue_of(parent, names))
         }
-        _ if span.kind == Kind::Consumer => Some(queue_of(span, names)),
+        _ if span.kind == SpanKind::Consumer => Some(queue_of(span, names)),
         _ => None,
     }
 }

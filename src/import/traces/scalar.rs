@@ -8,7 +8,7 @@ use std::fmt::{Formatter, Result as Formatted};
 pub(crate) struct Id(pub(crate) u64);
 
 impl Id {
-    pub(crate) fn of(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
         let hexadecimal = text.len() <= 32 && text.bytes().all(|b| b.is_ascii_hexdigit());
         if text.is_empty() {
@@ -44,8 +44,8 @@ impl Id {
 
 impl<'de> Deserialize<'de> for Id {
     fn deserialize<D: Deserializer<'de>>(source: D) -> Result<Self, D::Error> {
-        let text = Simple::deserialize(source)?.text().unwrap_or_default();
-        Self::of(&text).ok_or_else(|| {
+        let text = Scalar::deserialize(source)?.text().unwrap_or_default();
+        Self::parse(&text).ok_or_else(|| {
             serde::de::Error::custom(format_args!(
                 "`{text}` is not a span or trace ID: neither hexadecimal nor base64"
             ))
@@ -55,12 +55,12 @@ impl<'de> Deserialize<'de> for Id {
 
 /// A whole number, as a number or in quotes; fractions are cut.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Whole(pub(crate) u64);
+pub(crate) struct Integer(pub(crate) u64);
 
-impl<'de> Deserialize<'de> for Whole {
+impl<'de> Deserialize<'de> for Integer {
     fn deserialize<D: Deserializer<'de>>(source: D) -> Result<Self, D::Error> {
-        let text = match Simple::deserialize(source)? {
-            Simple::Number(number) => return Ok(Self(number)),
+        let text = match Scalar::deserialize(source)? {
+            Scalar::Number(number) => return Ok(Self(number)),
             other => other.text().unwrap_or_default(),
         };
         let number = text.parse::<u64>().ok().or_else(|| {
@@ -81,14 +81,14 @@ impl<'de> Deserialize<'de> for Whole {
 
 /// A simple value; for OTLP's `{"stringValue": "x"}` the inner value. Lists and `null` are nothing.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) enum Simple {
+pub(crate) enum Scalar {
     #[default]
     Nothing,
     Number(u64),
     Text(String),
 }
 
-impl Simple {
+impl Scalar {
     pub(crate) fn text(self) -> Option<String> {
         match self {
             Self::Nothing => None,
@@ -98,56 +98,56 @@ impl Simple {
     }
 }
 
-struct SimpleVisitor;
+struct ScalarVisitor;
 
-impl<'de> Visitor<'de> for SimpleVisitor {
-    type Value = Simple;
+impl<'de> Visitor<'de> for ScalarVisitor {
+    type Value = Scalar;
 
     fn expecting(&self, f: &mut Formatter<'_>) -> Formatted {
         f.write_str("a text, a number or a boolean")
     }
 
-    fn visit_str<E>(self, text: &str) -> Result<Simple, E> {
-        Ok(Simple::Text(text.to_owned()))
+    fn visit_str<E>(self, text: &str) -> Result<Scalar, E> {
+        Ok(Scalar::Text(text.to_owned()))
     }
 
-    fn visit_u64<E>(self, number: u64) -> Result<Simple, E> {
-        Ok(Simple::Number(number))
+    fn visit_u64<E>(self, number: u64) -> Result<Scalar, E> {
+        Ok(Scalar::Number(number))
     }
 
-    fn visit_i64<E>(self, number: i64) -> Result<Simple, E> {
-        Ok(Simple::Text(number.to_string()))
+    fn visit_i64<E>(self, number: i64) -> Result<Scalar, E> {
+        Ok(Scalar::Text(number.to_string()))
     }
 
-    fn visit_f64<E>(self, number: f64) -> Result<Simple, E> {
-        Ok(Simple::Text(number.to_string()))
+    fn visit_f64<E>(self, number: f64) -> Result<Scalar, E> {
+        Ok(Scalar::Text(number.to_string()))
     }
 
-    fn visit_bool<E>(self, truth: bool) -> Result<Simple, E> {
-        Ok(Simple::Text(truth.to_string()))
+    fn visit_bool<E>(self, truth: bool) -> Result<Scalar, E> {
+        Ok(Scalar::Text(truth.to_string()))
     }
 
-    fn visit_unit<E>(self) -> Result<Simple, E> {
-        Ok(Simple::Nothing)
+    fn visit_unit<E>(self) -> Result<Scalar, E> {
+        Ok(Scalar::Nothing)
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Simple, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Scalar, A::Error> {
         while list.next_element::<IgnoredAny>()?.is_some() {}
-        Ok(Simple::Nothing)
+        Ok(Scalar::Nothing)
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Simple, A::Error> {
-        let mut inside = Simple::Nothing;
-        while let Some((_, value)) = map.next_entry::<IgnoredAny, Simple>()? {
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Scalar, A::Error> {
+        let mut inside = Scalar::Nothing;
+        while let Some((_, value)) = map.next_entry::<IgnoredAny, Scalar>()? {
             inside = value;
         }
         Ok(inside)
     }
 }
 
-impl<'de> Deserialize<'de> for Simple {
+impl<'de> Deserialize<'de> for Scalar {
     fn deserialize<D: Deserializer<'de>>(source: D) -> Result<Self, D::Error> {
-        source.deserialize_any(SimpleVisitor)
+        source.deserialize_any(ScalarVisitor)
     }
 }
 
@@ -199,7 +199,7 @@ const KNOWN: [&str; 42] = [
 
 /// The key of an attribute.
 #[derive(Default)]
-struct Key {
+struct AttributeName {
     /// `None` where nothing reads its value.
     known: Option<&'static str>,
     /// A hash of its name; `None` if its value is about the attempt, and not about what is asked for.
@@ -235,26 +235,26 @@ fn hashed(hash: u32, bytes: &[u8]) -> u32 {
     })
 }
 
-struct KeyVisitor;
+struct NameVisitor;
 
-impl Visitor<'_> for KeyVisitor {
-    type Value = Key;
+impl Visitor<'_> for NameVisitor {
+    type Value = AttributeName;
 
     fn expecting(&self, f: &mut Formatter<'_>) -> Formatted {
         f.write_str("the name of an attribute")
     }
 
-    fn visit_str<E>(self, text: &str) -> Result<Key, E> {
-        Ok(Key {
+    fn visit_str<E>(self, text: &str) -> Result<AttributeName, E> {
+        Ok(AttributeName {
             known: KNOWN.binary_search(&text).ok().map(|at| KNOWN[at]),
             subject: (!is_of_attempt(text)).then(|| hashed(0x811c_9dc5, text.as_bytes())),
         })
     }
 }
 
-impl<'de> Deserialize<'de> for Key {
+impl<'de> Deserialize<'de> for AttributeName {
     fn deserialize<D: Deserializer<'de>>(source: D) -> Result<Self, D::Error> {
-        source.deserialize_str(KeyVisitor)
+        source.deserialize_str(NameVisitor)
     }
 }
 
@@ -280,12 +280,12 @@ impl Attributes {
         None
     }
 
-    fn add(&mut self, key: &Key, value: Simple) {
+    fn add(&mut self, key: &AttributeName, value: Scalar) {
         if let Some(name) = key.subject {
             let hash = match &value {
-                Simple::Nothing => return,
-                Simple::Number(number) => hashed(name, &number.to_le_bytes()),
-                Simple::Text(text) => hashed(name, text.as_bytes()),
+                Scalar::Nothing => return,
+                Scalar::Number(number) => hashed(name, &number.to_le_bytes()),
+                Scalar::Text(text) => hashed(name, text.as_bytes()),
             };
             self.subject = self.subject.wrapping_add(hash);
         }
@@ -293,7 +293,7 @@ impl Attributes {
     }
 }
 
-impl Key {
+impl AttributeName {
     fn is_read(&self) -> bool {
         self.known.is_some() || self.subject.is_some()
     }
@@ -302,13 +302,13 @@ impl Key {
 struct AttributesVisitor;
 
 /// One of a list.
-struct Attribute(Key, Simple);
+struct Attribute(AttributeName, Scalar);
 
 #[derive(serde::Deserialize)]
 #[serde(field_identifier)]
-enum Part {
+enum AttributeField {
     #[serde(rename = "key")]
-    Key,
+    AttributeName,
     #[serde(rename = "value", alias = "vStr")]
     Value,
     #[serde(other)]
@@ -325,15 +325,17 @@ impl<'de> Visitor<'de> for AttributeVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Attribute, A::Error> {
-        let (mut key, mut skipped, mut value) = (Key::default(), false, Simple::Nothing);
-        while let Some(part) = map.next_key::<Part>()? {
+        let (mut key, mut skipped, mut value) = (AttributeName::default(), false, Scalar::Nothing);
+        while let Some(part) = map.next_key::<AttributeField>()? {
             match part {
-                Part::Key => {
+                AttributeField::AttributeName => {
                     key = map.next_value()?;
                     skipped = !key.is_read();
                 }
-                Part::Value if !skipped => value = map.next_value()?,
-                Part::Value | Part::Other => drop(map.next_value::<IgnoredAny>()?),
+                AttributeField::Value if !skipped => value = map.next_value()?,
+                AttributeField::Value | AttributeField::Other => {
+                    map.next_value::<IgnoredAny>()?;
+                }
             }
         }
         Ok(Attribute(key, value))
@@ -372,7 +374,7 @@ impl<'de> Visitor<'de> for AttributesVisitor {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Attributes, A::Error> {
         let mut all = Attributes::default();
-        while let Some(key) = map.next_key::<Key>()? {
+        while let Some(key) = map.next_key::<AttributeName>()? {
             match key.is_read() {
                 true => all.add(&key, map.next_value()?),
                 false => drop(map.next_value::<IgnoredAny>()?),
@@ -394,16 +396,19 @@ mod tests {
 
     #[test]
     fn identifiers_are_hexadecimal_or_base64() {
-        assert_eq!(Id::of("151e8ea44a5cf41c"), Some(Id(0x151e_8ea4_4a5c_f41c)));
+        assert_eq!(
+            Id::parse("151e8ea44a5cf41c"),
+            Some(Id(0x151e_8ea4_4a5c_f41c))
+        );
         let long = "01db723f5de73f1e8954a6d76d02e140";
-        assert_eq!(Id::of(long), Some(Id(0x8954_a6d7_6d02_e140)));
+        assert_eq!(Id::parse(long), Some(Id(0x8954_a6d7_6d02_e140)));
         // The eight bytes 49 cd 77 d1 f9 dc d9 36.
-        assert_eq!(Id::of("Sc130fnc2TY="), Some(Id(0x49cd_77d1_f9dc_d936)));
+        assert_eq!(Id::parse("Sc130fnc2TY="), Some(Id(0x49cd_77d1_f9dc_d936)));
         // The low half of sixteen bytes.
         let long = "O6VWCcPN5JZJzXfR+dzZNg==";
-        assert_eq!(Id::of(long), Some(Id(0x49cd_77d1_f9dc_d936)));
-        assert_eq!(Id::of(""), Some(Id(0)));
-        assert_eq!(Id::of("not an id"), None);
+        assert_eq!(Id::parse(long), Some(Id(0x49cd_77d1_f9dc_d936)));
+        assert_eq!(Id::parse(""), Some(Id(0)));
+        assert_eq!(Id::parse("not an id"), None);
     }
 
     #[test]

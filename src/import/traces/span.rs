@@ -1,6 +1,6 @@
 //! Spans in a compact form, so that a gigabyte of traces fits into memory.
 
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
 
 /// A text that occurs often, by its number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -15,7 +15,7 @@ impl Name {
     }
 
     /// Its position in a list of all names.
-    pub(crate) fn place(self) -> usize {
+    pub(crate) fn index(self) -> usize {
         self.0 as usize
     }
 
@@ -29,14 +29,14 @@ impl Name {
 #[derive(Debug)]
 pub(crate) struct Names {
     texts: Vec<Box<str>>,
-    numbers: Table<Box<str>, u16>,
+    numbers: SortedMap<Box<str>, u16>,
 }
 
 impl Default for Names {
     fn default() -> Self {
         let mut names = Self {
             texts: Vec::new(),
-            numbers: Table::default(),
+            numbers: SortedMap::default(),
         };
         names.number("");
         names
@@ -73,7 +73,7 @@ impl Names {
 
 /// The side of a call on which a span was recorded.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(crate) enum Kind {
+pub(crate) enum SpanKind {
     /// Not specified.
     #[default]
     Unknown,
@@ -84,9 +84,9 @@ pub(crate) enum Kind {
     Consumer,
 }
 
-impl Kind {
+impl SpanKind {
     /// In the notation of OTLP, Jaeger (`span.kind`) and Zipkin: a word or OTLP's number.
-    pub(crate) fn of(text: &str) -> Self {
+    pub(crate) fn parse(text: &str) -> Self {
         let word = text.strip_prefix("SPAN_KIND_").unwrap_or(text);
         match word.to_ascii_lowercase().as_str() {
             "internal" | "1" => Self::Internal,
@@ -129,7 +129,7 @@ pub(crate) struct Span {
     pub(crate) instance: Name,
     /// A number for the values of its attributes: calls that ask for different things rarely share it.
     pub(crate) subject: u16,
-    pub(crate) kind: Kind,
+    pub(crate) kind: SpanKind,
     pub(crate) failed: bool,
     /// Whether its end was never reported.
     pub(crate) open: bool,

@@ -1,29 +1,29 @@
 //! Derives the steps of endpoints from the recorded handlers.
 
-use super::facts::Facts;
-use super::handler::{Handler, Place, Variant};
+use super::handler::{Handler, Stage, Variant};
 use super::quota::Quota;
 use super::requests::{EndpointId, Requests, Target};
 use super::span::Name;
+use super::statistics::Statistics;
 use crate::distribution::Distribution;
 use crate::names::{self, UsedNames};
-use crate::system::{Endpoint, Known, Origin, Step};
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
+use crate::system::{Endpoint, Origin, Sourced, Step};
 
 /// What the steps are derived from.
-pub(super) struct Steps<'a> {
+pub(super) struct StepBuilder<'a> {
     pub(super) requests: &'a Requests,
-    pub(super) facts: &'a Facts,
+    pub(super) stats: &'a Statistics,
     /// The name of each service in the model.
-    pub(super) services: &'a Table<Name, String>,
-    pub(super) queues: &'a Table<Name, String>,
+    pub(super) services: &'a SortedMap<Name, String>,
+    pub(super) queues: &'a SortedMap<Name, String>,
     /// The name of each endpoint.
     pub(super) endpoints: &'a [String],
     /// The CPU limits that stop services.
-    pub(super) quotas: &'a Table<Name, Quota>,
+    pub(super) quotas: &'a SortedMap<Name, Quota>,
 }
 
-impl Steps<'_> {
+impl StepBuilder<'_> {
     /// The names of an endpoint's service and of itself in the model.
     pub(super) fn names_of(&self, id: EndpointId) -> (String, String) {
         let service = &self.services[&self.requests.service_of(id)];
@@ -31,11 +31,11 @@ impl Steps<'_> {
     }
 
     /// One endpoint for each kind of request with the same name.
-    pub(super) fn apart(&self, id: EndpointId, handler: &Handler) -> Vec<Endpoint> {
+    pub(super) fn split(&self, id: EndpointId, handler: &Handler) -> Vec<Endpoint> {
         let mut all: Vec<Vec<Target>> = Vec::new();
         for variant in &handler.variants {
             let mut targets = Vec::new();
-            for (target, _) in variant.places.iter().flat_map(|place| &place.group) {
+            for (target, _) in variant.stages.iter().flat_map(|stage| &stage.group) {
                 if !targets.contains(target) {
                     targets.push(*target);
                 }
@@ -62,7 +62,7 @@ impl Steps<'_> {
     }
 
     /// One endpoint, whose requests may take different paths.
-    pub(super) fn together(&self, id: EndpointId, handler: &Handler) -> Endpoint {
+    pub(super) fn merged(&self, id: EndpointId, handler: &Handler) -> Endpoint {
         let mut ways: Vec<(u32, Vec<Step>)> = Vec::new();
         for variant in &handler.variants {
             let steps = self.of_variant(id, variant, handler);
@@ -78,18 +78,20 @@ impl Steps<'_> {
     }
 
     /// A callee without its own spans: the time that its callers waited, minus the usual network time.
-    pub(super) fn silent(&self, id: EndpointId) -> Endpoint {
-        let mut times = self.facts.waited[id as usize].clone();
+    pub(super) fn unrecorded(&self, id: EndpointId) -> Endpoint {
+        let mut times = self.stats.waited[id as usize].clone();
         for waited in &mut times {
-            *waited = waited.saturating_sub(self.facts.usual_way).max(*waited / 2);
+            *waited = waited
+                .saturating_sub(self.stats.median_transit)
+                .max(*waited / 2);
         }
-        let compute = Distribution::of(&mut times);
+        let compute = Distribution::fit(&mut times);
         let measured = Origin::Measured(times.len());
-        let mut steps = vec![Step::Compute(Known::new(compute, measured.clone()))];
-        let failed = self.facts.refused[id as usize];
+        let mut steps = vec![Step::Compute(Sourced::new(compute, measured.clone()))];
+        let failed = self.stats.refused[id as usize];
         if failed > 0 {
             let share = failed as f64 / times.len() as f64;
-            steps.push(Step::Fail(Known::new(share, measured)));
+            steps.push(Step::Fail(Sourced::new(share, measured)));
         }
         Endpoint {
             name: self.endpoints[id as usize].clone(),
@@ -102,46 +104,46 @@ impl Steps<'_> {
         let longest = quota.map_or(u64::MAX, Quota::longest_work);
         let mut computes = Vec::with_capacity(variant.requests.len());
         let mut failed = 0;
-        for place in &variant.requests {
-            let request = &self.requests.all[*place as usize];
+        for position in &variant.requests {
+            let request = &self.requests.all[*position as usize];
             if request.compute < longest {
                 computes.push(request.compute);
             }
             failed += u32::from(request.failed);
         }
         let measured = Origin::Measured(computes.len());
-        let compute = Distribution::of(&mut computes);
-        let mut steps = vec![Step::Compute(Known::new(compute, measured.clone()))];
+        let compute = Distribution::fit(&mut computes);
+        let mut steps = vec![Step::Compute(Sourced::new(compute, measured.clone()))];
         if let Some(quota) = quota {
             let around = Distribution::Constant(quota.around as f64);
-            let known = Known::new(around, Origin::Stopped(quota.calls));
+            let known = Sourced::new(around, Origin::Throttled(quota.calls));
             steps.insert(0, Step::Compute(known));
         }
-        let mut rest = &*variant.places;
+        let mut rest = &*variant.stages;
         while let Some(first) = rest.first() {
             // Steps with the same number of repetitions belong to one loop.
             let repeated = first.times.iter().any(|(times, _)| *times != 1);
-            let alike = |place: &&Place| repeated && place.times == first.times;
+            let alike = |stage: &&Stage| repeated && stage.times == first.times;
             let alike = rest.iter().take_while(alike).count();
             let (body, behind) = rest.split_at(alike.max(1));
             let body = body
                 .iter()
-                .map(|place| self.group(handler, place))
+                .map(|stage| self.group(handler, stage))
                 .collect();
             steps.extend(repeat(&first.times, body));
             rest = behind;
         }
         if failed > 0 {
             let share = f64::from(failed) / variant.requests.len() as f64;
-            steps.push(Step::Fail(Known::new(share, measured)));
+            steps.push(Step::Fail(Sourced::new(share, measured)));
         }
         steps
     }
 
     /// A step with parallel calls.
-    fn group(&self, handler: &Handler, place: &Place) -> Step {
+    fn group(&self, handler: &Handler, stage: &Stage) -> Step {
         let mut branches: Vec<Vec<Step>> = Vec::new();
-        for (target, times) in &place.group {
+        for (target, times) in &stage.group {
             for calls in handler.branches(*target, *times) {
                 branches.push(rounds(calls, vec![self.call(handler, *target)]));
             }
@@ -165,13 +167,13 @@ impl Steps<'_> {
 }
 
 /// Steps that are repeated: as many requests as counted have each number of repetitions.
-fn repeat(times: &Table<u32, u32>, body: Vec<Step>) -> Vec<Step> {
+fn repeat(times: &SortedMap<u32, u32>, body: Vec<Step>) -> Vec<Step> {
     /// The maximum number of alternatives, so that the model stays readable.
-    const MOST: usize = 6;
+    const MAX: usize = 6;
     if let [(count, _)] = **times {
         return rounds(count, body);
     }
-    if times.len() > MOST {
+    if times.len() > MAX {
         let (mut sum, mut requests) = (0.0, 0.0);
         for (count, seen) in times.iter() {
             sum += f64::from(*count) * f64::from(*seen);

@@ -1,40 +1,40 @@
 //! Turns requests into services: endpoints with their steps, workloads, queues, the network.
 
-use super::facts::Facts;
 use super::handler::Handler;
 use super::notes;
 use super::quota::{median, quotas};
 use super::requests::{EndpointId, Requests, Target};
 use super::span::{Name, Names};
-use super::steps::Steps;
+use super::statistics::Statistics;
+use super::steps::StepBuilder;
 use super::workloads::{Workloads, arrivals, measured};
-use crate::config::is_load;
+use crate::config::is_load_generator;
 use crate::distribution::{Distribution, digits, duration};
 use crate::names::{self, UsedNames};
-use crate::settings::{Place, Settings};
-use crate::system::{self, Known, Origin, Queue, Step, System};
-use crate::table::Table;
+use crate::settings::{CallSettings, Slot};
+use crate::sorted_map::SortedMap;
+use crate::system::{self, Origin, Queue, Sourced, Step, System};
 
 /// Adds what the requests show to the system. `rate` is that of all workloads together, if the user has said it.
 pub(crate) fn add(requests: &Requests, names: &Names, rate: Option<f64>, system: &mut System) {
-    let facts = Facts::of(requests);
+    let stats = Statistics::new(requests);
     let services = service_names(requests, names);
     for (name, service) in services.iter() {
         system.original(service, names.text(*name));
     }
     let queues = queue_names(requests, names);
     let endpoints = endpoint_names(requests, names);
-    let quotas = quotas(requests, &facts);
-    let steps = Steps {
+    let quotas = quotas(requests, &stats);
+    let steps = StepBuilder {
         requests,
         quotas: &quotas,
-        facts: &facts,
+        stats: &stats,
         services: &services,
         queues: &queues,
         endpoints: &endpoints,
     };
     let mut workloads = Workloads {
-        facts: &facts,
+        stats: &stats,
         rate,
         names: UsedNames::default(),
     };
@@ -57,22 +57,22 @@ pub(crate) fn add(requests: &Requests, names: &Names, rate: Option<f64>, system:
     notes::add(&steps, names, system);
 }
 
-fn add_endpoints(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut System) {
+fn add_endpoints(steps: &StepBuilder<'_>, workloads: &mut Workloads<'_>, system: &mut System) {
     let requests = steps.requests;
     let service_of = |id: EndpointId| &steps.services[&requests.service_of(id)];
     // A service that others call is a part of the system, whatever its name.
-    let mut called: Table<&str, ()> = Table::default();
+    let mut called: SortedMap<&str, ()> = SortedMap::default();
     for request in &requests.all {
         let from = service_of(request.endpoint);
         for id in requests.callees(request) {
-            if service_of(id) != from && !is_load(from) {
+            if service_of(id) != from && !is_load_generator(from) {
                 called.entry(service_of(id));
             }
         }
     }
     let makes_load = |id: EndpointId| {
         let service: &str = service_of(id);
-        is_load(service) && !called.has(service)
+        is_load_generator(service) && !called.has(service)
     };
     let arrivals = arrivals(requests, &makes_load);
     // Queues and callers refer to an endpoint by its name.
@@ -93,15 +93,15 @@ fn add_endpoints(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut 
             system.note(service, text);
             continue;
         }
-        if endpoint.silent {
-            if !steps.facts.waited[place].is_empty() {
-                let endpoint = steps.silent(id);
+        if endpoint.unrecorded {
+            if !steps.stats.waited[place].is_empty() {
+                let endpoint = steps.unrecorded(id);
                 system.service(service).endpoints.push(endpoint);
             }
             continue;
         }
         let seen = arrivals.get(&id).copied();
-        let handler = Handler::of(requests, &steps.facts.requests_of[place]);
+        let handler = Handler::infer(requests, &steps.stats.requests_of[place]);
         if handler.left_out > 0 {
             let text = format!(
                 "{} of its requests made their calls in rare orders and are left out",
@@ -109,18 +109,18 @@ fn add_endpoints(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut 
             );
             system.note(format!("{service}.{}", steps.endpoints[place]), text);
         }
-        let apart = seen.is_some() && handler.variants.len() > 1 && !is_named[place];
-        let (endpoints, parts): (Vec<system::Endpoint>, Vec<&[u32]>) = match apart {
+        let split = seen.is_some() && handler.variants.len() > 1 && !is_named[place];
+        let (endpoints, parts): (Vec<system::Endpoint>, Vec<&[u32]>) = match split {
             true => {
                 let parts = handler.variants.iter().map(|variant| &*variant.requests);
-                (steps.apart(id, &handler), parts.collect())
+                (steps.split(id, &handler), parts.collect())
             }
             false => (
-                vec![steps.together(id, &handler)],
-                vec![&steps.facts.requests_of[place]],
+                vec![steps.merged(id, &handler)],
+                vec![&steps.stats.requests_of[place]],
             ),
         };
-        if apart {
+        if split {
             let text = format!(
                 "{} kinds of request have this name, as their calls show: each is an endpoint of its own",
                 handler.variants.len()
@@ -142,7 +142,7 @@ fn add_endpoints(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut 
 }
 
 /// Adds a policy with retries for calls that were repeated after a failure.
-fn retries(steps: &Steps<'_>, handler: &Handler, service: &str, system: &mut System) {
+fn retries(steps: &StepBuilder<'_>, handler: &Handler, service: &str, system: &mut System) {
     for (target, retries) in handler.retries.iter() {
         let Target::Endpoint(id) = target else {
             continue;
@@ -151,23 +151,23 @@ fn retries(steps: &Steps<'_>, handler: &Handler, service: &str, system: &mut Sys
             continue;
         }
         let (callee, endpoint) = steps.names_of(*id);
-        let mut settings = Settings::between(service, &callee);
+        let mut settings = CallSettings::between(service, &callee);
         settings.endpoint = Some(endpoint);
         let text = format!("retry: {{attempts: {}}}", retries.attempts);
-        settings.add(Place::Retry, text, Origin::Measured(retries.calls as usize));
+        settings.add(Slot::Retry, text, Origin::Measured(retries.calls as usize));
         system.settings.push(settings);
     }
 }
 
-fn instances(steps: &Steps<'_>, system: &mut System) {
+fn instances(steps: &StepBuilder<'_>, system: &mut System) {
     for (service, seen) in steps.requests.instances.iter() {
         let (Some(name), Some(requests)) = (
             steps.services.get(service),
-            steps.facts.requests_at.get(service),
+            steps.stats.requests_at.get(service),
         ) else {
             continue;
         };
-        let known = Known::new(seen.len() as u32, Origin::Measured(*requests));
+        let known = Sourced::new(seen.len() as u32, Origin::Measured(*requests));
         if let Some(service) = system.services.iter_mut().find(|known| known.name == *name) {
             service.instances.get_or_insert(known);
         }
@@ -175,9 +175,9 @@ fn instances(steps: &Steps<'_>, system: &mut System) {
 }
 
 /// The CPU limits that stopped services.
-fn limits(steps: &Steps<'_>, system: &mut System) {
+fn limits(steps: &StepBuilder<'_>, system: &mut System) {
     for (service, quota) in steps.quotas.iter() {
-        let cores = Known::new(quota.cores, Origin::Stopped(quota.calls));
+        let cores = Sourced::new(quota.cores, Origin::Throttled(quota.calls));
         let name = &steps.services[service];
         system.service(name).cores = Some(cores);
         let text = format!(
@@ -191,38 +191,41 @@ fn limits(steps: &Steps<'_>, system: &mut System) {
 }
 
 /// The time of calls beyond the work of the callee: one latency for all, and exceptions.
-fn network(steps: &Steps<'_>, system: &mut System) {
-    let ways = steps.facts.ways.iter();
-    let calm = ways.filter(|((_, to), _)| !steps.quotas.has(to));
-    let usual_way = median(calm.flat_map(|(_, ways)| ways.iter().copied()));
+fn network(steps: &StepBuilder<'_>, system: &mut System) {
+    let transits = steps.stats.transits.iter();
+    let calm = transits.filter(|((_, to), _)| !steps.quotas.has(to));
+    let median_transit = median(calm.flat_map(|(_, transits)| transits.iter().copied()));
     let mut usual = Vec::new();
-    for ((from, to), way) in steps.facts.ways.iter() {
+    for ((from, to), transit) in steps.stats.transits.iter() {
         if let Some(quota) = steps.quotas.get(to) {
-            let way = Distribution::Constant(quota.way as f64);
-            let known = Known::new(way, Origin::Stopped(quota.calls));
+            let transit = Distribution::Constant(quota.transit as f64);
+            let known = Sourced::new(transit, Origin::Throttled(quota.calls));
             let [from, to] = [from, to].map(|name| steps.services[name].clone());
             system.network.links.push((from, to, known));
             continue;
         }
-        let mut way = way.clone();
-        way.sort_unstable();
-        let at = |share: f64| way[(share * (way.len() - 1) as f64) as usize];
-        let strange = 3 * at(0.5) > 4 * usual_way || at(0.95) > 10 * usual_way;
-        if strange && way.len() >= 8 {
-            let known = Known::new(Distribution::of(&mut way), Origin::Measured(way.len()));
+        let mut transit = transit.clone();
+        transit.sort_unstable();
+        let at = |share: f64| transit[(share * (transit.len() - 1) as f64) as usize];
+        let strange = 3 * at(0.5) > 4 * median_transit || at(0.95) > 10 * median_transit;
+        if strange && transit.len() >= 8 {
+            let known = Sourced::new(
+                Distribution::fit(&mut transit),
+                Origin::Measured(transit.len()),
+            );
             let [from, to] = [from, to].map(|name| steps.services[name].clone());
             system.network.links.push((from, to, known));
         } else {
-            usual.extend(way);
+            usual.extend(transit);
         }
     }
     if !usual.is_empty() {
         let latency = Distribution::each_way(&mut usual);
-        system.network.latency = Some(Known::new(latency, Origin::Measured(usual.len())));
+        system.network.latency = Some(Sourced::new(latency, Origin::Measured(usual.len())));
     }
 }
 
-fn add_queues(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut System) {
+fn add_queues(steps: &StepBuilder<'_>, workloads: &mut Workloads<'_>, system: &mut System) {
     let requests = steps.requests;
     for (queue, name) in steps.queues.iter() {
         let ids = requests.consumers.get(queue).into_iter().flatten();
@@ -255,8 +258,8 @@ fn add_queues(steps: &Steps<'_>, workloads: &mut Workloads<'_>, system: &mut Sys
 }
 
 /// The name of each service in the model; `outside` is one that no span names.
-fn service_names(requests: &Requests, names: &Names) -> Table<Name, String> {
-    let mut services: Table<Name, String> = Table::default();
+fn service_names(requests: &Requests, names: &Names) -> SortedMap<Name, String> {
+    let mut services: SortedMap<Name, String> = SortedMap::default();
     for endpoint in &requests.endpoints {
         services.entry(endpoint.service);
     }
@@ -272,7 +275,7 @@ fn service_names(requests: &Requests, names: &Names) -> Table<Name, String> {
 }
 
 fn endpoint_names(requests: &Requests, names: &Names) -> Vec<String> {
-    let mut taken: Table<Name, UsedNames> = Table::default();
+    let mut taken: SortedMap<Name, UsedNames> = SortedMap::default();
     let mut endpoints = Vec::with_capacity(requests.endpoints.len());
     for endpoint in &requests.endpoints {
         let name = names::endpoint(names.text(endpoint.operation));
@@ -283,9 +286,9 @@ fn endpoint_names(requests: &Requests, names: &Names) -> Vec<String> {
 
 /// The name of each queue. If only its broker is known, it is the queue from which messages were taken, if
 /// there is only one.
-fn queue_names(requests: &Requests, names: &Names) -> Table<Name, String> {
+fn queue_names(requests: &Requests, names: &Names) -> SortedMap<Name, String> {
     // Whether messages for it were published, and whether some were taken from it.
-    let mut seen: Table<Name, [bool; 2]> = Table::default();
+    let mut seen: SortedMap<Name, [bool; 2]> = SortedMap::default();
     for request in &requests.all {
         for call in requests.calls(request) {
             if let Target::Queue(queue) = call.target {
@@ -296,7 +299,7 @@ fn queue_names(requests: &Requests, names: &Names) -> Table<Name, String> {
     for (queue, _) in requests.consumers.iter() {
         seen.entry(*queue)[1] = true;
     }
-    let mut all: Table<Name, String> = Table::default();
+    let mut all: SortedMap<Name, String> = SortedMap::default();
     for (queue, _) in seen.iter() {
         all.insert(*queue, names::plain(names.text(*queue), '-'));
     }

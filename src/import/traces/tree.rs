@@ -1,7 +1,7 @@
 //! The spans of one trace as a tree: the parent of each, and the spans with which a request enters a service.
 
-use super::span::{Kind, Name, Span};
-use crate::table::Table;
+use super::span::{Name, Span, SpanKind};
+use crate::sorted_map::SortedMap;
 
 /// One trace. Positions refer to the slice of spans from which it was made, which is ordered by start.
 #[derive(Debug)]
@@ -9,7 +9,7 @@ pub(crate) struct Tree<'a> {
     pub(crate) spans: &'a [Span],
     parents: Vec<Option<u32>>,
     /// Whether a request is one of its own, although its span names a parent.
-    anew: Vec<bool>,
+    detached: Vec<bool>,
     /// All children, grouped by parent and ordered by start.
     children: Vec<u32>,
     /// The position of the first child of each span, and the end.
@@ -34,12 +34,12 @@ impl<'a> Tree<'a> {
             .zip(spans)
             .map(|(at, span)| parent(spans, at, span, &of_id))
             .collect();
-        let mut parents = without_circles(parents);
+        let mut parents = without_cycles(parents);
         to_own_process(spans, &mut parents, clients);
-        let mut anew = vec![false; spans.len()];
-        for ((span, parent), anew) in spans.iter().zip(&mut parents).zip(&mut anew) {
-            *anew = parent.is_some_and(|parent| follows(span, &spans[parent as usize]));
-            if *anew {
+        let mut detached = vec![false; spans.len()];
+        for ((span, parent), detached) in spans.iter().zip(&mut parents).zip(&mut detached) {
+            *detached = parent.is_some_and(|parent| follows(span, &spans[parent as usize]));
+            if *detached {
                 *parent = None;
             }
         }
@@ -62,7 +62,7 @@ impl<'a> Tree<'a> {
         Self {
             spans,
             parents,
-            anew,
+            detached,
             children,
             first_child,
             clients,
@@ -75,7 +75,7 @@ impl<'a> Tree<'a> {
 
     /// Whether a span names no parent, or one that did not wait for it.
     pub(crate) fn is_first(&self, at: u32) -> bool {
-        self.span(at).parent == 0 || self.anew[at as usize]
+        self.span(at).parent == 0 || self.detached[at as usize]
     }
 
     pub(crate) fn children(&self, at: u32) -> &[u32] {
@@ -89,7 +89,7 @@ impl<'a> Tree<'a> {
 
     /// Whether this service only calls others, in all traces.
     pub(crate) fn only_calls(&self, service: Name) -> bool {
-        self.clients[service.place()]
+        self.clients[service.index()]
     }
 
     /// Whether a request enters a service with this span: its parent belongs to another service, or is the
@@ -100,7 +100,7 @@ impl<'a> Tree<'a> {
             return true;
         };
         let parent = self.span(above);
-        let same_process = parent.kind.is_incoming() && self.clients[span.service.place()];
+        let same_process = parent.kind.is_incoming() && self.clients[span.service.index()];
         parent.service != span.service && !same_process
             || parent.kind.is_outgoing() && span.kind.is_incoming()
             || self.only_delivers(above)
@@ -113,7 +113,7 @@ impl<'a> Tree<'a> {
         let children = self.children(at).iter().map(|child| self.span(*child));
         let end = children.clone().map(Span::end).max();
         let longer = end.is_some_and(|end| end > span.end().saturating_add(span.duration));
-        span.kind == Kind::Consumer
+        span.kind == SpanKind::Consumer
             && longer
             && children.clone().all(|child| !child.kind.is_outgoing())
     }
@@ -122,7 +122,7 @@ impl<'a> Tree<'a> {
 /// Whether a request was not awaited by the call that its span names as parent: it began after that call had ended, and
 /// took much longer. Examples are a browser that follows a redirect, and work in the background.
 fn follows(span: &Span, call: &Span) -> bool {
-    let is_call = call.kind == Kind::Client && span.kind == Kind::Server && !call.failed;
+    let is_call = call.kind == SpanKind::Client && span.kind == SpanKind::Server && !call.failed;
     is_call && span.start > call.end() && (call.open || span.duration > 2 * call.duration)
 }
 
@@ -135,9 +135,9 @@ fn parent<I: Iterator<Item = u32>>(
     of_id: &impl Fn(u64) -> I,
 ) -> Option<u32> {
     let other = |found: &u32| *found != at;
-    if span.kind != Kind::Client {
+    if span.kind != SpanKind::Client {
         let mut shared = of_id(span.id).filter(other);
-        if let Some(client) = shared.find(|found| spans[*found as usize].kind == Kind::Client) {
+        if let Some(client) = shared.find(|found| spans[*found as usize].kind == SpanKind::Client) {
             return Some(client);
         }
     }
@@ -160,10 +160,10 @@ fn parent<I: Iterator<Item = u32>>(
 /// A process may record its calls under another service name. If such a call names a parent elsewhere, it is
 /// assigned to the request to which most others in the trace belong, if that was in progress.
 fn to_own_process(spans: &[Span], parents: &mut [Option<u32>], clients: &[bool]) {
-    let mut calls: Table<(Name, u32), u32> = Table::default();
+    let mut calls: SortedMap<(Name, u32), u32> = SortedMap::default();
     for (span, parent) in spans.iter().zip(&*parents) {
         if let Some(parent) = parent
-            && clients[span.service.place()]
+            && clients[span.service.index()]
             && spans[*parent as usize].kind.is_incoming()
         {
             *calls.entry((span.service, *parent)) += 1;
@@ -187,8 +187,8 @@ fn to_own_process(spans: &[Span], parents: &mut [Option<u32>], clients: &[bool])
     }
 }
 
-/// Breaks circles of parents, which only a broken file has.
-fn without_circles(mut parents: Vec<Option<u32>>) -> Vec<Option<u32>> {
+/// Breaks cycles of parents, which only a broken file has.
+fn without_cycles(mut parents: Vec<Option<u32>>) -> Vec<Option<u32>> {
     // The walk in which a span was last visited.
     let mut seen = vec![0u32; parents.len()];
     for start in 0..parents.len() {
@@ -212,7 +212,7 @@ mod tests {
     use super::super::span::Names;
     use super::*;
 
-    fn span(names: &mut Names, id: u64, parent: u64, service: &str, kind: Kind) -> Span {
+    fn span(names: &mut Names, id: u64, parent: u64, service: &str, kind: SpanKind) -> Span {
         let none = names.number("");
         Span {
             trace: 1,
@@ -237,10 +237,10 @@ mod tests {
     fn a_client_and_a_server_may_share_an_identifier() {
         let mut names = Names::default();
         let spans = [
-            span(&mut names, 1, 0, "web", Kind::Server),
-            span(&mut names, 2, 1, "web", Kind::Client),
-            span(&mut names, 2, 1, "stock", Kind::Server),
-            span(&mut names, 3, 2, "stock", Kind::Client),
+            span(&mut names, 1, 0, "web", SpanKind::Server),
+            span(&mut names, 2, 1, "web", SpanKind::Client),
+            span(&mut names, 2, 1, "stock", SpanKind::Server),
+            span(&mut names, 3, 2, "stock", SpanKind::Client),
         ];
         let none = vec![false; names.len()];
         let tree = Tree::new(&spans, &none);
@@ -252,10 +252,10 @@ mod tests {
     }
 
     #[test]
-    fn a_circle_of_parents_is_cut() {
+    fn a_cycle_of_parents_is_cut() {
         let mut names = Names::default();
         let spans = [(1, 2), (2, 3), (3, 1), (4, 1)]
-            .map(|(id, parent)| span(&mut names, id, parent, "a", Kind::Unknown));
+            .map(|(id, parent)| span(&mut names, id, parent, "a", SpanKind::Unknown));
         let none = vec![false; names.len()];
         let tree = Tree::new(&spans, &none);
         let roots = (0..4).filter(|at| tree.parent(*at).is_none()).count();

@@ -1,18 +1,18 @@
 //! Requests from outside: how often each endpoint is called, and how long the answers took.
 
-use super::facts::Facts;
 use super::requests::{EndpointId, Requests};
+use super::statistics::Statistics;
 use crate::names::UsedNames;
-use crate::system::{Known, Measured, Origin, Rate, System, Workload};
-use crate::table::Table;
+use crate::sorted_map::SortedMap;
+use crate::system::{Measured, Origin, Rate, Sourced, System, Workload};
 
 /// The endpoints that are called from outside, and how often. `makes_load` recognises a load generator by the
 /// name of its service: each endpoint that it calls gets a workload.
 pub(super) fn arrivals(
     requests: &Requests,
     makes_load: &dyn Fn(EndpointId) -> bool,
-) -> Table<EndpointId, u64> {
-    let mut arrivals: Table<EndpointId, u64> = Table::default();
+) -> SortedMap<EndpointId, u64> {
+    let mut arrivals: SortedMap<EndpointId, u64> = SortedMap::default();
     for request in requests.all.iter().filter(|request| request.root) {
         if !makes_load(request.endpoint) {
             *arrivals.entry(request.endpoint) += 1;
@@ -43,7 +43,7 @@ pub(super) fn arrivals(
 
 /// Creates workloads with unique names.
 pub(super) struct Workloads<'a> {
-    pub(super) facts: &'a Facts,
+    pub(super) stats: &'a Statistics,
     /// Requests per second of all workloads together, if the user has said it.
     pub(super) rate: Option<f64>,
     pub(super) names: UsedNames,
@@ -52,17 +52,17 @@ pub(super) struct Workloads<'a> {
 impl Workloads<'_> {
     /// Adds a workload for an endpoint that got `seen` requests from outside.
     pub(super) fn add(&mut self, service: &str, endpoint: &str, seen: f64, system: &mut System) {
-        let roots = self.facts.roots as f64;
+        let roots = self.stats.roots as f64;
         let rate = match self.rate {
-            Some(rate) => Known::new(
+            Some(rate) => Sourced::new(
                 Rate::Constant(rate * seen / roots.max(seen)),
                 Origin::assumed("--rate, by its share of the traces"),
             ),
-            None if self.facts.seconds > 0.0 && roots > 1.0 => Known::new(
-                Rate::Constant(seen / self.facts.seconds),
+            None if self.stats.seconds > 0.0 && roots > 1.0 => Sourced::new(
+                Rate::Constant(seen / self.stats.seconds),
                 Origin::assumed("as in the traces, which may be a sample: see --rate"),
             ),
-            None => Known::new(
+            None => Sourced::new(
                 Rate::Constant(10.0),
                 Origin::assumed("a single request gives no rate: see --rate"),
             ),

@@ -1,17 +1,17 @@
 //! Turns the settings of calls into named policies.
 
-use crate::settings::{Place, Settings};
-use crate::system::{Known, System};
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Sourced, System};
 
 /// The policies of all calls, without duplicates.
 pub(super) struct Policies<'a> {
-    settings: &'a [Settings],
+    settings: &'a [CallSettings],
     /// Layers, outermost first, and the name of the policy.
-    pub(super) named: Vec<(Vec<&'a Known<String>>, String)>,
+    pub(super) named: Vec<(Vec<&'a Sourced<String>>, String)>,
 }
 
 impl<'a> Policies<'a> {
-    pub(super) fn of(system: &'a System) -> Self {
+    pub(super) fn new(system: &'a System) -> Self {
         let mut policies = Self {
             settings: &system.settings,
             named: Vec::new(),
@@ -47,14 +47,14 @@ impl<'a> Policies<'a> {
     }
 
     /// The most specific settings of each layer.
-    fn layers(&self, caller: &str, service: &str, endpoint: &str) -> Vec<&'a Known<String>> {
-        let mut closest: [Option<(u8, &Known<String>)>; Place::COUNT] = [None; Place::COUNT];
+    fn layers(&self, caller: &str, service: &str, endpoint: &str) -> Vec<&'a Sourced<String>> {
+        let mut closest: [Option<(u8, &Sourced<String>)>; Slot::COUNT] = [None; Slot::COUNT];
         for settings in self.settings {
             let Some(close) = settings.fits(caller, service, endpoint) else {
                 continue;
             };
-            for (place, layer) in &settings.layers {
-                let known = &mut closest[*place as usize];
+            for (slot, layer) in &settings.layers {
+                let known = &mut closest[*slot as usize];
                 if known.is_none_or(|(known, _)| close > known) {
                     *known = Some((close, layer));
                 }
@@ -72,8 +72,8 @@ impl<'a> Policies<'a> {
     }
 
     /// The name of the policy with these layers, whatever their origins.
-    fn name_of(&self, layers: &[&Known<String>]) -> Option<&str> {
-        let same = |known: &[&Known<String>]| {
+    fn name_of(&self, layers: &[&Sourced<String>]) -> Option<&str> {
+        let same = |known: &[&Sourced<String>]| {
             let values = known.iter().map(|layer| &layer.value);
             values.eq(layers.iter().map(|layer| &layer.value))
         };

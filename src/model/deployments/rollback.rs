@@ -1,8 +1,8 @@
 //! `rollback`: how a bad version or configuration is detected, and how it is undone.
 
 use crate::names::Names;
-use crate::quantity::{Count, OpenRatio, PositiveDuration, PositiveNumber};
-use crate::reader::{At, List, Reader};
+use crate::quantity::{Count, ExclusiveRatio, PositiveDuration, PositiveNumber};
+use crate::reader::{List, Reader, Spanned};
 use crate::shape::{choice, record};
 use crate::types::{Detector, Distribution, LatencyQuantile, Rollback, RollbackMode, Verify};
 use clock::Duration;
@@ -15,9 +15,9 @@ record! {
         /// What triggers the rollback: any of these.
         optional detect: DetectShape,
         /// Queues that stop delivering during the rollback, and are then replayed from before the change.
-        optional replay: List<At<String>>,
+        optional replay: List<Spanned<String>>,
         /// Stores that are restored to their state before the change, from snapshot and log.
-        optional restore: List<At<String>>,
+        optional restore: List<Spanned<String>>,
         /// How long it takes to restore one store.
         default restore_time: Distribution = "5s",
         /// Probes that check the result before traffic returns; none when absent.
@@ -53,7 +53,7 @@ record! {
     /// What triggers a rollback: any of these.
     DetectShape {
         /// The share of requests that fail at the service within the window `over`.
-        optional error_rate: OpenRatio,
+        optional error_rate: ExclusiveRatio,
         /// The response time of the service within the window `over`.
         optional latency: LatencyDetector,
         /// How fast the error budget burns, over two windows.
@@ -65,7 +65,7 @@ record! {
         /// The number of requests in a window below which nothing is triggered.
         default minimum: Count<1, 1_000_000> = "20",
     }
-    some_of { "error_rate", "latency", "burn_rate", "unhealthy_for" }
+    any_of { "error_rate", "latency", "burn_rate", "unhealthy_for" }
 }
 
 record! {
@@ -80,7 +80,7 @@ record! {
         /// The 99th percentile.
         optional p99: PositiveDuration,
     }
-    some_of { "p50", "p90", "p95", "p99" }
+    any_of { "p50", "p90", "p95", "p99" }
 }
 
 record! {
@@ -138,7 +138,8 @@ pub(crate) fn resolve_rollback(
         )
         .help("add it, such as `detect: {error_rate: 5%, over: 30s}`");
     }
-    let listed = |list: Option<At<List<At<String>>>>| list.map_or_else(Vec::new, |l| l.value.0);
+    let listed =
+        |list: Option<Spanned<List<Spanned<String>>>>| list.map_or_else(Vec::new, |l| l.value.0);
     let replay = listed(shape.replay);
     let restore = listed(shape.restore);
     Rollback {

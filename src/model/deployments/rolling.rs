@@ -1,6 +1,6 @@
 //! `rolling`: a batch at a time in the place of the old instances, or new instances beside them.
 
-use super::check_beside;
+use super::check_can_surge;
 use crate::names::Names;
 use crate::quantity::{Count, parse_percent};
 use crate::reader::{OptionalKey, Reader, Value};
@@ -30,7 +30,7 @@ record! {
 }
 
 /// Kubernetes' default of both bounds.
-const USUAL_PORTION: Portion = Portion::Share(0.25);
+const DEFAULT_PORTION: Portion = Portion::Share(0.25);
 
 const ALLOWED: &str = "write a number of instances, such as `1`, or a share of them, such as `25%`";
 
@@ -89,10 +89,10 @@ pub(super) fn resolve_rolling(
                 .note(at, format!("`{what}` is here"));
         }
     }
-    check_beside(service, (what, at), names, cx);
+    check_can_surge(service, (what, at), names, cx);
     Strategy::RollingUpdate {
-        max_surge: shape.max_surge.plain().unwrap_or(USUAL_PORTION),
-        max_unavailable: shape.max_unavailable.plain().unwrap_or(USUAL_PORTION),
+        max_surge: shape.max_surge.plain().unwrap_or(DEFAULT_PORTION),
+        max_unavailable: shape.max_unavailable.plain().unwrap_or(DEFAULT_PORTION),
         min_ready: shape.min_ready.plain().unwrap_or_default(),
     }
 }

@@ -1,11 +1,11 @@
 //! `vary`: a path, and the values that it takes.
 
-use super::shape::flow;
+use super::shape::flow_yaml;
 use crate::quantity::{Count, parse_duration};
 use crate::reader::{Reader, Value};
 use crate::schema::{Defs, parsed};
 use crate::shape::{choice, record};
-use crate::tree::{Key, Kind, Node, shortened};
+use crate::tree::{Key, Node, NodeKind, truncated};
 use serde_json::{Value as Json, json};
 
 /// A path, and the values that it takes.
@@ -13,12 +13,12 @@ use serde_json::{Value as Json, json};
 pub struct Axis {
     /// A path of the model, such as `policies.interactive.retry.attempts`.
     pub path: String,
-    pub(crate) values: Values,
+    pub(crate) values: AxisValues,
 }
 
 /// Values of an axis.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Values {
+pub(crate) enum AxisValues {
     /// These, as YAML.
     List(Vec<String>),
     /// These, as YAML, with their labels before them.
@@ -42,25 +42,25 @@ impl Axis {
     #[allow(clippy::len_without_is_empty)] // there is always one
     pub fn len(&self) -> usize {
         match &self.values {
-            Values::List(values) => values.len(),
-            Values::Labelled(values) => values.len(),
-            Values::Range { steps, .. } => *steps as usize,
+            AxisValues::List(values) => values.len(),
+            AxisValues::Labelled(values) => values.len(),
+            AxisValues::Range { steps, .. } => *steps as usize,
         }
     }
 
     /// The value of a grid, as YAML; `index` is below [`len`](Self::len).
     pub fn value(&self, index: usize) -> String {
         match &self.values {
-            Values::List(values) => values[index].clone(),
-            Values::Labelled(values) => values[index].1.clone(),
-            Values::Range { steps: 1, .. } => self.at(0.0),
-            Values::Range { steps, .. } => self.at(index as f64 / f64::from(steps - 1)),
+            AxisValues::List(values) => values[index].clone(),
+            AxisValues::Labelled(values) => values[index].1.clone(),
+            AxisValues::Range { steps: 1, .. } => self.at(0.0),
+            AxisValues::Range { steps, .. } => self.at(index as f64 / f64::from(steps - 1)),
         }
     }
 
     /// The label of a value in tables; the value itself if it has none.
     pub fn label<'v>(&'v self, value: &'v str) -> &'v str {
-        let Values::Labelled(values) = &self.values else {
+        let AxisValues::Labelled(values) = &self.values else {
             return value;
         };
         let found = values.iter().find(|(_, other)| other == value);
@@ -71,11 +71,11 @@ impl Axis {
     /// gives any value between its ends.
     pub fn at(&self, place: f64) -> String {
         match &self.values {
-            Values::List(_) | Values::Labelled(_) => {
+            AxisValues::List(_) | AxisValues::Labelled(_) => {
                 let index = (place * self.len() as f64) as usize;
                 self.value(index.min(self.len() - 1))
             }
-            Values::Range {
+            AxisValues::Range {
                 from,
                 to,
                 unit,
@@ -107,7 +107,7 @@ fn shortest(value: f64) -> String {
 }
 
 /// A list, a range, or labels.
-pub(crate) struct AxisShape(pub(crate) Values);
+pub(crate) struct AxisShape(pub(crate) AxisValues);
 
 record! {
     /// Evenly spaced values, both ends included.
@@ -171,15 +171,17 @@ impl Value for Quantity {
 impl Value for AxisShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         match &node.kind {
-            Kind::List(items) => {
+            NodeKind::List(items) => {
                 if items.is_empty() {
                     cx.problem(node.span, "at least one value is required here");
                     return None;
                 }
-                Some(Self(Values::List(items.iter().map(flow).collect())))
+                Some(Self(AxisValues::List(
+                    items.iter().map(flow_yaml).collect(),
+                )))
             }
-            Kind::Map(entries) if !is_range(entries) => labelled(node, entries, cx),
-            Kind::Map(_) => {
+            NodeKind::Map(entries) if !is_range(entries) => labelled(node, entries, cx),
+            NodeKind::Map(_) => {
                 let range = RangeShape::read(node, cx)?;
                 let (from, to) = (&range.from.value, &range.to.value);
                 if from.unit != to.unit {
@@ -196,7 +198,7 @@ impl Value for AxisShape {
                     );
                     return None;
                 }
-                Some(Self(Values::Range {
+                Some(Self(AxisValues::Range {
                     from: from.number,
                     to: to.number,
                     unit: from.unit.clone(),
@@ -242,9 +244,9 @@ fn labelled(node: &Node, entries: &[(Key, Node)], cx: &mut Reader<'_>) -> Option
     }
     let mut values: Vec<(String, String)> = Vec::with_capacity(entries.len());
     for (key, value) in entries {
-        let text = flow(value);
+        let text = flow_yaml(value);
         if let Some((label, _)) = values.iter().find(|(_, other)| *other == text) {
-            let (one, other) = (shortened(label), shortened(&key.text));
+            let (one, other) = (truncated(label), truncated(&key.text));
             cx.problem(
                 value.span,
                 format!("the labels `{one}` and `{other}` have the same value"),
@@ -253,7 +255,7 @@ fn labelled(node: &Node, entries: &[(Key, Node)], cx: &mut Reader<'_>) -> Option
         }
         values.push((key.text.clone(), text));
     }
-    Some(AxisShape(Values::Labelled(values)))
+    Some(AxisShape(AxisValues::Labelled(values)))
 }
 
 #[cfg(test)]
@@ -263,7 +265,7 @@ mod tests {
     fn range(from: f64, to: f64, steps: u32, log: bool, whole: bool) -> Axis {
         Axis {
             path: "p".into(),
-            values: Values::Range {
+            values: AxisValues::Range {
                 from,
                 to,
                 unit: "/s".into(),
@@ -300,7 +302,7 @@ mod tests {
     fn a_list_is_cut_into_equal_parts() {
         let axis = Axis {
             path: "p".into(),
-            values: Values::List(vec!["a".into(), "b".into()]),
+            values: AxisValues::List(vec!["a".into(), "b".into()]),
         };
         let at: Vec<_> = [0.0, 0.49, 0.5, 1.0].map(|p| axis.at(p)).into();
         assert_eq!(at, ["a", "a", "b", "b"]);

@@ -7,7 +7,7 @@ use crate::reader::{List, Reader, ShortOrMap, Value};
 use crate::schema::{Defs, parsed};
 use crate::set::Set;
 use crate::shape::{choice, record};
-use crate::tree::{Key, Kind, Node, shortened};
+use crate::tree::{Key, Node, NodeKind, truncated};
 use serde_json::{Value as Json, json};
 
 record! {
@@ -18,7 +18,7 @@ record! {
         /// The model file, relative to this one.
         required model: String,
         /// New values for every cell, as PATH: VALUE.
-        optional set: Settings,
+        optional set: Sets,
         /// The varied paths, each with a list of values, `{from, to, steps}`, or `{LABEL: VALUE, …}`.
         required vary: Axes,
         /// How the values are combined into cells.
@@ -64,7 +64,7 @@ record! {
         /// When to stop.
         optional until: UntilShape,
     }
-    needs { "until" => "max" }
+    requires { "until" => "max" }
 }
 
 record! {
@@ -104,15 +104,15 @@ impl Value for HalfWidth {
 pub(crate) type ReplicationsShape = ShortOrMap<Count<1, 1_000_000>, ReplicationRange>;
 
 /// Values by path, in the order of the file.
-pub(crate) struct Settings(pub(crate) Vec<Set>);
+pub(crate) struct Sets(pub(crate) Vec<Set>);
 
-impl Value for Settings {
+impl Value for Sets {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let entries = by_path(node, cx)?;
         let sets = entries
             .iter()
             .filter(|(key, _)| check_path(key, cx))
-            .map(|(key, value)| Set::new(&*key.text, flow(value)));
+            .map(|(key, value)| Set::new(&*key.text, flow_yaml(value)));
         Some(Self(sets.collect()))
     }
 
@@ -148,7 +148,7 @@ impl Value for Axes {
 
 fn by_path<'n>(node: &'n Node, cx: &mut Reader<'_>) -> Option<&'n [(Key, Node)]> {
     match &node.kind {
-        Kind::Map(entries) => Some(entries),
+        NodeKind::Map(entries) => Some(entries),
         _ => {
             cx.expected("a map of paths", node)
                 .help("write it like `policies.interactive.retry.attempts: …`");
@@ -160,7 +160,7 @@ fn by_path<'n>(node: &'n Node, cx: &mut Reader<'_>) -> Option<&'n [(Key, Node)]>
 fn check_path(key: &Key, cx: &mut Reader<'_>) -> bool {
     let good = key.text.split('.').all(|segment| !segment.is_empty());
     if !good {
-        let text = shortened(&key.text).into_owned();
+        let text = truncated(&key.text).into_owned();
         cx.problem(
             key.span,
             format!("`{text}` is not a path: write keys joined by dots"),
@@ -206,17 +206,17 @@ impl Value for ConstraintShape {
 }
 
 /// A value as YAML on one line.
-pub(crate) fn flow(node: &Node) -> String {
+pub(crate) fn flow_yaml(node: &Node) -> String {
     match &node.kind {
-        Kind::Null | Kind::Refused => "null".to_owned(),
-        Kind::Scalar(scalar) if scalar.plain => scalar.text.clone(),
+        NodeKind::Null | NodeKind::Refused => "null".to_owned(),
+        NodeKind::Scalar(scalar) if scalar.plain => scalar.text.clone(),
         // A JSON text is a double-quoted YAML text.
-        Kind::Scalar(scalar) => Json::from(scalar.text.as_str()).to_string(),
-        Kind::List(items) => {
+        NodeKind::Scalar(scalar) => Json::from(scalar.text.as_str()).to_string(),
+        NodeKind::List(items) => {
             let items: Vec<String> = items.iter().map(within).collect();
             format!("[{}]", items.join(", "))
         }
-        Kind::Map(entries) => {
+        NodeKind::Map(entries) => {
             let entries: Vec<String> = entries
                 .iter()
                 .map(|(key, value)| format!("{}: {}", word(&key.text), within(value)))
@@ -228,8 +228,8 @@ pub(crate) fn flow(node: &Node) -> String {
 
 fn within(node: &Node) -> String {
     match &node.kind {
-        Kind::Scalar(scalar) if scalar.plain => word(&scalar.text),
-        _ => flow(node),
+        NodeKind::Scalar(scalar) if scalar.plain => word(&scalar.text),
+        _ => flow_yaml(node),
     }
 }
 

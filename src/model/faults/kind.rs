@@ -5,7 +5,7 @@ use crate::config::ConfigFault;
 use crate::distribution::NonZero;
 use crate::names::{Names, PlaceKind};
 use crate::quantity::{Number, PositiveDuration, PositiveNumber, Ratio};
-use crate::reader::{At, List, Reader};
+use crate::reader::{List, Reader, Spanned};
 use crate::shape::{record, words};
 use crate::types::{CrashMode, Distribution, Model, Place, ServiceId};
 use clock::Duration;
@@ -180,7 +180,7 @@ record! {
     }
     one_of { "at", "mtbf" }
     one_of { "crash", "pause", "slow", "slow_disk", "errors", "latency", "loss", "partition", "surge", "config" }
-    needs { "for" => "at", "mtbf" => "mttr", "mttr" => "mtbf" }
+    requires { "for" => "at", "mtbf" => "mttr", "mttr" => "mtbf" }
 }
 
 /// Declares a fault of the instances at one place.
@@ -189,7 +189,7 @@ macro_rules! fault_at_place {
         $(#[doc = $doc:literal])*
         $name:ident { $($keys:tt)* }
         $($other:literal)?
-        $(some_of { $($some:literal),* })?
+        $(any_of { $($some:literal),* })?
     ) => {
         record! {
             $(#[doc = $doc])*
@@ -205,7 +205,7 @@ macro_rules! fault_at_place {
                 $($keys)*
             }
             one_of { "instance", "node", "service", "zone" $(, $other)? }
-            $(some_of { $($some),* })?
+            $(any_of { $($some),* })?
         }
 
         impl $name {
@@ -257,7 +257,7 @@ fault_at_place! {
         /// What is added to the time of each.
         optional add: PositiveDuration,
     }
-    some_of { "factor", "add" }
+    any_of { "factor", "add" }
 }
 
 fault_at_place! {
@@ -306,7 +306,7 @@ record! {
     /// Messages between groups are lost.
     PartitionShape {
         /// Lists of zones, services, workloads, nodes or instances.
-        required groups: List<List<At<String>, 1>, 2>,
+        required groups: List<List<Spanned<String>, 1>, 2>,
     }
 }
 
@@ -354,7 +354,7 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
         let (place, ratio) = (errors.place(names, cx)?, errors.ratio.0);
         return Some(FaultKind::Errors { place, ratio });
     }
-    if let Some(At { value, .. }) = fault.latency {
+    if let Some(Spanned { value, .. }) = fault.latency {
         let (from, to) = ends(&value.from, &value.to, names, cx)?;
         let add = value.add.value;
         return Some(FaultKind::Latency { from, to, add });

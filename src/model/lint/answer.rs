@@ -3,9 +3,9 @@
 
 mod parallel;
 
-use super::graph::{Graph, Part, Time};
-use super::layers::{hedge_runs, retry, retry_runs, sure_copies};
-use super::links::Links;
+use super::graph::{Graph, Op, Time};
+use super::latency::LinkLatencies;
+use super::layers::{hedge_runs, min_copies, retry, retry_runs};
 use parallel::joined;
 use policy::Outcome;
 use policy::config::LayerConfig;
@@ -90,10 +90,10 @@ impl Answer {
 }
 
 impl Answers {
-    /// Computes each endpoint from its callees, in several rounds where calls form a circle. If the times still
+    /// Computes each endpoint from its callees, in several rounds where calls form a cycle. If the times still
     /// grow after the last round, they are infinite.
     pub(super) fn new(graph: &Graph<'_>) -> Self {
-        let links = Links::new(graph);
+        let links = LinkLatencies::new(graph);
         let network: Vec<Time> = graph
             .sites
             .iter()
@@ -139,16 +139,16 @@ impl Answers {
     }
 
     fn endpoint(&mut self, graph: &Graph<'_>, network: &[Time], endpoint: usize) -> Answer {
-        let node = &graph.endpoints[endpoint];
-        for site in node.sites.clone() {
+        let handler = &graph.endpoints[endpoint];
+        for site in handler.sites.clone() {
             self.site(graph, network, site);
         }
-        self.sequence(&node.parts, node.blocking)
+        self.sequence(&handler.ops, handler.blocking)
     }
 
     fn site(&mut self, graph: &Graph<'_>, network: &[Time], site: usize) {
-        let place = &graph.sites[site];
-        let callee = self.of[place.target];
+        let call_site = &graph.sites[site];
+        let callee = self.of[call_site.target];
         // The caller waits for the callee, but does not do its work.
         let callee = Answer {
             work: 0.0,
@@ -156,41 +156,41 @@ impl Answers {
             ..callee
         };
         self.attempt[site] = callee.delayed_by(network[site]);
-        let layers = graph.layers(place);
+        let layers = graph.layers(call_site);
         let mut call = through(graph, layers, self.attempt[site], &mut |_, _, _| {});
-        if place.optional {
+        if call_site.optional {
             // The handler goes on in any case, and at once if the call is skipped.
             (call.ok, call.least) = (1.0, 0.0);
         }
         self.call[site] = call;
     }
 
-    fn sequence(&self, parts: &[Part], blocking: bool) -> Answer {
-        parts.iter().fold(Answer::IMMEDIATE, |before, part| {
-            before.then(self.part(part, blocking))
+    fn sequence(&self, ops: &[Op], blocking: bool) -> Answer {
+        ops.iter().fold(Answer::IMMEDIATE, |before, op| {
+            before.then(self.op(op, blocking))
         })
     }
 
-    fn part(&self, part: &Part, blocking: bool) -> Answer {
-        match part {
-            Part::Compute(time) => Answer {
+    fn op(&self, op: &Op, blocking: bool) -> Answer {
+        match op {
+            Op::Compute(time) => Answer {
                 work: time.mean,
                 ..Answer::after(*time)
             },
-            Part::Wait(time) => Answer::after(*time),
-            Part::Call(site) => self.call[*site],
-            Part::Async(_) => Answer::IMMEDIATE,
-            Part::Parallel { branches, require } => {
+            Op::Wait(time) => Answer::after(*time),
+            Op::Call(site) => self.call[*site],
+            Op::Async(_) => Answer::IMMEDIATE,
+            Op::Parallel { branches, require } => {
                 let branches: Vec<_> = branches
                     .iter()
                     .map(|branch| self.sequence(branch, blocking))
                     .collect();
                 joined(&branches, *require, blocking)
             }
-            Part::Choose(alternatives) => self.chosen(alternatives, blocking),
-            Part::Repeat { times: 0, .. } => Answer::IMMEDIATE,
-            Part::Repeat { times, parts } => {
-                let round = self.sequence(parts, blocking);
+            Op::Choose(alternatives) => self.chosen(alternatives, blocking),
+            Op::Repeat { times: 0, .. } => Answer::IMMEDIATE,
+            Op::Repeat { times, ops } => {
+                let round = self.sequence(ops, blocking);
                 let rounds = rounds(round.ok, *times);
                 Answer {
                     ok: power(round.ok, *times),
@@ -200,23 +200,23 @@ impl Answers {
                     held: rounds * round.held,
                 }
             }
-            Part::Hold { parts, .. } | Part::Sequence(parts) => self.sequence(parts, blocking),
-            Part::Fail(ratio) => Answer {
+            Op::Hold { ops, .. } | Op::Sequence(ops) => self.sequence(ops, blocking),
+            Op::Fail(ratio) => Answer {
                 ok: 1.0 - ratio,
                 ..Answer::IMMEDIATE
             },
         }
     }
 
-    fn chosen(&self, alternatives: &[(f64, Vec<Part>)], blocking: bool) -> Answer {
+    fn chosen(&self, alternatives: &[(f64, Vec<Op>)], blocking: bool) -> Answer {
         let mut sum = Answer {
             ok: 0.0,
             least: f64::INFINITY,
             ..Answer::IMMEDIATE
         };
         let mut certain = true;
-        for (weight, parts) in alternatives.iter().filter(|(weight, _)| *weight > 0.0) {
-            let one = self.sequence(parts, blocking);
+        for (weight, ops) in alternatives.iter().filter(|(weight, _)| *weight > 0.0) {
+            let one = self.sequence(ops, blocking);
             certain &= one.ok == 1.0;
             sum.ok += weight * one.ok;
             sum.typical += weight * one.typical;
@@ -232,9 +232,9 @@ impl Answers {
     /// By site: the mean number of calls in one request to its endpoint.
     pub(super) fn visits(&self, graph: &Graph<'_>) -> Vec<f64> {
         let mut visits = vec![0.0; graph.sites.len()];
-        for node in &graph.endpoints {
-            self.visit(&node.parts, 1.0, &mut |part, reach| {
-                if let Part::Call(site) | Part::Async(site) = part {
+        for handler in &graph.endpoints {
+            self.visit(&handler.ops, 1.0, &mut |op, reach| {
+                if let Op::Call(site) | Op::Async(site) = op {
                     visits[*site] += reach;
                 }
             });
@@ -244,40 +244,36 @@ impl Answers {
 
     /// By pool of its service: how long a request to an endpoint holds a connection, in nanoseconds.
     pub(super) fn held_connections(&self, graph: &Graph<'_>, endpoint: usize) -> Vec<f64> {
-        let node = &graph.endpoints[endpoint];
-        let service = &graph.model.services[node.target.service];
+        let handler = &graph.endpoints[endpoint];
+        let service = &graph.model.services[handler.target.service];
         let mut held = vec![0.0; service.pools.len()];
-        self.visit(&node.parts, 1.0, &mut |part, reach| {
-            if let Part::Hold { pool, parts } = part {
-                held[*pool] += share(reach, self.sequence(parts, node.blocking).typical);
+        self.visit(&handler.ops, 1.0, &mut |op, reach| {
+            if let Op::Hold { pool, ops } = op {
+                held[*pool] += share(reach, self.sequence(ops, handler.blocking).typical);
             }
         });
         held
     }
 
     /// Calls `see` for each part, with the mean number of times that one request comes to it.
-    fn visit(&self, parts: &[Part], mut reach: f64, see: &mut dyn FnMut(&Part, f64)) {
-        for part in parts {
-            see(part, reach);
-            match part {
-                Part::Parallel { branches, .. } => branches
+    fn visit(&self, ops: &[Op], mut reach: f64, see: &mut dyn FnMut(&Op, f64)) {
+        for op in ops {
+            see(op, reach);
+            match op {
+                Op::Parallel { branches, .. } => branches
                     .iter()
                     .for_each(|branch| self.visit(branch, reach, see)),
-                Part::Choose(alternatives) => alternatives
+                Op::Choose(alternatives) => alternatives
                     .iter()
-                    .for_each(|(weight, parts)| self.visit(parts, reach * weight, see)),
-                Part::Repeat { times, parts } => {
-                    let rounds = rounds(self.sequence(parts, false).ok, *times);
-                    self.visit(parts, reach * rounds, see);
+                    .for_each(|(weight, ops)| self.visit(ops, reach * weight, see)),
+                Op::Repeat { times, ops } => {
+                    let rounds = rounds(self.sequence(ops, false).ok, *times);
+                    self.visit(ops, reach * rounds, see);
                 }
-                Part::Hold { parts, .. } | Part::Sequence(parts) => self.visit(parts, reach, see),
-                Part::Call(_)
-                | Part::Async(_)
-                | Part::Compute(_)
-                | Part::Wait(_)
-                | Part::Fail(_) => {}
+                Op::Hold { ops, .. } | Op::Sequence(ops) => self.visit(ops, reach, see),
+                Op::Call(_) | Op::Async(_) | Op::Compute(_) | Op::Wait(_) | Op::Fail(_) => {}
             }
-            reach *= self.part(part, false).ok;
+            reach *= self.op(op, false).ok;
         }
     }
 }
@@ -306,7 +302,7 @@ pub(super) fn through(
             }
             // Copies run at the same time; a failure sends the next one at once.
             LayerConfig::Hedge(hedge) => {
-                runs = sure_copies(hedge, answer.least);
+                runs = min_copies(hedge, answer.least);
                 if hedge.hedge_on.contains(Outcome::Error) {
                     let again = rounds(1.0 - answer.ok, hedge.attempts).min(hedge_runs(hedge));
                     answer.ok = (answer.ok * again).min(1.0);

@@ -2,15 +2,15 @@
 //! capacity of services, rate limits and bulkheads. Faults, timeouts and open breakers are ignored.
 
 use super::answer::{Answer, Answers, through};
-use super::graph::{Caller, Graph, Site};
-use super::layers::{long_run, most_at_once, rate_limit};
+use super::graph::{CallSite, Caller, Graph};
+use super::layers::{max_concurrent_calls, rate_limit, sustained_rate};
 use crate::sort::sorted;
 use crate::types::{Scheduling, Service, Source, Target};
 use clock::Duration;
 use policy::config::{AdmissionLayer, LayerConfig, Scope};
 
 /// A higher rate per second counts as infinite.
-const MOST: f64 = 1e18;
+const MAX: f64 = 1e18;
 
 /// The rates at every endpoint and call, and the load on every service.
 pub(super) struct Flow {
@@ -71,7 +71,7 @@ impl Flow {
             .collect();
         let mut carried = vec![0.0; graph.sites.len()];
         // The share of requests that an overloaded service can handle. Each round goes halfway to the new
-        // value, because a circle of calls could oscillate.
+        // value, because a cycle of calls could oscillate.
         let mut served = vec![1.0; graph.model.services.len()];
         for _ in 0..graph.rounds() {
             let mut moved = false;
@@ -89,7 +89,7 @@ impl Flow {
                         Caller::Workload(workload) => given[workload],
                         Caller::Endpoint(endpoint) => flow.rates[endpoint] * visits[site],
                     };
-                    (rate * passed).clamp(0.0, MOST)
+                    (rate * passed).clamp(0.0, MAX)
                 });
                 let offered = offered.collect();
                 let through = channel.follow(graph, offered);
@@ -138,8 +138,8 @@ fn accepted(limit: f64, rates: &[f64]) -> f64 {
 fn limit(graph: &Graph<'_>, service: &Service) -> f64 {
     let limits = service.admission.layers.iter().map(|layer| match layer {
         AdmissionLayer::RateLimit { algorithm, keys } => {
-            let lanes = keys.map_or(1, |keys| keys.min(graph.keys()));
-            long_run(*algorithm) * f64::from(lanes) * f64::from(service.instances)
+            let key_count = keys.map_or(1, |keys| keys.min(graph.keys()));
+            sustained_rate(*algorithm) * f64::from(key_count) * f64::from(service.instances)
         }
         _ => f64::INFINITY,
     });
@@ -166,23 +166,23 @@ impl Channel {
                 _ => Scope::Service,
             };
             let most = if let Some(limit) = rate_limit(layer) {
-                let lanes = limit.keys.map_or(1, |keys| keys.min(graph.keys()));
-                Some(long_run(limit.algorithm) * states(limit.scope) * f64::from(lanes))
-            } else if let Some(places) = most_at_once(layer) {
+                let key_count = limit.keys.map_or(1, |keys| keys.min(graph.keys()));
+                Some(sustained_rate(limit.algorithm) * states(limit.scope) * f64::from(key_count))
+            } else if let Some(slots) = max_concurrent_calls(layer) {
                 // Little's law: the number of concurrent calls is rate × time.
                 let busy: f64 = rates
                     .iter()
                     .zip(runs)
                     .map(|(rate, (_, time))| rate * time / 1e9)
                     .sum();
-                let places = f64::from(places) * states(scope);
-                (busy > places).then(|| sum * places / busy)
+                let slots = f64::from(slots) * states(scope);
+                (busy > slots).then(|| sum * slots / busy)
             } else {
                 None
             };
             let share = most.map_or(1.0, |most| if sum > most { most / sum } else { 1.0 });
             for (rate, (runs, _)) in rates.iter_mut().zip(runs) {
-                *rate = (*rate * share * runs).min(MOST);
+                *rate = (*rate * share * runs).min(MAX);
             }
         }
         rates
@@ -228,7 +228,7 @@ fn demand(graph: &Graph<'_>, answers: &Answers, endpoint: usize) -> Utilization 
     let service = &graph.model.services[service];
     let answer = answers.of[endpoint];
     let instances = f64::from(service.most_instances());
-    let share = |time: f64, places: f64| (time / 1e9 / (instances * places)).min(MOST);
+    let share = |time: f64, slots: f64| (time / 1e9 / (instances * slots)).min(MAX);
     let all_workers = f64::from(service.workers);
     // A blocking handler holds its worker until it answers, an async one only while it computes. With shared
     // cores, that time depends on the number of requests.
@@ -244,9 +244,9 @@ fn demand(graph: &Graph<'_>, answers: &Answers, endpoint: usize) -> Utilization 
     Utilization { workers, cores }
 }
 
-/// All channels, callers before callees where calls form no circle.
+/// All channels, callers before callees where calls form no cycle.
 fn channels(graph: &Graph<'_>, answers: &Answers) -> Vec<Channel> {
-    let key = |site: &Site| {
+    let key = |site: &CallSite| {
         let (kind, caller) = match site.caller {
             Caller::Workload(workload) => (0, workload),
             Caller::Endpoint(endpoint) => (1, graph.endpoints[endpoint].target.service),

@@ -3,7 +3,7 @@
 use clock::Duration;
 
 /// A time in nanoseconds, rounded up so that it stays above what it is compared with.
-pub(super) fn span(ns: f64) -> String {
+pub(super) fn format_ns(ns: f64) -> String {
     if ns >= 1e18 {
         return "an unlimited time".to_owned();
     }
@@ -52,12 +52,12 @@ mod tests {
         assert_eq!(at_least(1.000_1), "1.01");
         assert_eq!(at_least(1.25), "1.25");
         assert_eq!(rate(0.001_234_56), "0.00123/s");
-        assert_eq!(span(24_510_000.0), "24.6ms");
-        assert_eq!(span(24_500_000.0), "24.5ms");
-        assert_eq!(span(3.0), "3ns");
-        assert_eq!(span(0.0), "0s");
-        assert_eq!(span(1e9 + 1.0), "1.01s");
-        assert_eq!(span(90.0 * 1e9), "90s");
-        assert_eq!(span(f64::INFINITY), "an unlimited time");
+        assert_eq!(format_ns(24_510_000.0), "24.6ms");
+        assert_eq!(format_ns(24_500_000.0), "24.5ms");
+        assert_eq!(format_ns(3.0), "3ns");
+        assert_eq!(format_ns(0.0), "0s");
+        assert_eq!(format_ns(1e9 + 1.0), "1.01s");
+        assert_eq!(format_ns(90.0 * 1e9), "90s");
+        assert_eq!(format_ns(f64::INFINITY), "an unlimited time");
     }
 }

@@ -12,10 +12,10 @@ use std::ops::Range;
 pub(super) struct Graph<'m> {
     pub(super) model: &'m Model,
     /// The endpoints of all services, one service after the other.
-    pub(super) endpoints: Vec<Node>,
+    pub(super) endpoints: Vec<Handler>,
     /// The calls: first those of the workloads, then those of the endpoints, in their order.
-    pub(super) sites: Vec<Site>,
-    /// All endpoints, callees before callers where calls form no circle.
+    pub(super) sites: Vec<CallSite>,
+    /// All endpoints, callees before callers where calls form no cycle.
     pub(super) order: Vec<usize>,
     /// By endpoint: its index in `order`.
     pub(super) position: Vec<usize>,
@@ -28,16 +28,16 @@ pub(super) struct Graph<'m> {
 }
 
 /// An endpoint.
-pub(super) struct Node {
+pub(super) struct Handler {
     pub(super) target: Target,
     pub(super) blocking: bool,
-    pub(super) parts: Vec<Part>,
+    pub(super) ops: Vec<Op>,
     /// Its calls.
     pub(super) sites: Range<usize>,
 }
 
 /// A call: by a step, or by a workload.
-pub(super) struct Site {
+pub(super) struct CallSite {
     pub(super) caller: Caller,
     /// The path of its key in the model.
     pub(super) path: String,
@@ -75,7 +75,7 @@ impl Time {
         least: 0.0,
     };
 
-    pub(super) fn of(distribution: &Distribution) -> Self {
+    pub(super) fn new(distribution: &Distribution) -> Self {
         Self {
             mean: distribution.mean_ns(),
             typical: distribution.typical_ns(),
@@ -85,7 +85,7 @@ impl Time {
 }
 
 /// A step.
-pub(super) enum Part {
+pub(super) enum Op {
     Compute(Time),
     Wait(Time),
     /// Index into [`Graph::sites`].
@@ -93,21 +93,21 @@ pub(super) enum Part {
     /// A call without waiting for its answer.
     Async(usize),
     Parallel {
-        branches: Vec<Vec<Part>>,
+        branches: Vec<Vec<Op>>,
         require: usize,
     },
     /// With their probabilities.
-    Choose(Vec<(f64, Vec<Part>)>),
+    Choose(Vec<(f64, Vec<Op>)>),
     Repeat {
         times: u32,
-        parts: Vec<Part>,
+        ops: Vec<Op>,
     },
     /// With a connection of this pool of the service.
     Hold {
         pool: usize,
-        parts: Vec<Part>,
+        ops: Vec<Op>,
     },
-    Sequence(Vec<Part>),
+    Sequence(Vec<Op>),
     Fail(f64),
 }
 
@@ -134,7 +134,7 @@ impl<'m> Graph<'m> {
                 .collect(),
         };
         for (index, workload) in model.workloads.iter().enumerate() {
-            graph.sites.push(Site {
+            graph.sites.push(CallSite {
                 caller: Caller::Workload(index),
                 path: format!("workloads.{}", workload.name),
                 target: graph.endpoint(workload.target),
@@ -146,15 +146,15 @@ impl<'m> Graph<'m> {
             for (index, endpoint) in service.endpoints.iter().enumerate() {
                 let path = format!("services.{}.endpoints.{}", service.name, endpoint.name);
                 let before = graph.sites.len();
-                let parts = graph.parts(&endpoint.steps, &path);
+                let ops = graph.ops(&endpoint.steps, &path);
                 let after = graph.sites.len();
-                graph.endpoints.push(Node {
+                graph.endpoints.push(Handler {
                     target: Target {
                         service: number,
                         endpoint: index,
                     },
                     blocking: service.threading == Threading::Blocking,
-                    parts,
+                    ops,
                     sites: before..after,
                 });
             }
@@ -188,7 +188,7 @@ impl<'m> Graph<'m> {
     }
 
     /// The service that makes a call; `None` for a workload.
-    pub(super) fn calling_service(&self, site: &Site) -> Option<usize> {
+    pub(super) fn calling_service(&self, site: &CallSite) -> Option<usize> {
         match site.caller {
             Caller::Workload(_) => None,
             Caller::Endpoint(endpoint) => Some(self.endpoints[endpoint].target.service),
@@ -196,18 +196,18 @@ impl<'m> Graph<'m> {
     }
 
     /// The number of callers with a policy state of their own; the clients of a workload share one.
-    pub(super) fn callers(&self, site: &Site) -> u32 {
+    pub(super) fn callers(&self, site: &CallSite) -> u32 {
         let service = self.calling_service(site);
         service.map_or(1, |service| self.model.services[service].instances)
     }
 
     /// The service that a call goes to.
-    pub(super) fn service_of(&self, site: &Site) -> usize {
+    pub(super) fn service_of(&self, site: &CallSite) -> usize {
         self.endpoints[site.target].target.service
     }
 
     /// The layers around a call, outermost first.
-    pub(super) fn layers(&self, site: &Site) -> &'m [LayerConfig] {
+    pub(super) fn layers(&self, site: &CallSite) -> &'m [LayerConfig] {
         self.model.layers(site.policy)
     }
 
@@ -225,16 +225,16 @@ impl<'m> Graph<'m> {
         keys.map(|keys| keys.count).max().unwrap_or(1)
     }
 
-    /// Whether a call leads back in a circle, to an endpoint that comes later in `order`.
-    pub(super) fn leads_back(&self, caller: usize, site: &Site) -> bool {
+    /// Whether a call leads back in a cycle, to an endpoint that comes later in `order`.
+    pub(super) fn leads_back(&self, caller: usize, site: &CallSite) -> bool {
         self.position[site.target] >= self.position[caller]
     }
 
     /// The maximum number of rounds over all endpoints. It limits the work, and leaves a small model enough rounds
-    /// for circles that rarely end.
+    /// for cycles that rarely end.
     pub(super) fn rounds(&self) -> usize {
-        const MOST_PARTS: usize = 10_000_000;
-        (MOST_PARTS / self.size.max(1)).clamp(3, 100_000)
+        const MAX_OPS: usize = 10_000_000;
+        (MAX_OPS / self.size.max(1)).clamp(3, 100_000)
     }
 
     /// By endpoint: whether it gets requests from a workload that `starts` accepts.
@@ -264,11 +264,11 @@ impl<'m> Graph<'m> {
     pub(super) fn grouped(
         &self,
         sites: Vec<usize>,
-        key: &dyn Fn(&Site) -> [usize; 4],
+        key: &dyn Fn(&CallSite) -> [usize; 4],
     ) -> Vec<Vec<usize>> {
         let key = |site: &usize| {
-            let parts = key(&self.sites[*site]);
-            parts.iter().fold(0, |key, part| key << 32 | *part as u128)
+            let ops = key(&self.sites[*site]);
+            ops.iter().fold(0, |key, part| key << 32 | *part as u128)
         };
         let sites = sorted(sites, key);
         let groups = sites.chunk_by(|a, b| key(a) == key(b));

@@ -32,7 +32,7 @@ pub(super) fn rate_limit(layer: &LayerConfig) -> Option<&RateLimitConfig> {
 }
 
 /// The maximum number of concurrent calls, for each state of the layer.
-pub(super) fn most_at_once(layer: &LayerConfig) -> Option<u32> {
+pub(super) fn max_concurrent_calls(layer: &LayerConfig) -> Option<u32> {
     match layer {
         LayerConfig::Bulkhead(bulkhead) => Some(bulkhead.max_concurrent),
         LayerConfig::ConcurrencyLimit(limit) => Some(match limit.algorithm {
@@ -49,7 +49,7 @@ pub(super) fn most_at_once(layer: &LayerConfig) -> Option<u32> {
 }
 
 /// The long-term rate per second.
-pub(super) fn long_run(algorithm: RateAlgorithm) -> f64 {
+pub(super) fn sustained_rate(algorithm: RateAlgorithm) -> f64 {
     match algorithm {
         RateAlgorithm::TokenBucket { rate, .. }
         | RateAlgorithm::Gcra { rate, .. }
@@ -66,7 +66,7 @@ pub(super) fn long_run(algorithm: RateAlgorithm) -> f64 {
 
 /// How often a retry or a hedge runs the call while everything fails, on average over many calls: its attempts,
 /// or what its budget allows. `earned`: only successes deposit there.
-fn most_runs(attempts: u32, budget: Option<&RetryBudget>, earned: bool) -> f64 {
+fn max_runs(attempts: u32, budget: Option<&RetryBudget>, earned: bool) -> f64 {
     let attempts = f64::from(attempts);
     match budget {
         None => attempts,
@@ -87,7 +87,7 @@ fn most_runs(attempts: u32, budget: Option<&RetryBudget>, earned: bool) -> f64 {
 }
 
 pub(super) fn retry_runs(retry: &RetryConfig) -> f64 {
-    most_runs(
+    max_runs(
         retry.attempts,
         retry.budget.as_ref(),
         retry.deposit_on_success,
@@ -95,7 +95,7 @@ pub(super) fn retry_runs(retry: &RetryConfig) -> f64 {
 }
 
 pub(super) fn hedge_runs(hedge: &HedgeConfig) -> f64 {
-    most_runs(
+    max_runs(
         hedge.attempts,
         hedge.budget.as_ref(),
         hedge.deposit_on_success,
@@ -103,7 +103,7 @@ pub(super) fn hedge_runs(hedge: &HedgeConfig) -> f64 {
 }
 
 /// How many copies a hedge certainly sends of a call that takes at least `least` nanoseconds.
-pub(super) fn sure_copies(hedge: &HedgeConfig, least: f64) -> f64 {
+pub(super) fn min_copies(hedge: &HedgeConfig, least: f64) -> f64 {
     let copies = match hedge.delay {
         HedgeDelay::After(delay) if delay.is_zero() => f64::from(hedge.attempts),
         HedgeDelay::After(delay) => (least / delay.as_nanos() as f64).ceil().max(1.0),

@@ -89,7 +89,7 @@ pub(super) fn startup_cycle(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         ),
     };
     let path = format!("services.{}.startup", model.services[first].name);
-    out.warn(&rules::STARTS_IN_A_CIRCLE, &path, message, None);
+    out.warn(&rules::STARTUP_CYCLE, &path, message, None);
 }
 
 /// By service: whether it can start although all are down. Repeated until nothing changes, as each service that

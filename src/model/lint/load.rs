@@ -2,7 +2,7 @@
 
 use super::answer::{Answer, Answers};
 use super::flow::Flow;
-use super::format::{at_least, figure, rate, span};
+use super::format::{at_least, figure, format_ns, rate};
 use super::graph::Graph;
 use super::{Warnings, rules};
 use crate::types::{Scheduling, Threading};
@@ -31,7 +31,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
         let blocking = service.threading == Threading::Blocking;
         let (work, held) = (mean(|answer| answer.work), mean(|answer| answer.held));
         let workers = f64::from(service.workers);
-        let (time, places, place) = match service.scheduling {
+        let (time, slots, place) = match service.scheduling {
             Scheduling::ProcessorSharing { cores } if share.cores > share.workers => {
                 (work, cores, "core")
             }
@@ -39,8 +39,8 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
             _ => (work, workers, "worker"),
         };
         let instances = service.most_instances();
-        let each = if places.fract() == 0.0 {
-            let place = match (instances, places as u32) {
+        let each = if slots.fract() == 0.0 {
+            let place = match (instances, slots as u32) {
                 (1, 1) => format!("its only {place}"),
                 (1, n) | (n, 1) => format!("one of its {n} {place}s"),
                 (instances, n) => format!("one of its {instances} × {n} {place}s"),
@@ -49,10 +49,13 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
                 true => ", including waits",
                 false => "",
             };
-            format!("each request occupies {place} for {}{waits}", span(time))
+            format!(
+                "each request occupies {place} for {}{waits}",
+                format_ns(time)
+            )
         } else {
-            let time = span(time);
-            format!("each request needs {time} of core time, and an instance has {places} cores")
+            let time = format_ns(time);
+            format!("each request needs {time} of core time, and an instance has {slots} cores")
         };
         if utilization > UNBOUNDED {
             out.warn(
@@ -103,8 +106,8 @@ pub(super) fn beyond_quota(
                 let message = format!(
                     "`{}` computes for {}, but the quota allows only {} in each {}: every such request is throttled",
                     graph.name(endpoint),
-                    span(work),
-                    span(allowed),
+                    format_ns(work),
+                    format_ns(allowed),
                     quota.period
                 );
                 let path = format!("services.{}.quota", service.name);

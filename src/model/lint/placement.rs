@@ -1,6 +1,6 @@
 //! Services that lose more in a single failure than their author may expect.
 
-use super::format::span;
+use super::format::format_ns;
 use super::graph::Graph;
 use super::{Warnings, rules};
 use crate::types::{FaultKind, Model, Place, Placement, Service, ServiceId, ZoneId};
@@ -145,7 +145,7 @@ pub(super) fn replicas(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let least = replication.election_timeout.least_ns();
         if buffer.capacity > 0 && wait <= least && instances > 1 {
             let path = format!("{path}.replication.failover_buffer.wait");
-            let (wait, least) = (buffer.wait, span(least));
+            let (wait, least) = (buffer.wait, format_ns(least));
             let message = format!(
                 "requests wait {wait} for a leader, but an election begins after {least} at the earliest"
             );

@@ -2,7 +2,7 @@
 
 use super::answer::Answers;
 use super::flow::Flow;
-use super::format::{rate, span};
+use super::format::{format_ns, rate};
 use super::graph::Graph;
 use super::{Warnings, rules};
 use crate::types::{ScaleMetric, Sharing};
@@ -27,7 +27,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
             let (name, time) = (graph.name(endpoint), answers.of[endpoint].typical);
             let timeout = queue.ack_timeout;
             if timeout < Duration::MAX && time > timeout.as_nanos() as f64 {
-                let time = span(time);
+                let time = format_ns(time);
                 let message = format!(
                     "`{name}` takes {time} on average, longer than `ack_timeout`: most messages are delivered \
                      again while they are being handled"
@@ -37,7 +37,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
             }
             let all = time * f64::from(queue.prefetch);
             if queue.polls && time <= timeout.as_nanos() as f64 && all > timeout.as_nanos() as f64 {
-                let (all, number) = (span(all), queue.prefetch);
+                let (all, number) = (format_ns(all), queue.prefetch);
                 let message = format!(
                     "`{name}` takes {all} for {number} messages, longer than `ack_timeout`: when so many wait, the \
                      consumer leaves its group, and begins again with the same messages"
@@ -55,7 +55,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
             let published = flow.rates[endpoint];
             let most = at_once * 1e9 / time;
             if published > most * (1.0 + 1e-9) {
-                let (published, most, time) = (rate(published), rate(most), span(time));
+                let (published, most, time) = (rate(published), rate(most), format_ns(time));
                 out.warn(
                     &rules::QUEUE_GROWS,
                     &path,

@@ -1,7 +1,7 @@
 //! Retries at several levels: how many attempts one request can become.
 
 use super::format::figure;
-use super::graph::{Caller, Graph, Site};
+use super::graph::{CallSite, Caller, Graph};
 use super::layers::{hedge_runs, retry, retry_runs};
 use super::{Warnings, rules};
 use policy::config::{HedgeDelay, LayerConfig};
@@ -11,10 +11,10 @@ use policy::{Outcome, OutcomeSet};
 const LIMIT: f64 = 8.0;
 
 /// How many calls of a path a message shows.
-const MOST_HOPS: usize = 12;
+const MAX_HOPS: usize = 12;
 
 /// A larger number of attempts counts as infinite.
-const MOST: f64 = 1e15;
+const MAX: f64 = 1e15;
 
 /// By endpoint: the attempts below it, and the call that causes most of them. Calls that lead back are not
 /// followed.
@@ -51,15 +51,15 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             continue;
         }
         let mut text = graph.caller_name(graph.sites[first].caller);
-        for (site, runs) in path.iter().take(MOST_HOPS) {
+        for (site, runs) in path.iter().take(MAX_HOPS) {
             text.push_str(" → ");
             text.push_str(&graph.name(graph.sites[*site].target));
             if *runs > 1.0 {
                 text.push_str(&format!(" (×{})", figure(*runs)));
             }
         }
-        if path.len() > MOST_HOPS {
-            text.push_str(&format!(" → {} more calls", path.len() - MOST_HOPS));
+        if path.len() > MAX_HOPS {
+            text.push_str(&format!(" → {} more calls", path.len() - MAX_HOPS));
         }
         let hedged = path.iter().any(|(site, _)| {
             let layers = graph.layers(&graph.sites[*site]);
@@ -122,14 +122,14 @@ fn worst(graph: &Graph<'_>) -> WorstAmplification {
 }
 
 /// What one attempt of a call becomes below it.
-fn below(graph: &Graph<'_>, worst: &WorstAmplification, site: &Site) -> f64 {
+fn below(graph: &Graph<'_>, worst: &WorstAmplification, site: &CallSite) -> f64 {
     let back = matches!(site.caller, Caller::Endpoint(caller) if graph.leads_back(caller, site));
     worst[site.target]
         .filter(|_| !back)
         .map_or(1.0, |(most, _)| most)
 }
 
-fn attempts(graph: &Graph<'_>, site: &Site, below: f64) -> Attempts {
+fn attempts(graph: &Graph<'_>, site: &CallSite, below: f64) -> Attempts {
     let (mut total, mut visible) = (1.0, below);
     let mut has_timeout = false;
     for layer in graph.layers(site).iter().rev() {
@@ -160,7 +160,7 @@ fn attempts(graph: &Graph<'_>, site: &Site, below: f64) -> Attempts {
             },
         };
         visible = match multiplies {
-            true => (visible * runs).min(MOST),
+            true => (visible * runs).min(MAX),
             false => visible.max(runs),
         };
     }

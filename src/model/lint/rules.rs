@@ -112,7 +112,7 @@ rules! {
     LIVENESS_NEEDS_OTHERS:
         "A liveness probe calls other services, so that their failure restarts healthy instances",
         "probe an endpoint without calls";
-    STARTS_IN_A_CIRCLE:
+    STARTUP_CYCLE:
         "Services need each other to start, so that none can once all are down",
         "start without one of these calls, or make it `optional: true`";
     NEVER_EJECTS:

@@ -170,7 +170,7 @@ fn copies_fail_together() {
 }
 
 #[test]
-fn a_circle_that_ends_has_a_mean() {
+fn a_cycle_that_ends_has_a_mean() {
     // Two rounds on average, 10000 on average; the least is one round.
     takes(
         "{compute: 1ms}, {choose: [{weight: 1, steps: [{call: s.e}]}, {weight: 1, steps: []}]}",
@@ -184,7 +184,7 @@ fn a_circle_that_ends_has_a_mean() {
 }
 
 #[test]
-fn a_circle_that_does_not_end_takes_infinitely_long() {
+fn a_cycle_that_does_not_end_takes_infinitely_long() {
     for weight in [1, 2] {
         let steps = format!(
             "{{compute: 1ms}}, {{choose: [{{weight: {weight}, steps: [{{call: s.e}}, {{call: s.e}}]}}, \
@@ -285,9 +285,9 @@ fn certain_copies_are_counted() {
 }
 
 #[test]
-fn a_circle_multiplies_rates() {
-    let circle = "e: [{choose: [{weight: 3, steps: [{call: s.e}]}, {weight: 1, steps: []}]}]";
-    all_close(&flow(&endpoints(circle)).0, &[40.0]);
+fn a_cycle_multiplies_rates() {
+    let cycle = "e: [{choose: [{weight: 3, steps: [{call: s.e}]}, {weight: 1, steps: []}]}]";
+    all_close(&flow(&endpoints(cycle)).0, &[40.0]);
 }
 
 /// A caller `a` with two instances, and `b`, with something between them and 100 requests a second.

@@ -1,8 +1,8 @@
 //! Timeouts that do not fit: the work behind them, each other, or the retries of the callee.
 
 use super::answer::Answers;
-use super::format::span;
-use super::graph::{Caller, Graph, Site};
+use super::format::format_ns;
+use super::graph::{CallSite, Caller, Graph};
 use super::layers::{hedged_for, retry};
 use super::{Warnings, rules};
 use crate::types::Abandoned;
@@ -13,7 +13,7 @@ use policy::config::{Backoff, Jitter, LayerConfig, RetryConfig, Span};
 pub(super) fn too_short(graph: &Graph<'_>, answers: &Answers, out: &mut Warnings<'_>) {
     let mut found = Vec::new();
     for (index, site) in graph.sites.iter().enumerate() {
-        let Some(limit) = tightest(graph, site) else {
+        let Some(limit) = shortest_timeout(graph, site) else {
             continue;
         };
         let attempt = answers.attempt[index];
@@ -23,10 +23,10 @@ pub(super) fn too_short(graph: &Graph<'_>, answers: &Answers, out: &mut Warnings
             found.push(index);
         }
     }
-    let key = |site: &Site| [0, 0, number(site.policy), site.target];
+    let key = |site: &CallSite| [0, 0, policy_number(site.policy), site.target];
     for sites in graph.grouped(found, &key) {
         let site = &graph.sites[sites[0]];
-        let Some(limit) = tightest(graph, site) else {
+        let Some(limit) = shortest_timeout(graph, site) else {
             continue;
         };
         let (callee, attempt) = (graph.name(site.target), answers.attempt[sites[0]]);
@@ -34,15 +34,15 @@ pub(super) fn too_short(graph: &Graph<'_>, answers: &Answers, out: &mut Warnings
         let message = if attempt.least > limit.ns && !limit.sampled {
             format!(
                 "the timeout of {} always fires: `{callee}` needs at least {}{others}",
-                span(limit.ns),
-                span(attempt.least)
+                format_ns(limit.ns),
+                format_ns(attempt.least)
             )
         } else {
             format!(
                 "the timeout of {}{} is shorter than the {} that `{callee}` needs on average{others}",
                 if limit.sampled { "about " } else { "" },
-                span(limit.ns),
-                span(attempt.typical)
+                format_ns(limit.ns),
+                format_ns(attempt.typical)
             )
         };
         let help = format!("raise `{}`, or reduce the work of `{callee}`", limit.path);
@@ -77,10 +77,11 @@ pub(super) fn never_fire(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 /// Warns of callers that give up while the callee still retries or waits, so that its work is wasted; once for
 /// each pair of policies.
 pub(super) fn caller_gives_up_first(graph: &Graph<'_>, out: &mut Warnings<'_>) {
-    let patience = patience(graph);
+    let longest_calls = longest_calls(graph);
     let mut found = Vec::new();
     for (index, site) in graph.sites.iter().enumerate() {
-        let (Some(limit), Some((longest, _))) = (tightest(graph, site), patience[site.target])
+        let (Some(limit), Some((longest, _))) =
+            (shortest_timeout(graph, site), longest_calls[site.target])
         else {
             continue;
         };
@@ -90,14 +91,15 @@ pub(super) fn caller_gives_up_first(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             found.push(index);
         }
     }
-    let key = |site: &Site| {
-        let culprit = patience[site.target].and_then(|(_, culprit)| graph.sites[culprit].policy);
-        [0, 0, number(site.policy), number(culprit)]
+    let key = |site: &CallSite| {
+        let culprit =
+            longest_calls[site.target].and_then(|(_, culprit)| graph.sites[culprit].policy);
+        [0, 0, policy_number(site.policy), policy_number(culprit)]
     };
     for sites in graph.grouped(found, &key) {
         let site = &graph.sites[sites[0]];
         let (Some(limit), Some((longest, culprit))) =
-            (tightest(graph, site), patience[site.target])
+            (shortest_timeout(graph, site), longest_calls[site.target])
         else {
             continue;
         };
@@ -106,20 +108,20 @@ pub(super) fn caller_gives_up_first(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             Caller::Endpoint(endpoint) => graph.name(endpoint),
             Caller::Workload(_) => graph.name(site.target),
         };
-        let below = patience[culprit.target].map(|(time, _)| time);
-        let (goes_on, how) = match persistence(graph, culprit, below).retries {
+        let below = longest_calls[culprit.target].map(|(time, _)| time);
+        let (goes_on, how) = match call_duration(graph, culprit, below).retries {
             None => ("wait for", String::new()),
             Some((attempts, each, pauses)) => {
                 let pauses = match pauses > 0.0 {
-                    true => format!(" and {} of back-off", span(pauses)),
+                    true => format!(" and {} of back-off", format_ns(pauses)),
                     false => String::new(),
                 };
-                let how = format!(": {attempts} attempts of {}{pauses}", span(each));
+                let how = format!(": {attempts} attempts of {}{pauses}", format_ns(each));
                 ("retry", how)
             }
         };
-        let (callee, gives_up) = (graph.name(site.target), span(limit.ns));
-        let (call, longest) = (graph.name(culprit.target), span(longest));
+        let (callee, gives_up) = (graph.name(site.target), format_ns(limit.ns));
+        let (call, longest) = (graph.name(culprit.target), format_ns(longest));
         let message = format!(
             "the caller gives up on `{callee}` after {gives_up}, but `{by}` may {goes_on} `{call}` for \
              {longest}{how}{}",
@@ -142,7 +144,7 @@ pub(super) fn caller_gives_up_first(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 }
 
 /// The number of a policy, from 1, or 0 for none.
-fn number(policy: Option<usize>) -> usize {
+fn policy_number(policy: Option<usize>) -> usize {
     policy.map_or(0, |policy| policy + 1)
 }
 
@@ -165,7 +167,7 @@ struct Limit {
 }
 
 /// The shortest timeout around one attempt.
-fn tightest(graph: &Graph<'_>, site: &Site) -> Option<Limit> {
+fn shortest_timeout(graph: &Graph<'_>, site: &CallSite) -> Option<Limit> {
     let name = &graph.model.policies[site.policy?].name;
     let layers = graph.layers(site);
     let timeouts = layers.iter().enumerate().filter_map(|(index, layer)| {
@@ -198,25 +200,25 @@ fn tightest(graph: &Graph<'_>, site: &Site) -> Option<Limit> {
 
 /// By endpoint: the longest time that one of its calls can last, or a call below one without a timeout; and
 /// which call that is. Calls that lead back are not followed.
-fn patience(graph: &Graph<'_>) -> Vec<Option<(f64, usize)>> {
-    let mut patience: Vec<Option<(f64, usize)>> = vec![None; graph.endpoints.len()];
+fn longest_calls(graph: &Graph<'_>) -> Vec<Option<(f64, usize)>> {
+    let mut longest_calls: Vec<Option<(f64, usize)>> = vec![None; graph.endpoints.len()];
     for &endpoint in &graph.order {
         for index in graph.endpoints[endpoint].sites.clone() {
             let site = &graph.sites[index];
-            let below = patience[site.target].filter(|_| !graph.leads_back(endpoint, site));
-            let lasting = persistence(graph, site, below.map(|(time, _)| time));
+            let below = longest_calls[site.target].filter(|_| !graph.leads_back(endpoint, site));
+            let lasting = call_duration(graph, site, below.map(|(time, _)| time));
             let Some(time) = lasting.time else { continue };
             // Without a timeout here, it is a call of the callee that lasts.
             let culprit = match below {
                 Some((below, culprit)) if below >= time => culprit,
                 _ => index,
             };
-            if patience[endpoint].is_none_or(|(longest, _)| time > longest) {
-                patience[endpoint] = Some((time, culprit));
+            if longest_calls[endpoint].is_none_or(|(longest, _)| time > longest) {
+                longest_calls[endpoint] = Some((time, culprit));
             }
         }
     }
-    patience
+    longest_calls
 }
 
 /// How long a call can last.
@@ -229,7 +231,7 @@ struct CallDuration {
 }
 
 /// How long a call can last without an answer; `below` is how long the callee's own calls can last.
-fn persistence(graph: &Graph<'_>, site: &Site, below: Option<f64>) -> CallDuration {
+fn call_duration(graph: &Graph<'_>, site: &CallSite, below: Option<f64>) -> CallDuration {
     let mut bounded = false;
     let (mut time, mut retries) = (below, None);
     for layer in graph.layers(site).iter().rev() {

@@ -15,10 +15,10 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     graph.spread(dead_letter_consumers(graph), &mut seen);
     graph.spread(probed(graph), &mut seen);
     graph.spread(called_at_start(graph), &mut seen);
-    // Endpoints that nothing calls come first. What is left then is only called in a circle.
+    // Endpoints that nothing calls come first. What is left then is only called in a cycle.
     let roots = (0..called.len()).filter(|&endpoint| !called[endpoint]);
-    let circles = graph.order.iter().rev().copied();
-    for endpoint in roots.chain(circles) {
+    let cycles = graph.order.iter().rev().copied();
+    for endpoint in roots.chain(cycles) {
         let target = graph.endpoints[endpoint].target;
         if seen[endpoint] || infrastructure.contains(&target.service) {
             continue;

@@ -1,9 +1,9 @@
 //! The places that network rules and faults name: zones, nodes, services, instances and workloads.
 
 use super::{Names, texts};
-use crate::reader::{At, Reader};
+use crate::reader::{Reader, Spanned};
 use crate::suggest::{did_you_mean, listed};
-use crate::tree::shortened;
+use crate::tree::truncated;
 use crate::types::Place;
 
 /// A kind of place that a key accepts.
@@ -60,7 +60,7 @@ impl Names {
     /// The place of this name, of one of these kinds. `KIND:NAME` says which kind is meant.
     pub(crate) fn place(
         &self,
-        word: &At<String>,
+        word: &Spanned<String>,
         kinds: &[PlaceKind],
         cx: &mut Reader<'_>,
     ) -> Option<Place> {
@@ -69,7 +69,7 @@ impl Names {
             Some((prefix, name)) => {
                 let kind = kinds.iter().find(|kind| kind.word() == prefix);
                 let Some(kind) = kind else {
-                    let message = format!("`{}` is not allowed here", shortened(word));
+                    let message = format!("`{}` is not allowed here", truncated(word));
                     cx.problem(word.span, message).help(format!(
                         "before the colon write one of {}",
                         listed(&words(kinds))
@@ -90,7 +90,7 @@ impl Names {
                 let choice =
                     |(kind, _): &(PlaceKind, NamedPlace)| format!("`{}:{name}`", kind.word());
                 let choices: Vec<String> = found.iter().map(choice).collect();
-                let message = format!("`{}` has several meanings", shortened(name));
+                let message = format!("`{}` has several meanings", truncated(name));
                 cx.problem(word.span, message)
                     .help(format!("write {}", choices.join(" or ")));
             }
@@ -145,7 +145,7 @@ impl Names {
         &self,
         name: &str,
         kinds: &[PlaceKind],
-        word: &At<String>,
+        word: &Spanned<String>,
         cx: &mut Reader<'_>,
     ) {
         let mut known: Vec<String> = Vec::new();
@@ -170,7 +170,7 @@ impl Names {
         }
         let help = did_you_mean(name, &texts(&known), "the model has", "the model has none");
         let kinds = words(kinds).join(" or ");
-        let message = format!("there is no {kinds} `{}`", shortened(name));
+        let message = format!("there is no {kinds} `{}`", truncated(name));
         cx.problem(word.span, message).help(help);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::custom::{SettingsShape, resolve_custom};
 use crate::quantity::{Count, PositiveDuration, PositiveRatio};
-use crate::reader::{Keyed, List, OrNone, Reader, apply_keys};
+use crate::reader::{List, Nullable, Reader, WithKeySpans, apply_keys};
 use crate::shape::{choice, record, words};
 use clock::Duration;
 use policy::OutcomeSet;
@@ -21,42 +21,42 @@ record! {
         /// last 100 calls when absent.
         optional window: WindowShape,
         /// It opens when this share of the calls in the window has failed.
-        usual failure_rate: PositiveRatio = "50%",
+        optional failure_rate: PositiveRatio = "50%",
         /// Whether exactly this share opens it, or only a greater one.
-        usual opens: Opens = "at",
+        optional opens: Opens = "at",
         /// It opens only with at least this many calls in the window, which is capped at the window's size.
-        usual minimum_calls: Count<1, 1_000_000> = "100",
+        optional minimum_calls: Count<1, 1_000_000> = "100",
         /// It also opens when too many calls are slow.
-        usual slow_call: OrNone<SlowCallShape> = "none",
+        optional slow_call: Nullable<SlowCallShape> = "none",
         /// How long it stays open before it lets trial calls through.
-        usual open_for: PositiveDuration = "60s",
+        optional open_for: PositiveDuration = "60s",
         /// The number of trial calls when half-open.
-        usual half_open_calls: Count<1, 1_000_000> = "10",
+        optional half_open_calls: Count<1, 1_000_000> = "10",
         /// The number of finished trial calls after which it closes or opens again; `half_open_calls` when
         /// absent.
         optional half_open_minimum: Count<1, 1_000_000>,
         /// Whether trial calls are allowed only after `open_for`, or already at its last instant.
-        usual end_of_open: EndOfOpen = "after",
+        optional end_of_open: EndOfOpen = "after",
         /// When a closed breaker checks its window.
-        usual judged: JudgedShape = "every_call",
+        optional judged: JudgedShape = "every_call",
         /// Which calls a time window counts.
-        usual counts: Counts = "ended",
+        optional counts: Counts = "ended",
         /// Where the buckets of a time window begin.
-        usual alignment: Alignment = "epoch",
+        optional alignment: Alignment = "epoch",
         /// The kinds of failure that count; all when absent.
         optional failure_on: List<OutcomeSet, 1>,
         /// How a call counts that ends in another state of the breaker than it began in.
-        usual late: Late = "counts",
+        optional late: Late = "counts",
         /// How a call counts that its caller gives up on.
-        usual released: Released = "gives_back",
+        optional released: Released = "gives_back",
         /// What shares the breaker.
         default scope: Scope = "service",
         /// The name of a circuit breaker from another crate.
         optional implementation: String,
         /// Settings of that implementation.
-        optional with: Keyed<SettingsShape>,
+        optional with: WithKeySpans<SettingsShape>,
     }
-    needs { "with" => "implementation" }
+    requires { "with" => "implementation" }
 }
 
 words! {
@@ -165,7 +165,7 @@ record! {
         optional consecutive: Count<1, 1_000_000>,
     }
     one_of { "count", "time", "consecutive" }
-    needs { "buckets" => "time" }
+    requires { "buckets" => "time" }
 }
 
 record! {
@@ -180,10 +180,10 @@ record! {
 
 /// The configuration of a policy's breaker.
 pub(super) fn resolve_breaker(
-    breaker: Keyed<BreakerShape>,
+    breaker: WithKeySpans<BreakerShape>,
     cx: &mut Reader<'_>,
 ) -> Option<LayerConfig> {
-    let Keyed { value: shape, keys } = breaker;
+    let WithKeySpans { value: shape, keys } = breaker;
     let config = configure(&shape, cx)?;
     let Some(name) = &shape.implementation else {
         return Some(LayerConfig::CircuitBreaker(config));

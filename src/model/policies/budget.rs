@@ -22,11 +22,11 @@ record! {
         /// Retries per call, as in Finagle: with 0.2 one retry for five calls.
         optional ratio: Ratio,
         /// Which calls count for the `ratio`.
-        usual counts: Payers = "calls",
+        optional counts: BudgetDeposit = "calls",
         /// Retries a second that are always allowed, as a number or a rate (Finagle: 10).
-        usual min_per_second: FreeRetries = "10",
+        optional min_per_second: FreeRetries = "10",
         /// How long a call counts for the `ratio`.
-        usual ttl: PositiveDuration = "10s",
+        optional ttl: PositiveDuration = "10s",
         /// A token bucket: a retry takes tokens, a success returns some.
         optional tokens: TokensShape,
         /// gRPC's throttling: a failure takes a token, and retries stop at half of the tokens.
@@ -41,13 +41,13 @@ record! {
         optional window: PositiveDuration,
     }
     one_of { "ratio", "tokens", "grpc", "aws", "envoy", "failure_rate" }
-    needs { "counts" => "ratio", "min_per_second" => "ratio", "ttl" => "ratio", "window" => "failure_rate" }
+    requires { "counts" => "ratio", "min_per_second" => "ratio", "ttl" => "ratio", "window" => "failure_rate" }
 }
 
 choice! {
     /// Which calls count for a budget's `ratio`.
     #[derive(Clone, Copy, PartialEq, Eq)]
-    "a `counts` mode": Payers {
+    "a `counts` mode": BudgetDeposit {
         /// Every call, when it starts.
         "calls" => Calls,
         /// Only those that succeed (Finagle, tower): in an outage only `min_per_second` is left.
@@ -172,5 +172,5 @@ pub(super) fn resolve_budget(budget: &BudgetShape, cx: &mut Reader<'_>) -> Optio
 /// Whether only calls that succeed earn retries.
 pub(super) fn is_earned_by_successes(budget: Option<&BudgetShape>) -> bool {
     let counts = budget.and_then(|budget| budget.counts.as_ref());
-    counts.is_some_and(|counts| counts.value == Payers::Successes)
+    counts.is_some_and(|counts| counts.value == BudgetDeposit::Successes)
 }

@@ -1,7 +1,7 @@
 //! `concurrency_limit`, of callers and of servers: limits that adapt to latency. `client_throttle`.
 
-use crate::quantity::{Count, Number, OpenRatio, PositiveDuration, PositiveRatio, Ratio};
-use crate::reader::{At, Reader};
+use crate::quantity::{Count, ExclusiveRatio, Number, PositiveDuration, PositiveRatio, Ratio};
+use crate::reader::{Reader, Spanned};
 use crate::shape::{choice, record};
 use policy::config::{ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, Scope};
 
@@ -53,7 +53,7 @@ record! {
         /// The maximum.
         default max: Limit = "200",
         /// The factor for the limit after a loss, at least 0.5.
-        default backoff: OpenRatio = "0.9",
+        default backoff: ExclusiveRatio = "0.9",
         /// An answer slower than this counts as a loss.
         default timeout: PositiveDuration = "5s",
     }
@@ -111,7 +111,7 @@ record! {
         /// How far latency may exceed the minimum.
         default buffer: Ratio = "25%",
         /// The quantile of the samples that counts.
-        default quantile: OpenRatio = "0.5",
+        default quantile: ExclusiveRatio = "0.5",
     }
 }
 
@@ -238,7 +238,12 @@ fn resolve_gradient(shape: &GradientShape, cx: &mut Reader<'_>) -> ConcurrencyAl
 }
 
 /// Checks that `min <= initial <= max`.
-fn ordered(min: Option<&At<Limit>>, initial: &At<Limit>, max: &At<Limit>, cx: &mut Reader<'_>) {
+fn ordered(
+    min: Option<&Spanned<Limit>>,
+    initial: &Spanned<Limit>,
+    max: &Spanned<Limit>,
+    cx: &mut Reader<'_>,
+) {
     let message = match min {
         Some(min) if min.0 > initial.0 => format!("below `min`, which is {}", min.0),
         _ if initial.0 > max.0 => format!("above `max`, which is {}", max.0),

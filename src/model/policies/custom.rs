@@ -3,11 +3,11 @@
 
 use crate::problem::Span;
 use crate::quantity::{parse_duration, parse_number, parse_percent, parse_rate};
-use crate::reader::{At, Keyed, Reader, Value};
+use crate::reader::{Reader, Spanned, Value, WithKeySpans};
 use crate::schema::{Defs, parsed};
 use crate::shape::record;
 use crate::suggest::did_you_mean;
-use crate::tree::{Kind, Node, shortened};
+use crate::tree::{Node, NodeKind, truncated};
 use policy::config::{CustomConfig, LayerConfig, Role};
 use policy::custom::{Setting, Settings};
 use serde_json::Value as Json;
@@ -18,7 +18,7 @@ record! {
         /// The name of the implementation.
         required implementation: String,
         /// Its settings.
-        optional with: Keyed<SettingsShape>,
+        optional with: WithKeySpans<SettingsShape>,
     }
 }
 
@@ -27,7 +27,7 @@ pub(crate) struct SettingsShape(Settings);
 
 impl Value for SettingsShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let Kind::Map(entries) = &node.kind else {
+        let NodeKind::Map(entries) = &node.kind else {
             cx.expected("a map of settings", node);
             return None;
         };
@@ -53,7 +53,7 @@ impl Value for SettingsShape {
 
 /// A single value, of the type that it looks like; in quotes it is a text.
 fn read_setting(node: &Node, cx: &mut Reader<'_>) -> Option<Setting> {
-    let Kind::Scalar(scalar) = &node.kind else {
+    let NodeKind::Scalar(scalar) = &node.kind else {
         cx.expected("a single value", node)
             .help("a setting is a duration, a rate, a ratio, a number, `true`, `false` or a text");
         return None;
@@ -75,8 +75,8 @@ fn read_setting(node: &Node, cx: &mut Reader<'_>) -> Option<Setting> {
 /// The layer of this name, which the implementation has accepted. It is offered the `roles` in order:
 /// all have what the model sets, and differ in what the model leaves open.
 pub(super) fn resolve_custom(
-    implementation: &At<String>,
-    with: Option<At<Keyed<SettingsShape>>>,
+    implementation: &Spanned<String>,
+    with: Option<Spanned<WithKeySpans<SettingsShape>>>,
     roles: impl Into<Vec<Role>>,
     keys: &[(String, Span)],
     cx: &mut Reader<'_>,
@@ -85,7 +85,7 @@ pub(super) fn resolve_custom(
         let names: Vec<&str> = cx.registry.names().collect();
         let none = "this program has none built in";
         let help = did_you_mean(implementation, &names, "there is", none);
-        let message = format!("there is no implementation `{}`", shortened(implementation));
+        let message = format!("there is no implementation `{}`", truncated(implementation));
         cx.problem(implementation.span, message).help(help);
         return None;
     };

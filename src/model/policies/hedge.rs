@@ -1,11 +1,11 @@
 //! `hedge`: further copies of a call that is still out.
 
 use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
-use crate::quantity::{Count, OpenRatio};
-use crate::reader::{List, OrNone, Reader, Value, apply_keys};
+use crate::quantity::{Count, ExclusiveRatio};
+use crate::reader::{List, Nullable, Reader, Value, apply_keys};
 use crate::schema::Defs;
 use crate::shape::{record, words};
-use crate::tree::{Kind, Node};
+use crate::tree::{Node, NodeKind};
 use clock::Duration;
 use policy::OutcomeSet;
 use policy::config::{AllFailed, HedgeConfig, HedgeDelay, default_retry_on};
@@ -17,7 +17,7 @@ record! {
         /// Acts as the hedging of this library; other keys override its settings.
         optional preset: HedgeConfig,
         /// The maximum number of copies, the first included.
-        usual attempts: Count<1, 16> = "2",
+        optional attempts: Count<1, 16> = "2",
         /// When the next copy is sent: a duration after the last one, `{quantile, initial}` of recent call
         /// times, or `on_failure`.
         optional delay: DelayShape,
@@ -25,14 +25,14 @@ record! {
         /// `rejected` when absent.
         optional hedge_on: List<OutcomeSet>,
         /// Whose failure is the answer when all copies fail.
-        usual all_failed: AllFailed = "last",
+        optional all_failed: AllFailed = "last",
         /// Whether the next copy waits as long as the server asks for in its answer, or is not sent if the
         /// server says so.
-        usual heed_pushback: bool = "true",
+        optional heed_pushback: bool = "true",
         /// A limit on the further copies of all calls together.
-        usual budget: OrNone<BudgetShape> = "none",
+        optional budget: Nullable<BudgetShape> = "none",
     }
-    some_of { "preset", "delay" }
+    any_of { "preset", "delay" }
 }
 
 words! {
@@ -70,7 +70,7 @@ record! {
     /// The time within which this share of recent calls finished.
     QuantileDelay {
         /// The share, such as 95%.
-        required quantile: OpenRatio,
+        required quantile: ExclusiveRatio,
         /// The delay until enough calls were measured.
         required initial: Duration,
     }
@@ -79,14 +79,14 @@ record! {
 impl Value for DelayShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         Some(Self(match &node.kind {
-            Kind::Map(_) => {
+            NodeKind::Map(_) => {
                 let delay = QuantileDelay::read(node, cx)?;
                 HedgeDelay::Quantile {
                     quantile: delay.quantile.0,
                     initial: *delay.initial,
                 }
             }
-            Kind::Scalar(scalar) if scalar.text.starts_with(char::is_alphabetic) => {
+            NodeKind::Scalar(scalar) if scalar.text.starts_with(char::is_alphabetic) => {
                 HedgeDelay::read(node, cx)?
             }
             _ => HedgeDelay::After(Duration::read(node, cx)?),

@@ -2,13 +2,13 @@
 
 use super::custom::{SettingsShape, resolve_custom};
 use crate::quantity::{Count, Number, PositiveDuration, PositiveRate};
-use crate::reader::{Keyed, OptionalKey, Reader};
+use crate::reader::{OptionalKey, Reader, WithKeySpans};
 use crate::shape::{choice, record};
 use clock::Duration;
 use policy::config::{AdmissionLayer, LayerConfig, RateAlgorithm, RateLimitConfig, Role, Scope};
 
 /// How many calls a sliding log may remember, over all keys.
-const MOST_LOGGED: u64 = 10_000_000;
+const MAX_LOGGED: u64 = 10_000_000;
 
 /// Declares a rate limit with the algorithms that callers and servers share.
 macro_rules! rate_limit {
@@ -16,7 +16,7 @@ macro_rules! rate_limit {
         $(#[doc = $doc:literal])*
         $name:ident { $($keys:tt)* }
         $(one_of { $algorithm:literal })?
-        $(needs $needs:tt)?
+        $(requires $requires:tt)?
     ) => {
         record! {
             $(#[doc = $doc])*
@@ -36,7 +36,7 @@ macro_rules! rate_limit {
                 optional keys: Count<1, 100_000>,
             }
             one_of { "token_bucket", "gcra", "fixed_window", "sliding_window", "cycles" $(, $algorithm)? }
-            $(needs $needs)?
+            $(requires $requires)?
         }
 
         impl $name {
@@ -75,10 +75,10 @@ rate_limit! {
         /// The name of a rate limiter from another crate.
         optional implementation: String,
         /// Settings of that implementation.
-        optional with: Keyed<SettingsShape>,
+        optional with: WithKeySpans<SettingsShape>,
     }
     one_of { "leaky_bucket" }
-    needs { "with" => "implementation" }
+    requires { "with" => "implementation" }
 }
 
 rate_limit! {
@@ -162,10 +162,10 @@ record! {
 
 /// The configuration of a policy's rate limit.
 pub(super) fn resolve_rate_limit(
-    limit: Keyed<RateLimitShape>,
+    limit: WithKeySpans<RateLimitShape>,
     cx: &mut Reader<'_>,
 ) -> Option<LayerConfig> {
-    let Keyed { value: shape, keys } = limit;
+    let WithKeySpans { value: shape, keys } = limit;
     let config = configure(&shape, cx)?;
     match &shape.implementation {
         None => Some(LayerConfig::RateLimit(config)),
@@ -210,10 +210,10 @@ fn resolve_sliding(
         return RateAlgorithm::SlidingCounter { limit, window };
     }
     let logged = u64::from(limit) * u64::from(keys.unwrap_or(1));
-    if logged > MOST_LOGGED {
+    if logged > MAX_LOGGED {
         let message = format!("a log of {logged} calls is too large");
         cx.problem(sliding.limit.span, message).help(format!(
-            "`limit` times `keys` is at most {MOST_LOGGED}; use `kind: counter` for more"
+            "`limit` times `keys` is at most {MAX_LOGGED}; use `kind: counter` for more"
         ));
     }
     RateAlgorithm::SlidingLog { limit, window }

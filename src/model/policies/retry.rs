@@ -2,8 +2,8 @@
 
 use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
 use super::custom::{SettingsShape, resolve_custom};
-use crate::quantity::{Count, Number, OpenRatio, PositiveNumber, Ratio};
-use crate::reader::{At, Keyed, List, OrNone, Reader, ShortOrMap, Value, apply_keys};
+use crate::quantity::{Count, ExclusiveRatio, Number, PositiveNumber, Ratio};
+use crate::reader::{List, Nullable, Reader, ShortOrMap, Spanned, Value, WithKeySpans, apply_keys};
 use crate::schema::Defs;
 use crate::shape::{choice, record, words};
 use crate::tree::Node;
@@ -22,35 +22,35 @@ record! {
         /// The maximum number of attempts, the first included.
         optional attempts: Count<1, 100>,
         /// The time between the end of an attempt and the start of the next, before jitter.
-        usual backoff: BackoffShape = "0s",
+        optional backoff: BackoffShape = "0s",
         /// How the back-off is randomised.
-        usual jitter: JitterShape = "none",
+        optional jitter: JitterShape = "none",
         /// The kinds of failure that are retried; all but `rejected` when absent.
         optional retry_on: List<OutcomeSet, 1>,
         /// A limit on the retries of all calls together.
-        usual budget: OrNone<BudgetShape> = "none",
+        optional budget: Nullable<BudgetShape> = "none",
         /// What happens when the server says in its answer when to come back.
-        usual heed: HeedMode = "ignore",
+        optional heed: HeedMode = "ignore",
         /// The initial back-off after the callee answered `rejected`, if it differs.
-        usual throttled_initial: OrNone<Duration> = "none",
+        optional throttled_initial: Nullable<Duration> = "none",
         /// Whether a call that the budget refuses a retry first waits for the back-off, and only then fails.
-        usual pause_when_exhausted: bool = "false",
+        optional pause_when_exhausted: bool = "false",
         /// Whether a retry goes to an instance that the call has not tried, if there is one.
         optional another: bool,
         /// How many more times the balancer picks an instance for a retry when it has picked one that the
         /// call has tried; 0 takes the first pick.
-        usual repicks: Count<0, 100> = "0",
+        optional repicks: Count<0, 100> = "0",
         /// Whether there are at most as many attempts as instances.
-        usual once_per_instance: bool = "false",
+        optional once_per_instance: bool = "false",
         /// Limits the rate of attempts, and adapts the limit to throttling.
-        usual adaptive: OrNone<AdaptiveShape> = "none",
+        optional adaptive: Nullable<AdaptiveShape> = "none",
         /// The name of a retry from another crate.
         optional implementation: String,
         /// Settings of that implementation.
-        optional with: Keyed<SettingsShape>,
+        optional with: WithKeySpans<SettingsShape>,
     }
-    some_of { "attempts", "preset" }
-    needs { "with" => "implementation" }
+    any_of { "attempts", "preset" }
+    requires { "with" => "implementation" }
 }
 
 words! {
@@ -122,7 +122,7 @@ record! {
     /// SDKs' adaptive mode).
     AdaptiveShape {
         /// The factor by which throttling cuts the rate.
-        default beta: OpenRatio = "0.7",
+        default beta: ExclusiveRatio = "0.7",
         /// How fast the cubic curve grows.
         default scale: PositiveNumber = "0.4",
     }
@@ -199,32 +199,35 @@ impl Value for JitterShape {
 }
 
 /// The configuration of a policy's retry.
-pub(super) fn resolve_retry(retry: Keyed<RetryShape>, cx: &mut Reader<'_>) -> Option<LayerConfig> {
-    let Keyed { value: shape, keys } = retry;
+pub(super) fn resolve_retry(
+    retry: WithKeySpans<RetryShape>,
+    cx: &mut Reader<'_>,
+) -> Option<LayerConfig> {
+    let WithKeySpans { value: shape, keys } = retry;
     if let (Some(another), Some(repicks)) = (&shape.another, &shape.repicks) {
         cx.problem(another.span, "`another` and `repicks` cannot be combined")
             .help("keep `repicks` to limit how often the balancer picks, else `another`")
             .note(repicks.span, "`repicks` is here");
     }
-    let usual = shape
+    let defaults = shape
         .preset
         .as_ref()
         .map_or_else(RetryConfig::default, |preset| preset.value.clone());
     let Some(name) = &shape.implementation else {
-        return Some(LayerConfig::Retry(configure(usual, &shape, cx)));
+        return Some(LayerConfig::Retry(configure(defaults, &shape, cx)));
     };
     // What a preset sets about instances and the caller's own refusals is left out where it is not supported.
-    let retry_on = match usual.retry_on.splits_rejected() {
-        true => usual.retry_on.with(Outcome::Rejected),
-        false => usual.retry_on,
+    let retry_on = match defaults.retry_on.splits_rejected() {
+        true => defaults.retry_on.with(Outcome::Rejected),
+        false => defaults.retry_on,
     };
     let plain = RetryConfig {
         retry_on,
         repicks: 0,
         once_per_instance: false,
-        ..usual.clone()
+        ..defaults.clone()
     };
-    let mut bases = vec![usual, plain];
+    let mut bases = vec![defaults, plain];
     if shape.preset.is_none() {
         // An implementation may not work without a growing back-off or a budget. Where the model sets
         // none, it gets those of the stack that it comes from.
@@ -248,16 +251,16 @@ pub(super) fn resolve_retry(retry: Keyed<RetryShape>, cx: &mut Reader<'_>) -> Op
 }
 
 /// So many picks find another instance wherever the balancer ever picks one.
-const MOST_REPICKS: u32 = 100;
+const MAX_REPICKS: u32 = 100;
 
 /// gRPC takes more attempts as this many (gRFC A6).
-const MOST_OF_GRPC: u32 = 5;
+const MAX_GRPC_ATTEMPTS: u32 = 5;
 
 /// A retry with what the model sets.
 fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -> RetryConfig {
     apply_keys!(shape => config: attempts, retry_on, throttled_initial, pause_when_exhausted, repicks, once_per_instance);
     if shape.preset.as_deref() == Some(&RetryConfig::grpc()) {
-        config.attempts = config.attempts.min(MOST_OF_GRPC);
+        config.attempts = config.attempts.min(MAX_GRPC_ATTEMPTS);
     }
     if let Some(backoff) = &shape.backoff {
         config.backoff = resolve_backoff(&backoff.value, cx);
@@ -273,7 +276,7 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
         (config.heed, config.clamp) = (heed.0, heed.1);
     }
     if let Some(another) = &shape.another {
-        config.repicks = if another.value { MOST_REPICKS } else { 0 };
+        config.repicks = if another.value { MAX_REPICKS } else { 0 };
     }
     if let Some(adaptive) = &shape.adaptive {
         config.adaptive = adaptive.0.as_ref().map(|adaptive| AdaptiveRate {
@@ -300,7 +303,11 @@ fn resolve_backoff(shape: &BackoffShape, cx: &mut Reader<'_>) -> Backoff {
     }
 }
 
-fn checked_max(initial: Duration, max: Option<&At<Duration>>, cx: &mut Reader<'_>) -> Duration {
+fn checked_max(
+    initial: Duration,
+    max: Option<&Spanned<Duration>>,
+    cx: &mut Reader<'_>,
+) -> Duration {
     let Some(max) = max else { return Duration::MAX };
     if max.value < initial {
         let message = format!("`max` is below `initial`, which is {initial}");

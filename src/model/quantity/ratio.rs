@@ -14,9 +14,9 @@ pub(crate) struct Ratio(pub(crate) f64);
 
 /// A ratio of at least 1, in whole per cent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct SurplusRatio(pub(crate) u32);
+pub(crate) struct OverprovisioningFactor(pub(crate) u32);
 
-impl Value for SurplusRatio {
+impl Value for OverprovisioningFactor {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let (text, plain) = node.scalar().unwrap_or_default();
         let ratio = parse_percent(text).or_else(|| parse_number(text).filter(|_| plain));

@@ -4,7 +4,7 @@ use super::duration::{UNIT_LIST, duration_pattern};
 use super::*;
 use crate::problem::Span;
 use crate::reader::{Reader, Value};
-use crate::tree::{Kind, Node};
+use crate::tree::{Node, NodeKind};
 use clock::Duration;
 use policy::custom::Registry;
 
@@ -13,7 +13,7 @@ fn read<T: Value>(text: &str, plain: bool) -> Result<T, String> {
     let registry = Registry::new();
     let mut cx = Reader::new(&(), &registry);
     let mut node = Node::plain(text, Span::START);
-    if let Kind::Scalar(scalar) = &mut node.kind {
+    if let NodeKind::Scalar(scalar) = &mut node.kind {
         scalar.plain = plain;
     }
     let value = T::read(&node, &mut cx);

@@ -19,7 +19,7 @@ choice! {
 
 /// The settings of a queue for which the model sets none. What a product does not limit is not limited
 /// here.
-pub(super) fn usual(preset: Option<Preset>, workers: u32) -> MessageQueue {
+pub(super) fn defaults(preset: Option<Preset>, workers: u32) -> MessageQueue {
     let own = MessageQueue {
         name: String::new(),
         broker: None,

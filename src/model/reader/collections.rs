@@ -1,16 +1,16 @@
 //! Lists, maps with names of the user's choice, and values with two forms.
 
-use super::{At, Reader, Value};
+use super::{Reader, Spanned, Value};
 use crate::problem::Span;
 use crate::schema::{Defs, parsed};
-use crate::tree::{Key, Kind, Node, shortened};
+use crate::tree::{Key, Node, NodeKind, truncated};
 use serde_json::{Value as Json, json};
 
 /// A value, or the word `none` in place of a default or of what a preset says.
 #[derive(Clone, Copy)]
-pub(crate) struct OrNone<T>(pub(crate) Option<T>);
+pub(crate) struct Nullable<T>(pub(crate) Option<T>);
 
-impl<T: Value> Value for OrNone<T> {
+impl<T: Value> Value for Nullable<T> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         if node.scalar() == Some(("none", true)) {
             return Some(Self(None));
@@ -32,7 +32,7 @@ pub(crate) enum ShortOrMap<S, M> {
 impl<S: Value, M: Value> Value for ShortOrMap<S, M> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         match node.kind {
-            Kind::Map(_) => M::read(node, cx).map(Self::Map),
+            NodeKind::Map(_) => M::read(node, cx).map(Self::Map),
             _ => S::read(node, cx).map(Self::Short),
         }
     }
@@ -47,13 +47,13 @@ fn none_or(schema: Json) -> Json {
 }
 
 /// A value of a map, and the place of each of its keys: for mistakes that are found later.
-pub(crate) struct Keyed<T> {
+pub(crate) struct WithKeySpans<T> {
     pub(crate) value: T,
     /// The keys in order, each with the place of its value.
     pub(crate) keys: Vec<(String, Span)>,
 }
 
-impl<T: Value> Value for Keyed<T> {
+impl<T: Value> Value for WithKeySpans<T> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let value = T::read(node, cx)?;
         Some(Self {
@@ -96,9 +96,9 @@ impl<T: Value, const MIN: usize> Value for List<T, MIN> {
 }
 
 fn items<'n>(node: &'n Node, min: usize, cx: &mut Reader<'_>) -> Option<&'n [Node]> {
-    let Kind::List(items) = &node.kind else {
+    let NodeKind::List(items) = &node.kind else {
         let problem = cx.expected("a list", node);
-        if matches!(node.kind, Kind::Null) && min == 0 {
+        if matches!(node.kind, NodeKind::Null) && min == 0 {
             problem.help("an empty list is `[]`");
         }
         return None;
@@ -123,16 +123,16 @@ fn list_schema(items: Json, min: usize) -> Json {
 /// A map whose keys are names of the user's choice, at least `MIN`, in the order of the file. An entry
 /// that could not be read keeps its name, so that references to it are not called unknown.
 #[derive(Clone)]
-pub(crate) struct Named<T, const MIN: usize = 0>(pub(crate) Vec<(At<String>, Option<T>)>);
+pub(crate) struct NamedMap<T, const MIN: usize = 0>(pub(crate) Vec<(Spanned<String>, Option<T>)>);
 
 /// What a name may consist of; dots and arrows separate names in paths and results.
 const NAME: &str = "^[A-Za-z0-9_-]+$";
 /// How many entries a map of names may have.
-const MOST_NAMES: usize = 10_000;
+const MAX_NAMES: usize = 10_000;
 /// The longest name, in bytes.
 pub(crate) const NAME_LENGTH: usize = 100;
 
-impl<T, const MIN: usize> Named<T, MIN> {
+impl<T, const MIN: usize> NamedMap<T, MIN> {
     pub(crate) fn empty() -> Self {
         Self(Vec::new())
     }
@@ -147,12 +147,12 @@ impl<T, const MIN: usize> Named<T, MIN> {
     }
 }
 
-impl<T: Value, const MIN: usize> Value for Named<T, MIN> {
+impl<T: Value, const MIN: usize> Value for NamedMap<T, MIN> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let entries = named_entries(node, MIN, cx)?;
         let mut read = Vec::with_capacity(entries.len());
         for (key, value) in entries {
-            let name = At {
+            let name = Spanned {
                 value: key.text.clone(),
                 span: key.span,
             };
@@ -168,9 +168,9 @@ impl<T: Value, const MIN: usize> Value for Named<T, MIN> {
 }
 
 fn named_entries<'n>(node: &'n Node, min: usize, cx: &mut Reader<'_>) -> Option<&'n [(Key, Node)]> {
-    let Kind::Map(entries) = &node.kind else {
+    let NodeKind::Map(entries) = &node.kind else {
         let problem = cx.expected("a map with a name for each entry", node);
-        if matches!(node.kind, Kind::Null) && min == 0 {
+        if matches!(node.kind, NodeKind::Null) && min == 0 {
             problem.help("an empty map is `{}`");
         }
         return None;
@@ -178,8 +178,8 @@ fn named_entries<'n>(node: &'n Node, min: usize, cx: &mut Reader<'_>) -> Option<
     if entries.len() < min {
         cx.problem(node.span, "at least one entry is required here");
     }
-    if entries.len() > MOST_NAMES {
-        let message = format!("at most {MOST_NAMES} entries are allowed here");
+    if entries.len() > MAX_NAMES {
+        let message = format!("at most {MAX_NAMES} entries are allowed here");
         cx.problem(node.span, message);
         return None;
     }
@@ -188,7 +188,7 @@ fn named_entries<'n>(node: &'n Node, min: usize, cx: &mut Reader<'_>) -> Option<
 
 fn check_name(key: &Key, cx: &mut Reader<'_>) {
     if !is_name(&key.text) {
-        let message = format!("`{}` is not a valid name", shortened(&key.text));
+        let message = format!("`{}` is not a valid name", truncated(&key.text));
         cx.problem(key.span, message).help(format!(
             "a name has letters, digits, `-` and `_`, at most {NAME_LENGTH}"
         ));

@@ -1,6 +1,6 @@
 //! Keys that may be absent: their plain values, and how they override the settings of a preset.
 
-use super::{At, List, OrNone};
+use super::{List, Nullable, Spanned};
 use crate::problem::Span;
 use crate::quantity::{Count, PositiveDuration, PositiveNumber, PositiveRatio, Rate, Ratio};
 use crate::types::{Distribution, Portion, WhenFull};
@@ -44,7 +44,7 @@ impl<const MIN: u32, const MAX: u32> Plain for Count<MIN, MAX> {
     }
 }
 
-impl<T: Plain> Plain for OrNone<T> {
+impl<T: Plain> Plain for Nullable<T> {
     type Value = Option<T::Value>;
 
     fn plain(&self) -> Self::Value {
@@ -70,7 +70,7 @@ pub(crate) trait OptionalKey<T> {
         T: Plain;
 }
 
-impl<T> OptionalKey<T> for Option<At<T>> {
+impl<T> OptionalKey<T> for Option<Spanned<T>> {
     fn span(&self) -> Option<Span> {
         self.as_ref().map(|key| key.span)
     }

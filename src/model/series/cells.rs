@@ -1,33 +1,33 @@
 //! The cells of a column, and what they show of its numbers and dates.
 
-use super::date::{DayOrder, Days};
+use super::date::{DayOrder, DayOrderEvidence};
 use super::error::ColumnError;
-use super::number::{Decimal, DecimalSigns, split, unit};
-use super::place::Place;
-use super::rows::{NONE, Sheet};
+use super::header::ColumnPosition;
+use super::number::{Decimal, DecimalEvidence, split, unit};
+use super::rows::{NO_SEPARATOR, Sheet};
 use super::total::LastRow;
-use crate::tree::shortened;
+use crate::tree::truncated;
 
 /// The cells of a column that was found.
 pub(super) struct Cells<'t> {
     pub(super) sheet: Sheet<'t>,
-    pub(super) place: Place,
+    pub(super) position: ColumnPosition,
 }
 
 impl Cells<'_> {
     /// The decimal sign of its numbers.
     pub(super) fn decimal(&self, given: Option<Decimal>) -> Result<Decimal, ColumnError> {
-        let mut signs = DecimalSigns::default();
+        let mut signs = DecimalEvidence::default();
         self.cells(&mut |line, cell, _| {
             signs.see(line, cell);
             Ok(())
         })?;
-        let foreign = matches!(self.sheet.separator, ';' | '\t' | NONE);
-        signs.decide(given, foreign)
+        let has_comma_locale = matches!(self.sheet.separator, ';' | '\t' | NO_SEPARATOR);
+        signs.decide(given, has_comma_locale)
     }
 
     pub(super) fn day_order(&self) -> Result<DayOrder, ColumnError> {
-        let mut days = Days::default();
+        let mut days = DayOrderEvidence::default();
         self.cells(&mut |line, cell, _| {
             if cell.contains(':') {
                 days.see(line, cell);
@@ -43,11 +43,11 @@ impl Cells<'_> {
         each: &mut dyn FnMut(u64, &str, &csv::StringRecord) -> Result<(), ColumnError>,
     ) -> Result<(), ColumnError> {
         let mut rows = self.sheet.rows();
-        for _ in 0..self.place.first {
+        for _ in 0..self.position.first {
             rows.next().map_err(ColumnError::no_csv)?;
         }
         while let Some((line, row)) = rows.next().map_err(ColumnError::no_csv)? {
-            each(line, row.get(self.place.index).unwrap_or(""), row)?;
+            each(line, row.get(self.position.index).unwrap_or(""), row)?;
         }
         Ok(())
     }
@@ -78,7 +78,7 @@ impl Cells<'_> {
                 ));
             }
             let number = value(line, cell)?;
-            last.keep(line, number, sum, count, self.place.index, row);
+            last.keep(line, number, sum, count, self.position.index, row);
             count += 1;
             sum += number;
             Ok(())
@@ -91,7 +91,7 @@ impl Cells<'_> {
 
     /// Checks that a unit in the header, as in `latency (s)`, agrees with the model.
     fn check_header(&self, unit_of_numbers: Option<f64>) -> Result<(), ColumnError> {
-        let name = self.place.name.trim_end_matches([')', ']', ' ']);
+        let name = self.position.name.trim_end_matches([')', ']', ' ']);
         // A whole name such as `s` may mean something else, and `min` also the minimum.
         let word = name.rsplit_once([' ', '_', '-', '.', '(', '[']);
         let word = word.filter(|(_, word)| !word.eq_ignore_ascii_case("min"));
@@ -102,14 +102,14 @@ impl Cells<'_> {
         Err(ColumnError::of_column(
             format!(
                 "the name of the column `{}` has another unit than the model",
-                shortened(&self.place.name)
+                truncated(&self.position.name)
             ),
             "correct `unit`, or rename the column in the file",
         ))
     }
 
     fn check_width(&self, line: u64, row: &csv::StringRecord) -> Result<(), ColumnError> {
-        let (width, cells) = (self.place.width, row.len());
+        let (width, cells) = (self.position.width, row.len());
         if cells <= width || row.iter().skip(width).all(str::is_empty) {
             return Ok(());
         }

@@ -2,21 +2,21 @@
 //! of day and month. It reads no clock, and knows no time zone by name.
 
 use super::error::ColumnError;
-use super::number::Shown;
+use super::number::Evidence;
 
 const SECOND: i64 = 1_000_000_000;
 
 /// A time that a cell names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Stamp {
+pub(super) struct Timestamp {
     /// Nanoseconds since 1970-01-01, in UTC where `kind` is `Zoned`; or since midnight.
     pub(super) ns: i64,
-    pub(super) kind: StampKind,
+    pub(super) kind: TimestampKind,
 }
 
 /// The format of a time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum StampKind {
+pub(crate) enum TimestampKind {
     /// Date, time and UTC offset.
     Zoned,
     /// Date and time without an offset.
@@ -34,13 +34,13 @@ pub(super) enum DayOrder {
 
 /// What the cells of a column show of the order of day and month.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Days {
-    day_first: Shown,
-    month_first: Shown,
-    open: Shown,
+pub(super) struct DayOrderEvidence {
+    day_first: Evidence,
+    month_first: Evidence,
+    open: Evidence,
 }
 
-impl Days {
+impl DayOrderEvidence {
     /// Looks at one more cell.
     pub(super) fn see(&mut self, line: u64, cell: &str) {
         let Some(Date {
@@ -88,7 +88,7 @@ impl Days {
 }
 
 /// The time in a cell; `None` if it does not look like one, a reason if something is missing.
-pub(super) fn stamp(cell: &str, order: DayOrder) -> Option<Result<Stamp, String>> {
+pub(super) fn stamp(cell: &str, order: DayOrder) -> Option<Result<Timestamp, String>> {
     let cell = cell.trim_matches(['[', ']']);
     if let Some(date) = date(cell) {
         return Some(dated(&date, order));
@@ -104,9 +104,9 @@ pub(super) fn stamp(cell: &str, order: DayOrder) -> Option<Result<Stamp, String>
     }
     let (ns, rest) = clock(cell)?;
     Some(match rest {
-        "" => Ok(Stamp {
+        "" => Ok(Timestamp {
             ns,
-            kind: StampKind::Clock,
+            kind: TimestampKind::Clock,
         }),
         _ => Err("it has no date".to_owned()),
     })
@@ -122,7 +122,7 @@ pub(super) fn length(cell: &str) -> Option<f64> {
     whole.then(|| f64::from(hours) * 3600e9 + ns as f64)
 }
 
-fn dated(date: &Date<'_>, order: DayOrder) -> Result<Stamp, String> {
+fn dated(date: &Date<'_>, order: DayOrder) -> Result<Timestamp, String> {
     let (day, month) = match date.order.unwrap_or(order) {
         DayOrder::DayFirst => (date.first, date.second),
         DayOrder::MonthFirst => (date.second, date.first),
@@ -135,11 +135,11 @@ fn dated(date: &Date<'_>, order: DayOrder) -> Result<Stamp, String> {
     let offset = zone(rest)?;
     let seconds = days * 86_400 - offset.unwrap_or(0);
     let ns = seconds.checked_mul(SECOND).and_then(|s| s.checked_add(ns));
-    Ok(Stamp {
+    Ok(Timestamp {
         ns: ns.ok_or("it is too far from today")?,
         kind: match offset {
-            Some(_) => StampKind::Zoned,
-            None => StampKind::Local,
+            Some(_) => TimestampKind::Zoned,
+            None => TimestampKind::Local,
         },
     })
 }
@@ -154,7 +154,7 @@ struct Date<'t> {
 }
 
 fn date(cell: &str) -> Option<Date<'_>> {
-    let (a, after) = run(cell);
+    let (a, after) = leading_token(cell);
     if a.len() == 8 && a.is_ascii() && after.starts_with(['T', 't']) {
         return Some(Date {
             year: a[..4].parse().ok()?,
@@ -168,9 +168,9 @@ fn date(cell: &str) -> Option<Date<'_>> {
     if is_weekday(a) {
         return date(after);
     }
-    let (b, after) = run(after);
+    let (b, after) = leading_token(after);
     let (_, after) = separator(after)?;
-    let (c, rest) = run(after);
+    let (c, rest) = leading_token(after);
     let short = |text: &str| text.parse::<u32>().ok().filter(|_| text.len() <= 2);
     let year = |text: &str| text.parse::<i64>().ok().filter(|_| text.len() == 4);
     let known = |year, first, second, order| {
@@ -199,7 +199,7 @@ fn date(cell: &str) -> Option<Date<'_>> {
 }
 
 /// The digits, or the letters, that a text begins with.
-fn run(text: &str) -> (&str, &str) {
+fn leading_token(text: &str) -> (&str, &str) {
     let digits = text.starts_with(|c: char| c.is_ascii_digit());
     let end = text.find(|c: char| match digits {
         true => !c.is_ascii_digit(),
@@ -268,11 +268,11 @@ fn days(year: i64, month: u32, day: u32) -> Option<i64> {
 
 /// Nanoseconds since midnight of `12:00`, `12:00:05.25`, `120005` or `1:00:05 PM`, and what follows.
 fn clock(text: &str) -> Option<(i64, &str)> {
-    let (hours, rest) = run(text);
+    let (hours, rest) = leading_token(text);
     let (hours, minutes, seconds, rest) = match (hours.len(), rest.strip_prefix(':')) {
         (1 | 2, Some(rest)) => {
-            let (minutes, rest) = run(rest);
-            match rest.strip_prefix(':').map(run) {
+            let (minutes, rest) = leading_token(rest);
+            match rest.strip_prefix(':').map(leading_token) {
                 Some((seconds, rest)) => (hours, minutes, seconds, rest),
                 None => (hours, minutes, "00", rest),
             }
@@ -287,7 +287,7 @@ fn clock(text: &str) -> Option<(i64, &str)> {
     // A leap second is the last one once more.
     let second = below(seconds, 60)?.min(59);
     let (fraction, rest) = match rest.strip_prefix(['.', ',']) {
-        Some(rest) => run(rest),
+        Some(rest) => leading_token(rest),
         None => ("", rest),
     };
     let digits = format!("{fraction:0<9}");
@@ -352,9 +352,9 @@ mod tests {
             "01.03.2026 12:00:00.25 Z",
             "1/3/2026 12:00:00.25Z",
         ] {
-            let expected = Stamp {
+            let expected = Timestamp {
                 ns: NOON * SECOND + 250_000_000,
-                kind: StampKind::Zoned,
+                kind: TimestampKind::Zoned,
             };
             assert_eq!(
                 stamp(text, DayOrder::DayFirst),
@@ -363,9 +363,9 @@ mod tests {
             );
         }
         let local = stamp("3/1/2026 12:00", DayOrder::MonthFirst);
-        let expected = Stamp {
+        let expected = Timestamp {
             ns: NOON * SECOND,
-            kind: StampKind::Local,
+            kind: TimestampKind::Local,
         };
         assert_eq!(local, Some(Ok(expected)));
         assert_eq!(days(1970, 1, 1), Some(0));
@@ -407,7 +407,7 @@ mod tests {
     #[test]
     fn the_day_order_follows_from_the_column() {
         let order = |cells: &[&str]| {
-            let mut days = Days::default();
+            let mut days = DayOrderEvidence::default();
             (1..)
                 .zip(cells)
                 .for_each(|(line, cell)| days.see(line, cell));

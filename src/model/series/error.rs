@@ -1,9 +1,9 @@
 //! Why a column of a CSV file cannot be read.
 
-use crate::tree::shortened;
+use crate::tree::truncated;
 
 /// Help for a single bad value.
-pub(super) const CORRECT: &str = "correct the line, or remove it from the file";
+pub(super) const FIX_OR_REMOVE: &str = "correct the line, or remove it from the file";
 
 /// Why a column cannot be read.
 #[derive(Debug)]
@@ -37,7 +37,7 @@ impl ColumnError {
 
     /// `expected` is what the cell should hold, such as "number".
     pub(super) fn of_cell(line: u64, cell: &str, expected: &str, help: &str) -> Self {
-        let shown = shortened(cell);
+        let shown = truncated(cell);
         Self::of_column(
             format!("line {line} of the file has no {expected} in this column: `{shown}`"),
             help,

@@ -1,9 +1,9 @@
 //! Columns of a table that another program has exported, and that no model describes.
 
-use super::date::Days;
-use super::number::{Decimal, DecimalSigns, plain, split};
+use super::date::DayOrderEvidence;
+use super::number::{Decimal, DecimalEvidence, plain, split};
 use super::rows::Sheet;
-use super::time::moment;
+use super::time::parse_time;
 
 /// The cells of a column, each with its line.
 type Cells<'a> = [(u64, &'a str)];
@@ -12,14 +12,14 @@ type Cells<'a> = [(u64, &'a str)];
 #[derive(Clone, Copy, Debug)]
 pub struct CsvColumns {
     /// It separates its columns as programs do that write decimal commas.
-    is_foreign: bool,
+    has_comma_locale: bool,
 }
 
 impl CsvColumns {
     /// For the text of a file.
-    pub fn of(text: &str) -> Self {
+    pub fn new(text: &str) -> Self {
         Self {
-            is_foreign: Sheet::new(text).separator != ',',
+            has_comma_locale: Sheet::new(text).separator != ',',
         }
     }
 
@@ -42,7 +42,7 @@ impl CsvColumns {
     /// # Errors
     /// A cell is no time, or the cells do not show whether day or month comes first.
     pub fn times(self, cells: &Cells<'_>) -> Result<Vec<f64>, String> {
-        let mut days = Days::default();
+        let mut days = DayOrderEvidence::default();
         cells.iter().for_each(|(line, cell)| days.see(*line, cell));
         let order = days
             .decide()
@@ -66,11 +66,11 @@ impl CsvColumns {
             // Today's Unix times have 10 digits in seconds, and 13, 16 or 19 in smaller units.
             let is_unit = |unit: &f64| number(cell).unwrap_or(0.0) * unit < 1e20;
             let unit = [1e9, 1e6, 1e3].into_iter().find(is_unit).unwrap_or(1.0);
-            match moment(line, cell, unit, decimal, order) {
+            match parse_time(line, cell, unit, decimal, order) {
                 Ok((_, _, ns)) => Ok((ns / 1000) as f64 / 1e6),
                 Err(_) => Err(format!(
                     "line {line} has no complete time: `{}`; write it as `2026-03-01 12:00:00`, or remove the line",
-                    crate::tree::shortened(cell)
+                    crate::tree::truncated(cell)
                 )),
             }
         };
@@ -78,12 +78,12 @@ impl CsvColumns {
     }
 
     fn decimal(self, cells: &Cells<'_>) -> Result<Decimal, String> {
-        let mut signs = DecimalSigns::default();
+        let mut signs = DecimalEvidence::default();
         cells.iter().for_each(|(line, cell)| signs.see(*line, cell));
         let help =
             "export the table with commas between the columns, and numbers that are not formatted";
         signs
-            .decide(None, self.is_foreign)
+            .decide(None, self.has_comma_locale)
             .map_err(|error| format!("{}; {help}", error.message))
     }
 }

@@ -17,20 +17,20 @@ choice! {
 }
 
 /// A line and its cell, as evidence.
-pub(super) type Shown = Option<(u64, String)>;
+pub(super) type Evidence = Option<(u64, String)>;
 
 /// What the cells of a column show of its decimal sign.
 #[derive(Clone, Debug, Default)]
-pub(super) struct DecimalSigns {
-    point: Shown,
-    comma: Shown,
+pub(super) struct DecimalEvidence {
+    point: Evidence,
+    comma: Evidence,
     /// `1.234`: a fraction, or a thousand and more.
-    point_or_thousands: Shown,
+    point_or_thousands: Evidence,
     /// `1,234`: a fraction, or a thousand and more.
-    comma_or_thousands: Shown,
+    comma_or_thousands: Evidence,
 }
 
-impl DecimalSigns {
+impl DecimalEvidence {
     /// Looks at one more cell.
     pub(super) fn see(&mut self, line: u64, cell: &str) {
         let number = split(cell).0;
@@ -60,7 +60,7 @@ impl DecimalSigns {
     pub(super) fn decide(
         self,
         given: Option<Decimal>,
-        foreign: bool,
+        has_comma_locale: bool,
     ) -> Result<Decimal, ColumnError> {
         if let Some(given) = given {
             return Ok(given);
@@ -78,7 +78,7 @@ impl DecimalSigns {
             (None, None) => {
                 let open = self
                     .comma_or_thousands
-                    .or(self.point_or_thousands.filter(|_| foreign));
+                    .or(self.point_or_thousands.filter(|_| has_comma_locale));
                 open.map_or(Ok(Decimal::Point), |(line, cell)| Err(either(line, &cell)))
             }
         }
@@ -187,12 +187,14 @@ pub(super) fn unit(word: &str) -> Option<f64> {
 mod tests {
     use super::*;
 
-    fn read(cells: &[&str], foreign: bool) -> Result<Vec<f64>, String> {
-        let mut signs = DecimalSigns::default();
+    fn read(cells: &[&str], has_comma_locale: bool) -> Result<Vec<f64>, String> {
+        let mut signs = DecimalEvidence::default();
         for (line, cell) in (1..).zip(cells) {
             signs.see(line, cell);
         }
-        let decimal = signs.decide(None, foreign).map_err(|error| error.message)?;
+        let decimal = signs
+            .decide(None, has_comma_locale)
+            .map_err(|error| error.message)?;
         let number = |cell: &&str| {
             let number = plain(split(cell).0, decimal).and_then(|text| text.parse().ok());
             number.ok_or_else(|| format!("no number: {cell}"))
@@ -231,7 +233,9 @@ mod tests {
 
     #[test]
     fn ambiguous_decimal_signs_are_refused() {
-        let message = |cells: &[&str], foreign| read(cells, foreign).expect_err("ambiguous");
+        let message = |cells: &[&str], has_comma_locale| {
+            read(cells, has_comma_locale).expect_err("ambiguous")
+        };
         assert!(
             message(&["7", "1,234"], false).contains(
                 "line 2 of the file has `1,234` in this column: that may be 1.234 or 1234"

@@ -25,7 +25,7 @@ pub(super) struct Sheet<'t> {
 }
 
 /// A separator that no text has: the whole line is one cell.
-pub(super) const NONE: char = '\u{1f}';
+pub(super) const NO_SEPARATOR: char = '\u{1f}';
 
 impl<'t> Sheet<'t> {
     pub(super) fn new(text: &'t str) -> Self {

@@ -1,26 +1,26 @@
 //! Times in a column: numbers, dates with times, and lengths of time.
 
-use super::date::{self, DayOrder, Stamp, StampKind};
-use super::error::{CORRECT, ColumnError};
+use super::date::{self, DayOrder, Timestamp, TimestampKind};
+use super::error::{ColumnError, FIX_OR_REMOVE};
 use super::number::{Decimal, plain, split};
 use super::{duration, no_number};
 use crate::quantity::scaled;
-use crate::tree::shortened;
+use crate::tree::truncated;
 
 /// The `start` of a recording, in the form of [`read_times`](super::read_times).
-pub(crate) fn read_moment(text: &str, unit: f64) -> Option<(i64, Option<StampKind>)> {
-    let read = moment(0, text, unit, Decimal::Point, DayOrder::MonthFirst);
+pub(crate) fn parse_start_time(text: &str, unit: f64) -> Option<(i64, Option<TimestampKind>)> {
+    let read = parse_time(0, text, unit, Decimal::Point, DayOrder::MonthFirst);
     read.map(|(kind, _, ns)| (ns, kind)).ok()
 }
 
 /// The format of a time, its number, and its nanoseconds.
-pub(super) fn moment(
+pub(super) fn parse_time(
     line: u64,
     cell: &str,
     unit: f64,
     decimal: Decimal,
     order: DayOrder,
-) -> Result<(Option<StampKind>, f64, i64), ColumnError> {
+) -> Result<(Option<TimestampKind>, f64, i64), ColumnError> {
     let far = || {
         ColumnError::of_cell(
             line,
@@ -38,7 +38,7 @@ pub(super) fn moment(
                 line,
                 cell,
                 "time of 0 or later",
-                CORRECT,
+                FIX_OR_REMOVE,
             ));
         }
         let ns = match scaled(&text, unit as u64) {
@@ -51,11 +51,11 @@ pub(super) fn moment(
         return Ok((None, value, ns.ok_or_else(far)?));
     }
     match date::stamp(cell, order) {
-        Some(Ok(Stamp { ns, kind })) => Ok((Some(kind), ns as f64 / unit, ns)),
+        Some(Ok(Timestamp { ns, kind })) => Ok((Some(kind), ns as f64 / unit, ns)),
         Some(Err(why)) => Err(ColumnError::of_column(
             format!(
                 "line {line} of the file has no complete time in this column: `{}`",
-                shortened(cell)
+                truncated(cell)
             ),
             format!("{why}; a complete time is such as `2026-03-01T12:00:00.25Z`"),
         )),
@@ -66,12 +66,12 @@ pub(super) fn moment(
     }
 }
 
-pub(super) fn falling(line: u64, cell: &str, before: &str) -> ColumnError {
+pub(super) fn out_of_order(line: u64, cell: &str, before: &str) -> ColumnError {
     ColumnError::of_column(
         format!(
             "times must rise, but line {line} of the file has `{}` after `{}`",
-            shortened(cell),
-            shortened(before)
+            truncated(cell),
+            truncated(before)
         ),
         "sort the file by this column; if clocks were set back, add the UTC offset. If these are numbers of \
          arrivals, use a unit such as `per_minute`",

@@ -7,7 +7,7 @@ use crate::quantity::{Count, Number, PositiveDuration, PositiveRatio, Rate, Rati
 use crate::reader::{List, Reader, Value};
 use crate::schema::Defs;
 use crate::shape::{choice, record};
-use crate::tree::{Kind, Node};
+use crate::tree::{Node, NodeKind};
 use clock::Duration;
 use policy::config::{
     AdmissionConfig, AdmissionControlConfig, AdmissionLayer, DegradeConfig, PriorityConfig,
@@ -15,17 +15,17 @@ use policy::config::{
 use serde_json::{Map, Value as Json, json};
 
 /// The layers that a request must pass, in order: a map, or a list of maps with one key.
-pub(crate) struct AdmissionShape(Vec<AdmissionStep>);
+pub(crate) struct AdmissionShape(Vec<AdmissionLayerShape>);
 
 choice! {
     /// One layer of admission.
-    "an admission layer": AdmissionStep {
+    "an admission layer": AdmissionLayerShape {
         /// Limits the rate of requests.
         "rate_limit" => RateLimit(AdmissionRateShape),
         /// Limits the number of requests in the instance, waiting or served.
         "concurrency_limit" => ConcurrencyLimit(AdmissionConcurrency),
         /// Rejects the least important requests first while requests wait too long (DAGOR).
-        "priority_shedding" => PriorityShedding(PriorityShape),
+        "priority_shedding" => PriorityShedding(PrioritySheddingShape),
         /// Rejects a share of the requests while many fail (Envoy's admission control).
         "admission_control" => AdmissionControl(AdmissionControlShape),
     }
@@ -33,24 +33,24 @@ choice! {
 
 impl Value for AdmissionShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let Kind::Map(entries) = &node.kind else {
-            return <List<AdmissionStep>>::read(node, cx).map(|list| Self(list.0));
+        let NodeKind::Map(entries) = &node.kind else {
+            return <List<AdmissionLayerShape>>::read(node, cx).map(|list| Self(list.0));
         };
         let mut layers = Vec::new();
         for (key, value) in entries {
             let one = Node {
-                kind: Kind::Map(vec![(key.clone(), value.clone())].into()),
+                kind: NodeKind::Map(vec![(key.clone(), value.clone())].into()),
                 extent: node.extent,
                 span: key.span,
             };
-            layers.extend(AdmissionStep::read(&one, cx));
+            layers.extend(AdmissionLayerShape::read(&one, cx));
         }
         Some(Self(layers))
     }
 
     fn schema(defs: &mut Defs) -> Json {
-        let list = <List<AdmissionStep>>::schema(defs);
-        let forms = defs.get("AdmissionStep")["oneOf"].as_array();
+        let list = <List<AdmissionLayerShape>>::schema(defs);
+        let forms = defs.get("AdmissionLayerShape")["oneOf"].as_array();
         let mut properties = Map::new();
         for form in forms.into_iter().flatten() {
             for (key, schema) in form["properties"].as_object().into_iter().flatten() {
@@ -71,7 +71,7 @@ impl Value for AdmissionShape {
 record! {
     /// Rejects by priority, and within one priority by the request's key, while the mean wait of a
     /// window is too long (DAGOR).
-    PriorityShape {
+    PrioritySheddingShape {
         /// The acceptable mean wait in the queue.
         default queue_wait: PositiveDuration = "20ms",
         /// A window ends after this time …
@@ -114,18 +114,18 @@ record! {
         /// How long both values must stay within their limits before it makes optional calls again.
         default recover_after: Duration = "1s",
     }
-    some_of { "queue_length", "queue_wait" }
+    any_of { "queue_length", "queue_wait" }
 }
 
 /// The admission layers of a service.
 pub(super) fn resolve_admission(shape: &AdmissionShape, cx: &mut Reader<'_>) -> AdmissionConfig {
-    let layer = |step: &AdmissionStep| {
+    let layer = |step: &AdmissionLayerShape| {
         Some(match step {
-            AdmissionStep::RateLimit(limit) => resolve_admission_rate(limit, cx)?,
-            AdmissionStep::ConcurrencyLimit(limit) => {
+            AdmissionLayerShape::RateLimit(limit) => resolve_admission_rate(limit, cx)?,
+            AdmissionLayerShape::ConcurrencyLimit(limit) => {
                 AdmissionLayer::ConcurrencyLimit(resolve_admission_concurrency(limit, cx))
             }
-            AdmissionStep::PriorityShedding(shape) => {
+            AdmissionLayerShape::PriorityShedding(shape) => {
                 AdmissionLayer::PriorityShedding(PriorityConfig {
                     queue_wait: shape.queue_wait.0,
                     window: shape.window.0,
@@ -135,7 +135,7 @@ pub(super) fn resolve_admission(shape: &AdmissionShape, cx: &mut Reader<'_>) -> 
                     user_levels: shape.user_levels.0,
                 })
             }
-            AdmissionStep::AdmissionControl(shape) => {
+            AdmissionLayerShape::AdmissionControl(shape) => {
                 AdmissionLayer::AdmissionControl(AdmissionControlConfig {
                     success_threshold: shape.success_threshold.0,
                     aggression: shape.aggression.0,

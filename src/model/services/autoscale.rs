@@ -2,7 +2,7 @@
 
 use crate::names::Names;
 use crate::quantity::{Count, PositiveDuration, PositiveNumber, PositiveRatio, Ratio};
-use crate::reader::{At, List, Reader};
+use crate::reader::{List, Reader, Spanned};
 use crate::shape::{record, words};
 use crate::types::{
     Autoscale, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy, ScaleRules, ScaleSelect,
@@ -52,7 +52,7 @@ record! {
         optional per_instance: PositiveNumber,
     }
     one_of { "utilization", "queue_length", "queue" }
-    needs { "queue" => "per_instance", "per_instance" => "queue" }
+    requires { "queue" => "per_instance", "per_instance" => "queue" }
 }
 
 record! {
@@ -188,12 +188,12 @@ fn resolve_behavior(shape: &BehaviorShape, cooldown: Duration) -> ScaleBehavior 
     }
 }
 
-fn resolve_rules(shape: &RulesShape, window: Duration, usual: &[ScalePolicy]) -> ScaleRules {
+fn resolve_rules(shape: &RulesShape, window: Duration, defaults: &[ScalePolicy]) -> ScaleRules {
     let policies = shape.policies.as_ref();
     ScaleRules {
         stabilization: shape.stabilization.map_or(window, |window| window.value),
         policies: policies.map_or_else(
-            || usual.to_vec(),
+            || defaults.to_vec(),
             |own| own.0.iter().map(resolve_policy).collect(),
         ),
         select: shape.select.value,
@@ -201,7 +201,7 @@ fn resolve_rules(shape: &RulesShape, window: Duration, usual: &[ScalePolicy]) ->
 }
 
 fn resolve_policy(shape: &PolicyShape) -> ScalePolicy {
-    let percent = |percent: At<Count<1, 1_000_000>>| ScaleChange::Percent(percent.0);
+    let percent = |percent: Spanned<Count<1, 1_000_000>>| ScaleChange::Percent(percent.0);
     let instances = shape
         .instances
         .map(|number| ScaleChange::Instances(number.0));

@@ -1,32 +1,32 @@
 //! `balancer`: how callers choose an instance.
 
-use super::balancing::{FailoverShape, PerConnectionShape, check_balancer};
+use super::balancing::{PerConnectionShape, PriorityLevelsShape, check_balancer};
 use super::outliers::OutlierShape;
 use crate::problem::Span;
 use crate::quantity::{Count, PositiveDuration};
-use crate::reader::{At, List, Reader, ShortOrMap, Value};
+use crate::reader::{List, Reader, ShortOrMap, Spanned, Value};
 use crate::schema::{Defs, parsed};
 use crate::shape::{choice, record};
-use crate::tree::{Kind, Node};
+use crate::tree::{Node, NodeKind};
 use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
 use serde_json::{Value as Json, json};
 
 /// A balancer, with what may stand beside its kind.
 pub(crate) struct BalancerKey {
     pub(super) kind: BalancerShape,
-    pub(super) ejection: Option<At<OutlierShape>>,
-    pub(super) slow_start: Option<At<PositiveDuration>>,
-    pub(super) max_per_instance: Option<At<MostRequests>>,
+    pub(super) ejection: Option<Spanned<OutlierShape>>,
+    pub(super) slow_start: Option<Spanned<PositiveDuration>>,
+    pub(super) max_per_instance: Option<Spanned<MaxRequests>>,
 }
 
 /// The most requests that a caller has at one instance.
-type MostRequests = Count<1, 1_000_000>;
+type MaxRequests = Count<1, 1_000_000>;
 
 /// The keys that are allowed beside the kind.
 const EJECTION: &str = "outlier_ejection";
 const SLOW_START: &str = "slow_start";
 const MAX_PER_INSTANCE: &str = "max_per_instance";
-const BESIDE: [&str; 3] = [EJECTION, SLOW_START, MAX_PER_INSTANCE];
+const EXTRA_KEYS: [&str; 3] = [EJECTION, SLOW_START, MAX_PER_INSTANCE];
 
 impl Value for BalancerKey {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
@@ -34,8 +34,8 @@ impl Value for BalancerKey {
         let slow_start = node.get(SLOW_START).map(|node| Value::read(node, cx));
         let max_per_instance = node.get(MAX_PER_INSTANCE).map(|node| Value::read(node, cx));
         let mut rest = node.clone();
-        if BESIDE.iter().any(|key| node.get(key).is_some()) {
-            rest.remove_keys(|key| BESIDE.contains(&key));
+        if EXTRA_KEYS.iter().any(|key| node.get(key).is_some()) {
+            rest.remove_keys(|key| EXTRA_KEYS.contains(&key));
             if rest.entries().is_empty() {
                 rest = Node::plain("random", node.span);
             }
@@ -53,7 +53,7 @@ impl Value for BalancerKey {
         let beside = [
             (EJECTION, OutlierShape::schema(defs)),
             (SLOW_START, PositiveDuration::schema(defs)),
-            (MAX_PER_INSTANCE, MostRequests::schema(defs)),
+            (MAX_PER_INSTANCE, MaxRequests::schema(defs)),
         ];
         let mut forms = defs.get("BalancerShape")["oneOf"].clone();
         if let Some(forms) = forms.as_array_mut() {
@@ -95,7 +95,7 @@ choice! {
         /// One instance for each connection; requests follow the connections.
         "per_connection" => PerConnection(PerConnectionShape),
         /// In the caller's own zone while enough of its instances are healthy, then also in the others (Envoy).
-        "priority" => Priority(FailoverShape),
+        "priority" => Priority(PriorityLevelsShape),
     }
 }
 
@@ -105,7 +105,7 @@ pub(crate) struct NoSettings;
 impl Value for NoSettings {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         match &node.kind {
-            Kind::Map(entries) if entries.is_empty() => Some(Self),
+            NodeKind::Map(entries) if entries.is_empty() => Some(Self),
             _ => {
                 cx.expected("`{}`", node)
                     .help("this balancer has no settings");
@@ -224,7 +224,7 @@ pub(super) fn resolve_balancing(
         },
         BalancerShape::PerConnection(shape) => {
             let connections = Some(shape.value.config());
-            let At { value, span } = shape.value.balancer;
+            let Spanned { value, span } = shape.value.balancer;
             let inner = resolve_levels(*value, instances, cx);
             check_balancer(&inner.balancer, span, cx);
             Balancing {
@@ -254,7 +254,7 @@ fn resolve_levels(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -> 
 
 /// The balancer within a zone.
 fn resolve_within(
-    within: At<Box<BalancerShape>>,
+    within: Spanned<Box<BalancerShape>>,
     instances: u32,
     cx: &mut Reader<'_>,
 ) -> BalancerConfig {
@@ -293,9 +293,11 @@ fn resolve_balancer(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -
         BalancerShape::Weighted(shape) => BalancerConfig::Weighted {
             weights: shape.value.0,
         },
-        BalancerShape::PickFirst(At { span, .. }) => not_within("pick_first", span, cx),
-        BalancerShape::PerConnection(At { span, .. }) => not_within("per_connection", span, cx),
-        BalancerShape::Priority(At { span, .. }) => not_within("priority", span, cx),
+        BalancerShape::PickFirst(Spanned { span, .. }) => not_within("pick_first", span, cx),
+        BalancerShape::PerConnection(Spanned { span, .. }) => {
+            not_within("per_connection", span, cx)
+        }
+        BalancerShape::Priority(Spanned { span, .. }) => not_within("priority", span, cx),
     }
 }
 
@@ -309,7 +311,7 @@ fn not_within(name: &str, at: Span, cx: &mut Reader<'_>) -> BalancerConfig {
     BalancerConfig::default()
 }
 
-fn check_table(size: &At<Count<2, 5_000_011>>, instances: u32, cx: &mut Reader<'_>) {
+fn check_table(size: &Spanned<Count<2, 5_000_011>>, instances: u32, cx: &mut Reader<'_>) {
     let number = size.0;
     if !is_prime(number) {
         let next = (number + 1..).find(|n| is_prime(*n)).unwrap_or(number);

@@ -2,8 +2,8 @@
 
 use super::balancer::BalancerShape;
 use crate::problem::Span;
-use crate::quantity::{Count, PositiveDuration, SurplusRatio};
-use crate::reader::{At, Reader};
+use crate::quantity::{Count, OverprovisioningFactor, PositiveDuration};
+use crate::reader::{Reader, Spanned};
 use crate::shape::{choice, record};
 use clock::Duration;
 use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
@@ -46,11 +46,11 @@ pub(super) fn check_balancer(balancer: &BalancerConfig, at: Span, cx: &mut Reade
 
 record! {
     /// The caller's own zone, as far as enough of its instances are healthy; the rest goes to the other zones (Envoy).
-    FailoverShape {
+    PriorityLevelsShape {
         /// Which zones come first.
         default zones: ZoneOrder = "own_first",
         /// How much of its usual load the remaining instances of a zone can take before requests leave it.
-        default overflow: SurplusRatio = "140%",
+        default overflow: OverprovisioningFactor = "140%",
         /// The balancer within a zone.
         default within: Box<BalancerShape> = "random",
     }
@@ -64,7 +64,7 @@ choice! {
     }
 }
 
-impl FailoverShape {
+impl PriorityLevelsShape {
     /// The levels; what they do in a panic is said by the outlier ejection.
     pub(super) fn levels(&self) -> PriorityLevels {
         PriorityLevels {
@@ -76,7 +76,7 @@ impl FailoverShape {
 
 /// The window of a balancer's slow start. A balancer that cannot choose freely has none.
 pub(super) fn resolve_slow_start(
-    window: Option<At<PositiveDuration>>,
+    window: Option<Spanned<PositiveDuration>>,
     balancer: &BalancerConfig,
     has_connections: bool,
     cx: &mut Reader<'_>,

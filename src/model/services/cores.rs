@@ -9,7 +9,7 @@ use crate::types::{Quota, Scheduling};
 choice! {
     /// How requests share the workers.
     #[derive(Clone, Copy, PartialEq, Eq)]
-    "a scheduling mode": SchedulingWord {
+    "a scheduling mode": SchedulingMode {
         /// Each worker serves one request at a time, in the order of the queue.
         "fcfs" => Fcfs,
         /// Up to `workers` requests share `cores` evenly.
@@ -51,7 +51,7 @@ pub(super) fn resolve_scheduling(
     let mut given = keys
         .into_iter()
         .filter_map(|(key, span)| Some((key, span?)));
-    if let Some(word) = word.filter(|word| word.value == SchedulingWord::Fcfs) {
+    if let Some(word) = word.filter(|word| word.value == SchedulingMode::Fcfs) {
         if let Some((key, span)) = given.next() {
             let message = format!("`{key}` needs `scheduling: processor_sharing`");
             cx.problem(span, message)

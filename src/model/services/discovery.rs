@@ -4,13 +4,13 @@ use super::ServiceShape;
 use super::lifecycle::{ProbeShape, resolve_probe};
 use crate::names::Names;
 use crate::quantity::{Count, PositiveDuration, Ratio};
-use crate::reader::{At, Named, Reader};
+use crate::reader::{NamedMap, Reader, Spanned};
 use crate::shape::{choice, record};
 use crate::types::{Discovery, Distribution, Gossip, HealthCheck, Kubernetes, Lease, ServiceId};
 use clock::Duration;
 
 /// A kube-proxy applies changes once a second.
-const USUAL_PROPAGATION: Distribution = Distribution::Uniform {
+const DEFAULT_PROPAGATION: Distribution = Distribution::Uniform {
     low: 0.0,
     high: 1e9,
 };
@@ -109,7 +109,7 @@ pub(super) fn resolve_discovery(
             Discovery::Kubernetes(Kubernetes {
                 propagation: match &endpoints.propagation {
                     Some(propagation) => propagation.value.clone(),
-                    None => USUAL_PROPAGATION,
+                    None => DEFAULT_PROPAGATION,
                 },
                 readiness: readiness.map(|probe| resolve_probe(probe, service, names, cx)),
                 node_timeout: endpoints.node_timeout.0,
@@ -177,12 +177,12 @@ fn resolve_gossip(shape: &GossipShape, cx: &mut Reader<'_>) -> Gossip {
 }
 
 /// Reports services that use the same registry with different settings of it.
-pub(super) fn check_agreement(
-    services: &Named<ServiceShape, 1>,
+pub(super) fn check_shared_registries(
+    services: &NamedMap<ServiceShape, 1>,
     names: &Names,
     cx: &mut Reader<'_>,
 ) {
-    let mut first: Vec<(Option<ServiceId>, &At<LeaseShape>)> = Vec::new();
+    let mut first: Vec<(Option<ServiceId>, &Spanned<LeaseShape>)> = Vec::new();
     let shapes = services.0.iter().filter_map(|(_, shape)| shape.as_ref());
     for shape in shapes {
         let DiscoveryShape::Lease(lease) = &shape.discovery.value else {

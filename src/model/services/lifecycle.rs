@@ -2,7 +2,7 @@
 
 use crate::names::Names;
 use crate::quantity::{Count, Number, PositiveDuration};
-use crate::reader::{At, Reader, Value};
+use crate::reader::{Reader, Spanned, Value};
 use crate::schema::Defs;
 use crate::services::Steps;
 use crate::shape::record;
@@ -94,7 +94,7 @@ impl WarmUpShape {
 }
 
 /// `timeoutSeconds` of a Kubernetes probe.
-const USUAL_TIMEOUT: Duration = Duration::from_secs(1);
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(1);
 
 record! {
     /// Periodic checks of an instance by its own machine; the defaults are those of a Kubernetes probe.
@@ -120,7 +120,7 @@ pub(super) fn resolve_probe(
 ) -> Probe {
     let interval = shape.interval.0;
     let endpoint = shape.endpoint.as_ref().and_then(|word| {
-        let target = At {
+        let target = Spanned {
             value: format!("{}.{}", names.service_name(service), word.value),
             span: word.span,
         };
@@ -128,7 +128,8 @@ pub(super) fn resolve_probe(
     });
     Probe {
         interval,
-        timeout: (shape.timeout.as_ref()).map_or(USUAL_TIMEOUT.min(interval), |timeout| timeout.0),
+        timeout: (shape.timeout.as_ref())
+            .map_or(DEFAULT_TIMEOUT.min(interval), |timeout| timeout.0),
         failures: shape.failures.0,
         endpoint: endpoint.map(|target| target.endpoint),
     }

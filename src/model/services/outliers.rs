@@ -1,7 +1,7 @@
 //! `outlier_ejection`: when callers stop using a failing instance for a while.
 
 use crate::quantity::{Count, Number, PositiveDuration, Ratio};
-use crate::reader::{List, OptionalKey, OrNone, Reader, apply_keys};
+use crate::reader::{List, Nullable, OptionalKey, Reader, apply_keys};
 use crate::shape::{record, words};
 use policy::OutcomeSet;
 use policy::config::{EjectionRules, OutlierConfig, SuccessRate};
@@ -13,29 +13,29 @@ record! {
         /// Acts as the outlier detection of this proxy or library; other keys override its settings.
         optional preset: OutlierConfig,
         /// An instance is ejected at once after this many failures in a row; `none` turns this off.
-        usual consecutive: OrNone<Count<1, 1_000_000>> = "5",
+        optional consecutive: Nullable<Count<1, 1_000_000>> = "5",
         /// The time between two checks of the failure rates, and of ejected instances that may return.
-        usual interval: PositiveDuration = "10s",
+        optional interval: PositiveDuration = "10s",
         /// How long an instance is ejected; multiplied by how often it has been.
-        usual base_ejection_time: PositiveDuration = "30s",
+        optional base_ejection_time: PositiveDuration = "30s",
         /// The longest ejection.
-        usual max_ejection_time: PositiveDuration = "300s",
+        optional max_ejection_time: PositiveDuration = "300s",
         /// The largest share of the instances that may be ejected: with 10 % none of fewer than ten.
-        usual max_ejection: Ratio = "10%",
+        optional max_ejection: Ratio = "10%",
         /// Whether one instance may be ejected even where that is more than `max_ejection`.
-        usual always_eject_one: bool = "false",
+        optional always_eject_one: bool = "false",
         /// With a smaller share of the instances left, callers use all again; 0 turns this off.
-        usual panic_threshold: Ratio = "50%",
+        optional panic_threshold: Ratio = "50%",
         /// The kinds of failure that count against an instance; all but `aborted` and `conflict` when absent.
         optional failure_on: List<OutcomeSet, 1>,
         /// Whose rules decide where Envoy, gRPC and nginx differ.
-        usual rules: EjectionRules = "envoy",
+        optional rules: EjectionRules = "envoy",
         /// Ejects instances whose success rate is far below the mean; `none` turns this off.
-        usual success_rate: OrNone<SuccessRateShape> = "{}",
+        optional success_rate: Nullable<SuccessRateShape> = "{}",
         /// Ejects instances with at least this share of failures (Envoy: 85 %); `none` turns this off.
-        usual failure_percentage: OrNone<Ratio> = "none",
+        optional failure_percentage: Nullable<Ratio> = "none",
     }
-    also { "always_one" => "always_eject_one", "panic" => "panic_threshold", "count_on" => "failure_on" }
+    aliases { "always_one" => "always_eject_one", "panic" => "panic_threshold", "count_on" => "failure_on" }
 }
 
 words! {

@@ -2,15 +2,15 @@
 
 use crate::names::{Names, PlaceKind};
 use crate::problem::Span;
-use crate::reader::{At, List, Reader};
-use crate::tree::shortened;
+use crate::reader::{List, Reader, Spanned};
+use crate::tree::truncated;
 use crate::types::{Place, Placement, ZoneId};
 
 /// Looks up the zones; a service whose zones could not be read may run anywhere.
 pub(super) fn resolve_placement(
-    zone: Option<&At<String>>,
-    zones: Option<&At<List<At<String>, 1>>>,
-    external: &At<bool>,
+    zone: Option<&Spanned<String>>,
+    zones: Option<&Spanned<List<Spanned<String>, 1>>>,
+    external: &Spanned<bool>,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Placement {
@@ -37,7 +37,7 @@ pub(super) fn resolve_placement(
         };
         match found.iter().find(|(known, _)| *known == zone) {
             Some((_, first)) => {
-                let message = format!("zone `{}` is listed twice", shortened(word));
+                let message = format!("zone `{}` is listed twice", truncated(word));
                 cx.problem(word.span, message)
                     .help("instances are spread evenly over the zones: list each once")
                     .note(*first, "first here");
@@ -51,9 +51,9 @@ pub(super) fn resolve_placement(
     }
 }
 
-fn find_zone(word: &At<String>, names: &Names, cx: &mut Reader<'_>) -> Option<ZoneId> {
+fn find_zone(word: &Spanned<String>, names: &Names, cx: &mut Reader<'_>) -> Option<ZoneId> {
     if names.has_no_zones() {
-        let name = shortened(word);
+        let name = truncated(word);
         let message = format!("there is no zone `{name}`: the model has no `zones`");
         cx.problem(word.span, message).help(format!(
             "add them at the top level, such as `zones: {{{name}: {{}}, other: {{}}}}`"

@@ -1,7 +1,7 @@
 //! `pools`: connections that requests hold for some of their steps.
 
 use crate::quantity::Count;
-use crate::reader::{At, Named};
+use crate::reader::{NamedMap, Spanned};
 use crate::shape::{record, words};
 use crate::types::{Pool, PoolOrder};
 use clock::Duration;
@@ -29,7 +29,7 @@ words! {
 }
 
 /// The pools that could be read.
-pub(super) fn resolve_pools(pools: Option<At<Named<PoolShape>>>) -> Vec<Pool> {
+pub(super) fn resolve_pools(pools: Option<Spanned<NamedMap<PoolShape>>>) -> Vec<Pool> {
     let pools = pools.map_or_else(Vec::new, |pools| pools.value.0);
     let read = pools.into_iter().filter_map(|(name, shape)| {
         let shape = shape?;

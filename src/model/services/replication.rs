@@ -1,14 +1,14 @@
 //! `replication`: the instances of a service are replicas of one log, with a leader.
 
 use crate::quantity::{Count, PositiveDuration};
-use crate::reader::{At, Reader};
+use crate::reader::{Reader, Spanned};
 use crate::shape::{record, words};
 use crate::types::{Distribution, FailoverBuffer, Reads, Replication, ReplicationProtocol};
 use clock::Duration;
 
 /// The usual range of election timeouts in nanoseconds, as Raft's authors propose (Ongaro, Ousterhout
 /// 2014, section 9.3).
-const USUAL_TIMEOUT: (f64, f64) = (150e6, 300e6);
+const DEFAULT_TIMEOUT: (f64, f64) = (150e6, 300e6);
 
 record! {
     /// The instances are replicas of one log, with a leader.
@@ -74,7 +74,7 @@ record! {
 }
 
 pub(super) fn resolve_replication(
-    shape: At<ReplicationShape>,
+    shape: Spanned<ReplicationShape>,
     instances: u32,
     cx: &mut Reader<'_>,
 ) -> Replication {
@@ -84,7 +84,7 @@ pub(super) fn resolve_replication(
         cx.problem(bound.span, "`staleness` needs `reads: any`")
             .help("reads from the leader are never stale");
     }
-    let (low, high) = USUAL_TIMEOUT;
+    let (low, high) = DEFAULT_TIMEOUT;
     let (timeout, at) = match shape.election_timeout {
         Some(timeout) => (timeout.value, timeout.span),
         None => (Distribution::Uniform { low, high }, shape.heartbeat.span),

@@ -2,7 +2,7 @@
 
 use crate::problem::{Problem, Span};
 use crate::suggest::did_you_mean;
-use crate::tree::{Key, Kind, Node, shortened};
+use crate::tree::{Key, Node, NodeKind, truncated};
 
 /// The place of the value at a path: its key, its element of a list, or the set that gave the value.
 pub(crate) fn find(root: &Node, path: &str) -> Option<Span> {
@@ -11,10 +11,10 @@ pub(crate) fn find(root: &Node, path: &str) -> Option<Span> {
     let mut at = root.span;
     for index in 0..segments.len() {
         (node, at) = match (&node.kind, locate(node, &segments, index, root.span).ok()?) {
-            (Kind::Map(entries), PathTarget::Entry(position)) => placed(&entries[position]),
-            (Kind::List(items), PathTarget::Element(position, within)) => {
+            (NodeKind::Map(entries), PathTarget::Entry(position)) => placed(&entries[position]),
+            (NodeKind::List(items), PathTarget::Element(position, within)) => {
                 match (&items[position].kind, within) {
-                    (Kind::Map(entries), Some(within)) => placed(&entries[within]),
+                    (NodeKind::Map(entries), Some(within)) => placed(&entries[within]),
                     _ => (&items[position], items[position].span),
                 }
             }
@@ -100,10 +100,10 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Pa
     let segment = segments[index];
     let place = match index {
         0 => "the model".to_owned(),
-        _ => format!("`{}`", shortened(&segments[..index].join("."))),
+        _ => format!("`{}`", truncated(&segments[..index].join("."))),
     };
     match &node.kind {
-        Kind::Map(entries) => match entries.iter().position(|(key, _)| key.text == segment) {
+        NodeKind::Map(entries) => match entries.iter().position(|(key, _)| key.text == segment) {
             Some(position) => Ok(PathTarget::Entry(position)),
             None if holds_names(&segments[..index]) => {
                 let known: Vec<_> = entries.iter().map(|(key, _)| key.text.as_str()).collect();
@@ -111,7 +111,7 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Pa
             }
             None => Ok(PathTarget::New),
         },
-        Kind::List(items) => match element(items, segment) {
+        NodeKind::List(items) => match element(items, segment) {
             Ok(position) => Ok(PathTarget::Element(
                 position,
                 entry_of(&items[position], segments, index),
@@ -134,11 +134,11 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Pa
                 Err(unknown(here, &place, segment, &known))
             }
         },
-        Kind::Null | Kind::Refused | Kind::Scalar(_) => {
+        NodeKind::Null | NodeKind::Refused | NodeKind::Scalar(_) => {
             let message = format!(
                 "{place} is {}, and has no `{}`",
                 node.shown(),
-                shortened(segment)
+                truncated(segment)
             );
             let mut problem = Problem::new(here, message);
             problem.help(format!("set the whole of {place}"));
@@ -163,17 +163,17 @@ fn entry_of(item: &Node, segments: &[&str], index: usize) -> Option<usize> {
 
 fn follow<'n>(node: &'n mut Node, found: PathTarget, segment: &str, here: Span) -> &'n mut Node {
     match (&mut node.kind, found) {
-        (Kind::Map(entries), PathTarget::Entry(position)) => &mut entries[position].1,
-        (Kind::Map(entries), _) => {
+        (NodeKind::Map(entries), PathTarget::Entry(position)) => &mut entries[position].1,
+        (NodeKind::Map(entries), _) => {
             let text = segment.to_owned();
             entries.push((Key { text, span: here }, Node::empty_map(here)));
             let last = entries.len() - 1;
             &mut entries[last].1
         }
-        (Kind::List(items), PathTarget::Element(position, entry)) => {
+        (NodeKind::List(items), PathTarget::Element(position, entry)) => {
             let item = &mut items[position];
             match (&item.kind, entry) {
-                (Kind::Map(_), Some(entry)) => {
+                (NodeKind::Map(_), Some(entry)) => {
                     follow(item, PathTarget::Entry(entry), segment, here)
                 }
                 _ => item,
@@ -184,7 +184,7 @@ fn follow<'n>(node: &'n mut Node, found: PathTarget, segment: &str, here: Span) 
 }
 
 fn unknown(at: Span, place: &str, segment: &str, known: &[&str]) -> Problem {
-    let mut problem = Problem::new(at, format!("{place} has no `{}`", shortened(segment)));
+    let mut problem = Problem::new(at, format!("{place} has no `{}`", truncated(segment)));
     problem.help(did_you_mean(segment, known, "it has", "it is empty"));
     problem
 }

@@ -2,23 +2,23 @@
 
 use super::{Choice, Record};
 use crate::problem::Span;
-use crate::reader::{At, Reader, Value};
-use crate::suggest::{did_you_mean, is_misspelt, listed, nearest};
-use crate::tree::{Key, Kind, Node, shortened};
-use crate::words;
+use crate::reader::{Reader, Spanned, Value};
+use crate::suggest::{did_you_mean, is_misspelled, listed, nearest};
+use crate::synonyms;
+use crate::tree::{Key, Node, NodeKind, truncated};
 use std::borrow::Cow;
 
 /// Checks that a node is a map, that all its keys are known, and that they go together.
 pub(crate) fn check_keys(node: &Node, record: &Record, cx: &mut Reader<'_>) -> Option<()> {
     let before = cx.problems.len();
-    let Kind::Map(entries) = &node.kind else {
+    let NodeKind::Map(entries) = &node.kind else {
         let problem = cx.expected("a map", node);
         problem.help(format!("its keys are {}", listed(&record.keys())));
         return None;
     };
     for key in unknown_keys(entries, record) {
         let word = key.text.as_str();
-        if record.later.contains(&word) {
+        if record.reserved.contains(&word) {
             cx.problem(key.span, format!("`{word}` is not supported yet"));
         } else {
             let doc = |key: &str| record.doc_of(key);
@@ -57,13 +57,13 @@ fn check_groups(node: &Node, entries: &[(Key, Node)], record: &Record, cx: &mut 
             [_] => {}
         }
     }
-    for group in record.some_of {
+    for group in record.any_of {
         if group.iter().all(|word| find(word).is_none()) {
             let message = format!("at least one of {} is required", listed(group));
             cx.problem(node.span, message);
         }
     }
-    for (word, other) in record.also {
+    for (word, other) in record.aliases {
         if let (Some(key), Some(same)) = (find(word), find(other)) {
             let message = format!("`{word}` is another name of `{other}`, and both are set");
             cx.problem(key.span, message)
@@ -71,7 +71,7 @@ fn check_groups(node: &Node, entries: &[(Key, Node)], record: &Record, cx: &mut 
                 .note(same.span, format!("`{other}` is here"));
         }
     }
-    for (word, other) in record.needs {
+    for (word, other) in record.requires {
         if let (Some(key), None) = (find(word), find(other))
             && !missing.contains(other)
         {
@@ -82,13 +82,13 @@ fn check_groups(node: &Node, entries: &[(Key, Node)], record: &Record, cx: &mut 
 
 /// The first keys that do not belong to a map: enough to see what is wrong with it.
 fn unknown_keys<'n>(entries: &'n [(Key, Node)], record: &Record) -> Vec<&'n Key> {
-    const MOST: usize = 50;
+    const MAX: usize = 50;
     let known = |key: &Key| {
         record.fields.iter().any(|field| field.key == key.text)
-            || record.also.iter().any(|(name, _)| *name == key.text)
+            || record.aliases.iter().any(|(name, _)| *name == key.text)
     };
     let keys = entries.iter().map(|(key, _)| key);
-    keys.filter(|key| !known(key)).take(MOST).collect()
+    keys.filter(|key| !known(key)).take(MAX).collect()
 }
 
 /// Reports a word that is none of `known`, with the one that is probably meant.
@@ -102,14 +102,14 @@ pub(crate) fn unknown(
 ) {
     let is_key = matches!(what, "key" | "step" | "policy layer");
     let elsewhere = || {
-        let stands_wrong = is_key && !is_misspelt(word, known);
-        let place = stands_wrong.then(|| words::belongs(word)).flatten()?;
+        let stands_wrong = is_key && !is_misspelled(word, known);
+        let place = stands_wrong.then(|| synonyms::belongs(word)).flatten()?;
         Some(format!("{place}; allowed here are {}", listed(known)))
     };
-    let help = words::advice(word, known, doc)
+    let help = synonyms::advice(word, known, doc)
         .or_else(elsewhere)
         .unwrap_or_else(|| did_you_mean(word, known, "allowed are", "nothing is allowed here"));
-    cx.problem(at, format!("unknown {what} `{}`", shortened(word)))
+    cx.problem(at, format!("unknown {what} `{}`", truncated(word)))
         .help(help);
 }
 
@@ -122,12 +122,12 @@ pub(crate) fn required<'n>(
     cx: &mut Reader<'_>,
 ) -> Option<&'n Node> {
     let value = node.get(key);
-    if let (None, Kind::Map(entries)) = (value, &node.kind) {
+    if let (None, NodeKind::Map(entries)) = (value, &node.kind) {
         let keys = record.keys();
         let stands_for_it = |other: &&Key| {
             let word = other.text.as_str();
-            let meant = words::meant(word, &keys).or_else(|| nearest(word, &keys));
-            record.later.contains(&word) || meant == Some(key)
+            let meant = synonyms::meant(word, &keys).or_else(|| nearest(word, &keys));
+            record.reserved.contains(&word) || meant == Some(key)
         };
         if !unknown_keys(entries, record).iter().any(stands_for_it) {
             cx.problem(node.span, format!("`{key}` is missing"));
@@ -138,16 +138,16 @@ pub(crate) fn required<'n>(
 
 /// The value of a key, which may have another name.
 pub(crate) fn named<'n>(node: &'n Node, key: &str, record: &Record) -> Option<&'n Node> {
-    let other = || record.also.iter().find(|(_, meant)| *meant == key);
+    let other = || record.aliases.iter().find(|(_, meant)| *meant == key);
     node.get(key).or_else(|| node.get(other()?.0))
 }
 
 /// Reads a value, if there is one.
-pub(crate) fn read<T: Value>(node: Option<&Node>, cx: &mut Reader<'_>) -> Option<At<T>> {
+pub(crate) fn read<T: Value>(node: Option<&Node>, cx: &mut Reader<'_>) -> Option<Spanned<T>> {
     // Compiled for each type: without `?` and closures it is half the code.
     match node {
         Some(node) => match T::read(node, cx) {
-            Some(value) => Some(At {
+            Some(value) => Some(Spanned {
                 value,
                 span: node.span,
             }),
@@ -164,7 +164,7 @@ pub(crate) fn or_default<T: Value>(
     key: &str,
     default: &str,
     cx: &mut Reader<'_>,
-) -> Option<At<T>> {
+) -> Option<Spanned<T>> {
     match read(node.get(key), cx) {
         Some(value) => Some(value),
         None => read(Some(&absent(default, node.span)), cx),
@@ -182,7 +182,7 @@ fn absent(default: &str, at: Span) -> Node {
 pub(crate) fn settings<T: Value>(
     node: Option<Cow<'_, Node>>,
     cx: &mut Reader<'_>,
-) -> Option<At<T>> {
+) -> Option<Spanned<T>> {
     read(node.as_deref(), cx)
 }
 
@@ -193,12 +193,12 @@ pub(crate) fn chosen<'n>(
     cx: &mut Reader<'_>,
 ) -> Option<(&'static str, Option<Cow<'n, Node>>)> {
     let (text, at, value) = match &node.kind {
-        Kind::Scalar(scalar) => (scalar.text.as_str(), node.span, None),
-        Kind::Map(entries) if entries.len() > 1 => {
+        NodeKind::Scalar(scalar) => (scalar.text.as_str(), node.span, None),
+        NodeKind::Map(entries) if entries.len() > 1 => {
             several(node, entries, choice, cx);
             return None;
         }
-        Kind::Map(entries) if !entries.is_empty() => {
+        NodeKind::Map(entries) if !entries.is_empty() => {
             let (key, value) = &entries[0];
             (key.text.as_str(), key.span, Some(value))
         }
@@ -247,7 +247,7 @@ fn several(node: &Node, entries: &[(Key, Node)], choice: &Choice, cx: &mut Reade
         };
         let message = format!(
             "unknown key `{}` beside `{}`",
-            shortened(&other.text),
+            truncated(&other.text),
             known.text
         );
         cx.problem(other.span, message);

@@ -47,7 +47,7 @@ record! {
         /// are equally likely.
         optional zipf: Number,
     }
-    needs { "zipf" => "count" }
+    requires { "zipf" => "count" }
 }
 
 impl CacheShape {

@@ -1,12 +1,12 @@
 //! Steps with names resolved to indices.
 
-use super::unchanged::check_unchanged;
+use super::conditional_writes::check_conditional_writes;
 use super::{Step, WriteStep};
 use crate::names::Names;
 use crate::reader::{List, Reader};
 use crate::stores::{check_owner, table};
 use crate::transactions;
-use crate::tree::shortened;
+use crate::tree::truncated;
 use crate::types::{Cache, ServiceId, Step as ModelStep};
 use clock::Duration;
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ pub(crate) fn resolve_steps(
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Vec<ModelStep> {
-    check_unchanged(&steps.0, &mut BTreeSet::new(), cx);
+    check_conditional_writes(&steps.0, &mut BTreeSet::new(), cx);
     Handler { service, names }.steps(steps, cx)
 }
 
@@ -136,7 +136,7 @@ fn check_effect(step: &WriteStep, names: &Names, cx: &mut Reader<'_>) {
         return;
     };
     if *step.once && !effects.contains(&step.write.value) {
-        let table = shortened(&step.write);
+        let table = truncated(&step.write);
         let message = format!("`once` needs an order with `{table}` among its effects");
         cx.problem(step.once.span, message).help(format!(
             "add it to `orders`, such as `orders: {{workload: …, effects: [{table}]}}`"

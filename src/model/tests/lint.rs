@@ -306,7 +306,7 @@ fn layer(time: impl Strategy<Value = &'static str> + 'static) -> impl Strategy<V
     ]
 }
 
-/// A random model: services that call each other in any direction, also in circles.
+/// A random model: services that call each other in any direction, also in cycles.
 fn model() -> impl Strategy<Value = String> {
     let time = prop::sample::select(vec![
         "0s",
@@ -442,7 +442,7 @@ fn a_long_chain() {
 }
 
 #[test]
-fn a_large_circle() {
+fn a_large_cycle() {
     is_linted((0..SERVICES).map(|n| {
         let next = (n + 1) % SERVICES;
         let steps = format!(

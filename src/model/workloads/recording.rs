@@ -1,11 +1,13 @@
 //! `trace`: arrivals that were recorded in a CSV file.
 
 use crate::quantity::PositiveNumber;
-use crate::reader::{At, Reader, Value};
+use crate::reader::{Reader, Spanned, Value};
 use crate::schema::{Defs, parsed};
-use crate::series::{Column, Decimal, Recording, StampKind, read_counts, read_moment, read_times};
+use crate::series::{
+    Column, Decimal, Recording, TimestampKind, parse_start_time, read_counts, read_times,
+};
 use crate::shape::{record, words};
-use crate::tree::{Node, shortened};
+use crate::tree::{Node, truncated};
 use crate::types::{RateProfile, RateSegment, Source};
 use clock::{Duration, Instant};
 use serde_json::Value as Json;
@@ -119,7 +121,7 @@ fn times(
                 instants.push(Instant::ZERO + Duration::from_nanos_f64(value * (unit / scale)));
             }
         }
-        Recording::Stamps(stamps, kind) => {
+        Recording::Timestamps(stamps, kind) => {
             if let (Some(word), Some((_, other))) = (given, start)
                 && other != kind
             {
@@ -151,13 +153,13 @@ fn times(
 }
 
 fn read_start(
-    word: &At<StartShape>,
+    word: &Spanned<StartShape>,
     unit: f64,
     cx: &mut Reader<'_>,
-) -> Option<(i64, Option<StampKind>)> {
-    let moment = read_moment(&word.0, unit);
+) -> Option<(i64, Option<TimestampKind>)> {
+    let moment = parse_start_time(&word.0, unit);
     if moment.is_none() {
-        let message = format!("expected `first` or a time, found `{}`", shortened(&word.0));
+        let message = format!("expected `first` or a time, found `{}`", truncated(&word.0));
         cx.problem(word.span, message)
             .help("write it as the file has it, such as `0` or `2026-03-01T12:00:00Z`");
     }

@@ -38,16 +38,16 @@ pub(super) fn in_word(word: &str) -> Option<(char, (String, String))> {
     if is_typographic(first) {
         return Some((first, of_quote(first)));
     }
-    let after = |sign: char| {
-        word.split_once(sign)
+    let after = |ch: char| {
+        word.split_once(ch)
             .and_then(|(_, rest)| rest.chars().next())
     };
     let dashed = word.starts_with('-').then(|| after('-')).flatten();
     let odd = after(':')
         .into_iter()
         .chain(dashed)
-        .find(|sign| is_odd_space(*sign));
-    odd.map(|sign| (sign, of_space(sign)))
+        .find(|ch| is_odd_space(*ch));
+    odd.map(|ch| (ch, of_space(ch)))
 }
 
 fn in_line(line: &str) -> Option<Cause> {
@@ -76,17 +76,17 @@ fn in_line(line: &str) -> Option<Cause> {
     }
     // A value, a key or an entry begins after these characters.
     let mut before = ':';
-    for (at, sign) in line.char_indices() {
+    for (at, ch) in line.char_indices() {
         if matches!(before, ':' | '-' | ',' | '[' | '{') {
-            if is_odd_space(sign) {
-                return cause(at, sign.len_utf8(), of_space(sign));
+            if is_odd_space(ch) {
+                return cause(at, ch.len_utf8(), of_space(ch));
             }
-            if is_typographic(sign) {
-                return cause(at, sign.len_utf8(), of_quote(sign));
+            if is_typographic(ch) {
+                return cause(at, ch.len_utf8(), of_quote(ch));
             }
         }
-        if sign != ' ' {
-            before = sign;
+        if ch != ' ' {
+            before = ch;
         }
     }
     let (key, value) = line.split_once(": ")?;
@@ -99,8 +99,8 @@ fn in_line(line: &str) -> Option<Cause> {
 fn in_value(value: &str) -> Option<(String, String)> {
     let quotes = "a text in quotes may contain any characters";
     match value.chars().next()? {
-        sign @ ('@' | '`' | '%') => {
-            let message = format!("a value that begins with `{sign}` needs quotes");
+        ch @ ('@' | '`' | '%') => {
+            let message = format!("a value that begins with `{ch}` needs quotes");
             Some((message, format!("write `\"{value}\"`")))
         }
         '"' | '\'' | '[' | '{' | '&' | '*' | '!' | '|' | '>' => None,
@@ -120,22 +120,22 @@ fn in_value(value: &str) -> Option<(String, String)> {
     }
 }
 
-fn is_typographic(sign: char) -> bool {
+fn is_typographic(ch: char) -> bool {
     matches!(
-        sign,
+        ch,
         '“' | '”' | '„' | '‟' | '«' | '»' | '‘' | '’' | '‚' | '＂'
     )
 }
 
-fn of_quote(sign: char) -> (String, String) {
+fn of_quote(ch: char) -> (String, String) {
     (
-        format!("`{sign}` is a typographic quotation mark, which YAML treats as a letter"),
+        format!("`{ch}` is a typographic quotation mark, which YAML treats as a letter"),
         "write `\"` or `'`".to_owned(),
     )
 }
 
-fn of_space(sign: char) -> (String, String) {
-    let name = match sign {
+fn of_space(ch: char) -> (String, String) {
+    let name = match ch {
         '\u{a0}' => "a no-break space",
         '\u{200b}' | '\u{2060}' | '\u{feff}' => "an invisible character",
         _ => "an unusual space",
@@ -143,7 +143,7 @@ fn of_space(sign: char) -> (String, String) {
     (
         format!(
             "{name} (U+{:04X}) is here, which YAML treats as a letter",
-            u32::from(sign)
+            u32::from(ch)
         ),
         "use a plain space; text from web pages and chats often has others".to_owned(),
     )

@@ -1,7 +1,7 @@
 //! Merge keys: `<<: *usual` adds the entries of that map, except for keys that are already there.
 
 use crate::problem::Problem;
-use crate::tree::{Key, Kind, Node};
+use crate::tree::{Key, Node, NodeKind};
 use std::collections::BTreeMap;
 
 /// The merge key.
@@ -9,16 +9,16 @@ pub(super) const KEY: &str = "<<";
 
 /// A map with the entries of its merge key in that key's place. Its own entries win, then those of the
 /// earlier maps.
-pub(super) fn merged(kind: Kind, problems: &mut Vec<Problem>) -> Kind {
-    let Kind::Map(mut entries) = kind else {
+pub(super) fn merged(kind: NodeKind, problems: &mut Vec<Problem>) -> NodeKind {
+    let NodeKind::Map(mut entries) = kind else {
         return kind;
     };
     let Some(at) = entries.iter().position(|(key, _)| key.text == KEY) else {
-        return Kind::Map(entries);
+        return NodeKind::Map(entries);
     };
     let (key, value) = entries.remove(at);
     let maps = match value.kind {
-        Kind::List(items) => items,
+        NodeKind::List(items) => items,
         _ => vec![value].into(),
     };
     let mut known = BTreeMap::new();
@@ -28,8 +28,8 @@ pub(super) fn merged(kind: Kind, problems: &mut Vec<Problem>) -> Kind {
     let mut added = Vec::new();
     for map in maps {
         let others = match map.kind {
-            Kind::Map(others) => others,
-            Kind::Refused => continue,
+            NodeKind::Map(others) => others,
+            NodeKind::Refused => continue,
             _ => {
                 problems.push(no_map(&key, &map));
                 continue;
@@ -42,7 +42,7 @@ pub(super) fn merged(kind: Kind, problems: &mut Vec<Problem>) -> Kind {
         );
     }
     entries.splice(at..at, added);
-    Kind::Map(entries)
+    NodeKind::Map(entries)
 }
 
 fn no_map(key: &Key, found: &Node) -> Problem {

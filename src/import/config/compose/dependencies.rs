@@ -1,21 +1,21 @@
 //! Who depends on whom, where no address says it: the order of starts, links, labels, and what services share.
 
 use super::super::files::Files;
-use super::super::observers::is_asked_at_start;
+use super::super::roles::is_called_at_startup;
 use super::super::tree::{Node, Value};
-use super::{Composed, Service};
+use super::{ComposeServices, Service};
+use crate::sorted_map::SortedMap;
 use crate::system::System;
-use crate::table::Table;
 
-impl Composed {
+impl ComposeServices {
     /// Adds a call to each service that another one waits for, or is linked to, but for proxies whose routes are known.
     pub(crate) fn add_dependencies(&self, files: &Files, system: &mut System) {
-        for (service, called) in self.services.iter().zip(&self.called) {
-            if !system.service(called).routes.is_empty() {
+        for (service, model_name) in self.services.iter().zip(&self.model_names) {
+            if !system.service(model_name).routes.is_empty() {
                 continue;
             }
-            if !self.add_labelled(service, called, system) {
-                service.add_dependencies(called, files, system);
+            if !self.add_labelled(service, model_name, system) {
+                service.add_dependencies(model_name, files, system);
             }
         }
     }
@@ -42,7 +42,7 @@ impl Composed {
             }
         };
         let mut found = false;
-        for (service, to) in self.services.iter().zip(&self.called) {
+        for (service, to) in self.services.iter().zip(&self.model_names) {
             if to != from && has_mark(&service.node) {
                 system.route(from, to, service.node.origin());
                 found = true;
@@ -53,7 +53,7 @@ impl Composed {
 }
 
 impl Service {
-    fn add_dependencies(&self, called: &str, files: &Files, system: &mut System) {
+    fn add_dependencies(&self, model_name: &str, files: &Files, system: &mut System) {
         let node = &self.node;
         for (key, what) in [
             ("links", "which services a service can reach"),
@@ -71,10 +71,10 @@ impl Service {
                 let Some(to) = files.hosts.get(other) else {
                     continue;
                 };
-                if to == called || is_asked_at_start(to) {
+                if to == model_name || is_called_at_startup(to) {
                     continue;
                 }
-                if system.link(called, to, depends.origin()) {
+                if system.add_call(model_name, to, depends.origin()) {
                     let text = format!("`{key}` says only {what}; it is treated as calls");
                     system.note_at(depends, text);
                 }
@@ -84,11 +84,11 @@ impl Service {
 }
 
 /// Notes networks and shared volumes, which do not show whether services call each other.
-pub(super) fn ways(services: &[Service], system: &mut System) {
-    let mut volumes: Table<&str, Vec<&str>> = Table::default();
+pub(super) fn note_shared_resources(services: &[Service], system: &mut System) {
+    let mut volumes: SortedMap<&str, Vec<&str>> = SortedMap::default();
     let mut networks = false;
     for service in services {
-        networks |= service.node.get("networks").is_there();
+        networks |= service.node.get("networks").exists();
         for volume in service.node.get("volumes").items() {
             let source = volume
                 .text()
@@ -112,7 +112,7 @@ pub(super) fn ways(services: &[Service], system: &mut System) {
         && system
             .services
             .iter()
-            .all(|service| service.links.is_empty())
+            .all(|service| service.callees.is_empty())
     {
         let text = "only show which services can reach each other, not their calls";
         system.note("networks", text);

@@ -3,9 +3,9 @@
 
 use super::super::addresses::{addresses, is_own_address};
 use super::super::files::{Files, is_socket};
-use super::{Service, environment, image, own};
+use super::{Service, environment, hosts, image};
+use crate::sorted_map::SortedMap;
 use crate::system::System;
-use crate::table::Table;
 
 /// The name of each service in the model. Services are instances of one if a proxy divides requests among them, or if
 /// their names differ only by a number, and they have the same image and refer to the same addresses. `reader` finds the
@@ -20,11 +20,11 @@ pub(super) fn names(
     let pools = balanced(services, reader, files, &mut groups);
     let keys: Vec<(&str, Vec<String>)> = services.iter().map(|one| key(one, files)).collect();
     for (at, key) in keys.iter().enumerate() {
-        let (stem, told) = key;
+        let (stem, dependencies) = key;
         let first = keys[..at].iter().position(|known| known == key);
         if let Some(first) = first.filter(|_| *stem != services[at].name) {
             let taken = services.iter().any(|other| other.name == *stem);
-            if !taken && told.last().is_some_and(|image| !image.is_empty()) {
+            if !taken && dependencies.last().is_some_and(|image| !image.is_empty()) {
                 groups.join(first, at);
             }
         }
@@ -40,27 +40,27 @@ pub(super) fn names(
         };
         let pool = pools.iter().find(|pool| members.contains(&pool.first));
         let name = common_name(&members, services, pool.map(|pool| &*pool.name));
-        let called = crate::names::service(&name);
+        let model_name = crate::names::service(&name);
         let all: Vec<&str> = members.iter().map(|at| &*services[*at].name).collect();
         let why = match pool {
             Some(_) => "a proxy divides requests among them",
-            None if own::traefik_service(&services[first]).is_some() => {
+            None if hosts::traefik_service(&services[first]).is_some() => {
                 "Traefik divides requests among them"
             }
             None => "same image and same dependencies",
         };
-        let text = format!("are instances of one service, {called}: {why}");
+        let text = format!("are instances of one service, {model_name}: {why}");
         system.note(all.join(", "), text);
         for at in members {
-            names[at].clone_from(&called);
+            names[at].clone_from(&model_name);
         }
     }
-    for (at, (stem, told)) in keys.iter().enumerate() {
+    for (at, (stem, dependencies)) in keys.iter().enumerate() {
         let mut later = keys.iter().enumerate().skip(at + 1);
         let differs = |(other, (name, others)): (usize, &(&str, Vec<String>))| {
-            name == stem && names[other] != names[at] && others.last() == told.last()
+            name == stem && names[other] != names[at] && others.last() == dependencies.last()
         };
-        if *stem != services[at].name && told.last().is_some() && later.any(differs) {
+        if *stem != services[at].name && dependencies.last().is_some() && later.any(differs) {
             let text = "has containers with the same image but different dependencies: they become separate services";
             system.note(*stem, text);
         }
@@ -116,25 +116,25 @@ fn balanced(
     files: &Files,
     groups: &mut Groups,
 ) -> Vec<Pool> {
-    let mut places: Table<String, usize> = Table::default();
+    let mut places: SortedMap<String, usize> = SortedMap::default();
     for (at, service) in services.iter().enumerate() {
-        for name in own::names(service) {
+        for name in hosts::names(service) {
             places.insert(name, at);
         }
     }
     for (at, service) in services.iter().enumerate() {
-        let ports = own::published(&service.node).into_iter();
+        let ports = hosts::published(&service.node).into_iter();
         let ports = ports.map(|(port, _)| format!(":{port}"));
-        for name in own::others(service, files).into_iter().chain(ports) {
+        for name in hosts::aliases(service, files).into_iter().chain(ports) {
             if !places.has(&name) {
                 places.insert(name, at);
             }
         }
     }
     // Traefik divides requests among containers whose labels name one service.
-    let mut labelled: Table<String, usize> = Table::default();
+    let mut labelled: SortedMap<String, usize> = SortedMap::default();
     for (at, service) in services.iter().enumerate() {
-        let Some(name) = own::traefik_service(service) else {
+        let Some(name) = hosts::traefik_service(service) else {
             continue;
         };
         match labelled.get(&name) {
@@ -181,7 +181,7 @@ fn beside(services: &[Service], proxy: usize) -> Vec<usize> {
             .items()
             .iter()
             .any(|name| name.text() == Some(&other.name));
-        named || depends.get(&other.name).is_there()
+        named || depends.get(&other.name).exists()
     };
     let volumes = |at: usize| {
         let volumes = services[at].node.get("volumes").items().iter();
@@ -205,25 +205,25 @@ fn beside(services: &[Service], proxy: usize) -> Vec<usize> {
 
 /// The name without a number, and what is alike for all instances: the addresses of others, and the image.
 fn key<'s>(service: &'s Service, files: &Files) -> (&'s str, Vec<String>) {
-    let mut told = Vec::new();
+    let mut dependencies = Vec::new();
     for (key, value, _) in environment(&service.node, files) {
         for (address, is_url) in addresses(&value) {
             if (is_url || address.contains(':')) && !is_own_address(&key) {
-                told.push(address.to_owned());
+                dependencies.push(address.to_owned());
             }
         }
     }
-    told.sort_unstable();
-    told.push(image(&service.node).unwrap_or_default());
-    (stem(&service.name), told)
+    dependencies.sort_unstable();
+    dependencies.push(image(&service.node).unwrap_or_default());
+    (stem(&service.name), dependencies)
 }
 
 /// What the names of these services have in common, otherwise the proxy's name for them, otherwise the first name.
 fn common_name(members: &[usize], services: &[Service], pool: Option<&str>) -> String {
     let name = |at: &usize| &*services[*at].name;
-    let others = |called: &str| {
+    let others = |model_name: &str| {
         let mut others = services.iter().enumerate();
-        others.any(|(at, other)| !members.contains(&at) && other.name == called)
+        others.any(|(at, other)| !members.contains(&at) && other.name == model_name)
     };
     let first = name(&members[0]);
     let same = members.iter().all(|at| stem(name(at)) == stem(first));

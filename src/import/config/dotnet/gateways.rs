@@ -3,13 +3,13 @@
 use super::super::files::{Files, authority};
 use super::super::notation::{self, FlowMap};
 use super::super::tree::{Node, Value};
-use crate::settings::{Place, Settings};
+use crate::settings::{CallSettings, Slot};
 use crate::system::System;
 
 /// Numbers without a unit are milliseconds in Ocelot.
 const MILLIS: f64 = 1e6;
 
-pub(super) fn is_there(document: &Node) -> bool {
+pub(super) fn recognises(document: &Node) -> bool {
     yarp(document).is_some() || !routes(document).is_empty()
 }
 
@@ -20,18 +20,18 @@ fn yarp(document: &Node) -> Option<&Node> {
         let clusters = section.get("Clusters").entries();
         clusters
             .iter()
-            .any(|(_, cluster)| cluster.get("Destinations").is_there())
+            .any(|(_, cluster)| cluster.get("Destinations").exists())
     })
 }
 
 /// Whether a section is read here.
 pub(super) fn is_section(name: &str, section: &Node) -> bool {
     ["Routes", "ReRoutes", "GlobalConfiguration"].contains(&name)
-        || section.get("Clusters").is_there()
+        || section.get("Clusters").exists()
 }
 
 /// The same document with the usual letters in the keys that are read here: .NET takes them in any case.
-pub(super) fn with_usual_keys(node: &Node) -> Node {
+pub(super) fn with_canonical_keys(node: &Node) -> Node {
     const KEYS: [&str; 15] = [
         "Routes",
         "Clusters",
@@ -52,13 +52,15 @@ pub(super) fn with_usual_keys(node: &Node) -> Node {
     let value = match &node.value {
         Value::Map(entries) => {
             let entries = entries.iter().map(|(key, value)| {
-                let usual = KEYS.iter().find(|usual| usual.eq_ignore_ascii_case(key));
-                let key = usual.map_or_else(|| key.clone(), |usual| (*usual).to_owned());
-                (key, with_usual_keys(value))
+                let default = KEYS
+                    .iter()
+                    .find(|default| default.eq_ignore_ascii_case(key));
+                let key = default.map_or_else(|| key.clone(), |default| (*default).to_owned());
+                (key, with_canonical_keys(value))
             });
             Value::Map(entries.collect())
         }
-        Value::List(items) => Value::List(items.iter().map(with_usual_keys).collect()),
+        Value::List(items) => Value::List(items.iter().map(with_canonical_keys).collect()),
         other => other.clone(),
     };
     node.with(value)
@@ -67,7 +69,7 @@ pub(super) fn with_usual_keys(node: &Node) -> Node {
 /// Ocelot's routes.
 fn routes(document: &Node) -> &[Node] {
     let routes = ["Routes", "ReRoutes"].map(|key| document.get(key).items());
-    let is_route = |route: &Node| route.get("DownstreamPathTemplate").is_there();
+    let is_route = |route: &Node| route.get("DownstreamPathTemplate").exists();
     let found = routes
         .into_iter()
         .find(|routes| routes.first().is_some_and(is_route));
@@ -83,7 +85,7 @@ pub(super) fn add(document: &Node, from: &str, files: &Files, system: &mut Syste
     for route in routes(document) {
         add_route(route, document, from, files, system);
     }
-    if is_there(document) {
+    if recognises(document) {
         system.service(from).entry = true;
     }
 }
@@ -123,22 +125,22 @@ fn add_cluster(
         let text = notation::health_check(interval.as_deref().unwrap_or("15s"), None, 2, 1);
         service.set("discovery", text, check.origin());
     }
-    let mut settings = Settings::between(from, &to);
+    let mut settings = CallSettings::between(from, &to);
     let to_cluster = |(_, route): &&(String, Node)| route.get("ClusterId").text() == Some(name);
     let routes = proxy.get("Routes").entries().iter();
     let mut timeouts = routes
         .filter(to_cluster)
         .map(|(_, route)| route.get("Timeout"));
     if let Some(timeout) = timeouts.find(|node| node.positive(1e9).is_some()) {
-        settings.timeout(Place::Timeout, timeout.positive(1e9), timeout.origin());
+        settings.timeout(Slot::Timeout, timeout.positive(1e9), timeout.origin());
     }
     let idle = cluster.at("HttpRequest.ActivityTimeout");
-    settings.timeout(Place::AttemptTimeout, idle.positive(1e9), idle.origin());
-    settings.assume(Place::AttemptTimeout, "timeout: 100s", "YARP's default");
+    settings.timeout(Slot::AttemptTimeout, idle.positive(1e9), idle.origin());
+    settings.assume(Slot::AttemptTimeout, "timeout: 100s", "YARP's default");
     let most = cluster.at("HttpClient.MaxConnectionsPerServer");
     if let Some(count) = most.count() {
         let text = format!("bulkhead: {{max_concurrent: {count}, queue: 10000, scope: instance}}");
-        settings.add(Place::Bulkhead, text, most.origin());
+        settings.add(Slot::Bulkhead, text, most.origin());
     }
     system.settings.push(settings);
 }
@@ -157,7 +159,7 @@ fn add_route(route: &Node, document: &Node, from: &str, files: &Files, system: &
         .split('/')
         .filter(|part| !matches!(*part, "" | "api") && !part.contains('{'));
     let group = named.or(parts.next()).unwrap_or("backend");
-    let to = match files.like(group).filter(|_| servers.is_empty()) {
+    let to = match files.similar(group).filter(|_| servers.is_empty()) {
         Some(service) => service,
         None => files.of_servers(&servers, group),
     };
@@ -175,21 +177,21 @@ fn add_route(route: &Node, document: &Node, from: &str, files: &Files, system: &
     if let Some(picks) = picks {
         service.set("balancer", picks, balancer.origin());
     }
-    let mut settings = Settings::between(from, &to);
+    let mut settings = CallSettings::between(from, &to);
     let quality = route
         .get("QoSOptions")
         .or(document.at("GlobalConfiguration.QoSOptions"));
     let timeout = quality.get("TimeoutValue");
-    settings.timeout(Place::TimeLimit, timeout.positive(MILLIS), timeout.origin());
-    settings.assume(Place::TimeLimit, "timeout: 90s", "Ocelot's default");
+    settings.timeout(Slot::TimeLimit, timeout.positive(MILLIS), timeout.origin());
+    settings.assume(Slot::TimeLimit, "timeout: 90s", "Ocelot's default");
     let row = quality.get("ExceptionsAllowedBeforeBreaking");
-    if let Some(count) = row.whole().filter(|count| *count > 0) {
+    if let Some(count) = row.integer().filter(|count| *count > 0) {
         let open = quality.get("DurationOfBreak").positive(MILLIS);
-        let keys = FlowMap::of("preset", "polly")
-            .with("window", FlowMap::of("consecutive", count))
+        let keys = FlowMap::new("preset", "polly")
+            .with("window", FlowMap::new("consecutive", count))
             .with_some("open_for", open);
         let text = format!("circuit_breaker: {keys}");
-        settings.add(Place::Breaker, text, row.origin());
+        settings.add(Slot::Breaker, text, row.origin());
     }
     if route.at("RateLimitOptions.EnableRateLimiting").is_true() {
         let text = "limits each client: the number of clients is unknown, so it is left out";

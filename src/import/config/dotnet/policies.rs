@@ -5,7 +5,7 @@ use super::super::notation::{self, FlowMap};
 use super::super::tree::Node;
 use super::super::units;
 use crate::distribution::duration;
-use crate::settings::{Place, Settings};
+use crate::settings::{CallSettings, Slot};
 use crate::system::System;
 
 /// The kinds of policies, with words in the names of their settings.
@@ -103,7 +103,7 @@ impl<'a> Options<'a> {
         const TIMES: [&str; 7] = [
             "delay", "interval", "duration", "second", "millis", "timeout", "wait",
         ];
-        self.find(words, &TIMES)?.1.whole()
+        self.find(words, &TIMES)?.1.integer()
     }
 }
 
@@ -140,7 +140,7 @@ pub(super) fn span<'a>(section: &'a Node, words: &[&str]) -> Option<(String, &'a
 }
 
 /// Adds the policies of a section.
-pub(super) fn add_layers(policy: &Node, settings: &mut Settings, system: &mut System) {
+pub(super) fn add_layers(policy: &Node, settings: &mut CallSettings, system: &mut System) {
     let is_standard = ["TotalRequestTimeout", "AttemptTimeout"]
         .iter()
         .any(|key| !policy.get(key).entries().is_empty());
@@ -155,23 +155,23 @@ pub(super) fn add_layers(policy: &Node, settings: &mut Settings, system: &mut Sy
             continue;
         };
         let layer = match kind {
-            "retry" => (retry(&options, preset, system)).map(|text| (Place::Retry, text)),
-            "breaker" => breaker(&options, preset).map(|text| (Place::Breaker, text)),
-            "bulkhead" => bulkhead(&options).map(|text| (Place::Bulkhead, text)),
+            "retry" => (retry(&options, preset, system)).map(|text| (Slot::Retry, text)),
+            "breaker" => breaker(&options, preset).map(|text| (Slot::Breaker, text)),
+            "bulkhead" => bulkhead(&options).map(|text| (Slot::Bulkhead, text)),
             kind => {
                 let span = options.span(&["timeout", "second"], &[]);
-                let place = if kind == "total" {
-                    Place::Timeout
+                let slot = if kind == "total" {
+                    Slot::Timeout
                 } else {
-                    Place::AttemptTimeout
+                    Slot::AttemptTimeout
                 };
-                span.map(|span| (place, format!("timeout: {span}")))
+                span.map(|span| (slot, format!("timeout: {span}")))
             }
         };
-        if let Some((place, text)) = layer
-            && settings.layer(place).is_none()
+        if let Some((slot, text)) = layer
+            && settings.layer(slot).is_none()
         {
-            settings.add(place, text, options.node.origin());
+            settings.add(slot, text, options.node.origin());
         }
     }
     if is_standard {
@@ -180,14 +180,14 @@ pub(super) fn add_layers(policy: &Node, settings: &mut Settings, system: &mut Sy
 }
 
 /// The layers of the standard handler that the settings do not mention.
-fn defaults(settings: &mut Settings) {
-    for (place, text) in [
-        (Place::Timeout, "timeout: 30s"),
-        (Place::Retry, "retry: {preset: dotnet}"),
-        (Place::Breaker, "circuit_breaker: {preset: dotnet}"),
-        (Place::AttemptTimeout, "timeout: 10s"),
+fn defaults(settings: &mut CallSettings) {
+    for (slot, text) in [
+        (Slot::Timeout, "timeout: 30s"),
+        (Slot::Retry, "retry: {preset: dotnet}"),
+        (Slot::Breaker, "circuit_breaker: {preset: dotnet}"),
+        (Slot::AttemptTimeout, "timeout: 10s"),
     ] {
-        settings.assume(place, text, "the standard handler's default");
+        settings.assume(slot, text, "the standard handler's default");
     }
 }
 
@@ -203,7 +203,7 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
     // Some count the first attempt.
     let all = options
         .find(&["maxattempts"], &[])
-        .and_then(|(_, value)| value.whole());
+        .and_then(|(_, value)| value.integer());
     let attempts = retries.filter(|_| all.is_none()).map(notation::attempts);
     let attempts = attempts.or(all);
     let delay = options.span(
@@ -229,7 +229,7 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
     } else {
         delay
     };
-    let keys = FlowMap::of("preset", preset)
+    let keys = FlowMap::new("preset", preset)
         .with_some("attempts", attempts.map(|n| n.clamp(1, 100)))
         .with_some("backoff", backoff)
         .with_some("jitter", options.is_on("jitter").then_some("polly"));
@@ -250,13 +250,13 @@ fn breaker(options: &Options<'_>, preset: &str) -> Option<String> {
             "events",
         ]),
     };
-    let keys = FlowMap::of("preset", preset);
+    let keys = FlowMap::new("preset", preset);
     let keys = match row {
-        Some(row) => keys.with("window", FlowMap::of("consecutive", row.max(1))),
+        Some(row) => keys.with("window", FlowMap::new("consecutive", row.max(1))),
         None => {
             let window = options.span(&["sampling", "window"], &[]);
             let calls = options.count(&["throughput", "minimum"]);
-            keys.with_some("window", window.map(|time| FlowMap::of("time", time)))
+            keys.with_some("window", window.map(|time| FlowMap::new("time", time)))
                 .with_some("failure_rate", ratio.map(notation::percent))
                 .with_some("minimum_calls", calls.map(|calls| calls.max(1)))
         }

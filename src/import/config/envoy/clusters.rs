@@ -1,10 +1,10 @@
 //! Envoy's clusters: the services behind them, with balancing, limits, ejection and health checks.
 
 use super::super::notation::{self, FlowMap};
-use super::super::observers::is_observer;
+use super::super::roles::is_monitoring;
 use super::super::tree::Node;
 use super::Reader;
-use crate::settings::{Place, Settings};
+use crate::settings::{CallSettings, Slot};
 use crate::system::System;
 
 /// A limit of at least this value is meant as "no limit".
@@ -29,7 +29,7 @@ impl Reader<'_> {
             true => self.from.clone(),
             false => self.files.of_servers(&addresses, name),
         };
-        if is_observer(&to, None) {
+        if is_monitoring(&to, None) {
             let text = format!("{to} is monitoring: left out");
             system.note_at(cluster, text);
             return None;
@@ -68,7 +68,7 @@ fn cluster_settings(cluster: &Node, to: &str, system: &mut System) {
     system.service(to).set("balancer", picks, origin);
     // The first threshold applies to requests of default priority.
     let thresholds = cluster.at("circuit_breakers.thresholds");
-    let whole = |key: &str| thresholds.items().first()?.get(key).whole();
+    let whole = |key: &str| thresholds.items().first()?.get(key).integer();
     let limits = limits(
         whole("max_connections"),
         whole("max_pending_requests"),
@@ -76,21 +76,21 @@ fn cluster_settings(cluster: &Node, to: &str, system: &mut System) {
     );
     match limits {
         Some(bulkhead) => {
-            let mut settings = Settings::of(to);
-            settings.add(Place::Bulkhead, bulkhead, thresholds.origin());
+            let mut settings = CallSettings::to(to);
+            settings.add(Slot::Bulkhead, bulkhead, thresholds.origin());
             system.settings.push(settings);
             let text = "over HTTP/1 `max_connections` and `max_pending_requests` count, over HTTP/2 `max_requests`: \
                             the model uses the lowest";
             system.note_at(thresholds, text);
         }
-        None if thresholds.is_there() => {
+        None if thresholds.exists() => {
             let text = "limits of a million or more count as unlimited: no bulkhead";
             system.note_at(thresholds, text);
         }
         None => {}
     }
     let detection = cluster.get("outlier_detection");
-    if detection.is_there() {
+    if detection.exists() {
         let text = ejection(detection);
         system
             .service(to)
@@ -98,8 +98,8 @@ fn cluster_settings(cluster: &Node, to: &str, system: &mut System) {
     }
     if let Some(check) = cluster.get("health_checks").items().first() {
         let [interval, timeout] = ["interval", "timeout"].map(|key| check.get(key).positive(1e9));
-        let unhealthy = check.get("unhealthy_threshold").whole().unwrap_or(3);
-        let healthy = check.get("healthy_threshold").whole().unwrap_or(1);
+        let unhealthy = check.get("unhealthy_threshold").integer().unwrap_or(3);
+        let healthy = check.get("healthy_threshold").integer().unwrap_or(1);
         let interval = interval.as_deref().unwrap_or("5s");
         let text = notation::health_check(interval, timeout.as_deref(), unhealthy, healthy);
         system.service(to).set("discovery", text, check.origin());
@@ -110,7 +110,7 @@ fn cluster_settings(cluster: &Node, to: &str, system: &mut System) {
 
 fn ejection(detection: &Node) -> FlowMap {
     let time = |key: &str| detection.get(key).positive(1e9);
-    let failures = detection.get("consecutive_5xx").whole();
+    let failures = detection.get("consecutive_5xx").integer();
     let consecutive = failures.map(|count| match count {
         0 => "none".to_owned(),
         count => count.to_string(),

@@ -5,8 +5,8 @@ use super::super::files::Files;
 use super::super::kubernetes;
 use super::super::notation::{FlowMap, weighted};
 use super::super::tree::Node;
-use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Origin, Sourced, System};
 
 /// Labels by their keys.
 type Labels = Vec<(String, String)>;
@@ -25,7 +25,7 @@ impl Destinations {
         let spec = rule.get("spec");
         let policy = spec.get("trafficPolicy");
         let subsets = spec.get("subsets").items();
-        if !policy.is_there() && subsets.is_empty() {
+        if !policy.exists() && subsets.is_empty() {
             return;
         }
         let Some(to) = super::service(spec.get("host"), files, system) else {
@@ -57,7 +57,7 @@ impl Destinations {
             system.note_if_set(subset.get("trafficPolicy"), text);
             self.subsets.push((to.clone(), name.to_owned(), labels));
         }
-        if !policy.is_there() {
+        if !policy.exists() {
             return;
         }
         if self.policies.iter().any(|(known, _)| *known == to) {
@@ -67,15 +67,15 @@ impl Destinations {
         let own = |key: &str| {
             let ports = policy.get("portLevelSettings").items();
             let port = ports.first().map(|port| port.get(key));
-            port.filter(|_| !policy.get(key).is_there())
+            port.filter(|_| !policy.get(key).exists())
                 .unwrap_or(policy.get(key))
         };
         let pool = own("connectionPool");
         self.policies
-            .push((to.clone(), pool.at("http.maxRetries").whole()));
+            .push((to.clone(), pool.at("http.maxRetries").integer()));
         connections(pool, &to, system);
         let detection = own("outlierDetection");
-        if detection.is_there() {
+        if detection.exists() {
             let text = ejection(detection, system);
             system
                 .service(&to)
@@ -86,7 +86,7 @@ impl Destinations {
             Some("ROUND_ROBIN") => "round_robin",
             Some("RANDOM") => "random",
             Some(_) => "{least_requests: {choices: 2, with_replacement: true}}",
-            None if balancer.get("consistentHash").is_there() => "{consistent_hash: {}}",
+            None if balancer.get("consistentHash").exists() => "{consistent_hash: {}}",
             None => return,
         };
         let node = balancer
@@ -111,7 +111,7 @@ impl Destinations {
         let is_split = match routes {
             [] => false,
             // All requests go to one of several versions.
-            [only] => only.at("destination.subset").is_there() && files.versions_of(to).count() > 1,
+            [only] => only.at("destination.subset").exists() && files.versions_of(to).count() > 1,
             _ => true,
         };
         if !is_split {
@@ -121,8 +121,8 @@ impl Destinations {
         let mut told = Vec::new();
         for route in routes {
             let subset = route.at("destination.subset").str();
-            let usual = if routes.len() == 1 { 100 } else { 0 };
-            let share = route.get("weight").whole().unwrap_or(usual);
+            let default = if routes.len() == 1 { 100 } else { 0 };
+            let share = route.get("weight").integer().unwrap_or(default);
             shares.push((subset, share));
             told.push(format!("{subset} {share}"));
         }
@@ -147,7 +147,7 @@ impl Destinations {
         if weights.is_empty() {
             weights.extend(shares.iter().map(|(_, share)| *share));
             let why = "one for each version that the route names";
-            let instances = Known::new(shares.len() as u32, Origin::assumed(why));
+            let instances = Sourced::new(shares.len() as u32, Origin::assumed(why));
             system.service(to).instances = Some(instances);
         } else if weights.iter().all(|weight| weight % 60 == 0) {
             weights.iter_mut().for_each(|weight| *weight /= 60);
@@ -171,15 +171,15 @@ impl Destinations {
 }
 
 fn connections(pool: &Node, to: &str, system: &mut System) {
-    let whole = |path: &str| pool.at(path).whole();
+    let whole = |path: &str| pool.at(path).integer();
     let bulkhead = limits(
         whole("tcp.maxConnections"),
         whole("http.http1MaxPendingRequests"),
         whole("http.http2MaxRequests"),
     );
     if let Some(bulkhead) = bulkhead {
-        let mut settings = Settings::of(to);
-        settings.add(Place::Bulkhead, bulkhead, pool.origin());
+        let mut settings = CallSettings::to(to);
+        settings.add(Slot::Bulkhead, bulkhead, pool.origin());
         system.settings.push(settings);
     }
     for (key, why) in [
@@ -199,9 +199,9 @@ fn ejection(detection: &Node, system: &mut System) -> FlowMap {
     let text = "`consecutiveErrors` once counted gateway errors, and is ignored since Istio 1.11: Envoy's default \
                     of five consecutive failures applies";
     system.note_if_set(detection.get("consecutiveErrors"), text);
-    let gateway = detection.get("consecutiveGatewayErrors").whole();
-    let keys = FlowMap::of("success_rate", "none");
-    let keys = match (detection.get("consecutive5xxErrors").whole(), gateway) {
+    let gateway = detection.get("consecutiveGatewayErrors").integer();
+    let keys = FlowMap::new("success_rate", "none");
+    let keys = match (detection.get("consecutive5xxErrors").integer(), gateway) {
         (Some(0) | None, Some(count @ 1..)) => keys
             .with("consecutive", count)
             .with("failure_on", "[timeout, rejected, unavailable]"),

@@ -4,7 +4,7 @@ use super::super::notation::FlowMap;
 use super::super::tree::Node;
 use super::Manifests;
 use crate::distribution::digits;
-use crate::system::{Known, Origin, Service, System};
+use crate::system::{Origin, Service, Sourced, System};
 
 impl Manifests {
     pub(super) fn add_autoscaler(&self, scaler: &Node, system: &mut System) {
@@ -21,11 +21,11 @@ impl Manifests {
             }
         };
         let spec = scaler.get("spec");
-        let Some(max) = spec.get("maxReplicas").whole() else {
+        let Some(max) = spec.get("maxReplicas").integer() else {
             return;
         };
         let share = cpu_target(spec, system);
-        let min = spec.get("minReplicas").whole().unwrap_or(1).max(1);
+        let min = spec.get("minReplicas").integer().unwrap_or(1).max(1);
         let max = max.max(min);
         let service = system.service(&name);
         let (utilization, comment) = of_cores(share, service);
@@ -37,14 +37,14 @@ impl Manifests {
                 let least = known
                     .as_ref()
                     .map_or(min, |known| known.value.clamp(min, max));
-                *known = Some(Known::new(least, scaler.origin()));
+                *known = Some(Sourced::new(least, scaler.origin()));
             }
         }
         let utilization = digits((utilization * 100.0).clamp(0.1, 100.0));
         let behavior = FlowMap::default()
             .with_some("up", rules(spec.at("behavior.scaleUp")))
             .with_some("down", rules(spec.at("behavior.scaleDown")));
-        let keys = FlowMap::of("min", min)
+        let keys = FlowMap::new("min", min)
             .with("max", max)
             .with("utilization", format!("{utilization}%"))
             .with_some("behavior", behavior.non_empty());
@@ -96,7 +96,7 @@ fn of_cores(share: f64, service: &mut Service) -> (f64, String) {
         (Some(request), None) => {
             let cores = request.ceil().max(1.0);
             let why = "no CPU limit is set: the CPU request is used";
-            service.cores = Some(Known::new(cores, Origin::assumed(why)));
+            service.cores = Some(Sourced::new(cores, Origin::assumed(why)));
             let comment = format!("; {}% of the request", digits(share * 100.0));
             (share * request / cores, comment)
         }
@@ -111,13 +111,13 @@ fn rules(rules: &Node) -> Option<FlowMap> {
             Some("Percent") => "percent",
             _ => "instances",
         };
-        let value = policy.get("value").whole().unwrap_or(1).max(1);
-        let period = policy.get("periodSeconds").whole().unwrap_or(15).max(1);
+        let value = policy.get("value").integer().unwrap_or(1).max(1);
+        let period = policy.get("periodSeconds").integer().unwrap_or(15).max(1);
         format!("{{{unit}: {value}, period: {period}s}}")
     };
     let policies: Vec<String> = rules.get("policies").items().iter().map(policy).collect();
     let policies = (!policies.is_empty()).then(|| format!("[{}]", policies.join(", ")));
-    let window = rules.get("stabilizationWindowSeconds").whole();
+    let window = rules.get("stabilizationWindowSeconds").integer();
     let select = match rules.get("selectPolicy").text() {
         Some("Min") => Some("min"),
         Some("Disabled") => Some("disabled"),

@@ -1,12 +1,12 @@
 //! Notes about what manifests leave open, and what of them a model cannot have.
 
 use super::super::addresses;
-use super::super::left_out::note_unread;
 use super::super::tree::Node;
+use super::super::unread::note_unread;
 use super::pods::{containers, cpu, main_container, pod};
 use super::{Manifests, Workload};
+use crate::sorted_map::SortedMap;
 use crate::system::System;
-use crate::table::Table;
 
 impl Manifests {
     pub(super) fn notes(&self, system: &mut System) {
@@ -36,7 +36,7 @@ impl Manifests {
         system.note_list(&empty, text);
         let text = "are of unsupported kinds, and are left out";
         system.note_list(&unread, text);
-        let mut left_out: Table<&str, ()> = Table::default();
+        let mut left_out: SortedMap<&str, ()> = SortedMap::default();
         for workload in &self.workloads {
             for setting in without_counterpart(workload) {
                 left_out.entry(setting);
@@ -63,14 +63,14 @@ impl Manifests {
             if cpu(workload, "limits").is_none() {
                 unlimited.push(&*workload.name);
             }
-            if !main_container(workload).get("readinessProbe").is_there() {
+            if !main_container(workload).get("readinessProbe").exists() {
                 unprobed.push(&*workload.name);
             }
             let is_counted = matches!(
                 workload.node.get("kind").text(),
                 Some("Deployment" | "StatefulSet" | "ReplicaSet")
             );
-            if is_counted && !workload.node.at("spec.replicas").is_there() {
+            if is_counted && !workload.node.at("spec.replicas").exists() {
                 uncounted.push(&*workload.name);
             }
         }
@@ -114,7 +114,7 @@ fn without_counterpart(workload: &Workload) -> Vec<&'static str> {
     let pod = pod(&workload.node).get("spec");
     let spec = workload.node.get("spec");
     let mut found = Vec::new();
-    let memory = |container: &Node| container.at("resources.limits.memory").is_there();
+    let memory = |container: &Node| container.at("resources.limits.memory").exists();
     if containers(workload).iter().any(memory) {
         found.push("memory limits");
     }
@@ -129,7 +129,7 @@ fn without_counterpart(workload: &Workload) -> Vec<&'static str> {
         ),
         (pod, "priorityClassName", "`priorityClassName`"),
     ] {
-        if node.get(key).is_there() {
+        if node.get(key).exists() {
             found.push(name);
         }
     }

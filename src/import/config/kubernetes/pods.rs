@@ -1,6 +1,6 @@
 //! What the template of a pod says: its containers, CPU, probes, start and stop.
 
-use super::super::observers::is_observer;
+use super::super::roles::is_monitoring;
 use super::super::tree::Node;
 use super::super::units;
 use super::Workload;
@@ -27,7 +27,7 @@ pub(super) fn main_container(workload: &Workload) -> &Node {
 /// Whether a container only monitors the one beside it.
 fn is_sidecar(container: &Node) -> bool {
     let name = container.get("name").str();
-    name == "istio-proxy" || is_observer(name, container.get("image").text())
+    name == "istio-proxy" || is_monitoring(name, container.get("image").text())
 }
 
 pub(super) fn image(workload: &Workload) -> Option<&str> {
@@ -55,7 +55,7 @@ pub(super) fn startup(workload: &Workload) -> Option<(u32, &Node)> {
     for container in containers(workload) {
         for probe in ["startupProbe", "readinessProbe"] {
             let delay = container.get(probe).get("initialDelaySeconds");
-            let seconds = delay.whole().unwrap_or(0);
+            let seconds = delay.integer().unwrap_or(0);
             if seconds > longest.map_or(0, |(longest, _)| longest) {
                 longest = Some((seconds, delay));
             }
@@ -67,14 +67,14 @@ pub(super) fn startup(workload: &Workload) -> Option<(u32, &Node)> {
 /// A probe, with Kubernetes' defaults.
 pub(super) fn probe<'a>(container: &'a Node, kind: &str) -> Option<(String, &'a Node)> {
     let probe = container.get(kind);
-    let whole = |key: &str, usual: u32| probe.get(key).whole().unwrap_or(usual).max(1);
+    let whole = |key: &str, default: u32| probe.get(key).integer().unwrap_or(default).max(1);
     let text = format!(
         "{{interval: {}s, timeout: {}s, failures: {}}}",
         whole("periodSeconds", 10),
         whole("timeoutSeconds", 1),
         whole("failureThreshold", 3),
     );
-    probe.is_there().then_some((text, probe))
+    probe.exists().then_some((text, probe))
 }
 
 /// How long a pod continues to serve after it was asked to stop, and when it is killed.
@@ -83,17 +83,17 @@ pub(super) fn shutdown(workload: &Workload) -> Option<(String, &Node)> {
     let mut stop = None;
     for container in containers(workload) {
         let hook = container.at("lifecycle.preStop");
-        let seconds = hook.at("sleep.seconds").whole();
+        let seconds = hook.at("sleep.seconds").integer();
         let seconds = seconds.or_else(|| sleep(hook.at("exec.command")));
         stop = stop.or(seconds.map(|seconds| (seconds, hook)));
     }
     let (stop, node) = match stop {
-        None if !grace.is_there() => return None,
+        None if !grace.exists() => return None,
         None => (0, grace),
         Some(stop) => stop,
     };
     // If the hook takes longer, it is killed with the pod.
-    let grace = grace.whole().unwrap_or(30).max(1);
+    let grace = grace.integer().unwrap_or(30).max(1);
     let stop = stop.min(grace - 1);
     Some((format!("{{pre_stop: {stop}s, grace: {grace}s}}"), node))
 }

@@ -4,14 +4,14 @@ use super::super::files::authority;
 use super::super::notation::{self, FlowMap};
 use super::super::tree::Node;
 use super::{MILLIS, Reader, get};
-use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
-use crate::table::Table;
+use crate::settings::{CallSettings, Slot};
+use crate::sorted_map::SortedMap;
+use crate::system::{Origin, Sourced, System};
 
 impl Reader<'_> {
     /// Reads the routes of a gateway; returns the names of the settings that they use.
-    pub(super) fn gateway(&self, from: &str, system: &mut System) -> Table<String, ()> {
-        let mut used = Table::default();
+    pub(super) fn gateway(&self, from: &str, system: &mut System) -> SortedMap<String, ()> {
+        let mut used = SortedMap::default();
         let gateway = self.document.at("spring.cloud.gateway");
         // Since 4.3 under `server.webflux` or `server.webmvc`.
         let places = [
@@ -21,7 +21,7 @@ impl Reader<'_> {
         ];
         let Some(gateway) = places
             .into_iter()
-            .find(|place| place.get("routes").is_there())
+            .find(|place| place.get("routes").exists())
         else {
             return used;
         };
@@ -38,8 +38,8 @@ impl Reader<'_> {
             }
             system.route(from, &to, route.origin());
             system.service(from).entry = true;
-            let mut settings = Settings::between(from, &to);
-            settings.timeout(Place::Timeout, timeout.span(MILLIS), timeout.origin());
+            let mut settings = CallSettings::between(from, &to);
+            settings.timeout(Slot::Timeout, timeout.duration(MILLIS), timeout.origin());
             // Each has its position in its list as its order, and those for all routes come first.
             let lists = [get(gateway, "defaultFilters"), route.get("filters")].map(Node::items);
             for at in 0..lists[0].len().max(lists[1].len()) {
@@ -56,8 +56,8 @@ impl Reader<'_> {
     fn filter(
         &self,
         filter: &Node,
-        settings: &mut Settings,
-        used: &mut Table<String, ()>,
+        settings: &mut CallSettings,
+        used: &mut SortedMap<String, ()>,
         system: &mut System,
     ) {
         // `- Retry=3` is short for a name with its first argument.
@@ -78,8 +78,10 @@ impl Reader<'_> {
             "RequestRateLimiter" => {
                 let limiter = arguments.get("redis-rate-limiter");
                 let number = |key: &str| {
-                    let short = arguments.get(&format!("redis-rate-limiter.{key}")).whole();
-                    short.or(limiter.get(key).whole()).unwrap_or(1)
+                    let short = arguments
+                        .get(&format!("redis-rate-limiter.{key}"))
+                        .integer();
+                    short.or(limiter.get(key).integer()).unwrap_or(1)
                 };
                 let most = number("replenishRate").min(number("burstCapacity"));
                 let text = format!(
@@ -97,23 +99,23 @@ impl Reader<'_> {
     }
 
     /// Spring Cloud's circuit breaker, which has a time limit, too.
-    fn breaker_filter(&self, name: &str, arguments: &Node, settings: &mut Settings) {
+    fn breaker_filter(&self, name: &str, arguments: &Node, settings: &mut CallSettings) {
         let mut layers = self.layers(name);
-        layers.retain(|(place, _)| matches!(place, Place::Breaker | Place::TimeLimit));
+        layers.retain(|(place, _)| matches!(place, Slot::Breaker | Slot::TimeLimit));
         if layers.is_empty() {
             let why = format!("`{name}` has no settings: Spring's defaults");
             for (place, text) in [
-                (Place::Breaker, "circuit_breaker: {preset: resilience4j}"),
-                (Place::TimeLimit, "timeout: 1s"),
+                (Slot::Breaker, "circuit_breaker: {preset: resilience4j}"),
+                (Slot::TimeLimit, "timeout: 1s"),
             ] {
-                layers.push((place, Known::new(text.into(), Origin::assumed(&why))));
+                layers.push((place, Sourced::new(text.into(), Origin::assumed(&why))));
             }
         }
         let fallback = arguments.get("fallbackUri");
-        if fallback.is_there() {
+        if fallback.exists() {
             layers.push((
-                Place::Fallback,
-                Known::new("fallback: {}".into(), fallback.origin()),
+                Slot::Fallback,
+                Sourced::new("fallback: {}".into(), fallback.origin()),
             ));
         }
         // Of several breakers, that of the route counts, which comes last.
@@ -127,33 +129,33 @@ impl Reader<'_> {
         &self,
         filter: &Node,
         short: &str,
-        settings: &mut Settings,
+        settings: &mut CallSettings,
         system: &mut System,
     ) {
         // A breaker before it is around all attempts.
         for (place, _) in &mut settings.layers {
             *place = match *place {
-                Place::Breaker => Place::OuterBreaker,
-                Place::TimeLimit => Place::OuterTimeLimit,
+                Slot::Breaker => Slot::OuterBreaker,
+                Slot::TimeLimit => Slot::OuterTimeLimit,
                 other => other,
             };
         }
         let arguments = filter.get("args");
-        let retries = arguments.get("retries").whole();
+        let retries = arguments.get("retries").integer();
         let retries = retries.or(short.parse().ok()).unwrap_or(3);
         let backoff = arguments.get("backoff");
-        let span = |key: &str| backoff.get(key).span(MILLIS);
+        let span = |key: &str| backoff.get(key).duration(MILLIS);
         let exponential = |first: String| {
             let factor = backoff.get("factor").number().unwrap_or(2.0);
             let factor = Some(factor.clamp(1.0, 1000.0));
             notation::exponential(&first, factor, span("maxBackoff").as_deref())
         };
-        let keys = FlowMap::of("attempts", notation::attempts(retries))
+        let keys = FlowMap::new("attempts", notation::attempts(retries))
             .with("retry_on", "[error, unavailable, rejected, timeout]")
             .with_some("backoff", span("firstBackoff").map(exponential));
-        settings.add(Place::Retry, format!("retry: {keys}"), filter.origin());
+        settings.add(Slot::Retry, format!("retry: {keys}"), filter.origin());
         let place = filter.location();
-        if arguments.get("method").is_there() {
+        if arguments.get("method").exists() {
             let text =
                 "`method` is not an argument of `Retry` (use `methods`): the default, GET, applies";
             system.note(&place, text);

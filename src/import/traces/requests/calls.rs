@@ -1,7 +1,7 @@
 //! Finds the calls and messages of a handler among the spans below it, and their targets.
 
 use super::super::operation::store_in;
-use super::super::span::{Kind, Name, Names, Span};
+use super::super::span::{Name, Names, Span, SpanKind};
 use super::super::tree::Tree;
 use super::{Call, Endpoint, Requests, Target, queue_of};
 
@@ -15,7 +15,7 @@ impl Requests {
                 // A part without a parent is no request from another service.
                 if tree.is_entry(child) && tree.parent(child).is_some() {
                     // Only the callee was recorded.
-                    if span.kind != Kind::Consumer {
+                    if span.kind != SpanKind::Consumer {
                         let target = Target::Endpoint(self.recorded(span.service, span.operation));
                         self.push_call(span, target, None);
                     }
@@ -23,28 +23,28 @@ impl Requests {
                 }
                 let ends = other_ends(tree, child);
                 match (span.kind, &*ends) {
-                    (Kind::Producer, _) => {
+                    (SpanKind::Producer, _) => {
                         let queue = queue_of(span, names);
                         self.push_call(span, Target::Queue(queue), None);
                     }
-                    (Kind::Client, []) if span.open => self.odd.open += 1,
-                    (Kind::Client, []) => {
-                        let target = self.silent(tree, child, names);
+                    (SpanKind::Client, []) if span.open => self.irregular.open += 1,
+                    (SpanKind::Client, []) => {
+                        let target = self.unrecorded(tree, child, names);
                         self.push_call(span, target, None);
                     }
                     // Without a kind, a span around nothing but a request elsewhere is the call.
-                    (Kind::Client | Kind::Unknown, [callee])
-                        if span.kind == Kind::Client || tree.children(child) == [*callee] =>
+                    (SpanKind::Client | SpanKind::Unknown, [callee])
+                        if span.kind == SpanKind::Client || tree.children(child) == [*callee] =>
                     {
                         let callee = tree.span(*callee);
                         let target = self.recorded(callee.service, callee.operation);
                         self.push_call(span, Target::Endpoint(target), Some(callee));
                     }
-                    (Kind::Unknown | Kind::Internal, [])
+                    (SpanKind::Unknown | SpanKind::Internal, [])
                         if tree.children(child).is_empty()
                             && (span.store || store_in(names.text(span.operation)).is_some()) =>
                     {
-                        let target = self.silent(tree, child, names);
+                        let target = self.unrecorded(tree, child, names);
                         self.push_call(span, target, None);
                     }
                     _ => inside.push(tree.children(child)),
@@ -54,7 +54,7 @@ impl Requests {
     }
 
     /// The target of a call that only the caller has recorded.
-    fn silent(&mut self, tree: &Tree<'_>, at: u32, names: &mut Names) -> Target {
+    fn unrecorded(&mut self, tree: &Tree<'_>, at: u32, names: &mut Names) -> Target {
         let span = tree.span(at);
         let store = store_in(names.text(span.operation));
         let is_store = span.store || store.is_some();
@@ -80,21 +80,21 @@ impl Requests {
         Target::Endpoint(self.endpoint(Endpoint {
             service,
             operation: span.operation,
-            silent: true,
+            unrecorded: true,
             store: is_store,
         }))
     }
 
     fn push_call(&mut self, span: &Span, target: Target, callee: Option<&Span>) {
         // If the answer comes after the caller has continued, nothing is known about the network.
-        let on_the_way = callee.and_then(|callee| span.duration.checked_sub(callee.duration));
+        let transit = callee.and_then(|callee| span.duration.checked_sub(callee.duration));
         self.calls.push(Call {
             target,
             start: span.start,
             end: span.end(),
             failed: span.failed || callee.is_some_and(|callee| callee.failed),
             subject: span.subject,
-            on_the_way,
+            transit,
         });
     }
 }

@@ -1,6 +1,6 @@
 //! Reduces steps to the few operations that the rules compute with.
 
-use super::{Caller, Graph, Part, Site, Time};
+use super::{CallSite, Caller, Graph, Op, Time};
 use crate::types::{CacheContent, QueueId, Step, Target, Transaction, TransactionProtocol};
 
 impl Graph<'_> {
@@ -12,7 +12,7 @@ impl Graph<'_> {
         policy: Option<usize>,
         optional: bool,
     ) -> usize {
-        self.sites.push(Site {
+        self.sites.push(CallSite {
             caller: Caller::Endpoint(self.endpoints.len()),
             path: path.to_owned(),
             target: self.endpoint(target),
@@ -22,56 +22,56 @@ impl Graph<'_> {
         self.sites.len() - 1
     }
 
-    pub(super) fn parts(&mut self, steps: &[Step], path: &str) -> Vec<Part> {
+    pub(super) fn ops(&mut self, steps: &[Step], path: &str) -> Vec<Op> {
         steps
             .iter()
             .enumerate()
-            .map(|(index, step)| self.part(step, &format!("{path}.{index}")))
+            .map(|(index, step)| self.op(step, &format!("{path}.{index}")))
             .collect()
     }
 
-    fn part(&mut self, step: &Step, path: &str) -> Part {
+    fn op(&mut self, step: &Step, path: &str) -> Op {
         self.size += 1;
         match step {
-            Step::Compute(distribution) => Part::Compute(Time::of(distribution)),
-            Step::Wait(distribution) => Part::Wait(Time::of(distribution)),
+            Step::Compute(distribution) => Op::Compute(Time::new(distribution)),
+            Step::Wait(distribution) => Op::Wait(Time::new(distribution)),
             Step::Call {
                 target,
                 policy,
                 optional,
-            } => Part::Call(self.add_site(path, *target, *policy, *optional)),
-            Step::Parallel { branches, require } => Part::Parallel {
+            } => Op::Call(self.add_site(path, *target, *policy, *optional)),
+            Step::Parallel { branches, require } => Op::Parallel {
                 branches: branches
                     .iter()
                     .enumerate()
-                    .map(|(index, steps)| self.parts(steps, &format!("{path}.parallel.{index}")))
+                    .map(|(index, steps)| self.ops(steps, &format!("{path}.parallel.{index}")))
                     .collect(),
                 require: *require as usize,
             },
             Step::Choose(alternatives) => {
                 let total: f64 = alternatives.iter().map(|(weight, _)| weight).sum();
                 let alternatives = alternatives.iter().enumerate();
-                Part::Choose(
+                Op::Choose(
                     alternatives
                         .map(|(index, (weight, steps))| {
                             let path = format!("{path}.choose.{index}.steps");
-                            (weight / total, self.parts(steps, &path))
+                            (weight / total, self.ops(steps, &path))
                         })
                         .collect(),
                 )
             }
-            Step::Repeat { times, steps } => Part::Repeat {
+            Step::Repeat { times, steps } => Op::Repeat {
                 times: *times,
-                parts: self.parts(steps, &format!("{path}.repeat.steps")),
+                ops: self.ops(steps, &format!("{path}.repeat.steps")),
             },
-            Step::Hold { pool, steps } => Part::Hold {
+            Step::Hold { pool, steps } => Op::Hold {
                 pool: *pool,
-                parts: self.parts(steps, &format!("{path}.steps")),
+                ops: self.ops(steps, &format!("{path}.steps")),
             },
-            Step::Fail(ratio) => Part::Fail(*ratio),
+            Step::Fail(ratio) => Op::Fail(*ratio),
             Step::Transaction(transaction) => self.transaction(transaction, path),
             // The time of a log is not known here, and conflicts are rare.
-            Step::Read { .. } | Step::Write { .. } | Step::Replicate(_) => Part::Fail(0.0),
+            Step::Read { .. } | Step::Write { .. } | Step::Replicate(_) => Op::Fail(0.0),
             Step::Publish(queue) => self.publish(*queue, path),
             Step::Cache(cache) => {
                 let hits = match cache.content {
@@ -79,42 +79,42 @@ impl Graph<'_> {
                     // The hits depend on earlier requests, so none are assumed.
                     CacheContent::Keys { .. } => 0.0,
                 };
-                let miss = self.parts(&cache.miss, &format!("{path}.cache.miss"));
-                Part::Choose(vec![(hits, Vec::new()), (1.0 - hits, miss)])
+                let miss = self.ops(&cache.miss, &format!("{path}.cache.miss"));
+                Op::Choose(vec![(hits, Vec::new()), (1.0 - hits, miss)])
             }
         }
     }
 
     /// The consumers of a message, for which the producer does not wait.
-    fn publish(&mut self, queue: QueueId, path: &str) -> Part {
+    fn publish(&mut self, queue: QueueId, path: &str) -> Op {
         let consumers = &self.model.queues[queue].consumers;
-        let deliver = |consumer: &Target| Part::Async(self.add_site(path, *consumer, None, true));
-        let parts = consumers.iter().map(deliver).collect();
-        Part::Sequence(parts)
+        let deliver = |consumer: &Target| Op::Async(self.add_site(path, *consumer, None, true));
+        let ops = consumers.iter().map(deliver).collect();
+        Op::Sequence(ops)
     }
 
     /// The work of all participants, at the same time or in turn, and the forced writes up to the decision. All are
     /// assumed to agree.
-    fn transaction(&mut self, transaction: &Transaction, path: &str) -> Part {
-        let force = || Part::Wait(Time::of(&transaction.force));
+    fn transaction(&mut self, transaction: &Transaction, path: &str) -> Op {
+        let force = || Op::Wait(Time::new(&transaction.force));
         let mut branches = Vec::with_capacity(transaction.participants.len());
         let mut behind = Vec::new();
         for (index, part) in transaction.participants.iter().enumerate() {
             let path = format!("{path}.transaction.participants.{index}");
             let mut site = |target| self.add_site(&path, target, None, false);
-            branches.push(vec![Part::Call(site(part.work)), force()]);
-            behind.extend(part.confirm.map(|confirm| Part::Async(site(confirm))));
+            branches.push(vec![Op::Call(site(part.work)), force()]);
+            behind.extend(part.confirm.map(|confirm| Op::Async(site(confirm))));
             // Only called after an abort, but it is reachable.
             part.undo.map(&mut site);
         }
 
         if transaction.protocol == TransactionProtocol::Saga {
-            let parts = branches.into_iter().flatten().collect();
-            return Part::Sequence(parts);
+            let ops = branches.into_iter().flatten().collect();
+            return Op::Sequence(ops);
         }
         let require = branches.len();
-        let mut parts = vec![Part::Parallel { branches, require }, force()];
-        parts.append(&mut behind);
-        Part::Sequence(parts)
+        let mut ops = vec![Op::Parallel { branches, require }, force()];
+        ops.append(&mut behind);
+        Op::Sequence(ops)
     }
 }

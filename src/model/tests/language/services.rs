@@ -367,8 +367,8 @@ fn invalid_discovery() {
 
 /// Circles of calls are refused only if nothing leaves them.
 #[test]
-fn circles_of_calls() {
-    let circle = |a: &str, b: &str| {
+fn cycles_of_calls() {
+    let cycle = |a: &str, b: &str| {
         format!(
             "policies: {{f: [{{fallback: {{}}}}]}}\nservices: {{s: {{endpoints: {{a: {a}, b: {b}}}}}}}\n\
              workloads: {{w: {{target: s.a, batch: {{size: 1}}}}}}\n"
@@ -385,7 +385,7 @@ fn circles_of_calls() {
         "[{call: s.a, policy: f}]",
     ] {
         assert!(
-            complaint(&circle(to_b, endless)).contains("this call never ends"),
+            complaint(&cycle(to_b, endless)).contains("this call never ends"),
             "{endless}"
         );
     }
@@ -397,12 +397,12 @@ fn circles_of_calls() {
         "[{repeat: {times: 0, steps: [{call: s.a}]}}]",
         "[{parallel: [[{fail: 1}], []]}, {call: s.a}]",
     ] {
-        model(&circle(to_b, ending));
+        model(&cycle(to_b, ending));
     }
-    // A failure before the circle closes leaves it, unless a fallback replaces the failure.
-    model(&circle("[{call: s.b}, {call: s.a}]", "[{fail: 0.5}]"));
+    // A failure before the cycle closes leaves it, unless a fallback replaces the failure.
+    model(&cycle("[{call: s.b}, {call: s.a}]", "[{fail: 0.5}]"));
     assert!(
-        complaint(&circle(
+        complaint(&cycle(
             "[{call: s.b, policy: f}, {call: s.a}]",
             "[{fail: 1}]"
         ))

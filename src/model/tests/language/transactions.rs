@@ -143,7 +143,7 @@ fn invalid_combinations_are_refused() {
 }
 
 #[test]
-fn a_circle_of_transactions_never_ends() {
+fn a_cycle_of_transactions_never_ends() {
     let text = "\
 services:
   order:

@@ -2,12 +2,12 @@
 
 use super::Step;
 use crate::reader::Reader;
-use crate::tree::shortened;
+use crate::tree::truncated;
 use std::collections::BTreeSet;
 
 /// Reports conditional writes that no read can precede. `read` holds the tables that may have been read
 /// before these steps, and then also those of these steps.
-pub(super) fn check_unchanged<'s>(
+pub(super) fn check_conditional_writes<'s>(
     steps: &'s [Step],
     read: &mut BTreeSet<&'s str>,
     cx: &mut Reader<'_>,
@@ -18,7 +18,7 @@ pub(super) fn check_unchanged<'s>(
                 read.insert(&step.read);
             }
             Step::Write(step) if *step.if_unchanged && !read.contains(step.write.as_str()) => {
-                let table = shortened(&step.write);
+                let table = truncated(&step.write);
                 let message = format!("`{table}` is not read before this write");
                 cx.problem(step.if_unchanged.span, message).help(format!(
                     "add `- read: {table}` before it, in the same endpoint"
@@ -29,7 +29,7 @@ pub(super) fn check_unchanged<'s>(
                 let before = read.clone();
                 for steps in step.inner() {
                     let mut here = before.clone();
-                    check_unchanged(steps, &mut here, cx);
+                    check_conditional_writes(steps, &mut here, cx);
                     read.extend(here);
                 }
             }
@@ -40,7 +40,7 @@ pub(super) fn check_unchanged<'s>(
                     add_reads(step, read);
                 }
                 for steps in step.inner() {
-                    check_unchanged(steps, read, cx);
+                    check_conditional_writes(steps, read, cx);
                 }
             }
         }

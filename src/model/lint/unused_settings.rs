@@ -1,6 +1,6 @@
 //! Settings without any effect.
 
-use super::format::span;
+use super::format::format_ns;
 use super::graph::Graph;
 use super::layers::{rate_limit, retry};
 use super::{Warnings, rules};
@@ -76,7 +76,7 @@ fn late_hedges(graph: &Graph<'_>, layers: &[LayerConfig], path: &str, out: &mut 
         } else {
             continue;
         };
-        let (delay, time) = (span(delay), span(time));
+        let (delay, time) = (format_ns(delay), format_ns(time));
         let message = format!(
             "this hedge never sends a copy of a slow call: it waits {delay}, but a timeout {place} it ends the \
              call after {time}"

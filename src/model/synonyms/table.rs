@@ -1,14 +1,14 @@
 //! The table of other names, in the order of `docs/words.md`.
 
-use super::Entry;
+use super::Synonyms;
 
-const fn entry(names: &'static str, keys: &'static [&'static str], here: &'static str) -> Entry {
-    Entry { names, keys, here }
+const fn entry(names: &'static str, keys: &'static [&'static str], here: &'static str) -> Synonyms {
+    Synonyms { names, keys, here }
 }
 
 /// By heading.
 #[rustfmt::skip]
-pub(super) const SECTIONS: &[(&str, &[Entry])] = &[
+pub(super) const SECTIONS: &[(&str, &[Synonyms])] = &[
     ("Services", &[
         entry("replicas, replica count, pods, pod, containers, copies, desired count, instance count", &["instances"],
             "`instances` of a service"),

@@ -1,16 +1,16 @@
 //! Other names for the keys of a model, as other tools and teams use them: `replicas` are `instances` here. An
 //! unknown key that is one of them leads to the right one. `docs/words.md` lists the same table.
 
-mod places;
+mod misplaced;
 mod table;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use places::belongs;
+pub(crate) use misplaced::belongs;
 use table::SECTIONS;
 
 /// Names of one meaning.
-struct Entry {
+struct Synonyms {
     /// The other names, separated by commas.
     names: &'static str,
     /// The keys that may be meant, the most likely first.
@@ -44,7 +44,7 @@ fn normalized(name: &str) -> String {
 }
 
 /// The entry with this name, or else with its singular or plural.
-fn find(name: &str) -> Option<&'static Entry> {
+fn find(name: &str) -> Option<&'static Synonyms> {
     let name = normalized(name);
     let singular = name.trim_end_matches('s');
     let with = |same: &dyn Fn(&str) -> bool| {

@@ -9,14 +9,14 @@ use std::sync::OnceLock;
 
 /// Help for a key that other maps have, such as "`partitions` belongs in `queues.NAME`".
 pub(crate) fn belongs(word: &str) -> Option<String> {
-    const MOST: usize = 3;
+    const MAX: usize = 3;
     static PLACES: OnceLock<BTreeMap<String, Vec<String>>> = OnceLock::new();
     let word = super::normalized(word);
     let (key, places) = PLACES
         .get_or_init(places)
         .iter()
         .find(|(key, _)| super::normalized(key) == word)?;
-    let shown: Vec<String> = places.iter().take(MOST).cloned().collect();
+    let shown: Vec<String> = places.iter().take(MAX).cloned().collect();
     let (last, others) = shown.split_last()?;
     let places = match others {
         [] => last.clone(),

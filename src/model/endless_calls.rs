@@ -1,4 +1,4 @@
-//! Calls that never end: endpoints that call each other in a circle, without a `choose` or a `fail` that
+//! Calls that never end: endpoints that call each other in a cycle, without a `choose` or a `fail` that
 //! leaves it.
 
 use crate::reader::Reader;
@@ -9,12 +9,12 @@ use policy::config::LayerConfig;
 
 /// Whether a handler, or a part of one, can succeed and can fail. If neither, it never ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Ends {
+struct Termination {
     succeeds: bool,
     fails: bool,
 }
 
-impl Ends {
+impl Termination {
     const SUCCEEDS: Self = Self::new(true, false);
     const NEVER: Self = Self::new(false, false);
 
@@ -27,7 +27,7 @@ impl Ends {
     }
 }
 
-/// Reports every circle of calls that nothing leaves.
+/// Reports every cycle of calls that nothing leaves.
 pub(crate) fn check(model: &Model, cx: &mut Reader<'_>) {
     let ends = fixpoint(model);
     let stuck = |target: Target| !ends[target.service][target.endpoint].can_end();
@@ -38,7 +38,7 @@ pub(crate) fn check(model: &Model, cx: &mut Reader<'_>) {
             if !stuck(start) || seen.contains(&start) {
                 continue;
             }
-            // Every stuck endpoint calls a stuck one, so following them leads into a circle.
+            // Every stuck endpoint calls a stuck one, so following them leads into a cycle.
             let mut path: Vec<(Target, usize)> = Vec::new();
             let mut at = start;
             loop {
@@ -63,24 +63,24 @@ pub(crate) fn check(model: &Model, cx: &mut Reader<'_>) {
     }
 }
 
-fn report(model: &Model, circle: &[(Target, usize)], cx: &mut Reader<'_>) {
-    let (target, call) = circle[circle.len() - 1];
-    let mut names: Vec<_> = circle
+fn report(model: &Model, cycle: &[(Target, usize)], cx: &mut Reader<'_>) {
+    let (target, call) = cycle[cycle.len() - 1];
+    let mut names: Vec<_> = cycle
         .iter()
         .map(|(target, _)| model.target_name(*target))
         .collect();
-    names.push(model.target_name(circle[0].0));
+    names.push(model.target_name(cycle[0].0));
     let at = cx.call_spans[&target][call];
     cx.problem(at, format!("this call never ends: {}", names.join(" → ")))
         .help("add a `choose` or a `fail` that ends the cycle");
 }
 
 /// What can end by a chain of calls that ends: repeated until nothing changes.
-fn fixpoint(model: &Model) -> Vec<Vec<Ends>> {
-    let mut ends: Vec<Vec<Ends>> = model
+fn fixpoint(model: &Model) -> Vec<Vec<Termination>> {
+    let mut ends: Vec<Vec<Termination>> = model
         .services
         .iter()
-        .map(|service| vec![Ends::NEVER; service.endpoints.len()])
+        .map(|service| vec![Termination::NEVER; service.endpoints.len()])
         .collect();
     // Backwards and forwards by turns: a chain of calls in the order of the file, or against it, takes two rounds.
     let mut order: Vec<usize> = (0..model.services.len()).rev().collect();
@@ -100,29 +100,31 @@ fn fixpoint(model: &Model) -> Vec<Vec<Ends>> {
     }
 }
 
-fn sequence(steps: &[Step], model: &Model, ends: &[Vec<Ends>]) -> Ends {
+fn sequence(steps: &[Step], model: &Model, ends: &[Vec<Termination>]) -> Termination {
     let mut fails = false;
     for step in steps {
-        let step = one(step, model, ends);
+        let step = of_step(step, model, ends);
         fails |= step.fails;
         if !step.succeeds {
-            return Ends::new(false, fails);
+            return Termination::new(false, fails);
         }
     }
-    Ends::new(true, fails)
+    Termination::new(true, fails)
 }
 
-fn one(step: &Step, model: &Model, ends: &[Vec<Ends>]) -> Ends {
+fn of_step(step: &Step, model: &Model, ends: &[Vec<Termination>]) -> Termination {
     match step {
-        Step::Compute(_) | Step::Wait(_) | Step::Read { .. } | Step::Replicate(_) => Ends::SUCCEEDS,
+        Step::Compute(_) | Step::Wait(_) | Step::Read { .. } | Step::Replicate(_) => {
+            Termination::SUCCEEDS
+        }
         // The queue answers, or the producer's timeout ends the step.
-        Step::Publish(_) => Ends::new(true, true),
+        Step::Publish(_) => Termination::new(true, true),
         Step::Cache(cache) => {
             let miss = sequence(&cache.miss, model, ends);
-            Ends::new(true, miss.fails)
+            Termination::new(true, miss.fails)
         }
-        Step::Write { if_unchanged, .. } => Ends::new(true, *if_unchanged),
-        Step::Fail(ratio) => Ends::new(*ratio < 1.0, *ratio > 0.0),
+        Step::Write { if_unchanged, .. } => Termination::new(true, *if_unchanged),
+        Step::Fail(ratio) => Termination::new(*ratio < 1.0, *ratio > 0.0),
         Step::Call {
             target,
             policy,
@@ -137,7 +139,7 @@ fn one(step: &Step, model: &Model, ends: &[Vec<Ends>]) -> Ends {
             let may_replace = layers
                 .iter()
                 .any(|layer| matches!(layer, LayerConfig::Custom(_)));
-            Ends::new(
+            Termination::new(
                 callee.succeeds || callee.fails && (replaced || may_replace),
                 callee.fails && !replaced,
             )
@@ -149,32 +151,32 @@ fn one(step: &Step, model: &Model, ends: &[Vec<Ends>]) -> Ends {
                 .map(|branch| sequence(branch, model, ends))
                 .collect();
             if !branches.iter().all(|branch| branch.can_end()) {
-                return Ends::NEVER;
+                return Termination::NEVER;
             }
             let require = *require as usize;
             let succeeds = branches.iter().filter(|branch| branch.succeeds).count() >= require;
             let fails =
                 branches.iter().filter(|branch| branch.fails).count() + require > branches.len();
-            Ends { succeeds, fails }
+            Termination { succeeds, fails }
         }
         Step::Choose(alternatives) => {
             let possible = alternatives.iter().filter(|(weight, _)| *weight > 0.0);
             possible
                 .map(|(_, steps)| sequence(steps, model, ends))
-                .fold(Ends::NEVER, |a, b| {
-                    Ends::new(a.succeeds || b.succeeds, a.fails || b.fails)
+                .fold(Termination::NEVER, |a, b| {
+                    Termination::new(a.succeeds || b.succeeds, a.fails || b.fails)
                 })
         }
-        Step::Repeat { times: 0, .. } => Ends::SUCCEEDS,
+        Step::Repeat { times: 0, .. } => Termination::SUCCEEDS,
         Step::Repeat { steps, .. } | Step::Hold { steps, .. } => sequence(steps, model, ends),
         Step::Transaction(transaction) => {
             let ends_of = |target: Target| ends[target.service][target.endpoint];
             // A timeout ends the transaction, but not the work of its participants.
             if !transactions::targets(transaction).all(|target| ends_of(target).can_end()) {
-                return Ends::NEVER;
+                return Termination::NEVER;
             }
             let mut parts = transaction.participants.iter();
-            Ends::new(parts.all(|part| ends_of(part.work).succeeds), true)
+            Termination::new(parts.all(|part| ends_of(part.work).succeeds), true)
         }
     }
 }

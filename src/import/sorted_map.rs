@@ -6,15 +6,15 @@ use std::ops::{Deref, Index};
 
 /// A map in key order, for some thousand entries: a new one moves those behind it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Table<K, V>(Vec<(K, V)>);
+pub(crate) struct SortedMap<K, V>(Vec<(K, V)>);
 
-impl<K, V> Default for Table<K, V> {
+impl<K, V> Default for SortedMap<K, V> {
     fn default() -> Self {
         Self(Vec::new())
     }
 }
 
-impl<K, V> Deref for Table<K, V> {
+impl<K, V> Deref for SortedMap<K, V> {
     type Target = [(K, V)];
 
     fn deref(&self) -> &Self::Target {
@@ -22,7 +22,7 @@ impl<K, V> Deref for Table<K, V> {
     }
 }
 
-impl<K: Ord, V> Table<K, V> {
+impl<K: Ord, V> SortedMap<K, V> {
     fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
@@ -65,7 +65,7 @@ impl<K: Ord, V> Table<K, V> {
     }
 }
 
-impl<K, V> IntoIterator for Table<K, V> {
+impl<K, V> IntoIterator for SortedMap<K, V> {
     type Item = (K, V);
     type IntoIter = std::vec::IntoIter<(K, V)>;
 
@@ -74,7 +74,7 @@ impl<K, V> IntoIterator for Table<K, V> {
     }
 }
 
-impl<K, V> Table<K, V> {
+impl<K, V> SortedMap<K, V> {
     pub(crate) fn keys(&self) -> Vec<K>
     where
         K: Clone,
@@ -88,7 +88,7 @@ impl<K, V> Table<K, V> {
     }
 }
 
-impl<K: Ord, V> Index<&K> for Table<K, V> {
+impl<K: Ord, V> Index<&K> for SortedMap<K, V> {
     type Output = V;
 
     fn index(&self, key: &K) -> &V {
@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn keys_are_kept_once_and_in_order() {
-        let mut table = Table::default();
+        let mut table = SortedMap::default();
         for word in ["b", "a", "c", "a"] {
             *table.entry(word.to_owned()) += 1;
         }

@@ -1,12 +1,12 @@
 //! The minimum network time of a call, wherever its instances are: the shortest mean among the links that its
 //! messages may take.
 
-use super::graph::{Graph, Site, Time};
+use super::graph::{CallSite, Graph, Time};
 use crate::sort::sorted;
 use crate::types::{Place, ServiceId};
 
 /// The links of a model, the most specific first.
-pub(super) struct Links {
+pub(super) struct LinkLatencies {
     rules: Vec<(Place, Place, Time)>,
     within: Time,
     between: Time,
@@ -23,22 +23,22 @@ enum Presence {
     Yes,
 }
 
-impl Links {
+impl LinkLatencies {
     pub(super) fn new(graph: &Graph<'_>) -> Self {
         let network = &graph.model.network;
         let rules: Vec<_> = network
             .links
             .iter()
             .rev() // among equally specific rules, the later one wins
-            .map(|rule| (rule.from, rule.to, Time::of(&rule.link.latency)))
+            .map(|rule| (rule.from, rule.to, Time::new(&rule.link.latency)))
             .collect();
         let rules = sorted(rules, |(from, to, _)| {
             !u128::from(specificity(*from) + specificity(*to))
         });
         Self {
             rules,
-            within: Time::of(&network.within_zone.latency),
-            between: Time::of(&network.between_zones.latency),
+            within: Time::new(&network.within_zone.latency),
+            between: Time::new(&network.between_zones.latency),
             zones: graph.model.zones.len(),
             external: (0..graph.model.services.len())
                 .map(|service| graph.model.is_external(service))
@@ -47,7 +47,7 @@ impl Links {
     }
 
     /// The time there and back.
-    pub(super) fn round_trip(&self, graph: &Graph<'_>, site: &Site) -> Time {
+    pub(super) fn round_trip(&self, graph: &Graph<'_>, site: &CallSite) -> Time {
         let target = graph.service_of(site);
         // Clients are in the zone of the instance that they reach, and no rule names them.
         let Some(caller) = graph.calling_service(site) else {

@@ -1,7 +1,7 @@
 //! Recognises containers that are not part of the system: monitoring and load generators.
 
 /// Words in names and images of monitoring tools.
-const OBSERVERS: [&str; 32] = [
+const MONITORING: [&str; 32] = [
     "jaeger",
     "zipkin",
     "prometheus",
@@ -53,12 +53,12 @@ const LOAD_WORDS: [&str; 10] = [
     "vegeta",
 ];
 
-pub(crate) fn is_observer(name: &str, image: Option<&str>) -> bool {
+pub(crate) fn is_monitoring(name: &str, image: Option<&str>) -> bool {
     let has = |text: &str| {
         text.split(|c: char| !c.is_ascii_alphanumeric())
             .any(|word| {
                 let word = word.to_ascii_lowercase();
-                OBSERVERS
+                MONITORING
                     .iter()
                     .any(|known| *known == word || word == format!("{known}tracing"))
             })
@@ -147,7 +147,7 @@ pub(crate) fn role(image: &str) -> Option<&'static str> {
 }
 
 /// Whether others ask this service when they start, and not for each request: a registry, or a server of settings.
-pub(crate) fn is_asked_at_start(name: &str) -> bool {
+pub(crate) fn is_called_at_startup(name: &str) -> bool {
     const WORDS: [&str; 7] = [
         "registry",
         "eureka",
@@ -162,7 +162,7 @@ pub(crate) fn is_asked_at_start(name: &str) -> bool {
     name == "config" || WORDS.iter().any(|word| joined.contains(word))
 }
 
-pub(crate) fn is_load(name: &str) -> bool {
+pub(crate) fn is_load_generator(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     let mut words = name.split(['-', '_', '.']);
     LOAD.contains(&&*name) || words.any(|word| LOAD_WORDS.contains(&word))

@@ -3,12 +3,12 @@
 
 use super::error::ColumnError;
 use super::number::Decimal;
-use super::rows::{NONE, Sheet};
+use super::rows::{NO_SEPARATOR, Sheet};
 use crate::suggest::did_you_mean;
-use crate::tree::shortened;
+use crate::tree::truncated;
 
 /// A column of a sheet.
-pub(super) struct Place {
+pub(super) struct ColumnPosition {
     /// Counted from 0.
     pub(super) index: usize,
     /// The number of rows before its first value.
@@ -20,10 +20,10 @@ pub(super) struct Place {
 }
 
 /// The last row that may be the header.
-const MOST_TITLES: usize = 50;
+const MAX_TITLES: usize = 50;
 
 /// Finds a column by its name in the header, or by its number from 1.
-pub(super) fn find(sheet: &Sheet<'_>, column: &str) -> Result<Place, ColumnError> {
+pub(super) fn find(sheet: &Sheet<'_>, column: &str) -> Result<ColumnPosition, ColumnError> {
     match column.parse::<usize>() {
         Ok(number) if number > 0 => by_number(sheet, number - 1),
         _ => by_name(sheet, column),
@@ -31,12 +31,12 @@ pub(super) fn find(sheet: &Sheet<'_>, column: &str) -> Result<Place, ColumnError
 }
 
 /// A row near the top.
-struct Head {
+struct TopRow {
     line: u64,
     cells: Vec<String>,
 }
 
-impl Head {
+impl TopRow {
     fn filled(&self) -> usize {
         self.cells.iter().filter(|cell| !cell.is_empty()).count()
     }
@@ -51,16 +51,16 @@ impl Head {
     }
 }
 
-fn heads(sheet: &Sheet<'_>) -> Result<Vec<Head>, ColumnError> {
+fn top_rows(sheet: &Sheet<'_>) -> Result<Vec<TopRow>, ColumnError> {
     let mut rows = sheet.rows();
-    let mut heads = Vec::new();
-    while heads.len() < MOST_TITLES
+    let mut top_rows = Vec::new();
+    while top_rows.len() < MAX_TITLES
         && let Some((line, row)) = rows.next().map_err(ColumnError::no_csv)?
     {
         let cells = row.iter().map(str::to_owned).collect();
-        heads.push(Head { line, cells });
+        top_rows.push(TopRow { line, cells });
     }
-    let Some(first) = heads.first() else {
+    let Some(first) = top_rows.first() else {
         return Err(ColumnError::of_file("the file is empty"));
     };
     if first.cell(0).starts_with("```") {
@@ -69,11 +69,11 @@ fn heads(sheet: &Sheet<'_>) -> Result<Vec<Head>, ColumnError> {
             "line {line} of the file is a Markdown code fence: remove it, and the one at the end"
         )));
     }
-    Ok(heads)
+    Ok(top_rows)
 }
 
 /// Whether a row may follow these titles: titles have fewer cells, or an empty line after them.
-fn may_follow(above: &[Head], head: &Head) -> bool {
+fn may_follow(above: &[TopRow], head: &TopRow) -> bool {
     let mut lines = above
         .iter()
         .skip(1)
@@ -85,31 +85,31 @@ fn may_follow(above: &[Head], head: &Head) -> bool {
     })
 }
 
-fn by_name(sheet: &Sheet<'_>, name: &str) -> Result<Place, ColumnError> {
-    let heads = heads(sheet)?;
+fn by_name(sheet: &Sheet<'_>, name: &str) -> Result<ColumnPosition, ColumnError> {
+    let top_rows = top_rows(sheet)?;
     let same = |cell: &String| cell == name;
     let alike = |cell: &String| cell.to_lowercase() == name.trim().to_lowercase();
     let found = |is: &dyn Fn(&String) -> bool| {
-        let headers = heads.iter().enumerate();
-        let mut headers = headers.filter(|(row, head)| may_follow(&heads[..*row], head));
+        let headers = top_rows.iter().enumerate();
+        let mut headers = headers.filter(|(row, head)| may_follow(&top_rows[..*row], head));
         headers.find(|(_, head)| head.cells.iter().any(is))
     };
     let exact = found(&same);
     let is: &dyn Fn(&String) -> bool = if exact.is_some() { &same } else { &alike };
     let Some((row, head)) = exact.or_else(|| found(&alike)) else {
         // The header is the first row that has the most cells.
-        let most = heads.iter().map(Head::filled).max();
-        let header = heads.iter().find(|head| Some(head.filled()) == most);
+        let most = top_rows.iter().map(TopRow::filled).max();
+        let header = top_rows.iter().find(|head| Some(head.filled()) == most);
         let known = header.map_or(&[][..], |head| &head.cells);
         let known = known.iter().map(String::as_str);
         let known: Vec<&str> = known.filter(|cell| !cell.is_empty()).collect();
         let help = did_you_mean(name, &known, "the file has", "the header is empty");
-        let message = format!("the file has no column `{}`", shortened(name));
+        let message = format!("the file has no column `{}`", truncated(name));
         return Err(ColumnError::of_column(message, help));
     };
     let mut columns = (0..head.cells.len()).filter(|index| is(&head.cells[*index]));
     match (columns.next(), columns.next()) {
-        (Some(index), None) => Ok(Place {
+        (Some(index), None) => Ok(ColumnPosition {
             index,
             first: row + 1,
             width: head.width(),
@@ -119,16 +119,20 @@ fn by_name(sheet: &Sheet<'_>, name: &str) -> Result<Place, ColumnError> {
             let number = |index: Option<usize>| index.map_or(0, |index| index + 1);
             let (first, second) = (number(first), number(second));
             Err(ColumnError::of_column(
-                format!("the file has two columns `{}`", shortened(name)),
+                format!("the file has two columns `{}`", truncated(name)),
                 format!("use the column's number instead: {first} or {second}"),
             ))
         }
     }
 }
 
-fn by_number(sheet: &Sheet<'_>, index: usize) -> Result<Place, ColumnError> {
-    let heads = heads(sheet)?;
-    let most = heads.iter().map(|head| head.cells.len()).max().unwrap_or(0);
+fn by_number(sheet: &Sheet<'_>, index: usize) -> Result<ColumnPosition, ColumnError> {
+    let top_rows = top_rows(sheet)?;
+    let most = top_rows
+        .iter()
+        .map(|head| head.cells.len())
+        .max()
+        .unwrap_or(0);
     if index >= most {
         return Err(ColumnError::of_column(
             format!("the file has no column {}", index + 1),
@@ -136,21 +140,21 @@ fn by_number(sheet: &Sheet<'_>, index: usize) -> Result<Place, ColumnError> {
         ));
     }
     // An empty cell is a header's where no other cell of its row is a value.
-    let is_text = |head: &Head| match head.cell(index) {
+    let is_text = |head: &TopRow| match head.cell(index) {
         "" => !head.cells.iter().any(|cell| is_value(cell)),
         cell => !is_value(cell),
     };
-    let texts = heads.iter().take_while(|head| is_text(head)).count();
+    let texts = top_rows.iter().take_while(|head| is_text(head)).count();
     // The last text above the values is the header, if the others may be titles. Any other text is a
     // damaged value, and is reported as one.
     let first = match texts {
         0 => 0,
-        _ if may_follow(&heads[..texts - 1], &heads[texts - 1]) => texts,
+        _ if may_follow(&top_rows[..texts - 1], &top_rows[texts - 1]) => texts,
         _ => 1,
     };
-    let head = &heads[first.saturating_sub(1)];
+    let head = &top_rows[first.saturating_sub(1)];
     let name = if first > 0 { head.cell(index) } else { "" };
-    Ok(Place {
+    Ok(ColumnPosition {
         index,
         first,
         width: head.width(),
@@ -224,6 +228,6 @@ pub(super) fn check_commas(
              the file",
         ));
     }
-    sheet.separator = NONE;
+    sheet.separator = NO_SEPARATOR;
     Ok(())
 }

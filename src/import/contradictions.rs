@@ -2,15 +2,15 @@
 
 use crate::config::nanos;
 use crate::distribution::duration;
-use crate::settings::{Place, Settings};
-use crate::system::{Known, Origin, System};
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Origin, Sourced, System};
 
 /// Notes timeouts that end a call before its attempts, and settings of one call that contradict each other.
 pub(crate) fn check(system: &mut System) {
     let mut notes = Vec::new();
     for (at, settings) in system.settings.iter().enumerate() {
         notes.extend(too_long(settings));
-        let same = |other: &&Settings| {
+        let same = |other: &&CallSettings| {
             (&other.from, &other.to, &other.endpoint)
                 == (&settings.from, &settings.to, &settings.endpoint)
         };
@@ -35,11 +35,11 @@ pub(crate) fn check(system: &mut System) {
 }
 
 /// Attempts and pauses that last longer than the time for all of them.
-fn too_long(settings: &Settings) -> Option<(String, String)> {
-    let whole = time(settings.layer(Place::Timeout)?, "timeout: ")?;
-    let retry = settings.layer(Place::Retry)?;
+fn too_long(settings: &CallSettings) -> Option<(String, String)> {
+    let whole = time(settings.layer(Slot::Timeout)?, "timeout: ")?;
+    let retry = settings.layer(Slot::Retry)?;
     let attempts: u32 = word(&retry.value, "attempts: ")?.parse().ok()?;
-    let each = settings.layer(Place::AttemptTimeout);
+    let each = settings.layer(Slot::AttemptTimeout);
     let each = each.and_then(|each| time(each, "timeout: ")).unwrap_or(0.0);
     let factor = word(&retry.value, "factor: ").and_then(|text| text.parse().ok());
     let most = time(retry, "max: ").unwrap_or(f64::INFINITY);
@@ -67,7 +67,7 @@ fn too_long(settings: &Settings) -> Option<(String, String)> {
     (sum > whole).then(|| (place.clone(), text))
 }
 
-fn time(layer: &Known<String>, key: &str) -> Option<f64> {
+fn time(layer: &Sourced<String>, key: &str) -> Option<f64> {
     nanos(word(&layer.value, key)?)
 }
 

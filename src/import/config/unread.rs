@@ -3,8 +3,8 @@
 
 use super::tree::{Node, Value};
 use super::units;
+use crate::sorted_map::SortedMap;
 use crate::system::System;
-use crate::table::Table;
 
 /// Words in the names of settings about behaviour.
 const WORDS: [&str; 35] = [
@@ -141,7 +141,7 @@ fn malformed(key: &str, value: &str) -> String {
 
 /// Notes all of them, by file.
 pub(super) fn note_all(system: &mut System) {
-    let mut files: Table<String, Vec<String>> = Table::default();
+    let mut files: SortedMap<String, Vec<String>> = SortedMap::default();
     for ((file, key), mut lines) in std::mem::take(&mut system.unread).into_iter() {
         lines.sort_unstable();
         lines.dedup();

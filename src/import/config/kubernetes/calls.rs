@@ -1,7 +1,7 @@
 //! Finds calls between services: variables, arguments and configuration files that name other services.
 
 use super::super::files::Files;
-use super::super::observers::is_load;
+use super::super::roles::is_load_generator;
 use super::super::tree::Node;
 use super::{Manifests, Workload};
 use crate::system::System;
@@ -13,10 +13,10 @@ impl Manifests {
         let pod = super::pod(&workload.node).get("spec");
         for container in pod.get("containers").items() {
             for (key, value, place) in self.variables(container) {
-                files.link(&name, &key, &value, place, system);
+                files.add_calls_in(&name, &key, &value, place, system);
             }
             for argument in arguments(container) {
-                files.link(&name, "", argument.str(), argument, system);
+                files.add_calls_in(&name, "", argument.str(), argument, system);
             }
         }
         for volume in pod.get("volumes").items() {
@@ -26,7 +26,7 @@ impl Manifests {
                 if self.apart.has(&(source.clone(), key.to_owned())) {
                     continue;
                 }
-                files.link(&name, "", value, volume, system);
+                files.add_calls_in(&name, "", value, volume, system);
             }
         }
         for container in pod.get("initContainers").items() {
@@ -37,7 +37,7 @@ impl Manifests {
                     let to = files.hosts.get(word).filter(|to| **to != name);
                     let origin = argument.origin();
                     if let Some(to) = to
-                        && system.link(&name, to, origin)
+                        && system.add_call(&name, to, origin)
                     {
                         let text = "a container waits for this service before the others start: it is treated as a call";
                         system.note_at(argument, text);
@@ -51,7 +51,7 @@ impl Manifests {
     pub(super) fn add_users(&self, workload: &Workload, files: &Files, system: &mut System) {
         let pod = super::pod(&workload.node).get("spec");
         for container in pod.get("containers").items() {
-            if is_load(&workload.name) {
+            if is_load_generator(&workload.name) {
                 files.users(&self.variables(container), system);
             }
         }
@@ -87,7 +87,7 @@ impl Manifests {
                 let found = values.find(|(key, _)| Some(*key) == wanted);
                 found.map(|(_, value)| value)
             };
-            let value = match from.is_there() {
+            let value = match from.exists() {
                 // The pod's own fields are not known here.
                 true => referred("ConfigMap", from.get("configMapKeyRef"))
                     .or_else(|| referred("Secret", from.get("secretKeyRef"))),

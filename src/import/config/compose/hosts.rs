@@ -1,7 +1,7 @@
-//! By what a service of Compose is reached, and which files it reads.
+//! The names, addresses and ports by which a Compose service is reached.
 
 use super::super::files::Files;
-use super::super::tree::{Node, Value};
+use super::super::tree::Node;
 use super::{Service, environment};
 
 /// The names that only one service can have.
@@ -14,7 +14,7 @@ pub(super) fn names(service: &Service) -> Vec<String> {
 }
 
 /// Further names: those in networks, addresses, sockets, and ports if the service is on the network of its machine.
-pub(super) fn others(service: &Service, files: &Files) -> Vec<String> {
+pub(super) fn aliases(service: &Service, files: &Files) -> Vec<String> {
     let node = &service.node;
     let mut others = Vec::new();
     for (_, network) in node.get("networks").entries() {
@@ -50,7 +50,7 @@ pub(super) fn others(service: &Service, files: &Files) -> Vec<String> {
             others.push(format!(":{end}"));
         }
     }
-    if is_on_machine && let Some(port) = usual_port(node) {
+    if is_on_machine && let Some(port) = default_port(node) {
         others.push(format!(":{port}"));
     }
     others
@@ -92,7 +92,7 @@ fn is_own_port(key: &str) -> bool {
 }
 
 /// The port of a data store that is started without another one.
-fn usual_port(node: &Node) -> Option<u16> {
+fn default_port(node: &Node) -> Option<u16> {
     const PORTS: [(&str, u16); 9] = [
         ("postgres", 5432),
         ("mysql", 3306),
@@ -146,104 +146,9 @@ pub(super) fn traefik_service(service: &Service) -> Option<String> {
     keys.into_iter().find_map(name)
 }
 
-/// Whether a part of a service names this file, or a folder that it is in.
-pub(super) fn mentions(node: &Node, file: &str, base: &str) -> bool {
-    match &node.value {
-        Value::Null => false,
-        Value::Text(text) => is_path(text.split(':').next().unwrap_or_default(), file, base),
-        Value::List(items) => items.iter().any(|item| mentions(item, file, base)),
-        Value::Map(entries) => {
-            // Of these, all services of a project may have the same.
-            const SHARED: [&str; 3] = ["context", "dockerfile", "target"];
-            let is_own = |(key, value): &&(String, Node)| {
-                !SHARED.contains(&&**key) && (key != "build" || value.text().is_none())
-            };
-            let mut values = entries.iter().filter(is_own).map(|(_, value)| value);
-            values.any(|value| mentions(value, file, base))
-        }
-    }
-}
-
-/// Whether a file is in the folder of which a service is built, which must not be that of the Compose file.
-pub(super) fn is_built_of(node: &Node, file: &str, base: &str) -> bool {
-    let build = node.get("build");
-    let context = build
-        .text()
-        .or(build.get("context").text())
-        .unwrap_or_default();
-    // The Dockerfile of one of several projects is in its folder.
-    let dockerfile = build
-        .get("dockerfile")
-        .text()
-        .and_then(|path| path.rsplit_once('/'));
-    let inside = dockerfile.map_or("", |(folder, _)| folder);
-    let folder = build
-        .is_there()
-        .then(|| resolved(&format!("{context}/{inside}"), base));
-    folder.is_some_and(|folder| {
-        let inside = file.strip_prefix(&*folder);
-        !parent(base).starts_with(&folder) && inside.is_some_and(|rest| rest.starts_with('/'))
-    })
-}
-
-/// Whether a path in the Compose file `base` leads to this file, or to a folder around it. A file with the same name
-/// elsewhere may have been moved.
-pub(super) fn is_path(path: &str, file: &str, base: &str) -> bool {
-    let full = resolved(path, base);
-    let end = path.trim_start_matches("./");
-    let moved = |rest: &str| rest.is_empty() || rest.ends_with('/');
-    let is_folder = || {
-        let below = !full.is_empty() && !parent(base).starts_with(&*full);
-        let rest = file.strip_prefix(&*full);
-        path.contains('/') && below && rest.is_some_and(|rest| rest.starts_with('/'))
-    };
-    end.contains('.') && file.strip_suffix(end).is_some_and(moved) || is_folder()
-}
-
-/// The folder of a file.
-fn parent(file: &str) -> &str {
-    file.rsplit_once('/').map_or("", |(folder, _)| folder)
-}
-
-/// A path from the folder of the file `base`, without `.` and `..`.
-fn resolved(path: &str, base: &str) -> String {
-    let mut parts: Vec<&str> = Vec::new();
-    let path = ["$PWD/", "${PWD}/"]
-        .iter()
-        .find_map(|start| path.strip_prefix(start))
-        .unwrap_or(path);
-    let start = if path.starts_with('/') {
-        ""
-    } else {
-        parent(base)
-    };
-    for part in start.split('/').chain(path.split('/')) {
-        match part {
-            "" if parts.is_empty() && start.starts_with('/') => parts.push(""),
-            "" | "." => {}
-            ".." if parts.last().is_some_and(|last| !matches!(*last, "" | "..")) => {
-                parts.pop();
-            }
-            part => parts.push(part),
-        }
-    }
-    parts.join("/")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn paths_lead_to_files_and_folders() {
-        let is = |path, file| is_path(path, file, "./shop/compose.yaml");
-        assert!(is("./nginx.conf", "shop/nginx.conf"));
-        assert!(is("nginx.conf", "elsewhere/nginx.conf"));
-        assert!(is("./proxy/conf.d", "shop/proxy/conf.d/default.conf"));
-        assert!(is("../edge/", "edge/nginx.conf"));
-        assert!(!is(".", "shop/nginx.conf"));
-        assert!(!is("./pro", "shop/proxy/nginx.conf"));
-    }
 
     #[test]
     fn ports_are_a_programs_own_or_those_of_others() {

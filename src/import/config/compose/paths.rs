@@ -1,0 +1,103 @@
+//! Which files a Compose service mounts, or is built from.
+
+use super::super::tree::{Node, Value};
+
+/// Whether a part of a service names this file, or a folder that it is in.
+pub(super) fn mentions(node: &Node, file: &str, base: &str) -> bool {
+    match &node.value {
+        Value::Null => false,
+        Value::Text(text) => is_path(text.split(':').next().unwrap_or_default(), file, base),
+        Value::List(items) => items.iter().any(|item| mentions(item, file, base)),
+        Value::Map(entries) => {
+            // Of these, all services of a project may have the same.
+            const SHARED: [&str; 3] = ["context", "dockerfile", "target"];
+            let is_own = |(key, value): &&(String, Node)| {
+                !SHARED.contains(&&**key) && (key != "build" || value.text().is_none())
+            };
+            let mut values = entries.iter().filter(is_own).map(|(_, value)| value);
+            values.any(|value| mentions(value, file, base))
+        }
+    }
+}
+
+/// Whether a file is in the folder of which a service is built, which must not be that of the Compose file.
+pub(super) fn is_built_of(node: &Node, file: &str, base: &str) -> bool {
+    let build = node.get("build");
+    let context = build
+        .text()
+        .or(build.get("context").text())
+        .unwrap_or_default();
+    // The Dockerfile of one of several projects is in its folder.
+    let dockerfile = build
+        .get("dockerfile")
+        .text()
+        .and_then(|path| path.rsplit_once('/'));
+    let inside = dockerfile.map_or("", |(folder, _)| folder);
+    let folder = build
+        .exists()
+        .then(|| resolved(&format!("{context}/{inside}"), base));
+    folder.is_some_and(|folder| {
+        let inside = file.strip_prefix(&*folder);
+        !parent(base).starts_with(&folder) && inside.is_some_and(|rest| rest.starts_with('/'))
+    })
+}
+
+/// Whether a path in the Compose file `base` leads to this file, or to a folder around it. A file with the same name
+/// elsewhere may have been moved.
+pub(super) fn is_path(path: &str, file: &str, base: &str) -> bool {
+    let full = resolved(path, base);
+    let end = path.trim_start_matches("./");
+    let moved = |rest: &str| rest.is_empty() || rest.ends_with('/');
+    let is_folder = || {
+        let below = !full.is_empty() && !parent(base).starts_with(&*full);
+        let rest = file.strip_prefix(&*full);
+        path.contains('/') && below && rest.is_some_and(|rest| rest.starts_with('/'))
+    };
+    end.contains('.') && file.strip_suffix(end).is_some_and(moved) || is_folder()
+}
+
+/// The folder of a file.
+fn parent(file: &str) -> &str {
+    file.rsplit_once('/').map_or("", |(folder, _)| folder)
+}
+
+/// A path from the folder of the file `base`, without `.` and `..`.
+fn resolved(path: &str, base: &str) -> String {
+    let mut parts: Vec<&str> = Vec::new();
+    let path = ["$PWD/", "${PWD}/"]
+        .iter()
+        .find_map(|start| path.strip_prefix(start))
+        .unwrap_or(path);
+    let start = if path.starts_with('/') {
+        ""
+    } else {
+        parent(base)
+    };
+    for part in start.split('/').chain(path.split('/')) {
+        match part {
+            "" if parts.is_empty() && start.starts_with('/') => parts.push(""),
+            "" | "." => {}
+            ".." if parts.last().is_some_and(|last| !matches!(*last, "" | "..")) => {
+                parts.pop();
+            }
+            part => parts.push(part),
+        }
+    }
+    parts.join("/")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_lead_to_files_and_folders() {
+        let is = |path, file| is_path(path, file, "./shop/compose.yaml");
+        assert!(is("./nginx.conf", "shop/nginx.conf"));
+        assert!(is("nginx.conf", "elsewhere/nginx.conf"));
+        assert!(is("./proxy/conf.d", "shop/proxy/conf.d/default.conf"));
+        assert!(is("../edge/", "edge/nginx.conf"));
+        assert!(!is(".", "shop/nginx.conf"));
+        assert!(!is("./pro", "shop/proxy/nginx.conf"));
+    }
+}
