@@ -32,8 +32,8 @@ pub(crate) fn complete(system: &mut System) {
         }
     }
     if system.workloads.is_empty() {
-        let text = "no trace shows how long requests take: each service is assumed to work 10 ms, or less if its CPU limit is \
-             below a core; import traces for measured times";
+        let text = "no trace shows how long requests take: each service is assumed to work 10 ms, or less if its \
+                    CPU limit is below a core; import traces for measured times";
         system.note("times", text);
     }
     if system.settings.is_empty() {
@@ -235,8 +235,8 @@ fn limits(system: &mut System) {
     let text = "their CPU limits are left out: the measured times include throttling. The model underestimates it \
                     under much higher load";
     system.note_list(&left_out, text);
-    let text = "limits below a core stop work for a part of each period (`quota`). Times that were measured under the \
-                    limit contain this already: remove `cores` and `quota` if you set such times";
+    let text = "CPU limits below one core throttle work in each period (`quota`). If you enter times that were \
+                measured under the limit, remove `cores` and `quota`: such times include the throttling";
     system.note_list(&plain, text);
     let text = "their CPU limits count twice, as the measured times include throttling, but autoscalers need the \
                     limits. Without autoscaling, remove `cores` and `quota`";

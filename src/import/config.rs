@@ -227,7 +227,7 @@ fn read_all(callers: Vec<Caller>, files: &Files, system: &mut System) {
     for mut caller in callers {
         if let Some(other) = files.replaced_by(caller.file) {
             let text = format!(
-                "no container runs this, and {other} passes requests on to the same servers: it is left out"
+                "no container runs this, and {other} proxies the same servers: it is left out"
             );
             system.note(&files.names[caller.file], text);
             continue;

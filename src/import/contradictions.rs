@@ -21,7 +21,7 @@ pub(crate) fn check(system: &mut System) {
                     && let Origin::Declared(declared) = &layer.origin
                 {
                     let text = format!(
-                        "calls to {} have `{}` already: the first one counts",
+                        "calls to {} already have `{}`, which is kept",
                         settings.to, known.value
                     );
                     notes.push((declared.clone(), text));

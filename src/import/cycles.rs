@@ -131,7 +131,7 @@ pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
         };
         if leads_to(&kept, *place, from) {
             let text = format!(
-                "names {to}, which leads back to it: the call would create a cycle, and is left out"
+                "refers to {to}, which calls it back: this call would create a cycle, and is left out"
             );
             system.note(system.services[from].name.clone(), text);
         } else {

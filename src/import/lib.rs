@@ -2,7 +2,7 @@
 //!
 //! Readers (`traces`, and one file for each format of configuration) fill a [`system::System`], in which every
 //! value has its origin. `complete` guesses what is missing and marks the guesses, and `write` creates the text
-//! of the model. Nothing is simulated here but single servers that a CPU limit stops (`traces::quota`).
+//! of the model. Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
 
 mod complete;
 mod config;
@@ -251,7 +251,7 @@ fn not_json(error: &serde_json::Error, lines: usize) -> ParseError {
         }
         "expected value" => {
             "this is not JSON: a value is missing, or is one that JSON does not have, such as NaN, \
-             Infinity or a text without double quotes"
+             Infinity or a string without double quotes"
         }
         "trailing comma" => "this is not JSON: remove the comma before the closing bracket",
         why if why.starts_with("EOF") => {

@@ -11,7 +11,7 @@ use std::borrow::Borrow;
 pub(crate) enum Origin {
     /// Measured in this many requests or calls.
     Measured(usize),
-    /// Derived from the times of this many calls, some of which were stopped by a CPU limit.
+    /// Derived from the times of this many calls, some of which a CPU limit throttled.
     Throttled(usize),
     /// Written in a file, at this place.
     Declared(String),
@@ -29,7 +29,7 @@ impl Origin {
         match self {
             Self::Measured(1) => "measured: 1 request".into(),
             Self::Measured(requests) => format!("measured: {requests} requests"),
-            Self::Throttled(calls) => format!("measured: how often {calls} calls were stopped"),
+            Self::Throttled(calls) => format!("measured: throttling of {calls} calls"),
             Self::Declared(place) => format!("declared: {place}"),
             Self::Assumed(why) => format!("assumed: {why}"),
         }

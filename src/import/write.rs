@@ -152,7 +152,7 @@ impl Writer<'_> {
         }
         if let Some(Sourced { value, origin }) = &workload.users {
             let closed = format!("closed: {{users: {value}, think: 5s}}");
-            let comment = format!("{}; the back-off is assumed", origin.comment());
+            let comment = format!("{}; the think time is assumed", origin.comment());
             self.commented(2, closed, &comment);
         } else {
             let (rate, origin) = (rate(&workload.rate.value), &workload.rate.origin);

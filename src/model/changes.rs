@@ -66,11 +66,11 @@ fn check_path(key: &Key, cx: &mut Reader<'_>) {
         ["services", _, known, ..] if CHANGEABLE_KEYS.contains(&known) => return,
         ["services", _, other, ..] => (
             format!("`{}` of a service cannot change during the run", truncated(other)),
-            did_you_mean(other, &CHANGEABLE_KEYS, "what can change is", ""),
+            did_you_mean(other, &CHANGEABLE_KEYS, "you can change", ""),
         ),
         _ => (
             format!("`{}` cannot change during the run", truncated(&key.text)),
-            "a change is of `policies.NAME…`, or of `services.NAME.…`: workers, queue.capacity, abandoned, \
+            "you can change `policies.NAME…`, and these keys of `services.NAME`: workers, queue.capacity, abandoned, \
              admission, degrade, endpoints"
                 .to_owned(),
         ),

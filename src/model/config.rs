@@ -186,7 +186,7 @@ fn plan(push: PushShape) -> Option<PlannedPush> {
 /// Reports a `back_to` of a configuration that has not been pushed yet.
 fn check_number(to: &Spanned<u32>, pushed: usize, cx: &mut Reader<'_>) {
     if to.value as usize > pushed {
-        let message = format!("only {pushed} configurations are pushed before this");
+        let message = format!("there is no such configuration yet: the latest is {pushed}");
         cx.problem(to.span, message)
             .help("0 is the model's own configuration, 1 the first push, and so on");
     }

@@ -63,7 +63,7 @@ impl Value for NonZero {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let distribution = Distribution::read(node, cx)?;
         if distribution.always_zero() {
-            cx.problem(node.span, "this must not always be 0");
+            cx.problem(node.span, "this duration must not always be 0");
             return None;
         }
         Some(Self(distribution))
@@ -278,7 +278,10 @@ fn lognormal(shape: &LognormalShape, cx: &mut Reader<'_>) -> Option<Distribution
         // A lognormal of this mean and cv has sigma² = ln(1 + cv²), mu = ln(mean) - sigma²/2.
         let square = libm::log1p(cv.0 * cv.0);
         if !square.is_finite() {
-            cx.invalid_value(cv.span, "this coefficient of variation is out of range");
+            cx.invalid_value(
+                cv.span,
+                "this coefficient of variation is too extreme to compute with",
+            );
             return None;
         }
         return Some(Distribution::Lognormal {
@@ -302,7 +305,7 @@ fn gamma(shape: &MeanAndCv, cx: &mut Reader<'_>) -> Option<Distribution> {
     let square = shape.cv.0 * shape.cv.0;
     let (order, scale) = (1.0 / square, ns(&shape.mean) * square);
     if !(order > 0.0 && order.is_finite() && scale > 0.0 && scale.is_finite()) {
-        let message = "this coefficient of variation is out of range";
+        let message = "this coefficient of variation is too extreme to compute with";
         cx.invalid_value(shape.cv.span, message);
         return None;
     }

@@ -106,7 +106,7 @@ impl Names {
         let (_, endpoints) = self.services()[service].known.as_ref()?;
         if endpoint.is_empty() {
             let targets: Vec<String> = endpoints.iter().map(|e| format!("{name}.{e}")).collect();
-            let message = format!("`{}` names no endpoint", truncated(word));
+            let message = format!("`{}` is missing the endpoint", truncated(word));
             cx.problem(word.span, message)
                 .help(format!("write {}", listed(&texts(&targets))));
             return None;

@@ -22,7 +22,7 @@ record! {
         default within_zone: LinkShape = "{}",
         /// Between instances in different zones.
         default between_zones: LinkShape = "{}",
-        /// Exceptions for some services or zones; the most specific one wins.
+        /// Overrides for some services or zones; the most specific one wins.
         optional links: List<LinkRuleShape>,
     }
 }
@@ -38,7 +38,7 @@ record! {
 }
 
 record! {
-    /// An exception for messages from one place to another; the way back needs its own.
+    /// An override for messages from one place to another; the reverse direction needs its own.
     LinkRuleShape {
         /// A zone or a service.
         required from: String,

@@ -194,8 +194,11 @@ fn check_sizes(config: &PolicyConfig, at: TextSpan, cx: &mut Reader<'_>) {
             true => "nested retries",
             false => "nested retries and hedges",
         };
-        cx.problem(at, format!("{layers} make {attempts} attempts of one call"))
-            .help(format!("at most {} are allowed", Attempt::MAX));
+        cx.problem(
+            at,
+            format!("{layers} multiply to {attempts} attempts per call"),
+        )
+        .help(format!("at most {} are allowed", Attempt::MAX));
     }
     let most = PolicyConfig::MOST_SLOTS;
     if config.layers.len() > most {

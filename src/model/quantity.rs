@@ -64,7 +64,7 @@ restricted! {
 }
 
 /// Help for a number with a comma.
-const COMMAS: &str = "fractions have a point, as in `1.5`, and thousands have no separator";
+const COMMAS: &str = "use a decimal point, as in `1.5`, and no thousands separator";
 
 /// Parses a text. Its advice for `300 MS` is to write `300ms`, followed by what is allowed.
 fn parse_or_advise<T>(

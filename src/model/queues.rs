@@ -20,7 +20,7 @@ const MAX_GROUPS: usize = 64;
 record! {
     /// A message queue: `publish` steps add messages, and consumers get each at least once.
     MessageQueueShape {
-        /// The usual settings of a product; other keys override them.
+        /// The default settings of a product; other keys override them.
         optional preset: Preset,
         /// The service whose instances hold the partitions in turn; when absent a broker that never fails,
         /// without network latency.
@@ -157,7 +157,7 @@ pub(crate) fn resolve(
             if let Some(span) = span
                 && is_circular(&queues, number)
             {
-                cx.problem(*span, "the dead letters of this queue come back to it")
+                cx.problem(*span, "the dead letters of this queue end up in it again")
                     .help("remove the `dead_letter` of one queue in the cycle");
             }
         }
@@ -214,7 +214,7 @@ fn queue(
         queue.capacity = capacity.0.map(|capacity| capacity.0.into());
         let partitions = queue.partitions;
         if queue.capacity.is_some_and(|most| most < partitions.into()) {
-            let message = format!("`capacity` is below the {partitions} `partitions`");
+            let message = format!("`capacity` is below `partitions`, which is {partitions}");
             cx.problem(capacity.span, message)
                 .help("each partition must have room for a message");
         }

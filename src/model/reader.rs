@@ -150,17 +150,17 @@ impl Value for String {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         match &node.kind {
             NodeKind::Scalar(scalar) if scalar.text.is_empty() => {
-                cx.problem(node.span, "this must not be empty");
+                cx.problem(node.span, "this value must not be empty");
             }
             NodeKind::Scalar(scalar)
                 if scalar.plain && matches!(&*scalar.text, "true" | "false") =>
             {
-                cx.expected("a text", node)
-                    .help("if it is a text, put it in quotes");
+                cx.expected("a string", node)
+                    .help("to use it as a string, put it in quotes");
             }
             NodeKind::Scalar(scalar) => return Some(scalar.text.clone()),
             _ => {
-                cx.expected("a text", node);
+                cx.expected("a string", node);
             }
         }
         None

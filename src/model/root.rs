@@ -25,7 +25,7 @@ use std::collections::BTreeSet;
 record! {
     /// A stormglass model: the services of a system, the load on them, and what goes wrong.
     Root {
-        /// The model's name; the file's when absent.
+        /// The model's name; the file name when absent.
         optional name: String,
         /// How long and how often the model runs.
         default run: RunShape = "{}",
@@ -54,7 +54,7 @@ record! {
         optional deployments: List<DeploymentShape>,
         /// What goes wrong, and when.
         optional faults: List<FaultShape>,
-        /// Named variants of this model, which a run can ask for.
+        /// Named variants of this model, selected with `--scenario`.
         optional scenarios: Scenarios,
     }
 }
@@ -141,7 +141,7 @@ fn check_burn_rates(slo: &Slo, cx: &mut Reader<'_>) {
     }
     for burn_rate in std::mem::take(&mut cx.burn_rates) {
         cx.problem(burn_rate, "`burn_rate` needs an error budget")
-            .help("add an objective, such as `slo: {availability: 99.9%}`: the rest is the budget");
+            .help("add an objective, such as `slo: {availability: 99.9%}`: the remaining 0.1% is the budget");
     }
 }
 

@@ -47,7 +47,10 @@ impl Value for WarmupShape {
 pub(crate) fn resolve_run(run: &RunShape, cx: &mut Reader<'_>) -> Run {
     let duration = run.duration.0;
     if duration > TEN_YEARS {
-        cx.invalid_value(run.duration.span, "a run takes at most 87600h, ten years");
+        cx.invalid_value(
+            run.duration.span,
+            "a run may last at most 87600h (ten years)",
+        );
     } else if let Warmup::Fixed(warmup) = run.warmup.0
         && warmup >= duration
         && run.warmup.span != run.duration.span

@@ -78,9 +78,8 @@ fn check_name(key: &Key, cx: &mut Reader<'_>) {
     let fits = (1..=NAME_LENGTH).contains(&name.chars().count());
     if !fits || name.contains(char::is_control) {
         let message = format!("`{}` is not a valid name for a scenario", truncated(name));
-        cx.problem(key.span, message).help(format!(
-            "a name has 1 to {NAME_LENGTH} letters, spaces and other characters"
-        ));
+        cx.problem(key.span, message)
+            .help(format!("use 1 to {NAME_LENGTH} printable characters"));
     }
     if name == ALL {
         cx.problem(key.span, "`all` stands for all scenarios")

@@ -93,7 +93,7 @@ fn record_schema(record: &Record, defs: &mut Defs) -> Json {
     }
     for (name, key) in record.aliases {
         let mut schema = properties[*key].clone();
-        schema["description"] = json!(format!("Another name of `{key}`."));
+        schema["description"] = json!(format!("An alias of `{key}`."));
         if let Some(schema) = schema.as_object_mut() {
             schema.remove("default");
         }

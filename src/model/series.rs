@@ -128,7 +128,7 @@ pub(crate) fn read_times(
             let (format, number, ns) = parse_time(line, cell, unit, decimal, order)?;
             if *kind.get_or_insert(format) != format {
                 return Err(ColumnError::of_column(
-                    format!("line {line} of the file has another time format than the lines before: `{cell}`"),
+                    format!("line {line} of the file has a different time format from the lines before: `{cell}`"),
                     "write all times of the column in one format, all with a UTC offset or none",
                 ));
             }

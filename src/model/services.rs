@@ -79,7 +79,7 @@ record! {
         optional autoscale: AutoscaleShape,
         /// The time from the start of an instance until it is ready, or the steps that it needs for that.
         default startup: StartupKey = "0s",
-        /// How much longer work takes at an instance that has just started; no longer when absent.
+        /// How much slower an instance works right after its start; full speed when absent.
         optional warm_up: WarmUpShape,
         /// Probes that restart an instance which fails them; none when absent.
         optional liveness: ProbeShape,
@@ -283,7 +283,7 @@ fn check_combinations(shape: &ServiceShape, cx: &mut Reader<'_>) {
     if let (Some(inner), Some(own)) = (&shape.balancer.ejection, &shape.outlier_ejection) {
         cx.problem(inner.span, "`outlier_ejection` is set twice")
             .help("set it once: as a key of the service, or of its `balancer`")
-            .note(own.span, "the service's own is here");
+            .note(own.span, "it is also set here");
     }
     if let (Some(autoscale), Some(replication)) = (&shape.autoscale, &shape.replication) {
         let message = "a replicated service cannot be autoscaled: its group has a fixed size";

@@ -82,7 +82,7 @@ record! {
     CallStep {
         /// The endpoint, as SERVICE.ENDPOINT.
         required call: String,
-        /// The policy of the call; without one it is sent once, and waits without limit.
+        /// The policy of the call; without one there is no retry and no timeout.
         optional policy: String,
         /// Whether the handler can do without this call: the step is skipped while the instance degrades, and
         /// its failure does not fail the handler. In both cases the answer is degraded.
@@ -283,7 +283,7 @@ impl Step {
                 if let Some(require) = &step.require
                     && require.0 as usize > branches
                 {
-                    let message = format!("`require` is above the {branches} branches");
+                    let message = format!("`require` is more than the {branches} branches");
                     cx.problem(require.span, message);
                 }
             }

@@ -94,7 +94,7 @@ pub(crate) fn table(word: &Spanned<String>, names: &Names, cx: &mut Reader<'_>) 
     let (name, table) = word.split_once('.').unwrap_or((word, ""));
     let store = names.store_at(name, word.span, cx)?;
     if !is_name(table) {
-        let message = format!("`{}` names no table", truncated(word));
+        let message = format!("`{}` is missing a valid table name", truncated(word));
         cx.problem(word.span, message)
             .help(format!("write `{name}.TABLE`, such as `{name}.items`"));
         return None;

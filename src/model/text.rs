@@ -41,7 +41,7 @@ pub(crate) fn read(bytes: Vec<u8>) -> Result<String, NotText> {
     const KNOWN: [(&[u8], &str); 4] = [
         (
             b"PK\x03\x04",
-            "it is a workbook or an archive, not a text; save the sheet as CSV (UTF-8)",
+            "it is a workbook or an archive, not a text file; save the sheet as CSV (UTF-8)",
         ),
         (b"\x1f\x8b", "it is compressed; unpack it first"),
         (b"\xff\xfe\0\0", "it is in UTF-32; save it as UTF-8"),

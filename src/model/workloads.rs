@@ -19,7 +19,7 @@ record! {
     WorkloadShape {
         /// The endpoint, as SERVICE.ENDPOINT.
         required target: String,
-        /// The clients' policy; without one they wait for an answer without limit.
+        /// The clients' policy; without one they never time out.
         optional policy: String,
         /// The priority of its requests where a queue's discipline is `priority`; lower is served first.
         default priority: Count<0, 4_294_967_295> = "0",
@@ -172,7 +172,7 @@ fn check_order(last: Option<&SegmentShape>, segment: &SegmentShape, cx: &mut Rea
     let (begin, end) = (*last.at, last.at.saturating_add(*last.ramp));
     if at.value <= begin {
         let message =
-            format!("this segment must begin after the last one, which begins at {begin}");
+            format!("this segment must begin after the previous one, which begins at {begin}");
         cx.problem(at.span, message);
     } else if end > at.value {
         let next = at.value;

@@ -137,7 +137,7 @@ impl Builder<'_> {
                 let name = truncated(&name);
                 self.problem(
                     at,
-                    format!("`*{name}` names no anchor: there is no `&{name}` before it"),
+                    format!("unknown alias `*{name}`: there is no anchor `&{name}` before it"),
                 );
                 self.refused(at)
             }
@@ -324,7 +324,7 @@ fn key(node: Node, seen: &mut BTreeMap<String, Span>, problems: &mut Vec<Problem
         NodeKind::List(_) | NodeKind::Map(_) => {
             problems.push(Problem::new(
                 span,
-                "a key must be a text, not a list or a map",
+                "a key must be a string, not a list or a map",
             ));
             return None;
         }

@@ -145,7 +145,7 @@ fn has_word(key: &str, words: &[&str]) -> bool {
 }
 
 pub(super) fn empty_address(key: &str) -> String {
-    format!("`{key}` is empty: what it names is not in these files")
+    format!("`{key}` is empty: its address is not in these files")
 }
 
 /// The largest number of connections in a connection string.

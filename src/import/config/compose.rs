@@ -87,7 +87,7 @@ impl ComposeServices {
                 self.services.push(service);
             }
         }
-        let text = "is monitoring or a load generator: left out";
+        let text = "monitoring or load generation: left out";
         system.note_list(&names, text);
         let text = "runs only at startup: left out";
         system.note_list(&once, text);
@@ -296,8 +296,8 @@ impl Service {
                 .service(model_name)
                 .set("liveness", text, check.origin());
         } else {
-            let text = "`healthcheck`: Compose only lets others wait for it, and does nothing about an unhealthy container \
-                        (a swarm replaces it): it is left out";
+            let text = "`healthcheck`: Compose uses it only for the start order, and does not replace an unhealthy \
+                        container (Swarm does): it is left out";
             system.note_at(check, text);
         }
     }

@@ -37,7 +37,7 @@ pub(super) fn parse(text: &str) -> Result<Node, ParseError> {
         .iter()
         .enumerate()
         .find_map(|(at, (_, cells))| Some((at, column(cells, &TIMES)?)));
-    let why = "no column is called `time`: rates need their times, and other figures are for `fit`";
+    let why = "there is no `time` column: request rates need one; use `stormglass fit` for other measurements";
     let (header, time) = header.ok_or_else(|| whole(why.into()))?;
     let (names, rows) = (&rows[header].1, &rows[header + 1..]);
     let is_too_long =

@@ -145,7 +145,7 @@ impl Manifests {
                 self.workloads.push(workload);
             }
         }
-        let text = "is monitoring or a load generator: left out";
+        let text = "monitoring or load generation: left out";
         system.note_list(&names, text);
         for object in &self.external {
             let name = object.at("metadata.name").str();
@@ -215,7 +215,7 @@ impl Manifests {
                 others.push(name);
             }
         }
-        let text = format!("the same service: it is called {service} here");
+        let text = format!("the same service, called {service} in the model");
         system.note_list(&others, text);
     }
 
@@ -300,7 +300,8 @@ impl Manifests {
             system.note_at(node, text);
         }
         if let Some(node) = least {
-            let text = "a container may always compute for 1 ms in 100 ms: smaller limits are 10m";
+            let text =
+                "the kubelet allows at least 1 ms in 100 ms: smaller CPU limits count as 10m";
             system.note_at(node, text);
         }
         if let Some(role) = image(workload).and_then(role) {

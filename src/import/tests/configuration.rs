@@ -499,7 +499,7 @@ fn tables_of_grafana_are_the_load() {
         assert!(model.contains(rate), "{model}");
     }
     let other = refused(&[("figures.csv", "metric,value\na,1\n")]);
-    assert!(other.contains("no column is called `time`"), "{other}");
+    assert!(other.contains("there is no `time` column"), "{other}");
 }
 
 #[test]

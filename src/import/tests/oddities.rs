@@ -36,7 +36,7 @@ spec:
         ],
     );
     assert!(
-        notes.contains("pod.yaml:8: a container may always compute for 1 ms"),
+        notes.contains("pod.yaml:8: the kubelet allows at least 1 ms"),
         "{notes}"
     );
 }
@@ -88,7 +88,7 @@ fn compose_files_of_one_folder_are_joined() {
         ],
     );
     assert!(
-        notes.contains("compose.yaml:2: is in a later file, too"),
+        notes.contains("compose.yaml:2: is also in a later file"),
         "{notes}"
     );
 }

@@ -253,7 +253,7 @@ services:
         "{model}"
     );
     assert!(
-        notes.contains("compose.yaml:5: `healthcheck`: Compose only"),
+        notes.contains("compose.yaml:5: `healthcheck`: Compose uses it only"),
         "{notes}"
     );
     assert!(notes.contains("`mem_limit` (7)"), "{notes}");

@@ -311,7 +311,7 @@ fn what_spans_cannot_tell_is_listed() {
     let (_, notes) = imported(&[("spans.json", &otlp(1, &spans))]);
     for note in [
         "spans: come from a trace generator",
-        "telemetrygen: `async mail` seems to be work in the background",
+        "telemetrygen: `async mail` looks like background work",
         "stock: have spans that are named after a host and a port",
         "spans: 4 begin at a whole millisecond",
     ] {

@@ -74,7 +74,7 @@ fn a_value_that_no_model_can_have_is_refused_at_its_line() {
         ),
         (
             "Time,web\n2024-01-01 00:00:00,2\n2094-01-01 00:01:00,3\n",
-            "f:2: this becomes `duration` in the model: a run takes at most",
+            "f:2: this becomes `duration` in the model: a run may last at most",
         ),
         (
             "{\"methodConfig\": [{\"name\": [{\"service\": \"a.B\"}],\n\"retryPolicy\": {\"maxAttempts\": 0}}]}",

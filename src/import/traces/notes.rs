@@ -15,8 +15,8 @@ const FEW: usize = 8;
 pub(super) fn add(steps: &StepBuilder<'_>, names: &Names, system: &mut System) {
     let (requests, stats, services) = (steps.requests, steps.stats, steps.services);
     if stats.roots < FEW {
-        let text = "the traces contain only a few requests: too few for distributions, and calls that look sequential may be \
-             parallel";
+        let text = "the traces contain only a few requests: too few for distributions, and calls that look \
+                    sequential may be parallel";
         system.note("times", text);
     }
     let mut unrecorded: SortedMap<&str, ()> = SortedMap::default();
@@ -42,8 +42,8 @@ pub(super) fn add(steps: &StepBuilder<'_>, names: &Names, system: &mut System) {
     for ((service, operation), ()) in requests.background.iter() {
         if let Some(service) = services.get(service) {
             let text = format!(
-                "`{}` seems to be work in the background, for which no request waits: as long as the span around it \
-                 is open, it counts as work of the request",
+                "`{}` looks like background work that no request waits for, but counts as the request's work while \
+                 its parent span is open",
                 names.text(*operation)
             );
             system.note(service, text);

@@ -1,4 +1,4 @@
-//! Finds services that a CPU limit stops again and again.
+//! Finds services that a CPU limit throttles.
 //!
 //! A container that has used up its limit stands still until the next period, of 100 ms by default. To its callers
 //! that looks like a slow network, but it is not: it hits calls in a row, and more load makes it much worse. So the

@@ -117,6 +117,7 @@ enum SpanField {
 
 /// The service of a span: OTLP's resource, Jaeger's process, Zipkin's endpoint.
 #[derive(serde::Deserialize, Default)]
+#[serde(expecting = "an object that describes a service")]
 struct SpanOwner {
     #[serde(default, rename = "serviceName")]
     service: Option<String>,
@@ -126,6 +127,7 @@ struct SpanOwner {
 
 /// Jaeger's `references`, and `links` of OTLP.
 #[derive(serde::Deserialize)]
+#[serde(expecting = "an object that refers to a span")]
 struct Reference {
     #[serde(default, rename = "refType")]
     kind: Option<String>,
@@ -208,7 +210,7 @@ impl<'de> Visitor<'de> for SpanSearch<'_> {
                 }
                 SpanField::Old => {
                     return Err(serde::de::Error::custom(
-                        "these spans are in Zipkin's format 1: get them from /api/v2/traces, which converts them",
+                        "these spans are in Zipkin's v1 format: get them from /api/v2/traces, which converts them",
                     ));
                 }
                 SpanField::Other => {
@@ -276,8 +278,8 @@ fn within_limits<E: serde::de::Error>(spans: &Spans) -> Result<(), E> {
     }
     if spans.names.len() > MAX_NAMES {
         return Err(E::custom(format_args!(
-            "there are more than {MAX_NAMES} names of services, instances and operations: the names of operations seem \
-             to have identifiers in them, which belong in attributes"
+            "there are more than {MAX_NAMES} names of services, instances and operations: operation names seem to \
+             contain IDs, which belong in attributes"
         )));
     }
     Ok(())
@@ -405,6 +407,6 @@ mod tests {
         let mut text: &[u8] = b"[\n{\"traceId\": \"1\", \"id\": \"1\", \"name\": \"one more\"}\n]";
         let error = read(&mut text, &mut spans).expect_err("too many names");
         assert_eq!(error.line(), 2);
-        assert!(error.to_string().contains("identifiers"), "{error}");
+        assert!(error.to_string().contains("contain IDs"), "{error}");
     }
 }

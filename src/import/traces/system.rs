@@ -104,7 +104,7 @@ fn add_endpoints(steps: &StepBuilder<'_>, workloads: &mut Workloads<'_>, system:
         let handler = Handler::infer(requests, &steps.stats.requests_of[place]);
         if handler.left_out > 0 {
             let text = format!(
-                "{} of its requests made their calls in rare orders and are left out",
+                "{} of its requests made their calls in a rare order and are left out",
                 handler.left_out
             );
             system.note(format!("{service}.{}", steps.endpoints[place]), text);
@@ -122,7 +122,7 @@ fn add_endpoints(steps: &StepBuilder<'_>, workloads: &mut Workloads<'_>, system:
         };
         if split {
             let text = format!(
-                "{} kinds of request have this name, as their calls show: each is an endpoint of its own",
+                "{} kinds of request share this name but make different calls: each becomes its own endpoint",
                 handler.variants.len()
             );
             system.note(format!("{service}.{}", steps.endpoints[place]), text);
@@ -181,8 +181,8 @@ fn limits(steps: &StepBuilder<'_>, system: &mut System) {
         let name = &steps.services[service];
         system.service(name).cores = Some(cores);
         let text = format!(
-            "a CPU limit throttles it: its callers wait as with {} cores, and {} of work for each request outside of \
-             its span",
+            "a CPU limit throttles it: its callers' wait times match {} cores and {} of work per request outside its \
+             span",
             digits(quota.cores),
             duration(quota.around as f64)
         );

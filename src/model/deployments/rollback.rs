@@ -62,7 +62,7 @@ record! {
         optional unhealthy_for: PositiveDuration,
         /// The window for `error_rate` and `latency`.
         default over: PositiveDuration = "30s",
-        /// The number of requests in a window below which nothing is triggered.
+        /// The minimum number of requests in a window for a detector to fire.
         default minimum: Count<1, 1_000_000> = "20",
     }
     any_of { "error_rate", "latency", "burn_rate", "unhealthy_for" }
@@ -132,11 +132,8 @@ pub(crate) fn resolve_rollback(
         },
     };
     if shape.detect.is_none() && mode != RollbackMode::None {
-        cx.problem(
-            shape.mode.span,
-            "a rollback needs `detect`, which triggers it",
-        )
-        .help("add it, such as `detect: {error_rate: 5%, over: 30s}`");
+        cx.problem(shape.mode.span, "a rollback needs `detect` to trigger it")
+            .help("add it, such as `detect: {error_rate: 5%, over: 30s}`");
     }
     let listed =
         |list: Option<Spanned<List<Spanned<String>>>>| list.map_or_else(Vec::new, |l| l.value.0);
@@ -166,7 +163,7 @@ fn resolve_verify(shape: &VerifyShape, cx: &mut Reader<'_>) -> Verify {
     if interval > lasts {
         let message = format!("`interval` is longer than `for`, which is {lasts}");
         cx.problem(shape.interval.span, message)
-            .help("then there is no second probe: make `interval` shorter");
+            .help("shorten `interval`, or there is only one probe");
     }
     Verify { lasts, interval }
 }

@@ -19,12 +19,13 @@ record! {
         optional batch: Count<1, 10_000>,
         /// The pause after a batch is ready; none when absent.
         optional pause: Duration,
-        /// How many more instances there may be than otherwise, as a number or in per cent, rounded up; 25% when
+        /// How many extra instances may run during the update, as a number or in per cent, rounded up; 25% when
         /// absent.
         optional max_surge: Portion,
-        /// How many fewer instances may be ready, as a number or in per cent, rounded down; 25% when absent.
+        /// How many instances may be unavailable during the update, as a number or in per cent, rounded down; 25% when
+        /// absent.
         optional max_unavailable: Portion,
-        /// How long a new instance must have been ready before it counts; not at all when absent.
+        /// How long a new instance must have been ready before it counts as available; 0s when absent.
         optional min_ready: Duration,
     }
 }
@@ -83,7 +84,7 @@ pub(super) fn resolve_rolling(
     let in_place = [("batch", shape.batch.span()), ("pause", shape.pause.span())];
     for (key, span) in in_place {
         if let Some(span) = span {
-            let message = format!("`{key}` and `{what}` exclude each other");
+            let message = format!("`{key}` and `{what}` cannot be combined");
             cx.problem(span, message)
                 .help("batches replace instances in place, `max_surge` and `max_unavailable` start new ones beside them")
                 .note(at, format!("`{what}` is here"));

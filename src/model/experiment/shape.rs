@@ -13,7 +13,7 @@ use serde_json::{Value as Json, json};
 record! {
     /// A stormglass experiment: a model, what is varied in it, and what is measured.
     ExperimentShape {
-        /// The experiment's name; the file's when absent.
+        /// The experiment's name; the file name when absent.
         optional name: String,
         /// The model file, relative to this one.
         required model: String,

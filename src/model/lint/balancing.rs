@@ -21,7 +21,8 @@ pub(super) fn never_ejects(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         if instances > 1 && never {
             let (name, most) = (&service.name, figure(100.0 * ejection.max_ejection));
             let message = format!(
-                "callers never eject an instance of `{name}`: one of {instances} is more than `max_ejection`, {most} %"
+                "callers never eject an instance of `{name}`: one in {instances} is more than the `max_ejection` of \
+                 {most} %"
             );
             let path = format!("services.{name}.outlier_ejection");
             out.warn(&rules::NEVER_EJECTS, &path, message, None);

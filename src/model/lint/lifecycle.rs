@@ -81,7 +81,9 @@ pub(super) fn startup_cycle(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         .collect();
     let message = match &names[..] {
         [name] => {
-            format!("{name} needs itself to start: once all its instances are down, none can")
+            format!(
+                "{name} needs itself at startup: once all its instances are down, none can start"
+            )
         }
         _ => format!(
             "once {} are all down, none of them can start, because each needs another",

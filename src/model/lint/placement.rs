@@ -64,7 +64,7 @@ fn few_nodes(
         &rules::FEW_NODES,
         &format!("services.{}.instances", service.name),
         format!(
-            "{count} instances share the {nodes} of zone {name}: the loss of a node takes several"
+            "{count} instances share the {nodes} of zone {name}: losing one node takes down several"
         ),
         format!("add nodes, `zones.{name}.nodes: {count}`, or more zones for the service"),
     );
@@ -93,7 +93,7 @@ fn accidental_zone(
     let (message, help) = match service.instances {
         1 => (
             format!(
-                "the only instance is in zone {name} by its order in the file, and is lost with it"
+                "the single instance is in zone {name} only because of its position in the file, and fails with that zone"
             ),
             format!(
                 "choose its zone, such as `zone: {name}`, or set `external: true` if the service is not yours"
@@ -101,8 +101,8 @@ fn accidental_zone(
         ),
         all => (
             format!(
-                "{most} of {all} replicas, a majority, are in zone {name} by their order in the file, and are \
-                 lost with it"
+                "{most} of {all} replicas, a majority, are in zone {name} only because of their order in the file, \
+                 and fail with that zone"
             ),
             "use three zones, or choose the `zones` of the service".to_owned(),
         ),
@@ -120,7 +120,7 @@ pub(super) fn replicas(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let path = format!("services.{}", service.name);
         let instances = service.instances;
         if instances == 1 {
-            let message = "a single replica cannot be replaced when it fails";
+            let message = "there is only one replica, so none can take over when it fails";
             let path = format!("{path}.replication");
             out.warn(&rules::SINGLE_REPLICA, &path, message, None);
         } else if instances.is_multiple_of(2) {
@@ -134,7 +134,7 @@ pub(super) fn replicas(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                 &rules::EVEN_REPLICAS,
                 &format!("{path}.instances"),
                 format!(
-                    "{instances} replicas survive {survived}, as {fewer} would: a majority of {instances} is \
+                    "{instances} replicas survive {survived}, the same as {fewer}: a majority of {instances} is \
                      {majority}"
                 ),
                 format!("use {fewer} or {more} instances"),

@@ -28,8 +28,8 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
             };
             if held > 1 && shape.size <= at_once.saturating_mul(held - 1) {
                 let message = format!(
-                    "requests hold up to {held} connections of `{}` at once: when {} of them wait for their last, they \
-                     deadlock",
+                    "requests hold up to {held} connections of `{}` at once: they deadlock when {} of them wait for \
+                     their last one",
                     shape.name,
                     shape.size.div_ceil(held - 1),
                 );

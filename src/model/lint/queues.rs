@@ -39,8 +39,8 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
             if queue.polls && time <= timeout.as_nanos() as f64 && all > timeout.as_nanos() as f64 {
                 let (all, number) = (format_ns(all), queue.prefetch);
                 let message = format!(
-                    "`{name}` takes {all} for {number} messages, longer than `ack_timeout`: when so many wait, the \
-                     consumer leaves its group, and begins again with the same messages"
+                    "`{name}` takes {all} for {number} messages, longer than `ack_timeout`: with such a backlog the \
+                     consumer leaves its group, and then gets the same messages again"
                 );
                 out.warn(&rules::POLL_TAKES_TOO_LONG, &path, message, None);
             }
@@ -95,8 +95,8 @@ pub(super) fn scaled_by_backlog(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             {
                 let (partitions, max) = (queue.partitions, autoscale.max);
                 let message = format!(
-                    "the queue `{name}` has work for {partitions} of up to {max} instances: each of its \
-                     partitions belongs to one"
+                    "the queue `{name}` can keep only {partitions} of up to {max} instances busy: each partition has \
+                     one consumer"
                 );
                 out.warn(
                     &rules::FEW_PARTITIONS,

@@ -43,14 +43,14 @@ rules! {
         "A request computes for longer than the CPU quota allows in one period, so it is always throttled",
         "raise `cores`, use a longer `period`, or reduce the work";
     PAST_THE_PEAK:
-        "A service has more workers than its `contention` allows for: when all are busy, it serves less than with fewer",
+        "A service has so many workers that `contention` lowers its throughput when all are busy",
         "lower `workers` to the number in the warning, and add instances";
     POOL_TOO_SMALL:
-        "Requests need more connections at the same time than a pool has, so they wait longer and longer",
+        "Requests need more connections at the same time than a pool has, so the wait keeps growing",
         "raise the `size` of the pool, add instances, or hold a connection for fewer steps";
     HOLDS_TWICE:
-        "A request waits for a second connection while it holds one of the same pool, so all can wait for each other",
-        "hold one connection for all of the steps, or use a pool of its own for the inner ones";
+        "A request waits for a second connection while it holds one of the same pool, so requests can deadlock",
+        "hold one connection for all of the steps, or use a separate pool for the inner ones";
     UNUSED_POOL:
         "No step holds a connection of a pool",
         "put the steps that need one into `hold: POOL, steps: […]`, or remove the pool";
@@ -58,7 +58,7 @@ rules! {
         "A consumer takes longer than `ack_timeout`, so most messages are delivered again",
         "make `ack_timeout` several times as long as the handler takes";
     POLL_TAKES_TOO_LONG:
-        "A consumer that `polls` cannot handle `prefetch` messages within `ack_timeout`, so that it leaves its group",
+        "A consumer that `polls` cannot handle `prefetch` messages within `ack_timeout`, so it leaves its group",
         "lower `prefetch` (Kafka's `max.poll.records`), or raise `ack_timeout`";
     QUEUE_GROWS:
         "More messages are published than the consumers of a queue can handle",
@@ -70,7 +70,7 @@ rules! {
         "An autoscaler follows the backlog of a queue that its service does not consume",
         "scale the service of the queue's `consumer`";
     FEW_PARTITIONS:
-        "An autoscaler may add more consumers than an `exclusive` queue has partitions, and they are idle",
+        "An autoscaler may add more consumers than an `exclusive` queue has partitions; the extra ones are idle",
         "add `partitions`, or lower `max`";
     NO_TIMEOUT_INSIDE:
         "A layer only acts on `timeout`, but there is no timeout inside of it",
@@ -96,9 +96,9 @@ rules! {
          a row for each minute, use `per_minute` with `scale: 60`";
     NOTHING_TO_SLOW:
         "A fault or a deployment slows a service that only waits, so it has no effect",
-        "write the time that becomes longer as `compute` instead of `wait`, with enough `workers`";
+        "write the time that should grow as `compute` instead of `wait`, with enough `workers`";
     UNUSED_DISK:
-        "A `slow_disk` is at a service that never waits for a disk, so it has no effect",
+        "A `slow_disk` hits a service that never waits for a disk, so it has no effect",
         "name a replicated service, a `broker`, or one that takes part in transactions; `slow` delays all other work";
     LEASES_NEVER_EXPIRE:
         "Leases of crashed instances never expire, because a single crash triggers self-preservation",
@@ -110,10 +110,10 @@ rules! {
         "An instance that a deployment or an autoscaler stops refuses requests before its callers know",
         "make `pre_stop` of `shutdown` longer than callers need to learn of it";
     LIVENESS_NEEDS_OTHERS:
-        "A liveness probe calls other services, so that their failure restarts healthy instances",
+        "A liveness probe calls other services, so their failure restarts healthy instances",
         "probe an endpoint without calls";
     STARTUP_CYCLE:
-        "Services need each other to start, so that none can once all are down",
+        "Services need each other to start, so none can start once all are down",
         "start without one of these calls, or make it `optional: true`";
     NEVER_EJECTS:
         "Callers never eject a failing instance, because a single one is more than `max_ejection`",
@@ -134,9 +134,10 @@ rules! {
         "Requests that wait for a leader give up before an election can begin",
         "make `wait` several election timeouts long, or set `capacity: 0` to fail at once";
     FEW_NODES:
-        "A service has more instances in a zone than the zone has nodes, so one node takes several of them",
+        "A service has more instances in a zone than the zone has nodes, so losing one node takes down several",
         "add nodes to the zone, or zones to the service";
     ACCIDENTAL_ZONE:
-        "The only instance of a service, or most of its replicas, are in one zone only by their order in the file",
+        "The single instance of a service, or most of its replicas, are in one zone only because of their order in the \
+         file",
         "choose the zone with `zone` or `zones`, or set `external: true` if the service is not yours";
 }

@@ -90,7 +90,7 @@ impl Names {
                 let choice =
                     |(kind, _): &(PlaceKind, NamedPlace)| format!("`{}:{name}`", kind.word());
                 let choices: Vec<String> = found.iter().map(choice).collect();
-                let message = format!("`{}` has several meanings", truncated(name));
+                let message = format!("`{}` is ambiguous", truncated(name));
                 cx.problem(word.span, message)
                     .help(format!("write {}", choices.join(" or ")));
             }

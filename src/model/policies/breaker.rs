@@ -17,7 +17,7 @@ record! {
     BreakerShape {
         /// Acts as the breaker of this library; other keys override its settings.
         optional preset: BreakerConfig,
-        /// The calls that it looks at: `{count: N}`, `{time: D, buckets: N}` or `{consecutive: N}`; the
+        /// The sliding window: `{count: N}`, `{time: D, buckets: N}` or `{consecutive: N}`; the
         /// last 100 calls when absent.
         optional window: WindowShape,
         /// It opens when this share of the calls in the window has failed.
@@ -45,9 +45,9 @@ record! {
         optional alignment: Alignment = "epoch",
         /// The kinds of failure that count; all when absent.
         optional failure_on: List<OutcomeSet, 1>,
-        /// How a call counts that ends in another state of the breaker than it began in.
+        /// How a call is counted if the breaker changed its state while the call was in flight.
         optional late: Late = "counts",
-        /// How a call counts that its caller gives up on.
+        /// How a call is counted if its caller cancels it.
         optional released: Released = "gives_back",
         /// What shares the breaker.
         default scope: Scope = "service",
@@ -131,7 +131,7 @@ words! {
 }
 
 words! {
-    /// How a call counts that ends in another state of the breaker than it began in.
+    /// How a call is counted if the breaker changed its state while the call was in flight.
     "a `late` mode": Late {
         /// In the state in which it ends.
         "counts" => Self::Counts,
@@ -141,7 +141,7 @@ words! {
 }
 
 words! {
-    /// How a call counts that its caller gives up on.
+    /// How a call is counted if its caller cancels it.
     "a `released` mode": Released {
         /// Not at all, and another trial call may take its place (Resilience4j).
         "gives_back" => Self::GivesBack,
@@ -153,11 +153,11 @@ words! {
 }
 
 record! {
-    /// The calls that a breaker looks at: `count`, `time` or `consecutive`.
+    /// The sliding window of a breaker: `count`, `time` or `consecutive`.
     WindowShape {
         /// The last N calls.
         optional count: Count<1, 1_000_000>,
-        /// The calls of the last so long.
+        /// The calls within this duration.
         optional time: PositiveDuration,
         /// The number of buckets of a time window; 10 when absent.
         optional buckets: Count<1, 1000>,

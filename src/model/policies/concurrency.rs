@@ -13,7 +13,7 @@ record! {
     ConcurrencyShape {
         /// A limit that does not change.
         optional fixed: Limit,
-        /// One more after successes, a share less after a loss.
+        /// Additive increase after successes, multiplicative decrease after a loss.
         optional aimd: AimdShape,
         /// TCP Vegas: by the queue that the extra latency indicates.
         optional vegas: VegasShape,
@@ -32,7 +32,7 @@ choice! {
     "a concurrency limit": AdmissionConcurrency {
         /// A limit that does not change.
         "fixed" => Fixed(Limit),
-        /// One more after successes, a share less after a loss.
+        /// Additive increase after successes, multiplicative decrease after a loss.
         "aimd" => Aimd(AimdShape),
         /// TCP Vegas: by the queue that the extra latency indicates.
         "vegas" => Vegas(VegasShape),

@@ -42,7 +42,7 @@ impl Value for SettingsShape {
         defs.named("Settings", &|_| {
             parsed(
                 r#"{
-                    "description": "Settings of an implementation: durations, rates, ratios, numbers, flags and texts.",
+                    "description": "Settings of an implementation: durations, rates, ratios, numbers, booleans and strings.",
                     "type": "object",
                     "additionalProperties": {"type": ["string", "number", "boolean"]}
                 }"#,
@@ -54,8 +54,9 @@ impl Value for SettingsShape {
 /// A single value, of the type that it looks like; in quotes it is a text.
 fn read_setting(node: &Node, cx: &mut Reader<'_>) -> Option<Setting> {
     let NodeKind::Scalar(scalar) = &node.kind else {
-        cx.expected("a single value", node)
-            .help("a setting is a duration, a rate, a ratio, a number, `true`, `false` or a text");
+        cx.expected("a single value", node).help(
+            "a setting is a duration, a rate, a ratio, a number, `true`, `false` or a string",
+        );
         return None;
     };
     let text = scalar.text.as_str();
@@ -84,7 +85,7 @@ pub(super) fn resolve_custom(
     let Some(maker) = cx.registry.get(implementation) else {
         let names: Vec<&str> = cx.registry.names().collect();
         let none = "this program has none built in";
-        let help = did_you_mean(implementation, &names, "there is", none);
+        let help = did_you_mean(implementation, &names, "this program has", none);
         let message = format!("there is no implementation `{}`", truncated(implementation));
         cx.problem(implementation.span, message).help(help);
         return None;

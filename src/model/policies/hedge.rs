@@ -1,4 +1,4 @@
-//! `hedge`: further copies of a call that is still out.
+//! `hedge`: further copies of a call that is still in flight.
 
 use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
 use crate::quantity::{Count, ExclusiveRatio};
@@ -12,7 +12,7 @@ use policy::config::{AllFailed, HedgeConfig, HedgeDelay, default_retry_on};
 use serde_json::{Value as Json, json};
 
 record! {
-    /// Sends further copies of a call that is still out; the first success is the answer.
+    /// Sends further copies of a call that is still in flight; the first success is the answer.
     HedgeShape {
         /// Acts as the hedging of this library; other keys override its settings.
         optional preset: HedgeConfig,
@@ -26,8 +26,7 @@ record! {
         optional hedge_on: List<OutcomeSet>,
         /// Whose failure is the answer when all copies fail.
         optional all_failed: AllFailed = "last",
-        /// Whether the next copy waits as long as the server asks for in its answer, or is not sent if the
-        /// server says so.
+        /// Whether to obey the server's pushback: it may delay the next copy, or forbid it.
         optional heed_pushback: bool = "true",
         /// A limit on the further copies of all calls together.
         optional budget: Nullable<BudgetShape> = "none",

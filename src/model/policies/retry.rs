@@ -1,4 +1,4 @@
-//! `retry`: attempts, back-off, jitter, and what happens when the server says when to come back.
+//! `retry`: attempts, back-off, jitter, and a server's retry hints.
 
 use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
 use super::custom::{SettingsShape, resolve_custom};
@@ -29,11 +29,11 @@ record! {
         optional retry_on: List<OutcomeSet, 1>,
         /// A limit on the retries of all calls together.
         optional budget: Nullable<BudgetShape> = "none",
-        /// What happens when the server says in its answer when to come back.
+        /// How a server's retry hint (`Retry-After`, gRPC pushback) is treated.
         optional heed: HeedMode = "ignore",
         /// The initial back-off after the callee answered `rejected`, if it differs.
         optional throttled_initial: Nullable<Duration> = "none",
-        /// Whether a call that the budget refuses a retry first waits for the back-off, and only then fails.
+        /// Whether a call still waits for the back-off before it fails when the budget is exhausted.
         optional pause_when_exhausted: bool = "false",
         /// Whether a retry goes to an instance that the call has not tried, if there is one.
         optional another: bool,
@@ -97,11 +97,11 @@ words! {
     }
 }
 
-/// What happens when the server says in its answer when to come back, with the limits for its time.
+/// How a server's retry hint (`Retry-After`, gRPC pushback) is treated, with the limits for its time.
 pub(crate) struct HeedMode(Heed, ClampRange);
 
 words! {
-    /// What happens when the server says in its answer when to come back.
+    /// How a server's retry hint (`Retry-After`, gRPC pushback) is treated.
     "a `heed` mode": HeedMode {
         /// It is ignored.
         "ignore" => Self(Heed::Ignore, ClampRange::default()),

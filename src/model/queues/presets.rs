@@ -5,7 +5,7 @@ use crate::types::{Distribution, MessageQueue, Producer, Redelivery, Sharing, Wh
 use clock::Duration;
 
 choice! {
-    /// A product whose usual settings the queue has.
+    /// A product whose default settings the queue has.
     #[derive(Clone, Copy)]
     "a preset": Preset {
         /// Amazon SQS, a standard queue.

@@ -190,7 +190,7 @@ fn check_name(key: &Key, cx: &mut Reader<'_>) {
     if !is_name(&key.text) {
         let message = format!("`{}` is not a valid name", truncated(&key.text));
         cx.problem(key.span, message).help(format!(
-            "a name has letters, digits, `-` and `_`, at most {NAME_LENGTH}"
+            "use only letters, digits, `-` and `_`, up to {NAME_LENGTH} characters"
         ));
     }
 }

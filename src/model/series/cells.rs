@@ -101,7 +101,7 @@ impl Cells<'_> {
         }
         Err(ColumnError::of_column(
             format!(
-                "the name of the column `{}` has another unit than the model",
+                "the name of the column `{}` implies a different unit from the model's",
                 truncated(&self.position.name)
             ),
             "correct `unit`, or rename the column in the file",
@@ -117,7 +117,7 @@ impl Cells<'_> {
             format!(
                 "line {line} of the file has {cells} cells, more than the {width} of its header"
             ),
-            "a separator within a number or a text begins a new cell: put such cells in quotes, or separate the \
+            "a separator within a number or a string begins a new cell: put such cells in quotes, or separate the \
              cells by semicolons",
         ))
     }
@@ -130,7 +130,7 @@ fn same_unit(line: u64, cell: &str, unit_of_numbers: Option<f64>) -> Result<(), 
     }
     Err(ColumnError::of_column(
         format!(
-            "line {line} of the file gives this column the unit `{cell}`, which is not that of the model"
+            "line {line} of the file gives this column the unit `{cell}`, which differs from the model's"
         ),
         "correct `unit`, or remove the line from the file",
     ))

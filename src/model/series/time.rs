@@ -57,7 +57,7 @@ pub(super) fn parse_time(
                 "line {line} of the file has no complete time in this column: `{}`",
                 truncated(cell)
             ),
-            format!("{why}; a complete time is such as `2026-03-01T12:00:00.25Z`"),
+            format!("{why}; a complete time looks like `2026-03-01T12:00:00.25Z`"),
         )),
         None => match duration(cell, unit, decimal) {
             Some(ns) if (0.0..9e18).contains(&ns) => Ok((None, ns / unit, ns as i64)),
@@ -69,7 +69,7 @@ pub(super) fn parse_time(
 pub(super) fn out_of_order(line: u64, cell: &str, before: &str) -> ColumnError {
     ColumnError::of_column(
         format!(
-            "times must rise, but line {line} of the file has `{}` after `{}`",
+            "times must be in ascending order, but line {line} of the file has `{}` after `{}`",
             truncated(cell),
             truncated(before)
         ),

@@ -33,7 +33,7 @@ record! {
         optional behavior: BehaviorShape,
         /// The time between two evaluations; each uses the mean since the last one.
         default interval: PositiveDuration = "15s",
-        /// The number of instances follows the highest one that an evaluation during this time desired.
+        /// The scale-down stabilization window: the highest desired number of instances within it applies.
         default cooldown: Duration = "5m",
     }
     one_of { "utilization", "queue_length", "metrics" }
@@ -56,7 +56,7 @@ record! {
 }
 
 record! {
-    /// How fast the number of instances may change, as Kubernetes' `behavior` says it.
+    /// How fast the number of instances may change, as in Kubernetes' `behavior`.
     BehaviorShape {
         /// Rules for more instances.
         default up: RulesShape = "{}",
@@ -68,8 +68,8 @@ record! {
 record! {
     /// Rules for one direction.
     RulesShape {
-        /// Instances are added up to the lowest, and removed down to the highest number that was desired
-        /// during this time; when absent 0s going up, and `cooldown` going down.
+        /// The stabilization window: scaling up uses the lowest desired number within it, scaling down the highest;
+        /// when absent 0s going up, and `cooldown` going down.
         optional stabilization: Duration,
         /// The largest changes; when absent 100 % in 15 s, and going up at least 4 instances.
         optional policies: List<PolicyShape, 1>,

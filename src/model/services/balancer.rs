@@ -142,7 +142,7 @@ record! {
 record! {
     /// Requests with the same key go to the same instance.
     ConsistentHashShape {
-        /// What the key stands for; only for readers of the model.
+        /// What the key stands for; documentation only.
         optional key: String,
         /// The number of keys; each request has one of them, drawn uniformly.
         default keys: Count<1, 1_000_000_000> = "1000",
@@ -321,7 +321,7 @@ fn check_table(size: &Spanned<Count<2, 5_000_011>>, instances: u32, cx: &mut Rea
         )
         .help(format!("the next prime is {next}"));
     } else if number < instances {
-        let message = format!("`table_size` is below the {instances} instances");
+        let message = format!("`table_size` is below `instances`, which is {instances}");
         cx.problem(size.span, message);
     }
 }

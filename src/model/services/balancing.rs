@@ -9,7 +9,7 @@ use clock::Duration;
 use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
 
 record! {
-    /// Connections that requests follow. New instances get no requests until connections are made anew.
+    /// Connections that requests follow. New instances get no requests until callers reconnect.
     PerConnectionShape {
         /// How the instance of a new connection is chosen.
         default balancer: Box<BalancerShape> = "random",
@@ -38,7 +38,7 @@ pub(super) fn check_balancer(balancer: &BalancerConfig, at: Span, cx: &mut Reade
         BalancerConfig::Maglev { .. } => ("maglev", "key"),
         _ => return,
     };
-    let message = format!("`{name}` cannot choose for connections, which have no {lacks}");
+    let message = format!("`{name}` cannot balance connections: they have no {lacks}");
     cx.problem(at, message).help(
         "use `random`, `round_robin`, `least_requests` (the fewest connections), `weighted`, `zone_aware` or `priority`",
     );
@@ -49,7 +49,8 @@ record! {
     PriorityLevelsShape {
         /// Which zones come first.
         default zones: ZoneOrder = "own_first",
-        /// How much of its usual load the remaining instances of a zone can take before requests leave it.
+        /// The share of their normal load that the healthy instances of a zone take before requests spill over (Envoy's
+        /// overprovisioning factor).
         default overflow: OverprovisioningFactor = "140%",
         /// The balancer within a zone.
         default within: Box<BalancerShape> = "random",
@@ -85,7 +86,7 @@ pub(super) fn resolve_slow_start(
     if has_connections || hashes(balancer) {
         let why = match has_connections {
             true => "requests follow their connections",
-            false => "the key of a request decides",
+            false => "requests are routed by their key",
         };
         let message = format!("`slow_start` does not work with this balancer: {why}");
         cx.problem(window.span, message).help(

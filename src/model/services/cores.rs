@@ -23,7 +23,7 @@ record! {
     QuotaShape {
         /// The period; 100ms is Linux' and Kubernetes' default.
         default period: PositiveDuration = "100ms",
-        /// The cores of the machine, on which so many requests compute at the same time; one for each worker
+        /// The cores of the machine, which limit how many requests compute at the same time; one for each worker
         /// when absent.
         optional node_cores: Count<1, 1_000_000>,
     }
@@ -33,9 +33,9 @@ record! {
     /// Gunther's universal scalability law: the work of n requests at a time takes 1 + alpha (n − 1) + beta n (n − 1)
     /// times as long as that of one alone.
     ContentionShape {
-        /// The share of work that only one request can do at a time, as with a lock.
+        /// The share of work that is serial, as under a lock.
         default alpha: Ratio = "0",
-        /// The cost of agreement between each two requests, as for caches of processors.
+        /// The cost of coherence between each pair of requests, as with CPU caches.
         default beta: Ratio = "0",
     }
 }
@@ -66,7 +66,7 @@ pub(super) fn resolve_scheduling(
     let quota = shape.quota.as_ref().map(|quota| {
         let node_cores = quota.node_cores.as_ref();
         if let Some(node) = node_cores.filter(|node| f64::from(node.0) < cores) {
-            let message = format!("`node_cores` is below the {cores} `cores` of the service");
+            let message = format!("`node_cores` is below `cores`, which is {cores}");
             cx.problem(node.span, message)
                 .help("it is the number of cores of the whole machine");
         }

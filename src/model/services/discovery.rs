@@ -74,8 +74,8 @@ record! {
         default probe_timeout: PositiveDuration = "500ms",
         /// The number of others that are asked.
         default indirect_probes: Count<1, 1_000> = "3",
-        /// How long a suspect may object before it is declared down; when absent 4 probe intervals, in groups
-        /// of more than 10 times the logarithm of their size.
+        /// How long a suspected member has to refute the suspicion before it is declared down; when absent 4 × max(1,
+        /// log₁₀ members) probe intervals.
         optional suspect_for: PositiveDuration,
     }
 }
@@ -85,7 +85,7 @@ record! {
     KubernetesShape {
         /// How long it takes until one caller acts on a change; when absent up to a second.
         optional propagation: Distribution,
-        /// What tells whether an instance that runs is ready; always when absent.
+        /// The readiness probe; when absent a running instance is always ready.
         optional readiness: ProbeShape,
         /// How long the machine of an instance may be silent before callers leave the instance out.
         default node_timeout: PositiveDuration = "50s",
@@ -139,7 +139,7 @@ fn resolve_lease(shape: &LeaseShape, names: &Names, cx: &mut Reader<'_>) -> Leas
         let message =
             "`expiry` must be longer than `heartbeat`: a lease would end before its renewal";
         cx.problem(shape.expiry.span, message)
-            .help("Eureka's are `heartbeat: 30s, expiry: 90s`");
+            .help("Eureka's defaults are `heartbeat: 30s, expiry: 90s`");
     }
     let registry = shape.registry.as_ref().and_then(|word| {
         let service = names.service(word, cx)?;
@@ -163,10 +163,9 @@ fn resolve_lease(shape: &LeaseShape, names: &Names, cx: &mut Reader<'_>) -> Leas
 
 fn resolve_gossip(shape: &GossipShape, cx: &mut Reader<'_>) -> Gossip {
     if shape.probe_timeout.0 >= shape.probe_interval.0 {
-        let message =
-            "`probe_timeout` must be shorter than `probe_interval`: indirect probes need the rest";
+        let message = "`probe_timeout` must be shorter than `probe_interval`: indirect probes need the remaining time";
         cx.problem(shape.probe_timeout.span, message)
-            .help("memberlist's are `probe_interval: 1s, probe_timeout: 500ms`");
+            .help("memberlist's defaults are `probe_interval: 1s, probe_timeout: 500ms`");
     }
     Gossip {
         probe_interval: shape.probe_interval.0,

@@ -19,13 +19,13 @@ pub(crate) enum StartupKey {
 }
 
 record! {
-    /// A start that needs others.
+    /// A startup that runs steps, such as calls to other services.
     StartupShape {
         /// The time before the first step.
         default boot: Distribution = "0s",
         /// An instance is ready when these steps have succeeded.
         required steps: Steps,
-        /// The pause before the steps begin anew when one has failed.
+        /// The pause before the steps start over after a failure.
         default retry: PositiveDuration = "1s",
     }
 }
@@ -103,7 +103,7 @@ record! {
         default interval: PositiveDuration = "10s",
         /// How long an answer may take; when absent 1s, or `interval` if that is shorter. The next probe waits for it.
         optional timeout: PositiveDuration,
-        /// The number of failures in a row that have a consequence.
+        /// The number of failures in a row after which the probe counts as failed.
         default failures: Count<1, 1_000_000> = "3",
         /// The endpoint of the service that a probe calls, queueing like a request; when absent an instance
         /// answers at once, unless it is paused.
@@ -141,7 +141,7 @@ record! {
     ShutdownShape {
         /// How long it still accepts requests, while its probes fail and callers learn that it leaves.
         default pre_stop: Duration = "0s",
-        /// The time from the order to stop until it is gone, `pre_stop` included; unanswered requests are
+        /// The time from the stop signal until it is killed, `pre_stop` included; unanswered requests are
         /// lost then.
         default grace: PositiveDuration = "30s",
     }

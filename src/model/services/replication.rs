@@ -67,7 +67,7 @@ record! {
         default capacity: Count<0, 100_000_000> = "1000",
         /// How long they wait before they fail with `unavailable`.
         default wait: Duration = "1s",
-        /// Whether they include requests that were forwarded to a leader that is down; true when absent.
+        /// Whether the buffer also keeps requests that were forwarded to a leader that is down; true when absent.
         /// Otherwise these are lost, as in etcd, and their callers get no answer.
         optional forwarded: bool,
     }

@@ -141,7 +141,7 @@ fn locate(node: &Node, segments: &[&str], index: usize, here: Span) -> Result<Pa
                 truncated(segment)
             );
             let mut problem = Problem::new(here, message);
-            problem.help(format!("set the whole of {place}"));
+            problem.help(format!("set {place} as a whole"));
             Err(problem)
         }
     }

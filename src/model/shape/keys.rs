@@ -65,7 +65,7 @@ fn check_groups(node: &Node, entries: &[(Key, Node)], record: &Record, cx: &mut 
     }
     for (word, other) in record.aliases {
         if let (Some(key), Some(same)) = (find(word), find(other)) {
-            let message = format!("`{word}` is another name of `{other}`, and both are set");
+            let message = format!("`{word}` is an alias of `{other}`, and both are set");
             cx.problem(key.span, message)
                 .help("keep one of the two")
                 .note(same.span, format!("`{other}` is here"));

@@ -24,7 +24,7 @@ pub enum Discovery {
 pub struct Kubernetes {
     /// How long it takes until one caller acts on a change, drawn for each caller and each change.
     pub propagation: Distribution,
-    /// What tells whether an instance that runs is ready; `None`: it is.
+    /// The readiness probe; `None`: a running instance is always ready.
     pub readiness: Option<Probe>,
     /// How long the machine of an instance may be silent before the instance counts as lost; above 0.
     pub node_timeout: Duration,
@@ -75,7 +75,9 @@ pub struct Gossip {
     pub probe_timeout: Duration,
     /// The number of others that are then asked to probe, at least 1.
     pub indirect_probes: u32,
-    /// How long a suspect may object before it is declared down, above 0; `None`: as memberlist, by the size of the
+    /// How long a suspected member has to refute the suspicion before it is declared down, above 0; `None`: as
+    /// memberlist, by
+    /// the size of the
     /// group.
     pub suspect_for: Option<Duration>,
 }
@@ -87,7 +89,7 @@ pub struct Probe {
     pub interval: Duration,
     /// How long an answer may take; above 0, at most `interval`.
     pub timeout: Duration,
-    /// The number of failures in a row that have a consequence, at least 1.
+    /// The number of failures in a row after which the probe counts as failed, at least 1.
     pub failures: u32,
     /// The endpoint of the service that a probe runs, by its number; `None`: the instance answers at once unless
     /// it is paused.

@@ -57,7 +57,7 @@ pub struct FailoverBuffer {
     pub capacity: u32,
     /// How long they wait before they fail with `unavailable`.
     pub wait: Duration,
-    /// Whether they include requests that were forwarded to a leader that is down. Otherwise these are lost.
+    /// Whether the buffer also keeps requests that were forwarded to a leader that is down. Otherwise these are lost.
     pub forwarded: bool,
 }
 

@@ -107,7 +107,7 @@ impl Service {
     }
 }
 
-/// A start that needs others.
+/// A startup that runs steps, such as calls to other services.
 #[derive(Clone, PartialEq, Debug)]
 pub struct StartupSteps {
     /// All must succeed.
@@ -131,7 +131,7 @@ pub struct WarmUp {
 pub struct Contention {
     /// The share of work that only one can do at a time, 0..=1.
     pub alpha: f64,
-    /// The cost of agreement between each two, 0..=1.
+    /// The cost of coherence between each pair, 0..=1.
     pub beta: f64,
 }
 
@@ -166,7 +166,7 @@ pub struct Pool {
 pub enum PoolOrder {
     /// The one that has waited longest.
     Fifo,
-    /// Any of them; `max_wait` begins anew for the others.
+    /// Any of them; `max_wait` starts over for the others.
     Race,
 }
 
@@ -176,7 +176,7 @@ pub enum PoolOrder {
 pub struct Shutdown {
     /// How long it still accepts requests; below `grace`.
     pub pre_stop: Duration,
-    /// The time from the order to stop until it is gone; unanswered requests are lost then.
+    /// The time from the stop signal until it is killed; unanswered requests are lost then.
     pub grace: Duration,
 }
 

@@ -32,7 +32,7 @@ pub enum Step {
     Call {
         /// The endpoint.
         target: Target,
-        /// The policy of the call; without one it is sent once, and waits without limit.
+        /// The policy of the call; without one there is no retry and no timeout.
         policy: Option<PolicyId>,
         /// Whether the handler can do without it: the step is skipped while the instance degrades, and its failure
         /// does not fail the handler. In both cases the answer is degraded.

@@ -23,8 +23,8 @@ record! {
         required unit: TraceUnit,
         /// Multiplies the rate of arrivals; times are divided by it.
         default scale: PositiveNumber = "1",
-        /// The time in the recording at which the run starts: `first`, that of the first arrival, or a time
-        /// as the file has it; earlier arrivals are left out. When absent `first` for dates and Unix times,
+        /// The time in the recording at which the run starts: `first`, that of the first arrival, or a time in the
+        /// file's format; earlier arrivals are left out. When absent `first` for dates and Unix times,
         /// and 0 for other numbers.
         optional start: StartShape,
         /// The decimal sign, `point` or `comma`; found from the file when absent.
@@ -127,9 +127,9 @@ fn times(
             {
                 cx.problem(
                     word.span,
-                    "`start` has another format than the times in the column",
+                    "`start` and the times in the column have different formats",
                 )
-                .help("write it as the file has it, with date and UTC offset if those have them");
+                .help("write it like the times in the file, with a date and UTC offset if they have one");
                 return None;
             }
             let zero = start.map_or(stamps[0], |(start, _)| start);
@@ -161,7 +161,7 @@ fn read_start(
     if moment.is_none() {
         let message = format!("expected `first` or a time, found `{}`", truncated(&word.0));
         cx.problem(word.span, message)
-            .help("write it as the file has it, such as `0` or `2026-03-01T12:00:00Z`");
+            .help("write it like the times in the file, such as `0` or `2026-03-01T12:00:00Z`");
     }
     moment
 }

@@ -97,7 +97,7 @@ fn in_line(line: &str) -> Option<Cause> {
 
 /// Why a value is no valid text on the line of its key.
 fn in_value(value: &str) -> Option<(String, String)> {
-    let quotes = "a text in quotes may contain any characters";
+    let quotes = "a quoted string may contain any character";
     match value.chars().next()? {
         ch @ ('@' | '`' | '%') => {
             let message = format!("a value that begins with `{ch}` needs quotes");

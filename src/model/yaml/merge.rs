@@ -53,6 +53,6 @@ fn no_map(key: &Key, found: &Node) -> Problem {
             found.shown()
         ),
     );
-    problem.help("mark a map with an anchor, `&usual`, and merge it with `<<: *usual`");
+    problem.help("mark a map with an anchor, `&defaults`, and merge it with `<<: *defaults`");
     problem
 }

@@ -103,7 +103,7 @@ pub(super) fn note_shared_resources(services: &[Service], system: &mut System) {
     for (volume, users) in volumes.iter() {
         if users.len() > 1 {
             let text = format!(
-                "share the volume `{volume}`: if there is a socket in it, calls over it cannot be read here"
+                "share the volume `{volume}`: calls over a socket in it cannot be detected"
             );
             system.note(users.join(", "), text);
         }

@@ -7,7 +7,7 @@ use super::{Service, environment, hosts, image};
 use crate::sorted_map::SortedMap;
 use crate::system::System;
 
-/// The name of each service in the model. Services are instances of one if a proxy divides requests among them, or if
+/// The name of each service in the model. Services are instances of one if a proxy balances requests among them, or if
 /// their names differ only by a number, and they have the same image and refer to the same addresses. `reader` finds the
 /// service that reads a file.
 pub(super) fn names(
@@ -43,9 +43,9 @@ pub(super) fn names(
         let model_name = crate::names::service(&name);
         let all: Vec<&str> = members.iter().map(|at| &*services[*at].name).collect();
         let why = match pool {
-            Some(_) => "a proxy divides requests among them",
+            Some(_) => "a proxy balances requests among them",
             None if hosts::traefik_service(&services[first]).is_some() => {
-                "Traefik divides requests among them"
+                "Traefik balances requests among them"
             }
             None => "same image and same dependencies",
         };

@@ -28,7 +28,7 @@ pub(super) fn joined(mut all: Vec<Service>, files: &Files, system: &mut System) 
         let folder = |file: usize| files.names[file].rsplit_once('/').map(|(folder, _)| folder);
         let place = known.node.location();
         if folder(known.file) == folder(service.file) {
-            let text = "is in a later file, too: they are joined, as with `docker compose -f`";
+            let text = "is also in a later file: they are merged, as with `docker compose -f`";
             system.note(place, text);
             known.node = merged(&known.node, &service.node, "");
         } else {

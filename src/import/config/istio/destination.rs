@@ -153,9 +153,8 @@ impl Destinations {
             weights.iter_mut().for_each(|weight| *weight /= 60);
         }
         if weights.iter().all(|weight| *weight == 0) {
-            let text = format!(
-                "divides requests among versions of {to} that do not exist: it is left out"
-            );
+            let text =
+                format!("splits traffic among versions of {to} that do not exist: it is left out");
             system.note(place, text);
             return;
         }
@@ -163,7 +162,7 @@ impl Destinations {
             .service(to)
             .set("balancer", weighted(&weights), origin);
         let text = format!(
-            "divides requests among versions of {to} ({}): in the model, by weights of instances, all of which work alike",
+            "splits traffic among versions of {to} ({}): the model uses weights of instances, which all behave alike",
             told.join(", ")
         );
         system.note(place, text);

@@ -39,7 +39,8 @@ impl Manifests {
                     if let Some(to) = to
                         && system.add_call(&name, to, origin)
                     {
-                        let text = "a container waits for this service before the others start: it is treated as a call";
+                        let text =
+                            "an init container waits for this service: it is treated as a call";
                         system.note_at(argument, text);
                     }
                 }

@@ -154,7 +154,7 @@ fn balancers_by_key_and_by_zone() {
     );
     for (size, word) in [
         ("250", "the next prime is 251"),
-        ("7", "below the 9 instances"),
+        ("7", "below `instances`, which is 9"),
     ] {
         let text = around_service(&format!(
             "instances: 9, balancer: {{maglev: {{table_size: {size}}}}}"

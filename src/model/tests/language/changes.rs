@@ -221,7 +221,7 @@ fn invalid_pushes_are_reported_at_their_place() {
         ),
         (
             with("config: {pushes: [{at: 1s, back_to: 1}]}"),
-            "only 0 configurations are pushed",
+            "no such configuration yet: the latest is 0",
         ),
         (
             with(
@@ -287,7 +287,7 @@ fn invalid_deployments_are_reported_at_their_place() {
             with(
                 "deployments: [{service: back, at: 1s, strategy: {rolling: {batch: 2, max_surge: 1}}}]",
             ),
-            "`batch` and `max_surge` exclude each other",
+            "`batch` and `max_surge` cannot be combined",
         ),
         (
             with(

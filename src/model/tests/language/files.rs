@@ -205,12 +205,12 @@ fn ambiguous_and_invalid_columns_are_refused() {
         (
             "a,b (s)\nx,1\n",
             "column: 2",
-            "the column `b (s)` has another unit than the model",
+            "the column `b (s)` implies a different unit from the model's",
         ),
         (
             "a,b_us\nx,1\n",
             "column: b_us",
-            "the column `b_us` has another unit than the model",
+            "the column `b_us` implies a different unit from the model's",
         ),
         (
             "about 12.5\n3\n",
@@ -330,12 +330,12 @@ fn invalid_recordings() {
         (
             "at\n2026-03-01 12:00:00\n2026-03-01 12:00:01Z\n",
             "unit: s",
-            "has another time format than the lines before",
+            "has a different time format from the lines before",
         ),
         (
             "at\n2026-10-25 02:59:59\n2026-10-25 02:00:00\n",
             "unit: s",
-            "times must rise, but line 3",
+            "times must be in ascending order, but line 3",
         ),
         (
             "at\n7\n",
@@ -350,7 +350,7 @@ fn invalid_recordings() {
         (
             "at\n7\n",
             "unit: s, start: 2026-03-01 12:00:00",
-            "has another format than the times",
+            "have different formats",
         ),
         (
             "at\n7\n",

@@ -92,7 +92,7 @@ fn invalid_queues() {
         ),
         (
             &format!("{{mail: {{{consumer}, max_deliveries: 2, dead_letter: mail}}}}"),
-            "come back to it",
+            "end up in it again",
         ),
         (
             &format!("{{mail: {{{consumer}, ack_timeout: none, requeue: false}}}}"),

@@ -149,7 +149,7 @@ fn cores_and_quotas() {
     refused("cores: 0.3333", "with at most three decimals");
     refused(
         "cores: 4, quota: {node_cores: 2}",
-        "`node_cores` is below the 4 `cores`",
+        "`node_cores` is below `cores`, which is 4",
     );
 }
 
@@ -365,7 +365,7 @@ fn invalid_discovery() {
     }
 }
 
-/// Circles of calls are refused only if nothing leaves them.
+/// Cycles of calls are refused only if nothing leaves them.
 #[test]
 fn cycles_of_calls() {
     let cycle = |a: &str, b: &str| {

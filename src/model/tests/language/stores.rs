@@ -65,8 +65,8 @@ fn invalid_reads_and_writes() {
             "`ledger`, which belongs to `t`",
         ),
         ("[{read: stok.items}]", "did you mean `stock`?"),
-        ("[{read: stock}]", "names no table"),
-        ("[{read: stock.a.b}]", "names no table"),
+        ("[{read: stock}]", "is missing a valid table name"),
+        ("[{read: stock.a.b}]", "is missing a valid table name"),
         (
             "[{write: stock.items, if_unchanged: true}]",
             "`stock.items` is not read before this write",

@@ -85,8 +85,9 @@ fn invalid_traces() {
     let message =
         |trace: &str| complaint(&around_source(&format!("arrivals: {{trace: {{{trace}}}}}")));
     assert!(
-        message("file: falling.csv, column: at, unit: s")
-            .contains("times must rise, but line 3 of the file has `0.5` after `1`")
+        message("file: falling.csv, column: at, unit: s").contains(
+            "times must be in ascending order, but line 3 of the file has `0.5` after `1`"
+        )
     );
     assert!(
         message("file: words.csv, column: at, unit: s")
