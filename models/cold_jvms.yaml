@@ -3,7 +3,7 @@
 # needs two minutes to reach its full speed.
 #
 # What it shows: ready is not warm. The rolling update is over after 40 s, and nothing but cold instances is left. They
-# can do less than is asked of them, so that their queues grow. Callers give up after 2 s, the JVMs serve these requests
+# cannot keep up with the load, so their queues grow. Callers give up after 2 s, the JVMs serve these requests
 # all the same, and one request in ten of the whole run fails: 28,000.
 #
 # Neither remedy is enough alone. A balancer with a slow start spares new instances, but only where old ones are left to

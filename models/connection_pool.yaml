@@ -7,7 +7,7 @@
 # than comes in, and it stays so after the fault: nearly all orders fail until the end. With 8 connections the shop
 # recovers within two seconds.
 #
-# The numbers are made up. That a smaller pool can be faster is what HikariCP's page "About Pool Sizing" reports of an
+# The numbers are made up. HikariCP's page "About Pool Sizing" reports that a smaller pool was faster with an
 # Oracle database: https://github.com/brettwooldridge/HikariCP/wiki/About-Pool-Sizing
 #
 # Try

@@ -3,7 +3,7 @@
 # load doubles, and the autoscaler adds instances.
 #
 # What it shows: new instances get no load until connections age. The four old ones stay overloaded, and six requests in
-# ten fail, while the new ones idle. The autoscaler does not help: it goes by the mean of all instances, which the idle
+# ten fail, while the new ones idle. The autoscaler does not help: it uses the mean of all instances, which the idle
 # ones keep at its target. Servers close connections after five minutes (MAX_CONNECTION_AGE). Those made at the start
 # end at about 5 m, before there is anything new, and their successors at about 10 m: only then do requests reach the
 # new instances, and failures stop.

@@ -1,8 +1,8 @@
 # A shop behind a load balancer gets a new version while 400 requests a second arrive: a rolling update that starts
 # new instances beside the old ones. How long must an old instance go on serving after it was told to stop?
 #
-# What it shows: longer than the slowest caller needs to learn of it. Kubernetes tells an instance to stop, and each
-# of the ten load balancers that it is no endpoint any more, at the same time. They act on that after 100 ms to 2 s,
+# What it shows: longer than the slowest caller needs to learn of it. Kubernetes tells an instance to stop, and at the
+# same time tells the ten load balancers to drop it from their endpoints. They act on that after 100 ms to 2 s,
 # and until then send requests to an instance that refuses them. Without a pre-stop delay 335 requests fail in the
 # eight restarts, with 1 s 80, with 1.9 s 2, and with 2.1 s none. More instances that are ready do not help, and
 # neither does a longer `grace`: it only completes requests that were accepted before.

@@ -11,7 +11,7 @@
 # of 200 ms and a fallback, the four instances are enough.
 #
 # The numbers: 100/s × 20 ms keep 2 of 4 cores busy, which is the target. 64 threads ÷ 2.02 s are 32 requests a second,
-# which keep 0.63 cores busy: on target these are 1.3 instances, rounded up to 2.
+# which keep 0.63 cores busy: at the target that needs 1.3 instances, rounded up to 2.
 #
 # Try
 #   stormglass run models/shrinking_autoscaler.yaml --set 'services.api.autoscale={min: 2, max: 16, metrics: [{utilization: 50%}, {queue_length: 4}]}'
