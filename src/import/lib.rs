@@ -1,6 +1,6 @@
 //! Creates a model of an existing system from traces, manifests and configuration files.
 //!
-//! Readers (`traces`, and one file for each format of configuration) fill a [`system::System`], in which every
+//! Readers (`traces`, and one file for each format of configuration) fill a `System`, in which every
 //! value has its origin. `complete` guesses what is missing and marks the guesses, and `write` creates the text
 //! of the model. Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
 

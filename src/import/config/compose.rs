@@ -220,10 +220,10 @@ impl Service {
         let count = replicas.integer();
         if node.at("deploy.mode").text() == Some("global") {
             let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
-            system.note_at(&node.at("deploy.mode"), text);
+            system.note_at(node.at("deploy.mode"), text);
         }
         if count == Some(0) {
-            system.note_at(&replicas, "has no replicas: the model uses one instance");
+            system.note_at(replicas, "has no replicas: the model uses one instance");
         }
         let origin = if count.is_some() { replicas } else { node }.origin();
         let instances = Sourced::new(count.unwrap_or(1).max(1), origin);
@@ -264,7 +264,7 @@ impl Service {
                     let text = format!(
                         "instances of {model_name} have different CPU limits: in the model, all have the mean"
                     );
-                    system.note_at(&limit, text);
+                    system.note_at(limit, text);
                 }
                 Some(_) => {}
                 none => *none = Some(Sourced::new(cores, limit.origin())),

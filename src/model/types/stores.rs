@@ -6,7 +6,7 @@ use clock::Duration;
 /// A table of a store, by index.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Table {
-    /// Index into [`Model::stores`].
+    /// Index into [`Model::stores`](super::Model::stores).
     pub store: usize,
     /// Index into its tables.
     pub table: usize,
