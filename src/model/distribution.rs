@@ -251,7 +251,7 @@ impl DistributionShape {
             },
             Self::Pareto(shape) => pareto(&shape, cx)?,
             Self::Hyperexponential(shape) => hyperexponential(&shape, cx)?,
-            Self::Mixture(parts) => mixture(parts.value.0)?,
+            Self::Mixture(parts) => mixture(parts, cx)?,
             Self::Empirical(shape) => {
                 let column = Column {
                     file: &shape.file,
@@ -353,9 +353,15 @@ fn hyperexponential(shape: &MeanAndCv, cx: &mut Reader<'_>) -> Option<Distributi
     })
 }
 
-fn mixture(parts: Vec<MixturePart>) -> Option<Distribution> {
+fn mixture(list: Spanned<List<MixturePart, 1>>, cx: &mut Reader<'_>) -> Option<Distribution> {
+    let parts = list.value.0;
     let total: f64 = parts.iter().map(|part| part.weight.0).sum();
-    if parts.is_empty() || !total.is_finite() {
+    if !total.is_finite() {
+        cx.problem(list.span, "the sum of these weights is too large")
+            .help("only their ratios matter: use smaller numbers");
+        return None;
+    }
+    if parts.is_empty() {
         return None;
     }
     let parts = parts.into_iter();

@@ -15,15 +15,23 @@ struct Termination {
 }
 
 impl Termination {
-    const SUCCEEDS: Self = Self::new(true, false);
-    const NEVER: Self = Self::new(false, false);
+    const NEVER: Self = Self {
+        succeeds: false,
+        fails: false,
+    };
+    const SUCCEEDS: Self = Self {
+        succeeds: true,
+        fails: false,
+    };
 
     fn can_end(self) -> bool {
         self.succeeds || self.fails
     }
 
-    const fn new(succeeds: bool, fails: bool) -> Self {
-        Self { succeeds, fails }
+    /// It can also fail, if the condition holds.
+    fn or_fails_if(mut self, condition: bool) -> Self {
+        self.fails |= condition;
+        self
     }
 }
 
@@ -106,10 +114,10 @@ fn sequence(steps: &[Step], model: &Model, ends: &[Vec<Termination>]) -> Termina
         let step = of_step(step, model, ends);
         fails |= step.fails;
         if !step.succeeds {
-            return Termination::new(false, fails);
+            return Termination::NEVER.or_fails_if(fails);
         }
     }
-    Termination::new(true, fails)
+    Termination::SUCCEEDS.or_fails_if(fails)
 }
 
 fn of_step(step: &Step, model: &Model, ends: &[Vec<Termination>]) -> Termination {
@@ -118,13 +126,16 @@ fn of_step(step: &Step, model: &Model, ends: &[Vec<Termination>]) -> Termination
             Termination::SUCCEEDS
         }
         // The queue answers, or the producer's timeout ends the step.
-        Step::Publish(_) => Termination::new(true, true),
+        Step::Publish(_) => Termination::SUCCEEDS.or_fails_if(true),
         Step::Cache(cache) => {
             let miss = sequence(&cache.miss, model, ends);
-            Termination::new(true, miss.fails)
+            Termination::SUCCEEDS.or_fails_if(miss.fails)
         }
-        Step::Write { if_unchanged, .. } => Termination::new(true, *if_unchanged),
-        Step::Fail(ratio) => Termination::new(*ratio < 1.0, *ratio > 0.0),
+        Step::Write { if_unchanged, .. } => Termination::SUCCEEDS.or_fails_if(*if_unchanged),
+        Step::Fail(ratio) => Termination {
+            succeeds: *ratio < 1.0,
+            fails: *ratio > 0.0,
+        },
         Step::Call {
             target,
             policy,
@@ -133,16 +144,19 @@ fn of_step(step: &Step, model: &Model, ends: &[Vec<Termination>]) -> Termination
             let callee = ends[target.service][target.endpoint];
             // A handler that fails is an error for its caller.
             let layers = model.layers(*policy);
-            let falls_back = |layer: &LayerConfig| matches!(layer, LayerConfig::Fallback(fallback) if fallback.on.contains(Outcome::Error));
+            let falls_back = |layer: &LayerConfig| match layer {
+                LayerConfig::Fallback(fallback) => fallback.on.contains(Outcome::Error),
+                _ => false,
+            };
             let replaced = *optional || layers.iter().any(falls_back);
             // A custom layer may turn a failure into a success.
             let may_replace = layers
                 .iter()
                 .any(|layer| matches!(layer, LayerConfig::Custom(_)));
-            Termination::new(
-                callee.succeeds || callee.fails && (replaced || may_replace),
-                callee.fails && !replaced,
-            )
+            Termination {
+                succeeds: callee.succeeds || callee.fails && (replaced || may_replace),
+                fails: callee.fails && !replaced,
+            }
         }
         Step::Parallel { branches, require } => {
             // Branches go on when the step is decided, so each must end.
@@ -163,8 +177,9 @@ fn of_step(step: &Step, model: &Model, ends: &[Vec<Termination>]) -> Termination
             let possible = alternatives.iter().filter(|(weight, _)| *weight > 0.0);
             possible
                 .map(|(_, steps)| sequence(steps, model, ends))
-                .fold(Termination::NEVER, |a, b| {
-                    Termination::new(a.succeeds || b.succeeds, a.fails || b.fails)
+                .fold(Termination::NEVER, |a, b| Termination {
+                    succeeds: a.succeeds || b.succeeds,
+                    fails: a.fails || b.fails,
                 })
         }
         Step::Repeat { times: 0, .. } => Termination::SUCCEEDS,
@@ -176,7 +191,10 @@ fn of_step(step: &Step, model: &Model, ends: &[Vec<Termination>]) -> Termination
                 return Termination::NEVER;
             }
             let mut parts = transaction.participants.iter();
-            Termination::new(parts.all(|part| ends_of(part.work).succeeds), true)
+            Termination {
+                succeeds: parts.all(|part| ends_of(part.work).succeeds),
+                fails: true,
+            }
         }
     }
 }

@@ -262,7 +262,8 @@ impl Reader<'_> {
             let directives = block.items().iter();
             for node in directives.filter(|node| node.str().starts_with(limit)) {
                 let text = format!(
-                    "`{}` applies per client address: see `rate_limit` with `keys` in docs/model.md; it is left out",
+                    "`{}` applies per client address: see `rate_limit` with `keys` in docs/model/policies.md; \
+                     it is left out",
                     limit.trim()
                 );
                 system.note_at(node, text);

@@ -73,7 +73,9 @@ pub(super) fn add(steps: &StepBuilder<'_>, names: &Names, system: &mut System) {
     }
     messages(requests, stats, services, system);
     if !requests.consumers.is_empty() {
-        system.note("queues", "partitions, acknowledgements and redelivery are not in a trace: see `queues` in docs/model.md");
+        let text =
+            "partitions, acknowledgements and redelivery are not in a trace: see docs/queues.md";
+        system.note("queues", text);
     }
     loops(requests, services, system);
     throttled(steps, system);

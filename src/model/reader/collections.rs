@@ -83,9 +83,12 @@ impl<T: Value, const MIN: usize> Value for List<T, MIN> {
         let items = items(node, MIN, cx)?;
         let mut read = Vec::with_capacity(items.len());
         for item in items {
-            if let Some(value) = T::read(item, cx) {
-                read.push(value);
-            }
+            let value = T::read(item, cx);
+            debug_assert!(
+                value.is_some() || !cx.problems.is_empty(),
+                "left out silently"
+            );
+            read.extend(value);
         }
         Some(Self(read))
     }

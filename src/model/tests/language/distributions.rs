@@ -1,6 +1,6 @@
 //! Distributions: from the usual parameters to those of a sampler.
 
-use crate::{distribution, ms};
+use crate::{around_steps, complaint, distribution, ms};
 use stormglass_model::Distribution;
 
 #[test]
@@ -111,4 +111,12 @@ fn distributions_keep_their_moments() {
             "cv {cv}: {square} is not {expected}"
         );
     }
+}
+
+#[test]
+fn weights_whose_sum_overflows_are_refused() {
+    let part = "{weight: 1e308, value: 1ms}";
+    let steps = format!("[{{compute: {{mixture: [{part}, {part}]}}}}]");
+    let message = complaint(&around_steps(&steps));
+    assert!(message.contains("weights is too large"), "{message}");
 }
