@@ -110,10 +110,10 @@ pub(crate) fn capacity(args: &CapacityArgs) -> Result<Ending, Ending> {
     let format = args.output.format;
     format.print(
         |style| report::capacity_page(&record, style),
-        || study::capacity_to_json(&record),
+        || study::to_json(&record),
     );
     if let Some(place) = &place {
-        let json = study::capacity_to_json(&record) + "\n";
+        let json = study::to_json(&record) + "\n";
         let own = [("capacity.json", json.into())];
         keep(place, format, report::capacity_files(&record), own)?;
     }

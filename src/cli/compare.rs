@@ -123,10 +123,10 @@ pub(crate) fn compare_inputs(inputs: &[Input], args: &CompareArgs) -> Result<End
     let format = args.output.format;
     format.print(
         |style| report::compare_page(&record, style),
-        || study::comparison_to_json(&record),
+        || study::to_json(&record),
     );
     if let Some(place) = &place {
-        let json = study::comparison_to_json(&record) + "\n";
+        let json = study::to_json(&record) + "\n";
         let own = [("comparison.json", json.into())];
         keep(place, format, report::compare_files(&record), own)?;
     }

@@ -40,7 +40,7 @@ pub(crate) fn explain(args: &ExplainArgs) -> Result<Ending, Ending> {
     let explanation = study::explain::explain(&run.record);
     args.format.print(
         |style| report::text::explanation(&explanation, style),
-        || study::explain::to_json(&explanation),
+        || study::to_json(&explanation),
     );
     Ok(Ending::Done)
 }

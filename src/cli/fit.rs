@@ -8,9 +8,8 @@ use crate::work;
 use model::{Model, Set};
 use std::path::PathBuf;
 use std::sync::Arc;
-use study::Progress;
 use study::fit::{FitPlan, FittedValue, MOST_UNKNOWN, Target, Unknown};
-use study::sweep::shell_line;
+use study::{Progress, shell_line};
 
 /// Options of `fit`.
 #[derive(clap::Args, Debug)]
@@ -79,7 +78,7 @@ pub(crate) fn fit(args: &FitArgs) -> Result<Ending, Ending> {
             next(args, &fit.found)
         )
     };
-    args.format.print(page, || study::fit::to_json(&fit));
+    args.format.print(page, || study::to_json(&fit));
     Ok(match fit.stopped {
         Some(_) => Ending::Interrupted(None),
         None => Ending::Done,

@@ -7,7 +7,7 @@ use import::{Imported, Options, Source};
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufRead, BufReader, ErrorKind, Write};
 use std::path::{Path, PathBuf};
-use study::sweep::shell_line;
+use study::shell_line;
 
 /// Options of `import`.
 #[derive(clap::Args, Debug)]

@@ -37,7 +37,7 @@ use commands::{Args, Command, SchemaOf};
 use ending::Ending;
 use std::path::Path;
 use std::process::ExitCode;
-use study::sweep::shell_line;
+use study::shell_line;
 
 fn main() -> ExitCode {
     let args = Args::try_parse().unwrap_or_else(|error| with_hint(error).exit());
@@ -81,12 +81,12 @@ fn schema(of: SchemaOf) -> Result<Ending, Ending> {
         SchemaOf::Model => model::schema(),
         SchemaOf::Experiment => model::experiment_schema(),
         SchemaOf::Results => study::results_schema(),
-        SchemaOf::Comparison => study::comparison_schema(),
-        SchemaOf::Capacity => study::capacity_schema(),
-        SchemaOf::Stability => study::stability_schema(),
-        SchemaOf::Trace => study::trace_schema(),
-        SchemaOf::Fit => study::fit::schema(),
-        SchemaOf::Explanation => study::explain::schema(),
+        SchemaOf::Comparison => study::schema_of::<study::compare::Comparison>(),
+        SchemaOf::Capacity => study::schema_of::<study::capacity::Capacity>(),
+        SchemaOf::Stability => study::schema_of::<study::stability::Stability>(),
+        SchemaOf::Trace => study::schema_of::<study::trace::record::Traces>(),
+        SchemaOf::Fit => study::schema_of::<study::fit::Fit>(),
+        SchemaOf::Explanation => study::schema_of::<study::explain::Explanation>(),
         SchemaOf::Plan => study::sweep::plan_schema(),
         SchemaOf::Manifest => study::sweep::manifest_schema(),
     };

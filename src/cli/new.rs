@@ -9,7 +9,7 @@ use clap::ValueEnum;
 use std::fs::{self, OpenOptions};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
-use study::sweep::shell_line;
+use study::shell_line;
 
 /// The most services that a model may have.
 const MOST_SERVICES: i64 = 10_000;

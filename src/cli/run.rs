@@ -14,8 +14,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use study::folder::{RunFolder, RunManifest};
 use study::record::RunRecord;
-use study::sweep::shell_line;
-use study::{Kind, Options, Progress};
+use study::{Kind, Options, Progress, shell_line};
 
 /// Options of `run`.
 #[derive(clap::Args, Debug)]

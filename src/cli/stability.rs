@@ -100,10 +100,10 @@ pub(crate) fn stability(args: &StabilityArgs) -> Result<Ending, Ending> {
     let format = args.output.format;
     format.print(
         |style| report::stability_page(&record, style),
-        || study::stability_to_json(&record),
+        || study::to_json(&record),
     );
     if let Some(place) = &place {
-        let json = study::stability_to_json(&record) + "\n";
+        let json = study::to_json(&record) + "\n";
         let own = [("stability.json", json.into())];
         keep(place, format, report::stability_files(&record), own)?;
     }

@@ -78,7 +78,7 @@ pub(crate) fn trace(args: &TraceArgs) -> Result<Ending, Ending> {
     let format = args.output.format;
     format.print(
         |style| report::trace_page(&traces, style),
-        || study::traces_to_json(&traces),
+        || study::to_json(&traces),
     );
     if let Some(place) = &place {
         keep(place, format, Ok(report::trace_files(&traces)), [])?;

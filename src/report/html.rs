@@ -22,8 +22,8 @@ use crate::chart::plot::show;
 use crate::units::count;
 use maud::{Markup, html as markup};
 use shell::Section;
-use study::capacity::Verdict;
 use study::folder::Found;
+use study::objectives::Verdict;
 
 /// What a report contains beyond the records.
 #[derive(Clone, PartialEq, Debug, Default)]

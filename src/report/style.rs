@@ -1,7 +1,7 @@
 //! The style of a page: its width, colours and characters. The caller finds out what the terminal supports.
 
 use crate::units::NOTHING;
-use study::capacity::Verdict;
+use study::objectives::Verdict;
 
 /// What the reader's terminal supports.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

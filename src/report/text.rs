@@ -14,8 +14,7 @@ mod workloads;
 
 use crate::page::Page;
 use crate::style::{Ink, Style};
-use crate::units::plural;
-use crate::units::{count, seconds};
+use crate::units::{count, plural, seconds};
 use study::record::{RunRecord, Violation};
 
 pub use explain::explanation;

@@ -3,13 +3,14 @@
 //! The same chain of causes has different numbers in different replications, so sums are taken by the links of
 //! chains.
 
+mod names;
+
 use crate::combine::Combined;
-use crate::figures::deployment::changes;
-use crate::record::{Cause, CauseCount, CauseKind, Causes, DueKind, DueTo, FaultSpan, UNANSWERED};
+use crate::record::{Cause, CauseCount, Causes, FaultSpan, UNANSWERED};
 use crate::windows::window_at;
 use clock::{Duration, Instant};
 use cluster::{CauseCounts, ChainId, Chains, EdgeId, Link, Occurrences, RootCause};
-use model::{FaultKind, Model};
+use model::FaultKind;
 use policy::Outcome;
 use std::collections::BTreeMap;
 
@@ -128,13 +129,10 @@ impl Combined<'_> {
         // The sort is stable: equal counts stay in the order of their links.
         order.sort_by_key(|(_, counts)| core::cmp::Reverse(total(counts)));
         let told_apart = order.len().min(MOST_CHAINS);
-        let names = Names {
-            model: self.parts.model,
-            edges: self.parts.edges,
-        };
+
         let mut chains: Vec<Vec<Cause>> = order[..told_apart]
             .iter()
-            .map(|(links, _)| links.iter().map(|link| names.cause(*link)).collect())
+            .map(|(links, _)| links.iter().map(|link| self.parts.cause(*link)).collect())
             .collect();
         if told_apart < order.len() {
             chains.push(Vec::new());
@@ -186,15 +184,9 @@ impl Combined<'_> {
             workers: workers.collect(),
         }
     }
-}
 
-impl Combined<'_> {
     /// The faults, deployments and pushes of the first replication, by the labels in the chains of causes.
     pub(crate) fn marks(&self) -> Vec<FaultSpan> {
-        let names = Names {
-            model: self.parts.model,
-            edges: self.parts.edges,
-        };
         let mut events = self.faults_and_deployments();
         let centre = self.parts.model.config.iter();
         let pushes = centre.flat_map(|centre| &centre.pushes);
@@ -203,7 +195,7 @@ impl Combined<'_> {
             .clone()
             .filter(|push| push.fault.is_none() && push.config != 0);
         for push in own {
-            let Some(due) = names.due_to(0, RootCause::Config(push.config)) else {
+            let Some(due) = self.parts.due_to(0, RootCause::Config(push.config)) else {
                 continue;
             };
             // A later push that restores the previous configuration ends the effect of this one.
@@ -220,173 +212,5 @@ impl Combined<'_> {
             }
         }
         events
-    }
-}
-
-/// Replaces numbers by names.
-struct Names<'a> {
-    model: &'a Model,
-    edges: &'a [String],
-}
-
-impl Names<'_> {
-    fn cause(&self, link: Link) -> Cause {
-        let edge = |what, edge: EdgeId| Cause {
-            what,
-            at: self.edges[edge].clone(),
-            how: None,
-            due_to: None,
-        };
-        let service = |what, service: u32, why| Cause {
-            what,
-            at: self.model.services[service as usize].name.clone(),
-            how: None,
-            due_to: self.due_to(service, why),
-        };
-        let because = |what, at: EdgeId, why| Cause {
-            due_to: self.due_to(self.called(at), why),
-            ..edge(what, at)
-        };
-        match link {
-            Link::Failed { edge: at, outcome } => Cause {
-                how: Some(outcome.name().to_owned()),
-                ..edge(CauseKind::Failed, at)
-            },
-            Link::Waiting { edge: at } => edge(CauseKind::Waiting, at),
-            Link::BackingOff { edge: at } => edge(CauseKind::BackingOff, at),
-            Link::Refused { edge: at, layer } => Cause {
-                how: Some(layer.to_owned()),
-                ..edge(CauseKind::Refused, at)
-            },
-            Link::Limited { edge: at } => edge(CauseKind::Held, at),
-            Link::Changed { service: at, why } => service(CauseKind::Changed, at, why),
-            Link::Queued { service: at, why } => service(CauseKind::Queued, at, why),
-            Link::QueueFull { service: at, why } => service(CauseKind::Full, at, why),
-            Link::WaitedTooLong { service: at, why } => service(CauseKind::Overdue, at, why),
-            Link::Connection { pool, refused } => Cause {
-                what: match refused {
-                    true => CauseKind::NoConnection,
-                    false => CauseKind::Connection,
-                },
-                at: self.pool(pool as usize),
-                how: None,
-                due_to: None,
-            },
-            Link::Admission { service: at } => {
-                service(CauseKind::Admission, at, RootCause::Nothing)
-            }
-            Link::Abandoned { service: at } => service(CauseKind::InVain, at, RootCause::Nothing),
-            Link::CacheMiss { service: at } => service(CauseKind::Missed, at, RootCause::Nothing),
-            Link::Computing { service: at, why } => service(CauseKind::Computing, at, why),
-            Link::Sleeping { service: at, why } => service(CauseKind::Sleeping, at, why),
-            Link::Failing { service: at, why } => service(CauseKind::Failing, at, why),
-            Link::Conflict { service: at } => service(CauseKind::Conflict, at, RootCause::Nothing),
-            Link::Down { service: at, why } => service(CauseKind::Down, at, why),
-            Link::Paused { service: at, why } => service(CauseKind::Paused, at, why),
-            Link::NoInstance { edge: at, why } => because(CauseKind::NoInstance, at, why),
-            Link::Lost { edge: at, why } => because(CauseKind::Lost, at, why),
-            Link::Travelling { edge: at, why } => because(CauseKind::Travelling, at, why),
-            Link::Leaderless { service: at, why } => service(CauseKind::Leaderless, at, why),
-            Link::Replicating { service: at, why } => service(CauseKind::Replicating, at, why),
-            Link::Transaction {
-                service: at,
-                aborted,
-                why,
-            } => {
-                let what = if aborted {
-                    CauseKind::Aborted
-                } else {
-                    CauseKind::Transaction
-                };
-                service(what, at, why)
-            }
-            Link::Publishing { queue, full, why } => Cause {
-                what: if full {
-                    CauseKind::QueueFull
-                } else {
-                    CauseKind::Publishing
-                },
-                at: self.model.queues[queue as usize].name.clone(),
-                how: None,
-                due_to: self.due_to(0, why),
-            },
-            Link::Unknown => Cause {
-                what: CauseKind::Unknown,
-                at: String::new(),
-                how: None,
-                due_to: None,
-            },
-        }
-    }
-
-    /// `app.db`, as results name it.
-    fn pool(&self, number: usize) -> String {
-        let pool = self.model.pools().nth(number);
-        let (service, pool) = pool.expect("the world counts the pools of the model");
-        format!("{}.{}", self.model.services[service].name, pool.name)
-    }
-
-    /// The service that an edge calls.
-    fn called(&self, edge: EdgeId) -> u32 {
-        let target = self.edges[edge].split_once("->").map_or("", |(_, to)| to);
-        let name = target.rsplit_once('.').map_or(target, |(name, _)| name);
-        let services = &self.model.services;
-        let found = services.iter().position(|service| service.name == name);
-        found.expect("an edge leads to a service of the model") as u32
-    }
-
-    /// `service` is the one that runs the version, if it is due to a version.
-    fn due_to(&self, service: u32, why: RootCause) -> Option<DueTo> {
-        let fault = |number: usize| DueTo {
-            kind: DueKind::Fault,
-            label: self.model.faults[number].kind.label(self.model),
-        };
-        match why {
-            RootCause::Nothing => None,
-            RootCause::Fault(number) => Some(fault(number as usize)),
-            RootCause::Quota => Some(DueTo {
-                kind: DueKind::Quota,
-                label: format!(
-                    "CPU quota of {}",
-                    self.model.services[service as usize].name
-                ),
-            }),
-            RootCause::Cold => Some(DueTo {
-                kind: DueKind::ColdCode,
-                label: format!(
-                    "cold code of {}",
-                    self.model.services[service as usize].name
-                ),
-            }),
-            RootCause::Unhealthy => Some(DueTo {
-                kind: DueKind::Liveness,
-                label: format!(
-                    "liveness probe of {}",
-                    self.model.services[service as usize].name
-                ),
-            }),
-            RootCause::Version(version) => Some(DueTo {
-                kind: DueKind::Deployment,
-                label: format!(
-                    "{} version {version}",
-                    self.model.services[service as usize].name
-                ),
-            }),
-            RootCause::Deployment(number) => Some(DueTo {
-                kind: DueKind::Deployment,
-                label: changes(self.model).swap_remove(number as usize).label(),
-            }),
-            RootCause::Config(config) => {
-                let pushes = self.model.config.iter().flat_map(|centre| &centre.pushes);
-                let push = pushes.into_iter().find(|push| push.config == config)?;
-                Some(match push.fault {
-                    Some(number) => fault(number),
-                    None => DueTo {
-                        kind: DueKind::Config,
-                        label: format!("config {}", push.label),
-                    },
-                })
-            }
-        }
     }
 }

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 /// All replications of a model, in order.
 pub(crate) struct Combined<'a> {
-    pub(crate) parts: Parts<'a>,
+    pub(crate) parts: &'a Parts<'a>,
     pub(crate) replications: &'a [Observed],
     pub(crate) pooled: Pooled,
     /// All replications as if they were one.
@@ -24,18 +24,15 @@ pub(crate) struct Combined<'a> {
 impl Combined<'_> {
     /// The figures of all things of a kind with their names, in the order of the model.
     pub(crate) fn entries(&self, kind: &'static Kind) -> impl Iterator<Item = (String, Entry)> {
-        let subjects = (kind.subjects)(&self.parts).into_iter();
-        subjects.map(move |subject| (subject.name, self.entry(kind, subject.number)))
+        let subjects = kind.subjects(self.parts);
+        subjects.map(move |(number, name)| (name, self.entry(kind, number)))
     }
 
     fn entry(&self, kind: &'static Kind, number: usize) -> Entry {
-        let rows = kind
-            .rows
-            .iter()
-            .filter(|row| row.is_of(&self.parts, number));
+        let rows = kind.rows.iter().filter(|row| row.is_of(self.parts, number));
         let figures = rows.filter_map(|row| {
             let value = match row.over {
-                Aggregation::Given(_, given) => given(&self.parts, number),
+                Aggregation::Given(_, given) => given(self.parts, number),
                 Aggregation::Sum => self.sum(row, number).map(Value::Count),
                 Aggregation::Mean => Some(Value::Estimate(self.mean(row, number))),
                 Aggregation::All => Some(Value::Number(row.value(&self.all, number))),

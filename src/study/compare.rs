@@ -5,6 +5,7 @@
 //! mean has a Student's t interval. All settings are compared with the first.
 
 mod judge;
+mod pairing;
 mod precision;
 mod record;
 
@@ -13,13 +14,14 @@ pub use precision::{Precision, Width};
 pub use record::{Comparison, Difference, FullAnswers, SettingRecord, Verdict};
 
 use crate::StudyError;
-use crate::metrics::{Metric, find_metric, is_of_workload};
+use crate::metrics::Metric;
+use crate::objectives::Standing;
 use crate::progress::Progress;
-use crate::run::{Options, chain};
-use crate::standing::Standing;
-use crate::trial::{Trial, Trials};
-use judge::{Pairing, judge};
+use crate::run::{Options, fingerprint};
+use crate::trial::{Trial, Trials, violations};
+use judge::judge;
 use model::{Model, Warmup};
+use pairing::{goals, pairings, values};
 use rayon::prelude::*;
 use stats::next_look;
 
@@ -76,10 +78,7 @@ pub fn compare(
         limits: plan.limits,
     };
     // Wrong names are reported before anything is simulated.
-    let names: Vec<Vec<Metric>> = settings
-        .iter()
-        .map(|setting| Trials::metrics_of(&setting.model, &options, progress))
-        .collect();
+    let names: Vec<_> = settings.iter().map(|s| Metric::of(&s.model)).collect();
     let (pairings, missing) = pairings(settings, &names, plan)?;
     let goals = goals(&names[0], &pairings, plan.precision.as_ref())?;
 
@@ -129,15 +128,8 @@ pub fn compare(
 
     let mut warnings = about_spans_and_seeds(settings, &trials, plan.seed, seed);
     for ((setting, trials), done) in settings.iter().zip(&trials).zip(&done) {
-        let own = trials.warnings().iter().cloned();
-        let cut = done.iter().filter_map(|trial| {
-            let cut = trial.cut.as_ref()?;
-            Some(format!("replication {}: {cut}", trial.replication))
-        });
-        warnings.extend(
-            own.chain(cut)
-                .map(|what| format!("{}: {what}", setting.name)),
-        );
+        let own = trials.warnings(done).into_iter();
+        warnings.extend(own.map(|what| format!("{}: {what}", setting.name)));
     }
     Ok(Comparison {
         stopped,
@@ -153,11 +145,7 @@ pub fn compare(
         differences,
         missing,
         warnings,
-        violations: done
-            .iter()
-            .flatten()
-            .map(|t| t.violations.len() as u64)
-            .sum(),
+        violations: done.iter().map(|done| violations(done)).sum(),
         values: values(&pairings, settings.len(), &done),
     })
 }
@@ -174,17 +162,12 @@ fn ready<'a>(
         .map(|setting| Trials::new(&setting.model, options, progress))
         .collect();
     let mut found = found?;
-    let automatic = |setting: &Setting| setting.model.run.warmup == Warmup::Auto;
-    let longest = (settings.iter().zip(&found))
-        .filter(|(setting, _)| automatic(setting))
-        .map(|(_, trials)| trials.warmup())
-        .max();
-    if let Some(longest) = longest {
-        for (setting, trials) in settings.iter().zip(&mut found) {
-            if automatic(setting) {
-                trials.cut_warmup(longest);
-            }
-        }
+    let both = settings.iter().zip(&mut found);
+    let automatic = both.filter(|(setting, _)| setting.model.run.warmup == Warmup::Auto);
+    let automatic: Vec<_> = automatic.map(|(_, trials)| trials).collect();
+    let longest = automatic.iter().map(|trials| trials.warmup()).max();
+    for trials in automatic {
+        trials.cut_warmup(longest.unwrap_or_default());
     }
     Ok(found)
 }
@@ -218,103 +201,6 @@ fn run_up_to(
         }
     }
     Ok(())
-}
-
-/// What to compare: each metric in each setting but the first; and what cannot be compared.
-fn pairings(
-    settings: &[Setting],
-    names: &[Vec<Metric>],
-    plan: &ComparePlan,
-) -> Result<(Vec<Pairing>, Vec<String>), StudyError> {
-    let first = &names[0];
-    let named = !plan.metrics.is_empty();
-    let mut chosen = if named { Vec::new() } else { usual(first) };
-    let sought = plan.precision.iter().map(|precision| &precision.metric);
-    for word in plan.metrics.iter().chain(sought) {
-        let at = find_metric(first, word).ok_or_else(|| StudyError::no_metric(word, first))?;
-        if !chosen.contains(&at) {
-            chosen.push(at);
-        }
-    }
-    // The share of degraded answers is shown beside the availability.
-    let degraded = |all: &[Metric], metric: &Metric| {
-        let workload = metric.name.strip_suffix(".availability")?;
-        let name = format!("{workload}.degraded");
-        all.iter().position(|other| other.name == name)
-    };
-    let mut pairings = Vec::new();
-    let mut missing = Vec::new();
-    for (of, (setting, known)) in settings.iter().zip(names).enumerate().skip(1) {
-        let before = pairings.len();
-        for at in &chosen {
-            let metric = &first[*at];
-            match known.iter().position(|other| other.name == metric.name) {
-                Some(there) => pairings.push(Pairing {
-                    setting: setting.name.clone(),
-                    of,
-                    metric: metric.clone(),
-                    here: *at,
-                    there,
-                    degraded: degraded(first, metric).zip(degraded(known, metric)),
-                }),
-                None => missing.push(format!("{} has no `{}`", setting.name, metric.name)),
-            }
-        }
-        if pairings.len() == before {
-            let word = chosen.first().map_or("availability", |at| &first[*at].name);
-            return Err(StudyError::no_metric(word, known));
-        }
-        let more = usual(known)
-            .into_iter()
-            .filter(|at| known[*at].name.ends_with(".availability"))
-            .filter(|at| first.iter().all(|m| m.name != known[*at].name))
-            .map(|at| format!("only {} has `{}`", setting.name, known[at].name));
-        if !named {
-            missing.extend(more);
-        }
-    }
-    Ok((pairings, missing))
-}
-
-/// The metrics that are compared by default.
-fn usual(metrics: &[Metric]) -> Vec<usize> {
-    const USUAL: [&str; 4] = [
-        ".availability",
-        ".latency.p50",
-        ".latency.p99",
-        ".throughput",
-    ];
-    let is_usual = |name: &str| match is_of_workload(name) {
-        true => USUAL.iter().any(|end| name.ends_with(end)),
-        false => name.starts_with("queues.") && name.ends_with(".delay.p99"),
-    };
-    let all = metrics.iter().enumerate();
-    all.filter(|(_, metric)| is_usual(&metric.name))
-        .map(|(at, _)| at)
-        .collect()
-}
-
-/// The pairings that must reach the precision.
-fn goals(
-    first: &[Metric],
-    pairings: &[Pairing],
-    precision: Option<&Precision>,
-) -> Result<Vec<usize>, StudyError> {
-    let Some(precision) = precision else {
-        return Ok(Vec::new());
-    };
-    let at = find_metric(first, &precision.metric)
-        .ok_or_else(|| StudyError::no_metric(&precision.metric, first))?;
-    let metric = &first[at];
-    precision.check(metric)?;
-    let goals: Vec<usize> = (0..pairings.len())
-        .filter(|i| pairings[*i].metric.name == metric.name)
-        .collect();
-    if goals.is_empty() {
-        let compared: Vec<Metric> = pairings.iter().map(|p| p.metric.clone()).collect();
-        return Err(StudyError::no_metric(&precision.metric, &compared));
-    }
-    Ok(goals)
 }
 
 fn about_spans_and_seeds(
@@ -351,7 +237,6 @@ fn about_spans_and_seeds(
 }
 
 fn recorded(setting: &Setting, trials: &Trials<'_>, done: &[Trial]) -> SettingRecord {
-    let fingerprint = done.iter().map(|t| t.fingerprint).reduce(chain);
     SettingRecord {
         name: setting.name.clone(),
         model: setting.model.name.clone(),
@@ -360,33 +245,9 @@ fn recorded(setting: &Setting, trials: &Trials<'_>, done: &[Trial]) -> SettingRe
         simulated_s: setting.model.run.duration.as_secs_f64(),
         warmup_s: trials.warmup().as_secs_f64(),
         events: done.iter().map(|t| t.events).sum(),
-        fingerprint: format!("{:016x}", fingerprint.unwrap_or_default()),
+        fingerprint: fingerprint(done.iter().map(|t| t.fingerprint)),
         objectives: Standing::of(&setting.model, trials, done),
     }
-}
-
-/// By metric's name, then setting, then replication; settings that lack a metric have no values.
-fn values(
-    pairings: &[Pairing],
-    settings: usize,
-    done: &[Vec<Trial>],
-) -> Vec<(String, Vec<Vec<Option<f64>>>)> {
-    let mut values: Vec<(String, Vec<Vec<Option<f64>>>)> = Vec::new();
-    for pairing in pairings {
-        let of = |setting: usize, at: usize| -> Vec<Option<f64>> {
-            done[setting].iter().map(|trial| trial.values[at]).collect()
-        };
-        let name = &pairing.metric.name;
-        let place = values.iter().position(|(known, _)| known == name);
-        let place = place.unwrap_or_else(|| {
-            let mut all = vec![Vec::new(); settings];
-            all[0] = of(0, pairing.here);
-            values.push((name.clone(), all));
-            values.len() - 1
-        });
-        values[place].1[pairing.of] = of(pairing.of, pairing.there);
-    }
-    values
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! Groups of counters that are added over replications, and subtracted between two times.
 
+use policy::Outcome;
+
 /// Whole numbers, or arrays of them.
 pub(crate) trait Counter: Copy {
     fn plus(self, other: Self) -> Self;
@@ -60,3 +62,11 @@ macro_rules! counters {
     };
 }
 pub(crate) use counters;
+
+/// How many calls ended with each outcome, by the number of the outcome.
+pub(crate) type Ended = [u64; Outcome::ALL.len()];
+
+/// Those that were answered, including degraded answers.
+pub(crate) fn succeeded(ended: &Ended) -> u64 {
+    ended[Outcome::Success as usize] + ended[Outcome::Degraded as usize]
+}

@@ -112,7 +112,7 @@ impl Combined<'_> {
     }
 
     fn of_bulkhead(&self, edge: usize) -> Option<Usage> {
-        let pool = (*self.parts.pools.get(edge)?)?;
+        let pool = (*self.parts.bulkheads.get(edge)?)?;
         let windows = &self.pooled.windows;
         let rows = windows.edges[edge].iter().zip(&windows.covered).enumerate();
         let shares = rows.map(|(at, (row, covered))| {

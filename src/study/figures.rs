@@ -4,12 +4,14 @@
 //! a row for each figure. The record of a run, its JSON and JSON Schema, the tables of files and pages, the metrics of
 //! experiments and the reference in `docs/results.md` are made from these rows.
 
+mod builder;
 pub(crate) mod bulkhead;
 pub(crate) mod call;
 pub(crate) mod deployment;
 pub(crate) mod discovery;
 pub(crate) mod group;
 pub(crate) mod order;
+mod parts;
 pub(crate) mod pool;
 pub(crate) mod queue;
 pub(crate) mod service;
@@ -19,9 +21,10 @@ pub(crate) mod times;
 pub(crate) mod transaction;
 pub(crate) mod workload;
 
-pub(crate) use table::{Aggregation, Parts};
+use builder::{Table, named};
+pub(crate) use parts::Parts;
+pub(crate) use table::Aggregation;
 pub use table::{Kind, Row};
-use table::{Subject, Table};
 
 use std::sync::LazyLock;
 
@@ -85,7 +88,7 @@ mod tests {
             only = row.only();
             if row.is_share() {
                 table.push_str(". The metric is the share");
-            } else if row.is_metric() && row.name != table::without_units(&row.key) {
+            } else if row.is_metric() && row.name != builder::without_units(&row.key) {
                 write!(table, ". The metric is `{}`", row.name).unwrap();
             }
             table.push_str(" |\n");

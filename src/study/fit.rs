@@ -12,17 +12,16 @@ mod unknown;
 pub use unknown::Unknown;
 
 use crate::StudyError;
-use crate::metrics::{Metric, Unit, find_metric};
+use crate::metrics::{Metric, Unit, require_metric};
 use crate::progress::Progress;
 use crate::run::Options;
-use crate::trial::Trials;
+use crate::trial::{Trials, summary};
 use crate::validation::{Comparison, KnownAnswer};
 use clock::Duration;
 use model::{Model, Set};
 use schemars::JsonSchema;
 use search::{Figure, Search};
 use serde::Serialize;
-use stats::Summary;
 
 /// The maximum number of unknown values: each one more makes the search longer, and the result less sure.
 pub const MOST_UNKNOWN: usize = 6;
@@ -86,18 +85,6 @@ pub struct Fit {
     pub tried: usize,
 }
 
-/// A fit as indented JSON, without a newline at the end; the same one gives the same bytes.
-#[inline]
-pub fn to_json(fit: &Fit) -> String {
-    serde_json::to_string_pretty(fit).expect("it has no maps")
-}
-
-/// The JSON Schema (2020-12) of what [`to_json`] writes.
-#[inline]
-pub fn schema() -> String {
-    crate::json::schema_of::<Fit>()
-}
-
 /// Searches on the current rayon pool. `model_with` makes the changed model; `None` if the changes exclude each other.
 ///
 /// # Errors
@@ -116,9 +103,9 @@ pub fn fit(
     if let Some(model) = model_with(&[]) {
         name.clone_from(&model.name);
         // Wrong names are reported before anything is simulated.
-        let metrics = Trials::metrics_of(&model, &Options::default(), progress);
+        let metrics = Metric::of(&model);
         for target in plan.fitted.iter().chain(&plan.held_back) {
-            position(&metrics, target)?;
+            require_metric(&metrics, &target.known.metric)?;
         }
         let runs = USUAL_TRIES * plan.unknowns.len() as u64 * u64::from(plan.replications);
         progress.foresee(model.run.duration.saturating_mul(runs));
@@ -133,11 +120,8 @@ pub fn fit(
     let (found, best) = search.result();
     let mut comparisons = comparisons(&plan.fitted, &best.figures);
     if !stopped && !plan.held_back.is_empty() {
-        let judged = measure(&best.sets, &plan.held_back)?;
-        comparisons.extend(self::comparisons(
-            &plan.held_back,
-            &judged.unwrap_or_default(),
-        ));
+        let judged = measure(&best.sets, &plan.held_back)?.unwrap_or_default();
+        comparisons.extend(self::comparisons(&plan.held_back, &judged));
     }
     Ok(Fit {
         stopped: stopped.then(|| "stopped by the user".to_owned()),
@@ -171,29 +155,20 @@ fn measure(
         let options = Options::default();
         let trials = Trials::new(&model, &options, progress)?;
         let metrics = trials.metrics();
-        let at = part.iter().map(|target| position(metrics, target));
-        let at = at.collect::<Result<Vec<usize>, _>>()?;
         progress.expect_foreseen(model.run.duration.saturating_mul(replications.into()));
-        let mut sums = vec![Summary::new(); at.len()];
-        for replication in 0..replications {
-            let trial = trials.run(replication)?;
-            for (sum, at) in sums.iter_mut().zip(&at) {
-                trial.values[*at].iter().for_each(|value| sum.add(*value));
-            }
+        let done = (0..replications).map(|replication| trials.run(replication));
+        let done = done.collect::<Result<Vec<_>, _>>()?;
+        for target in part {
+            let at = require_metric(metrics, &target.known.metric)?;
+            let values = summary(&done, at);
+            figures.push(Figure {
+                mean: values.mean(),
+                half: values.half_width(0.95),
+                unit: metrics[at].unit,
+            });
         }
-        let units = at.iter().map(|at| metrics[*at].unit);
-        figures.extend(sums.iter().zip(units).map(|(sum, unit)| Figure {
-            mean: sum.mean(),
-            half: sum.half_width(0.95),
-            unit,
-        }));
     }
     Ok(Some(figures))
-}
-
-fn position(metrics: &[Metric], target: &Target) -> Result<usize, StudyError> {
-    let name = &target.known.metric;
-    find_metric(metrics, name).ok_or_else(|| StudyError::no_metric(name, metrics))
 }
 
 fn comparisons(targets: &[Target], figures: &[Figure]) -> Vec<Comparison> {

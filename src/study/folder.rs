@@ -12,17 +12,17 @@ use crate::exchange::FolderLock;
 use crate::hash::sha256;
 use crate::owned_files::Kind;
 use crate::record::{Causes, RunRecord, Series, Topology};
+use crate::shell::run_command;
 use crate::stability::Stability;
-use crate::sweep::{CellStore, Outline, Program, Source, SweepRecord, shell_line};
+use crate::sweep::{CellStore, Outline, Program, Source, SweepRecord, file_of_cell};
 use model::{Model, Set};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::fs;
-use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::{fs, io};
 
 /// The result in a folder.
 #[derive(Clone, Debug)]
@@ -83,20 +83,17 @@ impl RunManifest {
     /// For a run of this file, which had this text when it was read, with these changes; seed and replications
     /// are among them.
     pub fn new(file: &Path, text: &str, sets: &[Set], model: &Model, program: Program) -> Self {
-        let set: Vec<String> = sets.iter().map(Set::to_string).collect();
         let source = Source {
             file: file.display().to_string(),
             sha256: sha256(text.as_bytes()),
         };
-        let words = ["stormglass", "run", &source.file].map(str::to_owned);
-        let sets = set.iter().flat_map(|set| ["--set".to_owned(), set.clone()]);
-        let words: Vec<String> = words.into_iter().chain(sets).collect();
+
         Self {
             manifest_format: 1,
-            command: shell_line(words.iter().map(String::as_str)),
+            command: run_command(&source.file, sets, &[]),
             program,
             model: source,
-            set,
+            set: sets.iter().map(Set::to_string).collect(),
             seed: model.run.seed,
             replications: model.run.replications,
         }
@@ -132,8 +129,7 @@ pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
         crate::write_json(&run.record, to)?;
         writeln!(to)
     };
-    let manifest =
-        serde_json::to_string_pretty(&run.manifest).expect("plain data can be serialised");
+    let manifest = crate::to_json(&run.manifest);
     [
         ("model.yaml", run.model.clone().into()),
         ("details.json", Contents::Streamed(Box::new(details))),
@@ -145,14 +141,8 @@ pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
 /// The file that a sweep writes for [`read`] in addition to its cells, as name and text.
 #[inline]
 pub fn sweep_file(outline: &Outline) -> (&'static str, String) {
-    let text = serde_json::to_string_pretty(outline).expect("plain data can be serialised");
+    let text = crate::to_json(outline);
     ("sweep.json", text + "\n")
-}
-
-/// The JSON Schema (2020-12) of the `manifest.json` of a run.
-#[inline]
-pub fn run_manifest_schema() -> String {
-    crate::json::schema_of::<RunManifest>()
 }
 
 /// The results in a folder that can be read, the newest first.
@@ -193,12 +183,13 @@ pub fn read_result(folder: &Path, kind: Kind) -> Result<Found, StudyError> {
 }
 
 fn found(folder: &Path, kind: Kind) -> Result<Found, StudyError> {
+    let reader = Reader { folder, kind };
     Ok(match kind {
-        Kind::Run => Found::Run(Box::new(read_run(folder)?)),
-        Kind::Sweep => Found::Sweep(Box::new(read_sweep(folder)?)),
-        Kind::Comparison => Found::Comparison(Box::new(parsed(folder, kind.file(), "compare")?)),
-        Kind::Capacity => Found::Capacity(Box::new(parsed(folder, kind.file(), "capacity")?)),
-        Kind::Stability => Found::Stability(Box::new(parsed(folder, kind.file(), "stability")?)),
+        Kind::Run => Found::Run(Box::new(reader.run()?)),
+        Kind::Sweep => Found::Sweep(Box::new(reader.sweep()?)),
+        Kind::Comparison => Found::Comparison(reader.json(kind.file())?),
+        Kind::Capacity => Found::Capacity(reader.json(kind.file())?),
+        Kind::Stability => Found::Stability(reader.json(kind.file())?),
         Kind::Traces => return Err(unknown(folder)),
     })
 }
@@ -228,66 +219,63 @@ fn steadily<T>(folder: &Path, read: impl Fn() -> Result<T, StudyError>) -> Resul
     read()
 }
 
-#[inline]
-fn read_run(folder: &Path) -> Result<RunFolder, StudyError> {
-    let mut record: RunRecord = parsed(folder, "result.json", "run")?;
-    let details: Details<'_> = parsed(folder, "details.json", "run")?;
-    if details.details_format != DETAILS_FORMAT {
-        let path = folder.join("details.json");
-        return Err(broken(
-            path,
-            "it was written by another version of stormglass",
-            "run",
-        ));
-    }
-    record.series = details.series.into_owned();
-    record.topology = details.topology.into_owned();
-    record.causes = details.causes.into_owned();
-    Ok(RunFolder {
-        record,
-        manifest: parsed(folder, "manifest.json", "run")?,
-        model: text(folder, "model.yaml", "run")?,
-    })
+/// Reads the files of one result.
+struct Reader<'a> {
+    folder: &'a Path,
+    kind: Kind,
 }
 
-#[inline]
-fn read_sweep(folder: &Path) -> Result<SweepFolder, StudyError> {
-    let outline: Outline = parsed(folder, "sweep.json", "sweep")?;
-    let store = CellStore::new(folder);
-    let results = outline.cells.iter().map(|cell| {
-        store.get(&cell.key).ok_or_else(|| {
-            let path = folder.join("cells").join(format!("{}.json", cell.key));
-            let why = format!("the result of cell {} is missing or incomplete", cell.index);
-            broken(path, why, "sweep")
+impl Reader<'_> {
+    #[inline]
+    fn run(&self) -> Result<RunFolder, StudyError> {
+        let mut record: RunRecord = self.json("result.json")?;
+        let details: Details<'_> = self.json("details.json")?;
+        if details.details_format != DETAILS_FORMAT {
+            let why = "it was written by another version of stormglass";
+            return Err(self.broken("details.json", why));
+        }
+        record.series = details.series.into_owned();
+        record.topology = details.topology.into_owned();
+        record.causes = details.causes.into_owned();
+        Ok(RunFolder {
+            record,
+            manifest: self.json("manifest.json")?,
+            model: self.text("model.yaml")?,
         })
-    });
-    let results = results.collect::<Result<_, _>>()?;
-    let record = SweepRecord::new(&outline, results);
-    Ok(SweepFolder { outline, record })
-}
+    }
 
-fn text(folder: &Path, name: &str, command: &'static str) -> Result<String, StudyError> {
-    let path = folder.join(name);
-    fs::read_to_string(&path).map_err(|error| match error.kind() {
-        io::ErrorKind::NotFound => broken(path, "it does not exist", command),
-        _ => broken(path, error, command),
-    })
-}
+    #[inline]
+    fn sweep(&self) -> Result<SweepFolder, StudyError> {
+        let outline: Outline = self.json("sweep.json")?;
+        let store = CellStore::new(self.folder);
+        let results = outline.cells.iter().map(|cell| {
+            store.get(&cell.key).ok_or_else(|| {
+                let why = format!("the result of cell {} is missing or incomplete", cell.index);
+                self.broken(&file_of_cell(&cell.key), why)
+            })
+        });
+        let record = SweepRecord::new(&outline, results.collect::<Result<_, _>>()?);
+        Ok(SweepFolder { outline, record })
+    }
 
-fn parsed<T: DeserializeOwned>(
-    folder: &Path,
-    name: &str,
-    command: &'static str,
-) -> Result<T, StudyError> {
-    let text = text(folder, name, command)?;
-    serde_json::from_str(&text).map_err(|error| broken(folder.join(name), error, command))
-}
+    fn text(&self, name: &str) -> Result<String, StudyError> {
+        fs::read_to_string(self.folder.join(name)).map_err(|error| match error.kind() {
+            io::ErrorKind::NotFound => self.broken(name, "it does not exist"),
+            _ => self.broken(name, error),
+        })
+    }
 
-fn broken(path: PathBuf, why: impl ToString, command: &'static str) -> StudyError {
-    StudyError::Folder {
-        path,
-        why: why.to_string(),
-        way_out: format!("run `stormglass {command}` again with this folder as `--out`"),
+    fn json<T: DeserializeOwned>(&self, name: &str) -> Result<T, StudyError> {
+        serde_json::from_str(&self.text(name)?).map_err(|error| self.broken(name, error))
+    }
+
+    fn broken(&self, name: &str, why: impl ToString) -> StudyError {
+        let command = self.kind.command();
+        StudyError::Folder {
+            path: self.folder.join(name),
+            why: why.to_string(),
+            way_out: format!("run `stormglass {command}` again with this folder as `--out`"),
+        }
     }
 }
 

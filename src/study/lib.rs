@@ -11,6 +11,7 @@ pub mod compare;
 mod contents;
 mod counters;
 mod drain;
+mod edge;
 mod error;
 mod exchange;
 mod exhausted;
@@ -26,7 +27,7 @@ mod load;
 mod loss;
 mod memory_limit;
 mod metrics;
-mod objectives;
+pub mod objectives;
 mod observed;
 mod output;
 mod owned_files;
@@ -41,10 +42,12 @@ mod run;
 mod search;
 mod sections;
 mod series;
+mod shell;
 mod signed;
+mod simulation;
 mod split;
 pub mod stability;
-mod standing;
+
 mod stopwatch;
 pub mod sweep;
 #[cfg(test)]
@@ -60,22 +63,20 @@ mod within_run;
 pub use contents::Contents;
 pub use error::StudyError;
 pub use exhausted::exhausted;
-pub use json::{
-    capacity_schema, capacity_to_json, comparison_schema, comparison_to_json, results_schema,
-    stability_schema, stability_to_json, to_json, trace_schema, traces_to_json, write_json,
-};
+pub use json::{results_schema, schema_of, to_json, write_json};
 pub use load::Load;
 pub use loss::Loss;
 pub use metrics::{Better, Metric, Unit, find_metric, is_of_workload};
-pub use objectives::{Aim, aims};
+
 pub use output::write_files;
 pub use owned_files::Kind;
 pub use place::{Place, PlannedOutput, WrittenFiles, room_for_shard};
 pub use progress::{Pace, Progress};
 pub use replay::{Replay, replay};
 pub use run::{Options, run};
+pub use shell::{run_command, shell_line};
 pub use signed::{CommentSyntax, write_signed};
 pub use split::split;
-pub use standing::{GoalStanding, Standing};
+
 pub use stopwatch::Stopwatch;
 pub use trial::{Trial, Trials};

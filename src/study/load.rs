@@ -23,13 +23,7 @@ impl Load {
     /// without a rate, [`StudyError::WhichWorkload`] if a name is needed.
     pub fn of(model: &Model, name: Option<&str>) -> Result<Self, StudyError> {
         let workload = match name {
-            Some(name) => {
-                let at = model.workloads.iter().position(|w| w.name == name);
-                at.ok_or_else(|| {
-                    let known = model.workloads.iter().map(|w| w.name.clone());
-                    StudyError::no_such("workload", name, known)
-                })?
-            }
+            Some(name) => find_workload(model, name)?,
             None => only(model)?,
         };
         let found = &model.workloads[workload];
@@ -72,20 +66,22 @@ impl Load {
     }
 }
 
+/// The position of the workload with this name.
+pub(crate) fn find_workload(model: &Model, name: &str) -> Result<usize, StudyError> {
+    let names = model.workloads.iter().map(|workload| &workload.name);
+    let found = names.clone().position(|known| known == name);
+    found.ok_or_else(|| StudyError::no_such("workload", name, names.cloned()))
+}
+
+/// The only workload with a rate; the first one if none has a rate.
 fn only(model: &Model) -> Result<usize, StudyError> {
     let rated = |w: &usize| rate(&model.workloads[*w].source).is_some();
     let all: Vec<usize> = (0..model.workloads.len()).filter(rated).collect();
     match all[..] {
         [one] => Ok(one),
-        [] => Err(StudyError::NoRate {
-            workload: model.workloads[0].name.clone(),
-            source_kind: kind(&model.workloads[0].source),
-        }),
+        [] => Ok(0),
         _ => Err(StudyError::WhichWorkload {
-            known: all
-                .into_iter()
-                .map(|w| model.workloads[w].name.clone())
-                .collect(),
+            known: Vec::from_iter(all.iter().map(|w| model.workloads[*w].name.clone())),
         }),
     }
 }

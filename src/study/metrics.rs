@@ -1,8 +1,11 @@
 //! The figures of a model by name, such as `shoppers.latency.p99`, for sweeps and comparisons.
 
+use crate::StudyError;
 use crate::figures::times::Part;
 use crate::figures::{Parts, Row, kinds};
 use crate::observed::Observed;
+use cluster::World;
+use model::Model;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -71,16 +74,20 @@ pub enum Better {
 }
 
 impl Metric {
+    /// The metrics of a model, without simulating it.
+    pub(crate) fn of(model: &Model) -> Vec<Self> {
+        Self::all(&Parts::of(model, &World::new(model, model.run.seed, 0)))
+    }
+
     /// All figures of a model, kind by kind.
     pub(crate) fn all(parts: &Parts<'_>) -> Vec<Self> {
         let mut all = Vec::new();
         for kind in kinds() {
-            for subject in (kind.subjects)(parts) {
-                let number = subject.number;
+            for (number, name) in kind.subjects(parts) {
                 let rows = kind.rows.iter().filter(|row| row.is_metric());
                 let rows = rows.filter(|row| row.is_of(parts, number));
                 all.extend(rows.map(|row| Self {
-                    name: kind.metric(&subject.name, row),
+                    name: kind.metric(&name, row),
                     unit: row.unit,
                     better: row.better,
                     row,
@@ -113,17 +120,17 @@ impl Metric {
         let workload = section.workloads.get(self.number);
         workload.is_some_and(|w| w.requests.succeeded() as f64 * above >= 5.0)
     }
-
-    /// The possible range of the figure, to which intervals are cut.
-    pub fn bounds(&self) -> (f64, f64) {
-        self.unit.bounds()
-    }
 }
 
 /// The position of the metric with this name, or with this path in the JSON of results.
 pub fn find_metric(metrics: &[Metric], word: &str) -> Option<usize> {
     let word = plain_name(word);
     metrics.iter().position(|metric| metric.name == word)
+}
+
+/// The same, or the error for a name that the user has given.
+pub(crate) fn require_metric(metrics: &[Metric], word: &str) -> Result<usize, StudyError> {
+    find_metric(metrics, word).ok_or_else(|| StudyError::no_metric(word, metrics))
 }
 
 /// Whether the metric with this name belongs to a workload; all others begin with the kind of thing.

@@ -3,35 +3,51 @@
 //! An objective is judged by the metric of the same name. A share that is promised over a period is judged by
 //! how much of the period's error budget the run used.
 
+mod judge;
+mod standing;
+
+pub use judge::Verdict;
+pub(crate) use judge::{Criterion, Goals, Judgement};
+pub use standing::{GoalStanding, Standing};
+
 use crate::combine::Combined;
 use crate::metrics::Unit;
 use crate::record::{Budget, Estimate, MetricRecord, Objective};
 use model::{Model, QuantileLimits};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// An objective of a model: a metric and its target.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Aim {
+/// An objective of a workload or a message queue.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct Goal {
     /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue.
     pub objective: String,
-    /// A workload; `queues.NAME`: a message queue.
-    pub of: String,
-    /// The metric by which it is judged.
-    pub metric: String,
-    /// The target, in the unit of the metric.
+    /// The workload that it applies to, or `queues.NAME` for a message queue.
+    pub workload: String,
+    /// A ratio, or milliseconds.
     pub target: f64,
-    /// The unit of the metric and the target.
+    /// The unit of the target.
     pub unit: Unit,
-    /// Whether the target is a lower limit; otherwise it is an upper one.
-    pub least: bool,
-    /// The number of seconds over which a share is promised; `None`: over any time.
+    /// Seconds of the period over which the share is promised; absent if it is promised over any time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub period_s: Option<f64>,
 }
 
-impl Aim {
+impl Goal {
+    /// Its metric, such as `shoppers.latency.p99`.
+    pub fn metric(&self) -> String {
+        format!("{}.{}", self.workload, self.objective)
+    }
+
+    /// Whether the target is a minimum; otherwise it is a maximum.
+    pub fn is_least(&self) -> bool {
+        self.objective == "availability"
+    }
+
     /// Whether a value is good enough, regardless of the period.
     pub fn is_met_by(&self, value: f64) -> bool {
-        match self.least {
+        match self.is_least() {
             true => value >= self.target,
             false => value <= self.target,
         }
@@ -41,7 +57,7 @@ impl Aim {
     /// the whole error budget of the period; a longer one must meet the target.
     pub fn limit(&self, seconds: f64) -> f64 {
         let times = self.period_s.map_or(1.0, |period| period / seconds);
-        match self.least {
+        match self.is_least() {
             _ if times <= 1.0 => self.target,
             true if self.target < 1.0 => 1.0 - (1.0 - self.target) * times,
             false if self.target > 0.0 => self.target * times,
@@ -49,35 +65,33 @@ impl Aim {
         }
     }
 
+    /// What counts as measured where nothing was: messages that never came were not late.
+    fn unmeasured(&self) -> Option<f64> {
+        self.workload.starts_with("queues.").then_some(0.0)
+    }
+
     /// The share of bad requests at this value.
     fn spoilt(&self, value: f64) -> f64 {
-        if self.least { 1.0 - value } else { value }
+        if self.is_least() { 1.0 - value } else { value }
     }
 }
 
-/// What counts as measured where nothing was: messages that never came were not late.
-pub(crate) fn unmeasured(of: &str) -> Option<f64> {
-    of.starts_with("queues.").then_some(0.0)
-}
-
 /// All objectives of a model: those of its workloads in their order, then those of its queues.
-pub fn aims(model: &Model) -> Vec<Aim> {
+pub(crate) fn aims(model: &Model) -> Vec<Goal> {
     let mut aims = Vec::new();
     let period_s = model.slo.period.map(|period| period.as_secs_f64());
     for (number, workload) in model.workloads.iter().enumerate() {
         let name = &workload.name;
         let slo = model.slo.of_workload(number);
-        let share = |objective: &str, target, least| Aim {
+        let share = |objective: &str, target| Goal {
             objective: objective.to_owned(),
-            of: name.clone(),
-            metric: format!("{name}.{objective}"),
+            workload: name.clone(),
             target,
             unit: Unit::Ratio,
-            least,
             period_s,
         };
-        aims.extend(slo.availability.map(|t| share("availability", t, true)));
-        aims.extend(slo.degraded.map(|t| share("degraded", t, false)));
+        aims.extend(slo.availability.map(|t| share("availability", t)));
+        aims.extend(slo.degraded.map(|t| share("degraded", t)));
         aims.extend(times(name, "latency", &slo.latency));
     }
     for (queue, limits) in &model.slo.queues {
@@ -87,18 +101,13 @@ pub fn aims(model: &Model) -> Vec<Aim> {
     aims
 }
 
-fn times<'a>(of: &'a str, what: &'a str, limits: &'a QuantileLimits) -> impl Iterator<Item = Aim> {
-    limits.iter().map(move |(quantile, limit)| {
-        let objective = format!("{what}.{}", quantile.name());
-        Aim {
-            metric: format!("{of}.{objective}"),
-            objective,
-            of: of.to_owned(),
-            target: limit.as_millis_f64(),
-            unit: Unit::Milliseconds,
-            least: false,
-            period_s: None,
-        }
+fn times<'a>(of: &'a str, what: &'a str, limits: &'a QuantileLimits) -> impl Iterator<Item = Goal> {
+    limits.iter().map(move |(quantile, limit)| Goal {
+        objective: format!("{what}.{}", quantile.name()),
+        workload: of.to_owned(),
+        target: limit.as_millis_f64(),
+        unit: Unit::Milliseconds,
+        period_s: None,
     })
 }
 
@@ -107,14 +116,14 @@ impl Combined<'_> {
         let aims = aims(self.parts.model).into_iter();
         aims.map(|aim| {
             let measured = metrics
-                .get(&aim.metric)
+                .get(&aim.metric())
                 .map_or_else(Estimate::default, MetricRecord::estimate);
             let degraded = (aim.objective == "availability")
-                .then(|| metrics.get(&format!("{}.degraded", aim.of))?.mean)
+                .then(|| metrics.get(&format!("{}.degraded", aim.workload))?.mean)
                 .flatten();
             Objective {
                 degraded: degraded.filter(|share| *share > 0.0),
-                ..judge(&aim, measured, self.seconds(), self.ended(&aim.of))
+                ..judge(&aim, measured, self.seconds(), self.ended(&aim.workload))
             }
         })
         .collect()
@@ -141,10 +150,10 @@ impl Combined<'_> {
 }
 
 /// Judges what replications of this many seconds have measured, in which this many requests ended.
-fn judge(aim: &Aim, measured: Estimate, seconds: f64, ended: f64) -> Objective {
+fn judge(aim: &Goal, measured: Estimate, seconds: f64, ended: f64) -> Objective {
     let period = aim.period_s.map(|period| period.max(seconds));
     let allowed = aim.spoilt(aim.target);
-    let in_run = Aim {
+    let in_run = Goal {
         target: aim.limit(seconds),
         ..aim.clone()
     };
@@ -165,10 +174,10 @@ fn judge(aim: &Aim, measured: Estimate, seconds: f64, ended: f64) -> Objective {
     let ends = measured.low.zip(measured.high);
     Objective {
         objective: aim.objective.clone(),
-        workload: aim.of.clone(),
+        workload: aim.workload.clone(),
         target: aim.target,
         value: measured.mean,
-        met: (measured.mean.or(unmeasured(&aim.of))).is_some_and(good),
+        met: (measured.mean.or(aim.unmeasured())).is_some_and(good),
         confidence: match ends.map(|(low, high)| (good(low), good(high))) {
             None => "unknown",
             Some((true, true)) => "yes",
@@ -184,17 +193,16 @@ fn judge(aim: &Aim, measured: Estimate, seconds: f64, ended: f64) -> Objective {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::capacity::Verdict;
-    use crate::{Options, Progress, Standing, Trials, run, testing};
 
-    fn availability(period_s: Option<f64>) -> Aim {
-        Aim {
+    use crate::{Options, Progress, Trials, run, testing};
+
+    fn availability(period_s: Option<f64>) -> Goal {
+        Goal {
             objective: "availability".into(),
-            of: "w".into(),
-            metric: "w.availability".into(),
+            workload: "w".into(),
             target: 0.99,
             unit: Unit::Ratio,
-            least: true,
+
             period_s,
         }
     }

@@ -101,7 +101,7 @@ impl Observed {
         });
         let calls = measured.edges.iter().zip(&measured.bulkheads);
         let calls = calls
-            .zip(parts.pools)
+            .zip(&parts.bulkheads)
             .map(|((counts, bulkhead), pool)| Call {
                 counts: *counts,
                 bulkhead: pool.map(|pool| bulkhead.of(pool, seconds, |s| services[s].totals)),

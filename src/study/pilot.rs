@@ -1,6 +1,6 @@
 //! Finds the end of the warm-up in a first run, which records only latencies.
 
-use crate::progress::Progress;
+use crate::progress::{Progress, Ticker};
 use clock::{Duration, Instant};
 use cluster::{Counters, Observer, Tick};
 use stats::{BoundedSeries, Truncation, mser};
@@ -8,10 +8,8 @@ use stats::{BoundedSeries, Truncation, mser};
 /// Records the latencies of each workload's successful requests, in the order in which they ended, as batch
 /// means.
 pub(crate) struct Pilot<'a> {
-    progress: &'a Progress,
+    ticker: Ticker<'a>,
     end: Instant,
-    look: Duration,
-    told: Instant,
 }
 
 /// MSER-5 begins with batches of five.
@@ -20,8 +18,6 @@ const BATCH: u64 = 5;
 const MOST_BATCHES: usize = 2000;
 /// The minimum number of batches for a decision.
 const FEWEST_BATCHES: usize = 10;
-/// How often it checks whether to stop.
-const LOOKS: u64 = 2000;
 
 /// What the pilot found.
 #[derive(Clone, PartialEq, Debug)]
@@ -35,10 +31,8 @@ pub(crate) struct Warmup {
 impl<'a> Pilot<'a> {
     pub(crate) fn new(duration: Duration, progress: &'a Progress) -> Self {
         Self {
-            progress,
+            ticker: Ticker::new(duration, progress),
             end: Instant::ZERO + duration,
-            look: Duration::from_nanos((duration.as_nanos() / LOOKS).max(1)),
-            told: Instant::ZERO,
         }
     }
 
@@ -54,13 +48,13 @@ impl<'a> Pilot<'a> {
     /// If a series has not settled after half of the run, that half is cut, with a warning. If it is too short
     /// to decide, nothing is cut, with a warning.
     pub(crate) fn finish<'n>(
-        self,
+        mut self,
         end: Instant,
         counters: &Counters,
         names: impl IntoIterator<Item = &'n str>,
     ) -> Warmup {
         // The rest of a run that ended early counts as done.
-        self.progress.advance(self.end.since(self.told));
+        self.ticker.tick(self.end);
         let mut warmup = Warmup {
             length: Duration::ZERO,
             warnings: Vec::new(),
@@ -97,13 +91,7 @@ impl<'a> Pilot<'a> {
 
 impl Observer for Pilot<'_> {
     fn tick(&mut self, now: Instant, _: &mut Counters) -> Tick {
-        self.progress.advance(now.since(self.told));
-        self.told = now;
-        if self.progress.is_stopped() {
-            Tick::Stop
-        } else {
-            Tick::At(now + self.look)
-        }
+        self.ticker.tick(now)
     }
 
     fn wants_details(&self) -> bool {

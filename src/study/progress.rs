@@ -1,6 +1,7 @@
 //! The progress of a study, to be read from another thread, and a way to stop it.
 
-use clock::Duration;
+use clock::{Duration, Instant};
+use cluster::Tick;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering::Relaxed};
 
 /// Shared between the study and the thread that shows its progress.
@@ -20,16 +21,8 @@ pub struct Progress {
 
 impl Progress {
     /// Nothing is done yet.
-    pub const fn new() -> Self {
-        Self {
-            simulated: AtomicU64::new(0),
-            total: AtomicU64::new(0),
-            foreseen: AtomicU64::new(0),
-            finished: AtomicU32::new(0),
-            cells: AtomicUsize::new(0),
-            cells_finished: AtomicUsize::new(0),
-            stop: AtomicBool::new(false),
-        }
+    pub fn new() -> Self {
+        Self::default()
     }
 
     /// Asks the study to stop soon and to return what it has measured. Safe in a signal handler.
@@ -123,6 +116,42 @@ impl Progress {
 
     pub(crate) fn finish_one(&self) {
         self.finished.fetch_add(1, Relaxed);
+    }
+}
+
+/// Reports the progress of one world at regular times, and stops the world on request.
+pub(crate) struct Ticker<'a> {
+    progress: &'a Progress,
+    interval: Duration,
+    reported: Instant,
+}
+
+impl<'a> Ticker<'a> {
+    /// How often a run checks whether to stop.
+    const TICKS: u64 = 2000;
+
+    /// For a run of this length.
+    pub(crate) fn new(duration: Duration, progress: &'a Progress) -> Self {
+        let interval = Duration::from_nanos((duration.as_nanos() / Self::TICKS).max(1));
+        Self::every(interval, progress)
+    }
+
+    pub(crate) fn every(interval: Duration, progress: &'a Progress) -> Self {
+        Self {
+            progress,
+            interval,
+            reported: Instant::ZERO,
+        }
+    }
+
+    /// Reports the time until now, and answers [`cluster::Observer::tick`].
+    pub(crate) fn tick(&mut self, now: Instant) -> Tick {
+        self.progress.advance(now.since(self.reported));
+        self.reported = now;
+        match self.progress.is_stopped() {
+            true => Tick::Stop,
+            false => Tick::At(now + self.interval),
+        }
     }
 }
 

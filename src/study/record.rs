@@ -227,6 +227,14 @@ pub struct WithinEstimate {
     pub reliable: bool,
 }
 
+impl WithinEstimate {
+    /// The ends of the interval, if it is reliable. One without width only shows that no variation was seen, not that
+    /// there is none.
+    pub fn interval(&self) -> Option<[f64; 2]> {
+        (self.reliable && self.low < self.high).then_some([self.low, self.high])
+    }
+}
+
 /// A violated invariant, with what is needed to reproduce it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Violation {
@@ -240,4 +248,17 @@ pub struct Violation {
     pub event: u64,
     /// What was found.
     pub what: String,
+}
+
+impl Violation {
+    /// Those that the world of a replication has found.
+    pub(crate) fn all(ended: &cluster::Ended, replication: u32) -> impl Iterator<Item = Self> {
+        ended.violations.iter().map(move |violation| Self {
+            checker: violation.checker.to_owned(),
+            replication,
+            at_s: violation.at.as_secs_f64(),
+            event: violation.event,
+            what: violation.what.clone(),
+        })
+    }
 }

@@ -6,16 +6,17 @@
 //! of the run when the window ends. Memory depends on the model and the number of windows, not on the number of
 //! requests.
 
+mod boundaries;
 mod checks;
 mod marks;
 mod observer;
 
 use crate::causes::CauseRecorder;
-use crate::drain::Draining;
+use crate::drain::at_once;
 use crate::fault_log::FaultLog;
 use crate::figures::bulkhead::BulkheadCounts;
 use crate::figures::call::CallCounts;
-use crate::figures::deployment::Deployment;
+use crate::figures::deployment::{Deployment, changes};
 use crate::figures::discovery::{Discovery, DiscoveryRecorder};
 use crate::figures::group::{Group, GroupRecorder, GroupTimes};
 use crate::figures::queue::{Queue, QueueRecorder};
@@ -25,13 +26,15 @@ use crate::figures::times::Times;
 use crate::figures::transaction::{Transaction, TransactionRecorder};
 use crate::plan::Plan;
 use crate::progress::Progress;
-use crate::sections::{Sectioned, Sections, Totals};
+use crate::sections::{Sectioned, Sections};
 use crate::unanswered::{Unanswered, unanswered};
-use crate::windows::{EdgeWindow, QUANTILES, Windows, WorkloadWindow, busiest, window_at};
+use crate::windows::{Windows, busiest, window_at};
+use boundaries::close_latencies;
 use checks::Checks;
 use clock::{Duration, Instant};
-use cluster::{Counters, Latencies};
+use cluster::{Counters, World};
 use marks::{CallMarks, ServiceMarks, Starts};
+use model::Model;
 use stats::Histogram;
 
 /// Counts the events of one replication.
@@ -113,9 +116,32 @@ pub(crate) struct Measured {
 }
 
 impl<'a> Recorder<'a> {
+    /// For a world of this model.
+    pub(crate) fn of(model: &Model, world: &World, plan: Plan, progress: &'a Progress) -> Self {
+        let breakers: Vec<bool> = world.edges().iter().map(|edge| edge.has_breaker).collect();
+        let (services, pools) = (model.services.len(), model.pools().count());
+        let sizes = [model.workloads.len(), services, world.transactions().len()];
+        let discovery = |s| DiscoveryRecorder::new(world.watchers(s), model.slots(s));
+        let queues = model.queues.iter().zip(at_once(model));
+        let queues =
+            queues.map(|(queue, at_once)| QueueRecorder::of(queue.consumers.len(), at_once));
+        let mut recorder = Self {
+            pools: vec![BulkheadCounts::default(); pools],
+            groups: Vec::from_iter(model.replicated().map(|s| (s, GroupRecorder::new()))),
+            discovery: (0..services).map(discovery).collect(),
+            queues: queues.collect(),
+            stores: vec![StoreReads::default(); model.stores.len()],
+            deployments: vec![Deployment::default(); changes(model).len()],
+            ..Self::new(plan, sizes, &breakers, progress)
+        };
+        recorder.windows.pools = vec![Vec::new(); pools];
+        recorder.windows.queues = vec![Vec::new(); model.queues.len()];
+        recorder
+    }
+
     /// For a world with this many workloads, services and transaction steps. `edges` says for each edge whether
     /// it has circuit breakers.
-    pub(crate) fn new(
+    fn new(
         plan: Plan,
         [workloads, services, transactions]: [usize; 3],
         edges: &[bool],
@@ -137,7 +163,7 @@ impl<'a> Recorder<'a> {
             services: vec![ServiceMarks::default(); services],
             transactions: vec![TransactionRecorder::default(); transactions],
             groups: Vec::new(),
-            discovery: vec![DiscoveryRecorder::default(); services],
+            discovery: Vec::new(),
             queues: Vec::new(),
             stores: Vec::new(),
             deployments: Vec::new(),
@@ -151,55 +177,6 @@ impl<'a> Recorder<'a> {
             checks: Checks::new(plan.window),
             plan,
         }
-    }
-
-    /// Measures the groups of these replicated services.
-    pub(crate) fn with_groups(mut self, services: impl IntoIterator<Item = usize>) -> Self {
-        let groups = services.into_iter();
-        self.groups = groups.map(|s| (s, GroupRecorder::new())).collect();
-        self
-    }
-
-    /// By service: how many callers have their own view of it, and its maximum number of instances.
-    pub(crate) fn watched(mut self, services: impl Iterator<Item = (u32, u32)>) -> Self {
-        let services =
-            services.map(|(watchers, instances)| DiscoveryRecorder::new(watchers, instances));
-        self.discovery = services.collect();
-        self
-    }
-
-    /// Measures this many pools of connections.
-    pub(crate) fn with_pools(mut self, pools: usize) -> Self {
-        self.pools = vec![BulkheadCounts::default(); pools];
-        self.windows.pools = vec![Vec::new(); pools];
-        self
-    }
-
-    /// Measures this many stores.
-    pub(crate) fn with_stores(mut self, stores: usize) -> Self {
-        self.stores = vec![StoreReads::default(); stores];
-        self
-    }
-
-    /// Measures message queues with these numbers of consumer groups.
-    pub(crate) fn with_queues(mut self, groups: impl Iterator<Item = usize>) -> Self {
-        self.queues = groups.map(QueueRecorder::of).collect();
-        self.windows.queues = vec![Vec::new(); self.queues.len()];
-        self
-    }
-
-    /// Sets for each message queue how many messages its consumers can process at once.
-    pub(crate) fn draining(mut self, at_once: impl Iterator<Item = u64>) -> Self {
-        for (queue, at_once) in self.queues.iter_mut().zip(at_once) {
-            queue.draining = Draining::new(at_once);
-        }
-        self
-    }
-
-    /// Measures this many deployments and pushes.
-    pub(crate) fn with_deployments(mut self, changes: usize) -> Self {
-        self.deployments = vec![Deployment::default(); changes];
-        self
     }
 
     /// Records why requests failed.
@@ -369,144 +346,6 @@ impl<'a> Recorder<'a> {
         });
         counts.collect()
     }
-
-    /// Passes the ends of windows and of the warm-up that are not after `now`, at which nothing has happened
-    /// yet. The last window stays open for events at the last instant.
-    fn pass(&mut self, now: Instant, counters: &mut Counters) {
-        loop {
-            let window_end = self.window_start + self.plan.window;
-            if !self.warm && self.plan.warmup_end <= now.min(window_end) {
-                self.end_warmup(counters);
-            } else if window_end <= now && window_end < self.plan.end {
-                self.close_window(window_end, counters);
-            } else {
-                return;
-            }
-        }
-    }
-
-    fn end_warmup(&mut self, counters: &mut Counters) {
-        self.warm = true;
-        for (marks, calls) in self.calls.iter_mut().zip(&counters.calls) {
-            marks.warmup = calls.started;
-        }
-        for (marks, service) in self.services.iter_mut().zip(&mut counters.services) {
-            marks.warmup = ServiceTotals::of(service, self.plan.warmup_end);
-            service.queue.restart_max();
-            service.instances.restart_max();
-        }
-        for service in &mut self.discovery {
-            service.end_warmup(self.plan.warmup_end);
-        }
-        for queue in &mut self.queues {
-            queue.end_warmup(self.plan.warmup_end);
-        }
-        let marks = self.bulkheads.iter_mut().chain(&mut self.pools);
-        for (mark, slots) in marks.zip(counters.bulkheads.iter_mut().chain(&mut counters.pools)) {
-            *mark = BulkheadCounts::since(mark, slots, self.plan.warmup_end);
-            slots.running.restart_max();
-        }
-    }
-
-    /// Must be called before the latencies of the window are cleared.
-    fn pass_sections(&mut self, end: Instant, counters: &Counters) {
-        let Some(sections) = &mut self.sections else {
-            return;
-        };
-        let services = counters.services.iter();
-        let totals = || Totals {
-            edges: counters.calls.iter().map(CallCounts::of).collect(),
-            services: services.map(|s| ServiceTotals::of(s, end)).collect(),
-        };
-        let latencies = counters.latencies.iter();
-        let latencies = latencies.map(|latency| &latency.recent[1]);
-        sections.pass(end, totals, latencies);
-    }
-
-    fn close_window(&mut self, end: Instant, counters: &mut Counters) {
-        self.windows.cover(end.since(self.window_start));
-        self.pass_sections(end, counters);
-        let edges = counters.calls.iter().zip(&counters.bulkheads);
-        let marks = self.calls.iter_mut().zip(&mut self.windows.edges);
-        let starts = self
-            .before_end
-            .take()
-            .unwrap_or_else(|| Starts::of(counters));
-        for (((calls, bulkheads), (marks, rows)), (started, attempts)) in
-            edges.zip(marks).zip(starts.calls)
-        {
-            let in_flight = calls.time_in_flight(end);
-            let totals = EdgeWindow {
-                started,
-                attempts,
-                ended: calls.ended_in_all(),
-                // It is lower than before only if a call has ended twice, which is reported as a violation.
-                in_flight: in_flight.max(marks.window.in_flight as i128) as u128,
-                bulkheads: bulkheads.taken(end),
-            };
-            rows.push(totals.since(&marks.window));
-            marks.window = totals;
-        }
-        let edges = self.windows.edges.iter().filter_map(|rows| rows.last());
-        let latencies = counters.latencies.iter_mut().zip(&mut self.latencies);
-        for (((latencies, measured), edge), rows) in
-            latencies.zip(edges).zip(&mut self.windows.workloads)
-        {
-            let mut row = WorkloadWindow {
-                issued: edge.started,
-                ended: edge.ended,
-                ..Default::default()
-            };
-            if let Some(quantiles) = close_latencies(latencies, measured) {
-                row.measure(quantiles);
-            }
-            rows.push(row);
-        }
-        let services = counters.services.iter().zip(&mut self.services);
-        let services = services.zip(&mut self.windows.services);
-        for (((service, marks), rows), arrived) in services.zip(starts.arrived) {
-            let totals = ServiceTotals {
-                arrived,
-                ..ServiceTotals::of(service, end)
-            };
-            rows.push(totals.since(&marks.window));
-            marks.window = totals;
-        }
-        for (pool, rows) in counters.pools.iter().zip(&mut self.windows.pools) {
-            let before: u128 = rows.iter().sum();
-            rows.push(pool.taken(end) - before);
-        }
-        for (queue, rows) in self.queues.iter_mut().zip(&mut self.windows.queues) {
-            rows.push(queue.close_window(end));
-        }
-        for (edge, rows) in &mut self.windows.breakers {
-            let open = counters.calls[*edge].open_breakers.integral(end.as_nanos());
-            let mark = &mut self.calls[*edge].open;
-            rows.push(open - *mark);
-            *mark = open;
-        }
-        if let Some(causes) = &mut self.causes {
-            causes.close_window();
-        }
-        self.window_start = end;
-    }
-}
-
-/// Takes the quantiles of a window's successful requests, adds these to the measured ones, and starts the next
-/// window.
-fn close_latencies(
-    latencies: &mut Latencies,
-    measured: &mut Histogram,
-) -> Option<[u64; QUANTILES.len()]> {
-    let [early, late] = &mut latencies.recent;
-    measured.merge(late);
-    if !early.is_empty() {
-        late.merge(early);
-        early.clear();
-    }
-    let quantiles = late.quantiles(QUANTILES);
-    late.clear();
-    quantiles
 }
 
 #[cfg(test)]

@@ -2,7 +2,8 @@
 //!
 //! A violation is reported with its seed, replication and event, from which the same state can be reproduced.
 
-use crate::progress::Progress;
+use crate::figures::Parts;
+use crate::progress::{Progress, Ticker};
 use crate::record::Violation;
 use clock::{Duration, Instant};
 use cluster::{
@@ -45,32 +46,17 @@ pub struct Replay {
 pub fn replay(model: &Model, replication: u32, until: u64, progress: &Progress) -> Replay {
     let mut world = World::new(model, model.run.seed, replication);
     progress.expect(model.run.duration);
-    let names = world.edges().iter();
-    let names = names.map(|edge| format!("{}->{}", edge.caller, edge.target));
     let mut last = RecentFacts {
-        model,
-        edges: names.collect(),
-        transactions: world
-            .transactions()
-            .iter()
-            .map(|step| step.name.clone())
-            .collect(),
+        parts: Parts::of(model, &world),
         facts: VecDeque::new(),
-        progress,
-        told: Instant::ZERO,
+        ticker: Ticker::every(LOOK, progress),
     };
     let limits = Limits {
         events: until,
         ..Limits::default()
     };
     let ended = world.run(&mut last, Instant::ZERO + model.run.duration, &limits);
-    let violations = ended.violations.into_iter().map(|violation| Violation {
-        checker: violation.checker.to_owned(),
-        replication,
-        at_s: violation.at.as_secs_f64(),
-        event: violation.event,
-        what: violation.what,
-    });
+
     Replay {
         model: model.name.clone(),
         seed: model.run.seed,
@@ -80,18 +66,15 @@ pub fn replay(model: &Model, replication: u32, until: u64, progress: &Progress) 
         fingerprint: format!("{:016x}", ended.fingerprint),
         ended_before: ended.reason == Reason::Finished,
         facts: last.facts.into(),
-        violations: violations.collect(),
+        violations: Violation::all(&ended, replication).collect(),
     }
 }
 
 /// Keeps the last facts.
 struct RecentFacts<'a> {
-    model: &'a Model,
-    edges: Vec<String>,
-    transactions: Vec<String>,
+    parts: Parts<'a>,
     facts: VecDeque<(f64, String)>,
-    progress: &'a Progress,
-    told: Instant,
+    ticker: Ticker<'a>,
 }
 
 impl RecentFacts<'_> {
@@ -103,24 +86,19 @@ impl RecentFacts<'_> {
     }
 
     fn at_edge(&mut self, now: Instant, edge: EdgeId, what: &str) {
-        let text = format!("{}: {what}", self.edges[edge]);
+        let text = format!("{}: {what}", self.parts.edges[edge]);
         self.note(now, text);
     }
 
     fn at_service(&mut self, now: Instant, service: usize, what: &str) {
-        let text = format!("{}: {what}", self.model.services[service].name);
+        let text = format!("{}: {what}", self.parts.model.services[service].name);
         self.note(now, text);
     }
 }
 
 impl Observer for RecentFacts<'_> {
     fn tick(&mut self, now: Instant, _: &mut Counters) -> Tick {
-        self.progress.advance(now.since(self.told));
-        self.told = now;
-        if self.progress.is_stopped() {
-            return Tick::Stop;
-        }
-        Tick::At(now + LOOK)
+        self.ticker.tick(now)
     }
 
     fn call_started(&mut self, now: Instant, edge: EdgeId) {
@@ -168,8 +146,8 @@ impl Observer for RecentFacts<'_> {
             TransactionFact::Compensated => "finished work is compensated".to_owned(),
             TransactionFact::Anomaly => "undecided data is read or changed".to_owned(),
         };
-        let text = format!("{}: transaction: {what}", self.transactions[step]);
-        self.note(now, text);
+        let name = &self.parts.transactions[step].name;
+        self.note(now, format!("{name}: transaction: {what}"));
     }
 
     fn group(&mut self, now: Instant, service: usize, fact: GroupFact) {
@@ -195,7 +173,7 @@ impl Observer for RecentFacts<'_> {
     }
 
     fn fault(&mut self, now: Instant, fault: usize, active: bool) {
-        let label = self.model.faults[fault].kind.label(self.model);
+        let label = self.parts.model.faults[fault].kind.label(self.parts.model);
         let what = if active { "begins" } else { "is over" };
         self.note(now, format!("fault: {label} {what}"));
     }

@@ -1,6 +1,7 @@
 //! The windows and distributions of a run, as rates and averages for charts.
 
 use crate::combine::Combined;
+use crate::counters::{Ended, succeeded};
 use crate::figures::deployment;
 use crate::figures::queue::QueueTotals;
 use crate::figures::service::{Capacity, Places, ServiceTotals};
@@ -11,6 +12,7 @@ use crate::record::{
 use crate::windows::{EdgeWindow, P99, WorkloadWindow};
 use clock::Instant;
 use policy::Outcome;
+use stats::Histogram;
 use std::collections::BTreeMap;
 
 /// Points of a latency curve.
@@ -20,46 +22,23 @@ impl Combined<'_> {
     pub(crate) fn series(&self) -> Series {
         let windows = &self.pooled.windows;
         let seconds: Vec<f64> = windows.covered.iter().map(|ns| *ns as f64 / 1e9).collect();
-        let workloads = self
-            .parts
-            .model
-            .workloads
-            .iter()
-            .enumerate()
-            .map(|(w, workload)| {
-                let ccdf = self.pooled.latencies[w].ccdf(CCDF_POINTS);
-                (
-                    workload.name.clone(),
-                    WorkloadSeries {
-                        ccdf: ccdf
-                            .into_iter()
-                            .map(|(ns, share)| (millis(ns), share))
-                            .collect(),
-                        ..workload_series(&windows.workloads[w], &seconds)
-                    },
-                )
-            });
-        let services = self
-            .parts
-            .model
-            .services
-            .iter()
-            .enumerate()
-            .map(|(s, service)| {
-                let capacity = Capacity::of(self.parts.model, s);
-                let series = service_series(&windows.services[s], &seconds, capacity.busy());
-                (service.name.clone(), series)
-            });
-        let queues = self.parts.model.queues.iter().zip(&windows.queues);
+        let model = self.parts.model;
+        let workloads = model.workloads.iter().enumerate().map(|(w, workload)| {
+            let series =
+                workload_series(&windows.workloads[w], &seconds, &self.pooled.latencies[w]);
+            (workload.name.clone(), series)
+        });
+        let services = model.services.iter().enumerate().map(|(s, service)| {
+            let capacity = Capacity::of(model, s);
+            let series = service_series(&windows.services[s], &seconds, capacity.busy());
+            (service.name.clone(), series)
+        });
+        let queues = model.queues.iter().zip(&windows.queues);
         let queues = queues.map(|(queue, rows)| (queue.name.clone(), queue_series(rows, &seconds)));
         let edges = self.parts.edges.iter().zip(&windows.edges);
         let edges = edges.map(|(name, rows)| (name.clone(), edge_series(rows, &seconds)));
         let breakers = windows.breakers.iter().map(|(edge, open)| {
-            let mean = open
-                .iter()
-                .zip(&seconds)
-                .map(|(area, s)| *area as f64 / 1e9 / s)
-                .collect();
+            let mean = per_second(open, &seconds, |area| *area as f64 / 1e9);
             (self.parts.edges[*edge].clone(), mean)
         });
         let groups = self.replications.first().into_iter();
@@ -113,105 +92,89 @@ fn mark(label: String, (from, to): (Instant, Instant)) -> FaultSpan {
     }
 }
 
-fn workload_series(rows: &[WorkloadWindow], seconds: &[f64]) -> WorkloadSeries {
-    let rates = |count: &dyn Fn(&WorkloadWindow) -> u64| -> Vec<f64> {
-        rows.iter()
-            .zip(seconds)
-            .map(|(row, s)| count(row) as f64 / s)
-            .collect()
-    };
-    let quantile = |place: usize| -> Vec<f64> {
-        rows.iter()
-            .map(|row| row.quantiles[place] as f64 / 1e6 / f64::from(row.measured))
-            .collect()
-    };
-    let p99_half_ms = rows.iter().map(|row| {
-        row.p99_half_width()
-            .map_or(f64::NAN, |half_width| half_width / 1e6)
-    });
+/// An amount of each window, divided by the seconds of the window.
+fn per_second<R>(rows: &[R], seconds: &[f64], amount: impl Fn(&R) -> f64) -> Vec<f64> {
+    let rows = rows.iter().zip(seconds);
+    rows.map(|(row, s)| amount(row) / s).collect()
+}
+
+/// Failures per second, for the kinds that occurred.
+fn failures<R>(
+    rows: &[R],
+    seconds: &[f64],
+    ended: fn(&R) -> &Ended,
+) -> BTreeMap<Keyword, Vec<f64>> {
+    let count = |row: &R, kind: Outcome| ended(row)[kind as usize];
     let kinds = Outcome::FAILURES.into_iter();
-    let occurred = kinds.filter(|kind| rows.iter().any(|row| row.ended[*kind as usize] > 0));
-    let mut failed: BTreeMap<Keyword, Vec<f64>> = occurred
-        .map(|kind| (kind.name().into(), rates(&|row| row.ended[kind as usize])))
-        .collect();
+    let occurred = kinds.filter(|kind| rows.iter().any(|row| count(row, *kind) > 0));
+    let rates = |kind| per_second(rows, seconds, |row| count(row, kind) as f64);
+    BTreeMap::from_iter(occurred.map(|kind| (kind.name().into(), rates(kind))))
+}
+
+fn workload_series(rows: &[WorkloadWindow], seconds: &[f64], all: &Histogram) -> WorkloadSeries {
+    let rates =
+        |count: fn(&WorkloadWindow) -> u64| per_second(rows, seconds, |row| count(row) as f64);
+    let quantile = |at: usize| -> Vec<f64> {
+        let mean = |row: &WorkloadWindow| row.quantiles[at] as f64 / 1e6 / f64::from(row.measured);
+        rows.iter().map(mean).collect()
+    };
+    let half = |row: &WorkloadWindow| row.p99_half_width().map_or(f64::NAN, |ns| ns / 1e6);
+    let mut failed = failures(rows, seconds, |row| &row.ended);
     if rows.iter().any(|row| row.unanswered > 0) {
-        failed.insert(UNANSWERED.into(), rates(&|row| row.unanswered));
+        failed.insert(UNANSWERED.into(), rates(|row| row.unanswered));
     }
+    let ccdf = all.ccdf(CCDF_POINTS).into_iter();
     WorkloadSeries {
-        issued: rates(&|row| row.issued),
-        goodput: rates(&|row| {
-            row.ended[Outcome::Success as usize] + row.ended[Outcome::Degraded as usize]
-        }),
-        degraded: rates(&|row| row.ended[Outcome::Degraded as usize]),
+        issued: rates(|row| row.issued),
+        goodput: rates(|row| succeeded(&row.ended)),
+        degraded: rates(|row| row.ended[Outcome::Degraded as usize]),
         failed,
         p50_ms: quantile(0),
         p90_ms: quantile(1),
         p95_ms: quantile(2),
         p99_ms: quantile(P99),
         p99_9_ms: quantile(4),
-        p99_half_ms: p99_half_ms.collect(),
-        ccdf: Vec::new(),
+        p99_half_ms: rows.iter().map(half).collect(),
+        ccdf: ccdf.map(|(ns, share)| (millis(ns), share)).collect(),
     }
 }
 
 fn service_series(rows: &[ServiceTotals], seconds: &[f64], places: Places) -> ServiceSeries {
-    let over_time = |value: &dyn Fn(&ServiceTotals) -> f64| -> Vec<f64> {
-        rows.iter()
-            .zip(seconds)
-            .map(|(row, s)| value(row) / s)
-            .collect()
-    };
     let share_of_workers = |time: fn(&ServiceTotals) -> u128| -> Vec<f64> {
         let shares = rows.iter().zip(seconds);
         let shares = shares.map(|(row, s)| places.share(time(row), row, *s));
         shares.map(|share| share.unwrap_or(0.0)).collect()
     };
     ServiceSeries {
-        arrivals: over_time(&|row| row.arrived as f64),
-        completed: over_time(&|row| row.completed as f64),
-        refused: over_time(&|row| row.refused as f64),
-        queue_length: over_time(&|row| row.queue as f64 / 1e9),
+        arrivals: per_second(rows, seconds, |row| row.arrived as f64),
+        completed: per_second(rows, seconds, |row| row.completed as f64),
+        refused: per_second(rows, seconds, |row| row.refused as f64),
+        queue_length: per_second(rows, seconds, |row| row.queue as f64 / 1e9),
         utilization: share_of_workers(|row| row.busy),
         wasted: share_of_workers(|row| row.wasted),
         instances: match places {
             Places::All(_) => Vec::new(),
-            Places::Each(_) => over_time(&|row| row.instances as f64 / 1e9),
+            Places::Each(_) => per_second(rows, seconds, |row| row.instances as f64 / 1e9),
         },
     }
 }
 
 fn edge_series(rows: &[EdgeWindow], seconds: &[f64]) -> EdgeSeries {
-    let rates = |count: &dyn Fn(&EdgeWindow) -> u64| -> Vec<f64> {
-        let rows = rows.iter().zip(seconds);
-        rows.map(|(row, s)| count(row) as f64 / s).collect()
-    };
-    let kinds = Outcome::FAILURES.into_iter();
-    let occurred = kinds.filter(|kind| rows.iter().any(|row| row.ended[*kind as usize] > 0));
     EdgeSeries {
-        calls: rates(&|row| row.started),
-        attempts: rates(&|row| row.attempts),
-        succeeded: rates(&|row| {
-            row.ended[Outcome::Success as usize] + row.ended[Outcome::Degraded as usize]
-        }),
-        failed: occurred
-            .map(|kind| (kind.name().into(), rates(&|row| row.ended[kind as usize])))
-            .collect(),
-        in_flight: (rows.iter().zip(seconds))
-            .map(|(row, s)| row.in_flight as f64 / 1e9 / s)
-            .collect(),
+        calls: per_second(rows, seconds, |row| row.started as f64),
+        attempts: per_second(rows, seconds, |row| row.attempts as f64),
+        succeeded: per_second(rows, seconds, |row| succeeded(&row.ended) as f64),
+        failed: failures(rows, seconds, |row| &row.ended),
+        in_flight: per_second(rows, seconds, |row| row.in_flight as f64 / 1e9),
     }
 }
 
 fn queue_series(rows: &[QueueTotals], seconds: &[f64]) -> QueueSeries {
-    let over_time = |value: fn(&QueueTotals) -> f64| -> Vec<f64> {
-        let rows = rows.iter().zip(seconds);
-        rows.map(|(row, s)| value(row) / s).collect()
-    };
     QueueSeries {
-        published: over_time(|row| row.published as f64),
-        acknowledged: over_time(|row| row.acknowledged as f64),
-        refused: over_time(|row| row.refused as f64),
-        depth: over_time(|row| row.depth as f64 / 1e9),
+        published: per_second(rows, seconds, |row| row.published as f64),
+        acknowledged: per_second(rows, seconds, |row| row.acknowledged as f64),
+        refused: per_second(rows, seconds, |row| row.refused as f64),
+        depth: per_second(rows, seconds, |row| row.depth as f64 / 1e9),
         oldest_s: rows
             .iter()
             .map(|row| row.oldest as f64 / 1e9 / row.looks as f64)
@@ -238,7 +201,7 @@ mod tests {
             WorkloadWindow::default(),
         ];
         // Two replications of half a second each.
-        let series = workload_series(&rows, &[1.0, 1.0]);
+        let series = workload_series(&rows, &[1.0, 1.0], &Histogram::default());
         assert_eq!(
             (series.issued[0], series.goodput[0], series.degraded[0]),
             (6.0, 4.0, 1.0)

@@ -19,9 +19,8 @@ mod store;
 mod tasks;
 #[cfg(test)]
 mod tests;
-mod words;
 
-pub(crate) use store::file_of_shard;
+pub(crate) use store::{file_of_cell, file_of_shard};
 
 pub use cell::{CellResult, Figure, Method};
 pub use engine::{SweepResults, sweep};
@@ -34,4 +33,3 @@ pub use quantity::{Kind, number};
 pub use record::SweepRecord;
 pub use store::{CellStore, ShardRecord};
 pub use tasks::{plan_schema, tasks};
-pub use words::shell_line;

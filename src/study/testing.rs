@@ -1,6 +1,7 @@
-//! Models for tests, as text.
+//! What tests share: models as text, and a check against a JSON Schema.
 
 use model::{Files, Model};
+use serde_json::Value;
 use std::io;
 
 /// Reads a model that needs no other file.
@@ -16,5 +17,72 @@ pub(crate) struct NoFiles;
 impl Files for NoFiles {
     fn read(&self, path: &str) -> io::Result<String> {
         Err(io::Error::new(io::ErrorKind::NotFound, path))
+    }
+}
+
+/// Checks a value against a schema, as far as the schemas of this crate go.
+pub(crate) fn conforms_to(value: &Value, schema: &Value) {
+    conforms(value, schema, schema, "it");
+}
+
+/// The part of JSON Schema that the schema of results uses: references, types, the keys of objects.
+fn conforms(value: &Value, schema: &Value, root: &Value, at: &str) {
+    if let Some(reference) = schema["$ref"].as_str() {
+        let target = root.pointer(reference.trim_start_matches('#'));
+        return conforms(
+            value,
+            target.unwrap_or_else(|| panic!("{at}: {reference}")),
+            root,
+            at,
+        );
+    }
+    if let Some(branches) = schema["oneOf"].as_array().or(schema["anyOf"].as_array()) {
+        let is_it = |branch: &&Value| {
+            let words = branch["enum"].as_array();
+            branch.get("const") == Some(value)
+                || (value.is_null() && branch["type"] == "null")
+                || words.is_some_and(|words| words.contains(value))
+                || (!value.is_null() && branch["$ref"].is_string())
+        };
+        let branch = branches.iter().find(is_it);
+        let branch = branch.unwrap_or_else(|| panic!("{at} is {value}: {branches:?}"));
+        if branch["$ref"].is_string() {
+            conforms(value, branch, root, at);
+        }
+        return;
+    }
+    let name = match value {
+        Value::Null => "null",
+        Value::Bool(_) => "boolean",
+        Value::Number(number) if number.is_f64() => "number",
+        Value::Number(_) => "integer",
+        Value::String(_) => "string",
+        Value::Array(_) => "array",
+        Value::Object(_) => "object",
+    };
+    let types = match &schema["type"] {
+        Value::Array(types) => types.clone(),
+        one => vec![one.clone()],
+    };
+    assert!(
+        types.iter().any(|t| t == name),
+        "{at} is {name}, the schema has {types:?}"
+    );
+    if let Value::Object(map) = value {
+        for (key, value) in map {
+            let at = format!("{at}.{key}");
+            let inside = schema["properties"]
+                .get(key)
+                .unwrap_or(&schema["additionalProperties"]);
+            assert!(inside.is_object(), "{at} is not in the schema");
+            conforms(value, inside, root, &at);
+        }
+        for key in schema["required"].as_array().into_iter().flatten() {
+            assert!(map.contains_key(key.as_str().unwrap()), "{at} lacks {key}");
+        }
+    } else if let Value::Array(items) = value {
+        items
+            .iter()
+            .for_each(|item| conforms(item, &schema["items"], root, at));
     }
 }

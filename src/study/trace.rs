@@ -12,12 +12,14 @@ mod tests;
 mod tree;
 
 use crate::StudyError;
-use crate::progress::Progress;
-use crate::run::{Options, Study};
+use crate::load::find_workload;
+use crate::progress::{Progress, Ticker};
+use crate::run::Options;
+use crate::simulation::Study;
 use clock::{Duration, Instant};
-use cluster::{Counters, Ended, Observer, Reason, SpanFact, Tick, World};
+use cluster::{Counters, Ended, Limits, Observer, Reason, SpanFact, Tick, World};
 use follow::Tracer;
-use model::{Model, Warmup};
+use model::Model;
 use pick::{Pick, Request};
 use record::Traces;
 
@@ -52,28 +54,12 @@ pub fn trace(
     options: &TraceOptions,
     progress: &Progress,
 ) -> Result<Traces, StudyError> {
-    let names = model.workloads.iter().map(|workload| &workload.name);
-    let only = match &options.workload {
-        None => None,
-        Some(wanted) => Some(
-            names
-                .clone()
-                .position(|name| name == wanted)
-                .ok_or_else(|| StudyError::no_such("workload", wanted, names.cloned()))?,
-        ),
-    };
-    let usual = Options::default();
-    let warmup = match model.run.warmup {
-        Warmup::Fixed(length) => length,
-        Warmup::Auto => Study::new(model, &usual, progress).find_warmup()?.length,
-    };
-    let replication = Replication {
-        model,
-        number: options.replication,
-        limits: usual.limits,
-        progress,
-    };
-    let first = RequestEnds {
+    let only = options.workload.as_deref();
+    let only = only.map(|name| find_workload(model, name)).transpose()?;
+    let warmup = Study::new(model, &Options::default(), progress)
+        .warmup()?
+        .length;
+    let mut first = RequestEnds {
         pick: Pick::new(options.slowest, options.failed),
         workloads: model.workloads.len(),
         only,
@@ -81,16 +67,16 @@ pub fn trace(
         requests: vec![0; model.workloads.len()],
         calls: Vec::new(),
     };
-    let (ended, pass) = replication.run(|_| Pass::First(first))?;
-    let Pass::First(first) = pass else {
-        unreachable!("it is handed back as it was given");
-    };
-    let chosen = first.pick.chosen();
-    let follow = |world: &World| Pass::Second(Tracer::new(model, world.edges(), &chosen));
-    let (again, pass) = replication.run(follow)?;
-    let Pass::Second(follow) = pass else {
-        unreachable!("as above");
-    };
+    let world = || World::new(model, model.run.seed, options.replication);
+    let duration = model.run.duration;
+    let ended = listen(world(), duration, progress, &mut |now, fact| {
+        first.observe(now, fact)
+    })?;
+    let second = world();
+    let mut follow = Tracer::new(model, second.edges(), &first.pick.chosen());
+    let again = listen(second, duration, progress, &mut |now, fact| {
+        follow.observe(now, fact)
+    })?;
     assert_eq!(
         (ended.fingerprint, ended.events),
         (again.fingerprint, again.events),
@@ -122,49 +108,27 @@ pub fn trace(
     })
 }
 
-/// The replication, which is run twice.
-struct Replication<'a> {
-    model: &'a Model,
-    number: u32,
-    limits: cluster::Limits,
-    progress: &'a Progress,
-}
-
-impl<'a> Replication<'a> {
-    fn run(&self, pass: impl FnOnce(&World) -> Pass<'a>) -> Result<(Ended, Pass<'a>), StudyError> {
-        let duration = self.model.run.duration;
-        self.progress.expect(duration);
-        let mut world = World::new(self.model, self.model.run.seed, self.number);
-        let mut listener = Listener {
-            pass: pass(&world),
-            progress: self.progress,
-            look: Duration::from_nanos((duration.as_nanos() / LOOKS).max(1)),
-            told: Instant::ZERO,
-        };
-        let ended = world.run(&mut listener, Instant::ZERO + duration, &self.limits);
-        if ended.reason == Reason::Stopped {
-            return Err(StudyError::Stopped);
-        }
-        Ok((ended, listener.pass))
+/// Runs a world to its end, and hands each fact about a span to `observe`.
+fn listen(
+    mut world: World,
+    duration: Duration,
+    progress: &Progress,
+    observe: &mut dyn FnMut(Instant, SpanFact),
+) -> Result<Ended, StudyError> {
+    progress.expect(duration);
+    let ticker = Ticker::new(duration, progress);
+    let mut listener = Listener { observe, ticker };
+    let ended = world.run(&mut listener, Instant::ZERO + duration, &Limits::default());
+    match ended.reason {
+        Reason::Stopped => Err(StudyError::Stopped),
+        _ => Ok(ended),
     }
 }
 
-/// How often it checks whether to stop.
-const LOOKS: u64 = 2000;
-
-/// Observes both runs.
+/// Observes both runs. It is not generic, so that the simulation is compiled for it only once.
 struct Listener<'a> {
-    pass: Pass<'a>,
-    progress: &'a Progress,
-    look: Duration,
-    told: Instant,
-}
-
-// Only one exists at a time.
-#[allow(clippy::large_enum_variant)]
-enum Pass<'a> {
-    First(RequestEnds),
-    Second(Tracer<'a>),
+    observe: &'a mut dyn FnMut(Instant, SpanFact),
+    ticker: Ticker<'a>,
 }
 
 /// Records the ends of requests.
@@ -214,19 +178,10 @@ impl RequestEnds {
 
 impl Observer for Listener<'_> {
     fn tick(&mut self, now: Instant, _: &mut Counters) -> Tick {
-        self.progress.advance(now.since(self.told));
-        self.told = now;
-        if self.progress.is_stopped() {
-            Tick::Stop
-        } else {
-            Tick::At(now + self.look)
-        }
+        self.ticker.tick(now)
     }
 
     fn span(&mut self, now: Instant, fact: SpanFact) {
-        match &mut self.pass {
-            Pass::First(first) => first.observe(now, fact),
-            Pass::Second(follow) => follow.observe(now, fact),
-        }
+        (self.observe)(now, fact);
     }
 }

@@ -4,16 +4,17 @@
 
 use crate::StudyError;
 use crate::metrics::Metric;
-use crate::pilot::Warmup;
 use crate::plan::Plan;
 use crate::progress::Progress;
 use crate::record::{Violation, WithinRunRecord};
-use crate::run::{Options, Study};
+use crate::run::Options;
+use crate::simulation::Study;
 use crate::windows::Windows;
 use crate::within_run::within_run;
 use clock::{Duration, Instant};
 use cluster::Reason;
 use model::Model;
+use stats::Summary;
 
 /// A model that is ready to run: its warm-up and the names of its metrics are known.
 pub struct Trials<'a> {
@@ -54,14 +55,8 @@ impl<'a> Trials<'a> {
         progress: &'a Progress,
     ) -> Result<Self, StudyError> {
         let study = Study::new(model, options, progress);
-        let warmup = match model.run.warmup {
-            model::Warmup::Fixed(length) => Warmup {
-                length,
-                warnings: Vec::new(),
-            },
-            model::Warmup::Auto => study.find_warmup()?,
-        };
-        let metrics = Metric::all(&study.parts());
+        let warmup = study.warmup()?;
+        let metrics = Metric::all(study.parts());
         Ok(Self {
             study,
             plan: Plan::of(model, warmup.length),
@@ -74,11 +69,6 @@ impl<'a> Trials<'a> {
     pub fn alone(mut self) -> Self {
         self.study.be_alone();
         self
-    }
-
-    /// The metrics of a model, without preparing it.
-    pub fn metrics_of(model: &Model, options: &Options, progress: &Progress) -> Vec<Metric> {
-        Metric::all(&Study::new(model, options, progress).parts())
     }
 
     /// The warm-up of each trial.
@@ -106,9 +96,13 @@ impl<'a> Trials<'a> {
         &self.metrics
     }
 
-    /// Warnings about the figures.
-    pub fn warnings(&self) -> &[String] {
-        &self.warnings
+    /// Warnings about the warm-up, and about those of these trials that a limit ended early.
+    pub fn warnings(&self, trials: &[Trial]) -> Vec<String> {
+        let cut = trials.iter().filter_map(|trial| {
+            let cut = trial.cut.as_ref()?;
+            Some(format!("replication {}: {cut}", trial.replication))
+        });
+        self.warnings.iter().cloned().chain(cut).collect()
     }
 
     /// Runs one replication.
@@ -130,13 +124,10 @@ impl<'a> Trials<'a> {
             Reason::Limit(what) => Some(what),
             Reason::Finished => None,
         };
+        let values = self.metrics.iter().map(|m| m.value(&one.observed));
         let trial = Trial {
             replication,
-            values: self
-                .metrics
-                .iter()
-                .map(|m| m.value(&one.observed))
-                .collect(),
+            values: values.collect(),
             events: one.ended.events,
             fingerprint: one.ended.fingerprint,
             cut,
@@ -145,4 +136,14 @@ impl<'a> Trials<'a> {
         };
         Ok((trial, pooled.windows))
     }
+}
+
+/// The values of a metric in the trials that measured it.
+pub(crate) fn summary(trials: &[Trial], metric: usize) -> Summary {
+    trials.iter().filter_map(|t| t.values[metric]).collect()
+}
+
+/// The number of violated invariants.
+pub(crate) fn violations(trials: &[Trial]) -> u64 {
+    trials.iter().map(|t| t.violations.len() as u64).sum()
 }

@@ -3,12 +3,11 @@
 //! Whole numbers can be added over replications in any order, by any number of threads, and give the same
 //! bytes. They are divided after all replications have ended.
 
-use crate::counters::counters;
+use crate::counters::{Counter, Ended, counters};
 use crate::figures::queue::QueueTotals;
 use crate::figures::service::ServiceTotals;
 use clock::{Duration, Instant};
 use cluster::EdgeId;
-use policy::Outcome;
 
 /// Windows of one replication, or the sum of several.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -34,7 +33,7 @@ pub(crate) struct Windows {
 pub(crate) struct WorkloadWindow {
     pub(crate) issued: u64,
     /// By the number of the outcome.
-    pub(crate) ended: [u64; 8],
+    pub(crate) ended: Ended,
     /// Those issued in this window that count as unanswered at the end of the run.
     pub(crate) unanswered: u64,
     /// Sums over replications of their [`QUANTILES`], in nanoseconds.
@@ -56,7 +55,7 @@ counters! {
         started: u64,
         attempts: u64,
         /// By the number of the outcome.
-        ended: [u64; Outcome::ALL.len()],
+        ended: Ended,
         /// Calls in progress × nanoseconds.
         in_flight: u128,
         /// Places taken in the bulkheads of its callers × nanoseconds.
@@ -97,21 +96,11 @@ impl Windows {
     /// Adds another replication of the same model.
     pub(crate) fn merge(&mut self, other: &Self) {
         add_rows(&mut self.covered, &other.covered, |a, b| *a += b);
-        for (mine, theirs) in self.workloads.iter_mut().zip(&other.workloads) {
-            add_rows(mine, theirs, WorkloadWindow::add);
-        }
-        for (mine, theirs) in self.services.iter_mut().zip(&other.services) {
-            add_rows(mine, theirs, ServiceTotals::add);
-        }
-        for (mine, theirs) in self.pools.iter_mut().zip(&other.pools) {
-            add_rows(mine, theirs, |a, b| *a += b);
-        }
-        for (mine, theirs) in self.queues.iter_mut().zip(&other.queues) {
-            add_rows(mine, theirs, QueueTotals::add);
-        }
-        for (mine, theirs) in self.edges.iter_mut().zip(&other.edges) {
-            add_rows(mine, theirs, EdgeWindow::add);
-        }
+        add_tables(&mut self.workloads, &other.workloads, WorkloadWindow::add);
+        add_tables(&mut self.services, &other.services, ServiceTotals::add);
+        add_tables(&mut self.pools, &other.pools, |a, b| *a += b);
+        add_tables(&mut self.queues, &other.queues, QueueTotals::add);
+        add_tables(&mut self.edges, &other.edges, EdgeWindow::add);
         for ((_, mine), (_, theirs)) in self.breakers.iter_mut().zip(&other.breakers) {
             add_rows(mine, theirs, |a, b| *a += b);
         }
@@ -122,6 +111,13 @@ impl Windows {
 pub(crate) fn window_at(at: Instant, length: Duration, windows: usize) -> usize {
     let window = (at.as_nanos() / length.as_nanos()) as usize;
     window.min(windows.saturating_sub(1))
+}
+
+/// Adds the windows of each component to those of the same one.
+fn add_tables<T: Copy + Default>(mine: &mut [Vec<T>], theirs: &[Vec<T>], add: impl Fn(&mut T, &T)) {
+    for (mine, theirs) in mine.iter_mut().zip(theirs) {
+        add_rows(mine, theirs, &add);
+    }
 }
 
 /// Adds window by window; the runs may have different lengths.
@@ -160,9 +156,7 @@ impl WorkloadWindow {
 
     fn add(&mut self, other: &Self) {
         self.issued += other.issued;
-        for (a, b) in self.ended.iter_mut().zip(other.ended) {
-            *a += b;
-        }
+        self.ended = self.ended.plus(other.ended);
         self.unanswered += other.unanswered;
         for (a, b) in self.quantiles.iter_mut().zip(other.quantiles) {
             *a += b;

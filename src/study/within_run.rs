@@ -22,7 +22,7 @@ pub(crate) fn within_run(metrics: &[Metric], observed: &Observed) -> Option<With
         let Some(within) = stats::sections(value, &in_coarse, &in_finer, 0.95) else {
             continue;
         };
-        let (least, most) = metric.bounds();
+        let (least, most) = metric.unit.bounds();
         let estimate = WithinEstimate {
             value,
             low: (value - within.half_width).max(least),

@@ -4,14 +4,15 @@ use crate::Style;
 use crate::chart::plot::show::half;
 use crate::compare::words::Amount;
 use crate::page::Page;
-use crate::style::Ink;
-use crate::style::verdict_mark;
+use crate::style::{Ink, verdict_mark};
 use crate::table::Table;
-use crate::units::{availability, milliseconds, percent, three_digits};
-use crate::units::{bound, objective};
-use crate::units::{load, load_between, load_so_far, seconds};
+use crate::units::{
+    availability, bound, load, load_between, load_so_far, milliseconds, objective, percent,
+    seconds, three_digits,
+};
 use study::Unit;
-use study::capacity::{Bottleneck, Capacity, Case, Goal, Outcome, Resource, Verdict};
+use study::capacity::{Bottleneck, Capacity, Case, Outcome, Resource};
+use study::objectives::{Goal, Verdict};
 use study::record::Estimate;
 
 /// Loads above this multiple of the capacity are only in the files.

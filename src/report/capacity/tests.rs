@@ -2,9 +2,9 @@ use super::{capacity_files, capacity_page};
 use crate::Style;
 use study::Unit;
 use study::capacity::{
-    Bottleneck, Capacity, Case, Goal, GoalRecord, Latencies, LoadRecord, Outcome, Resource, Span,
-    Verdict,
+    Bottleneck, Capacity, Case, GoalRecord, Latencies, LoadRecord, Outcome, Resource, Span,
 };
+use study::objectives::{Goal, Verdict};
 use study::record::Estimate;
 use unicode_width::UnicodeWidthStr;
 

@@ -5,8 +5,7 @@ use super::over_time::{self, per_window};
 use super::picture::Picture;
 use super::plot::{Axis, Curve, Kind, Plot, Rule, measure, values};
 use super::traffic;
-use crate::share;
-use crate::units;
+use crate::{share, units};
 use study::Unit;
 use study::record::RunRecord;
 

@@ -3,8 +3,7 @@
 
 use super::picture::{Body, Cell, Map, Maps, Picture};
 use crate::stability::{named, outcome};
-use crate::units::load;
-use crate::units::seconds;
+use crate::units::{load, seconds};
 use paint::color::Rgb;
 use study::stability::{self, Boundary, Outcome, SettingRecord, Stability, TriggerRecord};
 

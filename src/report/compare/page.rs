@@ -3,14 +3,11 @@
 use super::words::{is_doubtful, metric, p_value, several, signed, verdict};
 use crate::Style;
 use crate::page::Page;
-use crate::style::Ink;
-use crate::style::verdict_mark;
+use crate::style::{Ink, verdict_mark};
 use crate::table::Table;
-use crate::units::{NOTHING, figure, three_digits};
-use crate::units::{bound, plural};
-use study::GoalStanding;
-use study::capacity::Verdict as Standing;
+use crate::units::{NOTHING, bound, figure, plural, three_digits};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
+use study::objectives::{GoalStanding, Verdict as Standing};
 
 /// With more settings than this, the page has their verdicts only; the figures are in the files.
 const MOST_TABLES: usize = 6;

@@ -1,12 +1,11 @@
 //! The report of a capacity: the load that the system can carry, as it is and after each loss, and latency
 //! against load.
 
-use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
 use super::show::ValueFormat::{Milliseconds, Rate, Share};
-use super::{About, notes, verdict_mark};
+use super::{About, notes, picture, verdict_mark};
 use crate::capacity::{answer, goal_words, imprecision, runs};
 use crate::chart;
 use crate::units::{count, load, seconds};

@@ -1,12 +1,11 @@
 //! The report of a comparison: for each setting the verdicts in words, and every difference with its interval
 //! in relation to zero.
 
-use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
 use super::show::ValueFormat;
-use super::{About, capital, notes, verdict_mark};
+use super::{About, capital, notes, picture, verdict_mark};
 use crate::chart;
 use crate::compare::words::{self, is_doubtful, metric, p_value, several, signed};
 use crate::compare::{by_importance, changes, differences, method, open_objectives, warnings};

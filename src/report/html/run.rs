@@ -7,10 +7,9 @@ mod users;
 mod verdict;
 mod why;
 
-use super::About;
 use super::plot::Plots;
 use super::shell::{Section, page};
-use super::{picture, topology};
+use super::{About, picture, topology};
 use crate::chart::{self, over_time};
 use crate::units::{count, plural, seconds};
 use maud::{Markup, html};

@@ -1,11 +1,10 @@
 //! The report of a stability: the load from which a failure persists after its trigger is over.
 
-use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
 use super::show::ValueFormat::{Seconds, Share};
-use super::{About, capital, notes};
+use super::{About, capital, notes, picture};
 use crate::chart;
 use crate::stability::{answer, cells, health, named};
 use crate::units::{load, plural, seconds};

@@ -1,19 +1,18 @@
 //! The report of a sweep: what was varied, how figures depend on it, and for each cell the command that
 //! reproduces it.
 
-use super::picture;
 use super::plot::Plots;
 use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
 use super::show::ValueFormat;
 use super::source::copied;
-use super::{About, notes, verdict_mark};
+use super::{About, notes, picture, verdict_mark};
 use crate::chart;
 use crate::sweep::{by_interest, warnings};
 use crate::units::count;
 use maud::{Markup, html};
-use study::capacity::Verdict;
 use study::folder::SweepFolder;
+use study::objectives::Verdict;
 use study::record::Estimate;
 use study::sweep::{Kind, Outline, SweepRecord};
 

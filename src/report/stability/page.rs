@@ -4,8 +4,9 @@ use crate::Style;
 use crate::page::Page;
 use crate::style::Ink;
 use crate::table::Table;
-use crate::units::{NOTHING, milliseconds, percent, seconds};
-use crate::units::{load, load_between, load_so_far, plural};
+use crate::units::{
+    NOTHING, load, load_between, load_so_far, milliseconds, percent, plural, seconds,
+};
 use study::stability::{Boundary, Cell, Outcome, SettingRecord, Stability, State};
 
 /// A smaller share of degraded answers is only in the files.

@@ -3,8 +3,7 @@
 
 use crate::page::Page;
 use crate::style::{Ink, Style};
-use crate::units::clock;
-use crate::units::{count, percent, seconds};
+use crate::units::{clock, count, percent, seconds};
 use study::explain::{Burst, DegradedAnswers, End, Explanation, Peak, Root, Rung, explain};
 use study::record::RunRecord;
 use unicode_width::UnicodeWidthStr;

@@ -3,11 +3,10 @@
 use super::orders;
 use crate::page::Page;
 use crate::shorten::distinct;
-use crate::style::Ink;
-use crate::style::verdict_mark;
+use crate::style::{Ink, verdict_mark};
 use crate::units::{self, figure, percent, seconds, three_digits};
 use study::Unit;
-use study::capacity::Verdict;
+use study::objectives::Verdict;
 use study::record::{Budget, Objective, RunRecord};
 use unicode_width::UnicodeWidthStr;
 

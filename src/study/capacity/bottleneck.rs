@@ -5,8 +5,9 @@
 //! connection pool holds calls back before they reach any service.
 
 use super::record::{Bottleneck, Resource};
+use crate::edge;
 use crate::metrics::{Metric, find_metric};
-use crate::trial::Trial;
+use crate::trial::{Trial, summary};
 use model::{Model, Scheduling, Service};
 
 /// From this share on, all cores count as in use.
@@ -18,11 +19,8 @@ pub(super) fn bottleneck(
     metrics: &[Metric],
     trials: &[Trial],
 ) -> Option<Bottleneck> {
-    let mean = |service: &Service, what: &str| {
-        let at = find_metric(metrics, &format!("services.{}.{what}", service.name))?;
-        let values: stats::Summary = trials.iter().filter_map(|t| t.values[at]).collect();
-        values.mean()
-    };
+    let by_name = |name: &str| summary(trials, find_metric(metrics, name)?).mean();
+    let mean = |of: &Service, what: &str| by_name(&format!("services.{}.{what}", of.name));
     let judged = model.services.iter().map(|service| {
         let busy = mean(service, "utilization").unwrap_or(0.0);
         let waiting = mean(service, "queue_length.mean").unwrap_or(0.0);
@@ -51,24 +49,19 @@ pub(super) fn bottleneck(
     let busiest = judged.clone().map(|one| one.busy).fold(0.0, f64::max);
     let worst = judged.max_by(|a, b| weight(a).total_cmp(&weight(b)))?;
     // Calls wait for a connection although every service has workers that compute nothing.
-    let pool = full_pool(metrics, trials).filter(|pool| busiest < ALL && pool.busy > busiest);
+    let pool = full_pool(metrics, by_name).filter(|pool| busiest < ALL && pool.busy > busiest);
     pool.or((worst.busy > 0.0 || worst.waiting > 0.0).then_some(worst))
 }
 
 /// The `bulkhead` that is used most, of those at which calls had to wait or were refused.
-fn full_pool(metrics: &[Metric], trials: &[Trial]) -> Option<Bottleneck> {
-    let mean = |name: &str| {
-        let at = find_metric(metrics, name)?;
-        let values: stats::Summary = trials.iter().filter_map(|t| t.values[at]).collect();
-        values.mean()
-    };
+fn full_pool(metrics: &[Metric], mean: impl Fn(&str) -> Option<f64>) -> Option<Bottleneck> {
     let pools = metrics.iter().filter_map(|metric| {
         let of = metric.name.strip_suffix(".bulkhead.utilization")?;
         let turned_away = ["waited", "refused"].map(|what| mean(&format!("{of}.bulkhead.{what}")));
         let call = of.strip_prefix("calls.")?;
         let is_short = turned_away.into_iter().flatten().sum::<f64>() > 0.0;
         is_short.then(|| Bottleneck {
-            service: call.split("->").next().unwrap_or(call).to_owned(),
+            service: edge::caller(call).to_owned(),
             resource: Resource::Connections,
             busy: mean(&metric.name).unwrap_or(0.0),
             waiting: 0.0,

@@ -9,8 +9,8 @@
 //! Rare failures can spoil the estimate. So wide gaps between tested loads are also halved, without an estimate.
 
 use super::crossing::{Reading, Side, zero_crossing};
-use super::judge::Verdict;
-use crate::search::rounded;
+use crate::objectives::Verdict;
+use crate::search::{bracket, rounded};
 
 /// The maximum number of tested loads.
 pub(super) const MOST_LOADS: usize = 12;
@@ -58,17 +58,6 @@ pub(super) struct Tried {
     pub(super) load: f64,
     pub(super) verdict: Verdict,
     pub(super) reading: Reading,
-}
-
-/// The highest load that meets the objectives, below all that miss them, and the lowest that misses them.
-pub(super) fn bracket(tried: &[(f64, Verdict)]) -> (Option<f64>, Option<f64>) {
-    let of = |wanted: Verdict| {
-        let loads = tried.iter().filter(move |(_, verdict)| *verdict == wanted);
-        loads.map(|(load, _)| *load)
-    };
-    let high = of(Verdict::Missed).reduce(f64::min);
-    let below = of(Verdict::Met).filter(|load| high.is_none_or(|high| *load < high));
-    (below.reduce(f64::max), high)
 }
 
 /// The probability that a verdict is wrong, for a load and a test by their numbers. The shares add up to at
@@ -135,8 +124,7 @@ fn candidates(
     tried: &[Tried],
     caution: [f64; 2],
 ) -> Vec<Candidate> {
-    let verdicts: Vec<(f64, Verdict)> = tried.iter().map(|t| (t.load, t.verdict)).collect();
-    let (low, high) = bracket(&verdicts);
+    let (low, high) = bracket(tried.iter().map(|t| (t.load, t.verdict)));
     let is_narrow = |(low, high): (f64, f64)| high - low <= wanted.within * low;
     if low.zip(high).is_some_and(is_narrow) {
         return Vec::new();
@@ -214,8 +202,7 @@ fn lowest(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
 
 /// The middle of the widest gap between the tested loads around the capacity, if it is wide.
 fn halved(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
-    let verdicts: Vec<(f64, Verdict)> = tried.iter().map(|t| (t.load, t.verdict)).collect();
-    let (low, high) = bracket(&verdicts);
+    let (low, high) = bracket(tried.iter().map(|t| (t.load, t.verdict)));
     let around = low.unwrap_or(0.0)..=high?;
     let mut loads: Vec<f64> = tried.iter().map(|tried| tried.load).collect();
     loads.retain(|load| around.contains(load));

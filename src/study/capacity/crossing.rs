@@ -2,6 +2,10 @@
 //!
 //! The estimate only determines which load is tested next.
 
+use crate::objectives::{Criterion, Goals};
+use crate::trial::Trial;
+use stats::Summary;
+
 /// The result of the worst objective at one load.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Reading {
@@ -156,6 +160,45 @@ fn line(blocks: &[Block]) -> Option<(f64, f64)> {
         .sum();
     let slope = down / across;
     (slope.is_finite() && slope > 0.0).then(|| (load + balance / slope, slope))
+}
+
+impl Goals {
+    /// The result of the worst objective, for the search for the load at which it changes. No measurement
+    /// counts as the worst result.
+    pub(super) fn reading(&self, load: f64, trials: &[Trial]) -> Reading {
+        let worst = Reading {
+            load,
+            balance: -1.0,
+            variance: 0.0,
+            runs: trials.len() as u32,
+        };
+        if trials.iter().any(|trial| trial.cut.is_some()) {
+            return worst;
+        }
+        let readings = self.judged().map(|one| {
+            if trials.iter().any(|trial| one.value(trial).is_none()) {
+                return worst;
+            }
+            let values = trials.iter().filter_map(|trial| one.value(trial));
+            let each: Summary = values.clone().map(|v| balance(one, v)).collect();
+            let all: Summary = values.collect();
+            Reading {
+                balance: balance(one, all.mean().unwrap_or(f64::NAN)),
+                variance: each.variance().unwrap_or(0.0),
+                ..worst
+            }
+        });
+        readings
+            .min_by(|a, b| a.balance.total_cmp(&b.balance))
+            .unwrap_or(worst)
+    }
+}
+
+/// A margin between -1 and 1: 0 at the limit, and nearly linear on both sides of it if latency grows without
+/// bound, as in a queue.
+fn balance(criterion: &Criterion, value: f64) -> f64 {
+    let margin = criterion.margin(value);
+    margin / (2.0 - margin)
 }
 
 #[cfg(test)]

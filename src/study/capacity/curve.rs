@@ -1,12 +1,13 @@
 //! Computes the curve of the tested loads, the point where the margin crosses zero, and the knee.
 
-use super::judge::{Goals, Judgement, Verdict};
-use super::record::{Goal, GoalRecord, Latencies, LoadRecord, Span};
+use super::record::{GoalRecord, Latencies, LoadRecord, Span};
 use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
 use crate::metrics::{Metric, find_metric};
+use crate::objectives::{Goal, Goals, Judgement, Verdict};
 use crate::record::Estimate;
 use crate::search::rounded;
+use crate::trial::summary;
 use model::Model;
 
 /// The error of an interval of the curve, on each side. It holds for that interval alone.
@@ -58,9 +59,7 @@ pub(super) fn draw(
 fn is_known(one: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
     let name = format!("{}.latency.mean", runner.load.name());
     let latency = find_metric(runner.metrics, &name).is_none_or(|at| {
-        let values: stats::Summary = (one.trials.iter())
-            .filter_map(|trial| trial.values[at])
-            .collect();
+        let values = summary(&one.trials, at);
         let width = values.half_width(0.95).map(|half| 2.0 * half);
         width
             .zip(values.mean())
@@ -108,11 +107,8 @@ pub(super) fn crossing(tested: &[MeasuredLoad], low: f64, high: f64) -> f64 {
 }
 
 fn worst(judgement: &Judgement) -> f64 {
-    judgement
-        .margins
-        .iter()
-        .copied()
-        .fold(f64::INFINITY, f64::min)
+    let margins = judgement.margins.iter().copied();
+    margins.fold(f64::INFINITY, f64::min)
 }
 
 /// The objectives that are missed in a judgement, the worst first; only the worst if none is missed on its own.
@@ -132,15 +128,9 @@ pub(super) fn recorded(
     metrics: &[Metric],
     goals: &Goals,
 ) -> LoadRecord {
-    let of = |what: &str| {
-        let metric = find_metric(metrics, &format!("{workload}.{what}"));
-        metric.map_or_else(
-            || Estimate::of(&Default::default(), crate::Unit::Count),
-            |at| {
-                let values = tested.trials.iter().filter_map(|trial| trial.values[at]);
-                Estimate::of(&values.collect(), metrics[at].unit)
-            },
-        )
+    let of = |what: &str| match find_metric(metrics, &format!("{workload}.{what}")) {
+        Some(at) => Estimate::of(&summary(&tested.trials, at), metrics[at].unit),
+        None => Estimate::default(),
     };
     let objectives = (goals.all().zip(goals.values(&tested.trials)))
         .zip(&tested.judgement.each)

@@ -1,10 +1,10 @@
 //! Effects of a loss beyond less capacity: services without any instance, and callers that still send to lost
 //! instances.
 
-use crate::StudyError;
 use crate::loss::Loss;
 use crate::metrics::Metric;
 use crate::trial::Trial;
+use crate::{StudyError, edge};
 use cluster::World;
 use model::Model;
 
@@ -18,7 +18,7 @@ pub(super) fn gone(model: &Model, loss: &Loss) -> Result<Vec<String>, StudyError
     let left = world.instances_outside(&places);
     let is_called = |name: &str| {
         let mut targets = world.edges().iter().map(|edge| edge.target.as_str());
-        targets.any(|target| service_of(target) == name)
+        targets.any(|target| edge::service(target) == name)
     };
     let holds_queue = |name: &str| {
         let mut brokers = model.queues.iter().filter_map(|queue| queue.broker);
@@ -42,23 +42,12 @@ pub(super) fn unaware(trials: &[Trial], metrics: &[Metric]) -> Vec<String> {
         let Some(call) = metric.name.strip_suffix(".sent_to_dead") else {
             continue;
         };
-        let shares = trials
-            .iter()
-            .filter_map(|trial| trial.values.get(at).copied().flatten());
+        let shares = trials.iter().filter_map(|trial| trial.values[at]);
         let is_much = shares.fold(0.0, f64::max) > FOUND_OUT;
-        let service = call
-            .rsplit_once("->")
-            .map_or("", |(_, target)| service_of(target));
+        let service = edge::callee(call);
         if is_much && !services.iter().any(|known| known == service) {
             services.push(service.to_owned());
         }
     }
     services
-}
-
-/// Of `service.endpoint`; an endpoint's name has no dot.
-fn service_of(target: &str) -> &str {
-    target
-        .rsplit_once('.')
-        .map_or(target, |(service, _)| service)
 }

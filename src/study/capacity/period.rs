@@ -3,8 +3,10 @@
 //! A fault that passes happens once in the period. The rest of the period is like the end of the run, so that a
 //! failure that outlives its fault counts for all of it.
 
+use crate::counters::{Counter, succeeded};
 use crate::metrics::{Metric, find_metric};
-use crate::objectives::{Aim, aims};
+use crate::objectives::{Goal, aims};
+use crate::observed::per;
 use crate::trial::{Trial, Trials};
 use crate::windows::{Windows, WorkloadWindow};
 use clock::{Duration, Instant};
@@ -32,13 +34,13 @@ struct Share {
 impl Period {
     /// `None` if nothing is promised over a period, or if runs show nothing but what lasts.
     pub(super) fn of(model: &Model, metrics: &[Metric]) -> Option<Self> {
-        let share = |aim: Aim| {
+        let share = |aim: Goal| {
             let mut workloads = model.workloads.iter();
             Some(Share {
                 period_s: aim.period_s?,
-                workload: workloads.position(|workload| workload.name == aim.of)?,
-                is_availability: aim.least,
-                at: find_metric(metrics, &aim.metric)?,
+                workload: workloads.position(|workload| workload.name == aim.workload)?,
+                is_availability: aim.is_least(),
+                at: find_metric(metrics, &aim.metric())?,
             })
         };
         let shares: Vec<Share> = aims(model).into_iter().filter_map(share).collect();
@@ -70,19 +72,14 @@ impl Share {
     fn of<'w>(&self, windows: impl Iterator<Item = &'w WorkloadWindow>) -> Option<f64> {
         let (mut ended, mut unanswered) = ([0; Outcome::ALL.len()], 0);
         for window in windows {
-            (ended.iter_mut().zip(window.ended)).for_each(|(sum, count)| *sum += count);
+            ended = ended.plus(window.ended);
             unanswered += window.unanswered;
         }
         let all: u64 = ended.iter().sum();
-        let degraded = ended[Outcome::Degraded as usize];
-        let (part, whole) = match self.is_availability {
-            true => (
-                ended[Outcome::Success as usize] + degraded,
-                all + unanswered,
-            ),
-            false => (degraded, all),
-        };
-        (whole > 0).then(|| part as f64 / whole as f64)
+        match self.is_availability {
+            true => per(succeeded(&ended) as f64, (all + unanswered) as f64),
+            false => per(ended[Outcome::Degraded as usize] as f64, all as f64),
+        }
     }
 }
 

@@ -2,8 +2,7 @@
 //!
 //! Loads are requests per second, shares 0..=1, times milliseconds, as in the results of a run.
 
-use super::judge::Verdict;
-use crate::metrics::Unit;
+use crate::objectives::{Goal, Verdict};
 use crate::record::Estimate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -38,22 +37,6 @@ pub struct Capacity {
     pub warnings: Vec<String>,
     /// Violated invariants of stormglass itself; 0 in sound runs.
     pub violations: u64,
-}
-
-/// An objective of a workload or a message queue.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Goal {
-    /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue.
-    pub objective: String,
-    /// The workload that it applies to, or `queues.NAME` for a message queue.
-    pub workload: String,
-    /// A ratio, or milliseconds.
-    pub target: f64,
-    /// The unit of the target.
-    pub unit: Unit,
-    /// Seconds of the period over which the share is promised; absent if it is promised over any time.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub period_s: Option<f64>,
 }
 
 /// The complete system, or the system without some instances.

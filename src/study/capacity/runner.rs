@@ -6,12 +6,12 @@
 
 use super::bottleneck::bottleneck;
 use super::estimate::{Effort, RoughResult};
-use super::judge::{Goals, Judgement};
 use super::period::Period;
 use super::record::Bottleneck;
 use crate::StudyError;
 use crate::load::Load;
 use crate::metrics::{Metric, find_metric};
+use crate::objectives::{Goals, Judgement};
 use crate::progress::Progress;
 use crate::run::Options;
 use crate::trial::{Trial, Trials};
@@ -66,7 +66,7 @@ impl LoadRunner<'_> {
     pub(super) fn ready(&self, model: &Model, load: f64) -> Result<MeasuredLoad, StudyError> {
         let mut model = self.load.at(model, load);
         let trials = Trials::new(&model, self.options, self.progress)?;
-        let (warmup, warnings) = (trials.warmup(), trials.warnings().to_vec());
+        let (warmup, warnings) = (trials.warmup(), trials.warnings(&[]));
         model.run.warmup = Warmup::Fixed(warmup);
         Ok(MeasuredLoad {
             load,

@@ -73,12 +73,13 @@ fn the_same_bytes_with_any_number_of_threads() {
         let found = pool
             .unwrap()
             .install(|| capacity(&model, &plan, &Progress::new()));
-        crate::capacity_to_json(&found.unwrap())
+        crate::to_json(&found.unwrap())
     };
     let one = with(1);
     assert_eq!(one, with(3));
-    let schema: serde_json::Value = serde_json::from_str(&crate::capacity_schema()).unwrap();
-    crate::json::conforms_to(&serde_json::from_str(&one).unwrap(), &schema);
+    let schema: serde_json::Value =
+        serde_json::from_str(&crate::schema_of::<crate::capacity::Capacity>()).unwrap();
+    crate::testing::conforms_to(&serde_json::from_str(&one).unwrap(), &schema);
 }
 
 /// Two servers with a capacity of 100/s each, and constant times: at 200/s both are full, and without one of them

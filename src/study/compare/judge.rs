@@ -1,7 +1,8 @@
 //! From pairs of replications to verdicts that hold for all comparisons together.
 
+use super::pairing::Pairing;
 use super::record::{Difference, FullAnswers, Verdict};
-use crate::metrics::{Better, Metric};
+use crate::metrics::Better;
 use crate::trial::Trial;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -32,21 +33,6 @@ impl Correction {
             Self::Bonferroni => "Bonferroni",
         }
     }
-}
-
-/// A metric in one setting and in the first one.
-pub(super) struct Pairing {
-    /// The setting's name.
-    pub(super) setting: String,
-    /// The number of the setting.
-    pub(super) of: usize,
-    pub(super) metric: Metric,
-    /// The position of the metric in the first setting.
-    pub(super) here: usize,
-    /// Its position in this setting.
-    pub(super) there: usize,
-    /// For an availability: the positions of the shares of degraded answers.
-    pub(super) degraded: Option<(usize, usize)>,
 }
 
 /// All differences, in the order of the pairings. A replication in which either side measured nothing does not

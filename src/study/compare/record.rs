@@ -4,7 +4,7 @@
 
 use super::Correction;
 use crate::metrics::{Better, Unit};
-use crate::standing::Standing;
+use crate::objectives::Standing;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,8 @@
 //! Which services and workloads a burst affected, and its worst window.
 
 use super::record::{Hit, Peak};
-use super::words;
+use crate::edge;
+use crate::observed::per;
 use crate::record::{CauseCount, RunRecord, UNANSWERED};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,34 +14,24 @@ const HIT: f64 = 0.05;
 pub(super) fn hits(record: &RunRecord, range: &Range<usize>) -> Vec<Hit> {
     // By service: its requests and the failed ones among them, per second and window.
     let mut all: BTreeMap<(bool, &str), Vec<(f64, f64)>> = BTreeMap::new();
-    for (edge, series) in &record.series.edges {
-        let caller = words::caller(edge);
-        let target = words::service(words::target(edge));
-        let mut names = vec![(false, target)];
-        if record.workloads.contains_key(caller) {
-            names.push((true, caller));
+    let mut add = |name, succeeded: &[f64], failed: &[&Vec<f64>]| {
+        let sums = all.entry(name).or_insert(vec![(0.0, 0.0); range.len()]);
+        for (sum, w) in sums.iter_mut().zip(range.clone()) {
+            let at = |values: &[f64]| values.get(w).copied().unwrap_or(0.0);
+            let failed: f64 = failed.iter().map(|values| at(values)).sum();
+            *sum = (sum.0 + at(succeeded) + failed, sum.1 + failed);
         }
-        for name in names {
-            let of = all
-                .entry(name)
-                .or_insert_with(|| vec![(0.0, 0.0); range.len()]);
-            for (sum, w) in of.iter_mut().zip(range.clone()) {
-                let at = |values: &[f64]| values.get(w).copied().unwrap_or(0.0);
-                let failed: f64 = series.failed.values().map(|values| at(values)).sum();
-                *sum = (sum.0 + at(&series.succeeded) + failed, sum.1 + failed);
-            }
+    };
+    for (name, series) in &record.series.edges {
+        let failed = Vec::from_iter(series.failed.values());
+        add((false, edge::callee(name)), &series.succeeded, &failed);
+        if record.workloads.contains_key(edge::caller(name)) {
+            add((true, edge::caller(name)), &series.succeeded, &failed);
         }
     }
     for (name, series) in &record.series.workloads {
-        let Some(unanswered) = series.failed.get(UNANSWERED) else {
-            continue;
-        };
-        let of = all
-            .entry((true, name))
-            .or_insert_with(|| vec![(0.0, 0.0); range.len()]);
-        for (sum, w) in of.iter_mut().zip(range.clone()) {
-            let failed = unanswered.get(w).copied().unwrap_or(0.0);
-            *sum = (sum.0 + failed, sum.1 + failed);
+        if let Some(unanswered) = series.failed.get(UNANSWERED) {
+            add((true, name), &[], &[unanswered]);
         }
     }
     let mut hits: Vec<Hit> = all
@@ -87,11 +78,7 @@ pub(super) fn peak(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount
     }
     Peak {
         at_s: at as f64 * record.series.window_s,
-        failed: if ended > 0 {
-            most as f64 / ended as f64
-        } else {
-            0.0
-        },
+        failed: per(most as f64, ended as f64).unwrap_or(0.0),
         retries: (attempts > 0.0).then(|| again / attempts),
         // Work that ended in this window may have begun earlier.
         wasted: (busy > 0.0).then(|| (wasted / busy).min(1.0)),

@@ -18,8 +18,7 @@ const CLEAR: f64 = 3.0;
 /// Windows of bursts, in order and apart.
 pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
     let failed = failed(record);
-    let windows = record.causes.ended.values().map(Vec::len).max();
-    let mut burning = vec![false; windows.unwrap_or(0)];
+    let mut burning = vec![false; record.causes.windows()];
     let first = (record.series.warmup_s / record.series.window_s).ceil() as usize;
     for (workload, ended) in &record.causes.ended {
         let none = Vec::new();

@@ -55,17 +55,18 @@ struct Blamed<'a> {
     left_behind: Option<String>,
 }
 
-impl<'a> Blamed<'a> {
-    /// By what the chain of the row names.
-    fn by_chain(record: &RunRecord, row: &'a CauseCount) -> Self {
+/// Blames each row on what its own chain names.
+fn by_chain<'a>(record: &RunRecord, rows: &[&'a CauseCount]) -> Vec<Blamed<'a>> {
+    let blamed = rows.iter().map(|row| {
         let links = &record.causes.chains[row.chain as usize];
-        Self {
+        Blamed {
             key: roots::of_chain(record, links, row.window as usize),
             row,
             direct: true,
             left_behind: None,
         }
-    }
+    });
+    blamed.collect()
 }
 
 fn one(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst {
@@ -76,27 +77,16 @@ fn one(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst 
     let window = record.series.window_s;
     let run_end = record.simulated_s;
     let main: Vec<&Blamed<'_>> = blamed.iter().filter(of_first).collect();
-    let first_failure_s = (main.iter().filter(|one| one.direct))
-        .map(|one| one.row.first_s)
-        .fold(f64::INFINITY, f64::min);
-    let first_failure_s = if first_failure_s.is_finite() {
-        first_failure_s
-    } else {
-        range.start as f64 * window
-    };
+    let direct = main.iter().filter(|one| one.direct);
+    let first_failure_s = direct.map(|one| one.row.first_s).reduce(f64::min);
+    let first_failure_s = first_failure_s.unwrap_or(range.start as f64 * window);
     let root = roots.first().map(|(_, root)| root);
     let began = root.and_then(|root| root.from_s);
     let over = root
         .and_then(|root| root.to_s)
         .filter(|to| *to < run_end - 1e-9);
     let to_s = (range.end as f64 * window).min(run_end);
-    let windows = record
-        .causes
-        .ended
-        .values()
-        .map(Vec::len)
-        .max()
-        .unwrap_or(0);
+
     let peak = blast::peak(record, range, rows);
     let failed = rows.iter().map(|row| row.count).sum();
     Burst {
@@ -114,7 +104,7 @@ fn one(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst 
         blast: blast::hits(record, range),
         peak,
         end: End {
-            recovered: range.end < windows,
+            recovered: range.end < record.causes.windows(),
             after_root_s: over.map(|over| to_s - over),
         },
         roots: roots.into_iter().map(|(_, root)| root).collect(),
@@ -123,10 +113,7 @@ fn one(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst 
 
 /// The root of each row. Load that a burst's own root has left behind is due to that root.
 fn blame<'a>(record: &RunRecord, rows: &[&'a CauseCount]) -> Vec<Blamed<'a>> {
-    let mut blamed: Vec<Blamed<'_>> = rows
-        .iter()
-        .map(|row| Blamed::by_chain(record, row))
-        .collect();
+    let mut blamed = by_chain(record, rows);
     // Events, with the window of the first failure that each has caused.
     let mut events: BTreeMap<Key, (u64, u32)> = BTreeMap::new();
     for one in &blamed {
@@ -174,11 +161,8 @@ fn tally(blamed: &[Blamed<'_>]) -> BTreeMap<Key, Tally> {
 
 /// Requests that ended in some windows.
 fn requests(record: &RunRecord, of: impl Fn(usize) -> bool) -> u64 {
-    let ended = record
-        .causes
-        .ended
-        .values()
-        .flat_map(|ended| ended.iter().enumerate());
+    let workloads = record.causes.ended.values();
+    let ended = workloads.flat_map(|ended| ended.iter().enumerate());
     ended.filter(|(w, _)| of(*w)).map(|(_, n)| n).sum()
 }
 
@@ -253,24 +237,8 @@ fn degraded(record: &RunRecord) -> Option<DegradedAnswers> {
 
 /// The roots of some rows, each by its own chain alone.
 fn own_roots(record: &RunRecord, rows: &[&CauseCount]) -> Vec<Root> {
-    let blamed: Vec<_> = rows
-        .iter()
-        .map(|row| Blamed::by_chain(record, row))
-        .collect();
-    let roots = roots::listed(record, tally(&blamed));
+    let roots = roots::listed(record, tally(&by_chain(record, rows)));
     roots.into_iter().map(|(_, root)| root).collect()
-}
-
-/// An explanation as indented JSON, without a newline at the end; the same one gives the same bytes.
-#[inline]
-pub fn to_json(explanation: &Explanation) -> String {
-    serde_json::to_string_pretty(explanation).expect("names are its only keys")
-}
-
-/// The JSON Schema (2020-12) of what [`to_json`] writes.
-#[inline]
-pub fn schema() -> String {
-    crate::json::schema_of::<Explanation>()
 }
 
 #[cfg(test)]

@@ -3,10 +3,11 @@
 //! All chains of a root are followed together from their ends upwards, at each step to where most of them
 //! continue.
 
-use super::Blamed;
 use super::record::{Root, RootKind, Rung};
-use super::words;
+use super::{Blamed, words};
+use crate::edge;
 use crate::record::{Cause, CauseKind, RunRecord, Value};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// What is compared of two chains. For a call, it makes no difference whether it was waited for or had failed.
@@ -34,23 +35,16 @@ pub(super) fn follow_chains(
         .collect();
     let mut path: Vec<Step> = Vec::new();
     loop {
-        let mut next: Vec<(&Step, u64)> = Vec::new();
+        let mut next: BTreeMap<&Step, u64> = BTreeMap::new();
         for (way, count) in ways.iter().filter(|(way, _)| way.starts_with(&path)) {
-            let Some(step) = way.get(path.len()) else {
-                continue;
-            };
-            match next.iter_mut().find(|(known, _)| *known == step) {
-                Some((_, sum)) => *sum += count,
-                None => next.push((step, *count)),
+            if let Some(step) = way.get(path.len()) {
+                *next.entry(step).or_default() += count;
             }
         }
-        next.sort();
-        // The first of the largest.
-        let Some(most) = next.iter().map(|(_, sum)| *sum).max() else {
+        let Some(step) = most_frequent(next) else {
             break;
         };
-        let step = next.iter().find(|(_, sum)| *sum == most);
-        path.extend(step.map(|(step, _)| (*step).clone()));
+        path.push(step.clone());
     }
     let seen = View {
         record,
@@ -76,9 +70,13 @@ fn worst(blamed: &[&Blamed<'_>], ways: &[(Vec<Step>, u64)], path: &[Step]) -> us
     for (one, _) in blamed.iter().zip(ways).filter(|(_, (way, _))| way == path) {
         *windows.entry(one.row.window).or_default() += one.row.count;
     }
-    let most = windows.values().copied().max();
-    let first = windows.iter().find(|(_, n)| Some(**n) == most);
-    first.map_or(0, |(window, _)| *window as usize)
+    most_frequent(windows).unwrap_or(0) as usize
+}
+
+/// The first of the keys with the highest count.
+fn most_frequent<K>(counts: BTreeMap<K, u64>) -> Option<K> {
+    let most = counts.into_iter().min_by_key(|(_, count)| Reverse(*count));
+    most.map(|(key, _)| key)
 }
 
 /// From the end of a chain upwards.
@@ -92,9 +90,7 @@ fn steps(links: &[Cause], workload: &str) -> Vec<Step> {
             CauseKind::Waiting | CauseKind::Failed => Step::Call(at),
             CauseKind::Refused => Step::Layer(at, link.how.clone().unwrap_or_default()),
             CauseKind::Held => Step::Layer(at, "limit".to_owned()),
-            CauseKind::Queued | CauseKind::Full | CauseKind::Overdue | CauseKind::Admission => {
-                Step::Queue(link.what, at)
-            }
+            what if what.is_at_queue() => Step::Queue(what, at),
             what => Step::Other(what, at),
         };
         // A refused call has failed; the call itself needs no step of its own.
@@ -130,7 +126,7 @@ impl View<'_> {
     ) -> Rung {
         let (words, note, at) = match step {
             Step::Call(edge) => (
-                format!("{} waits for {}", words::caller(edge), words::target(edge)),
+                format!("{} waits for {}", edge::caller(edge), edge::target(edge)),
                 self.tried(edge),
                 edge.clone(),
             ),
@@ -138,8 +134,8 @@ impl View<'_> {
                 format!(
                     "{} of {} refuses {}",
                     layer.replace('_', " "),
-                    words::caller(edge),
-                    words::target(edge)
+                    edge::caller(edge),
+                    edge::target(edge)
                 ),
                 None,
                 edge.clone(),
@@ -154,12 +150,6 @@ impl View<'_> {
                 (words, self.held_up(service, deeper), service.clone())
             }
             Step::Other(what, place) => {
-                let cause = Cause {
-                    what: *what,
-                    at: place.clone(),
-                    how: None,
-                    due_to: None,
-                };
                 let kind = root.map(|root| root.kind);
                 let label = root.map(|root| root.label.as_str());
                 let timeout = label.filter(|_| kind == Some(RootKind::Config));
@@ -182,7 +172,7 @@ impl View<'_> {
                         }
                         _ => format!("work at {place} takes longer"),
                     },
-                    _ => words::link(&cause),
+                    _ => words::link(&Cause::new(*what, place)),
                 };
                 let note = match what {
                     CauseKind::Leaderless => self.delays_elections(place),
@@ -218,7 +208,7 @@ impl View<'_> {
 
     fn tried_by(&self, workload: &str) -> Option<String> {
         let mut edges = self.record.series.edges.keys();
-        self.tried(edges.find(|edge| words::caller(edge) == workload)?)
+        self.tried(edges.find(|edge| edge::caller(edge) == workload)?)
     }
 
     /// What makes the elections of a group longer than necessary.
@@ -251,7 +241,7 @@ impl View<'_> {
         let Some(Step::Call(edge)) = deeper else {
             return Some(words);
         };
-        if words::caller(edge) != service || busy * workers <= 0.0 || !series.instances.is_empty() {
+        if edge::caller(edge) != service || busy * workers <= 0.0 || !series.instances.is_empty() {
             return Some(words);
         }
         let calls = &self.record.series.edges.get(edge)?.in_flight;
@@ -259,7 +249,7 @@ impl View<'_> {
         Some(format!(
             "{words}, {} of them waiting for {}",
             words::share(waiting),
-            words::target(edge)
+            edge::target(edge)
         ))
     }
 }

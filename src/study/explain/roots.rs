@@ -7,6 +7,7 @@
 
 use super::record::{Root, RootKind};
 use super::words;
+use crate::edge;
 use crate::record::{Cause, CauseKind, DueKind, FaultSpan, RunRecord};
 use std::collections::BTreeMap;
 
@@ -42,25 +43,18 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
         if due.kind == DueKind::Quota
             && let Some(label) = surge(record, &link.at, window)
         {
-            return Key {
-                kind: RootKind::Surge,
-                label,
-                overloaded: None,
-            };
+            return plain(RootKind::Surge, label);
         }
-        return Key {
-            kind: match due.kind {
-                DueKind::Fault if due.label.starts_with("config ") => RootKind::Config,
-                DueKind::Fault => RootKind::Fault,
-                DueKind::Deployment => RootKind::Deployment,
-                DueKind::Config => RootKind::Config,
-                DueKind::Quota => RootKind::Limit,
-                DueKind::ColdCode => RootKind::ColdCode,
-                DueKind::Liveness => RootKind::Down,
-            },
-            label: due.label.clone(),
-            overloaded: None,
+        let kind = match due.kind {
+            DueKind::Fault if due.label.starts_with("config ") => RootKind::Config,
+            DueKind::Fault => RootKind::Fault,
+            DueKind::Deployment => RootKind::Deployment,
+            DueKind::Config => RootKind::Config,
+            DueKind::Quota => RootKind::Limit,
+            DueKind::ColdCode => RootKind::ColdCode,
+            DueKind::Liveness => RootKind::Down,
         };
+        return plain(kind, due.label.clone());
     }
     let Some(last) = links.last() else {
         return plain(RootKind::Unknown, "rarer causes".to_owned());
@@ -96,7 +90,7 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
     let is_pool =
         |link: &&Cause| matches!(link.what, CauseKind::Connection | CauseKind::NoConnection);
     if let Some(pool) = links.iter().rev().find(is_pool) {
-        return match surge(record, words::service(&pool.at), window) {
+        return match surge(record, edge::service(&pool.at), window) {
             Some(surge) => plain(RootKind::Surge, surge),
             None => plain(RootKind::Limit, format!("connection pool {}", pool.at)),
         };
@@ -106,87 +100,50 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
 
 /// The root of a chain that names no event and ends in no overload: its last link.
 fn of_last(record: &RunRecord, last: &Cause, window: usize) -> Key {
+    use {CauseKind as C, RootKind as R};
     let at = &last.at;
-    let target = words::target(at);
-    match last.what {
-        CauseKind::Refused | CauseKind::Held => {
+    let (caller, target, callee) = (edge::caller(at), edge::target(at), edge::callee(at));
+    let between = || format!("messages between {caller} and {target}");
+    let (kind, label) = match last.what {
+        C::Refused | C::Held => {
             let layer = last.how.as_deref().unwrap_or("limit").replace('_', " ");
-            if let Some(surge) = surge(record, words::service(target), window)
-                && layer != "circuit breaker"
-            {
-                return plain(RootKind::Surge, surge);
+            match surge(record, callee, window) {
+                Some(surge) if layer != "circuit breaker" => (R::Surge, surge),
+                _ => (R::Limit, format!("{layer} of {caller} to {target}")),
             }
-            plain(
-                RootKind::Limit,
-                format!("{layer} of {} to {target}", words::caller(at)),
-            )
         }
-        CauseKind::Computing | CauseKind::Sleeping | CauseKind::Waiting | CauseKind::Missed => {
-            plain(
-                RootKind::SlowWork,
-                format!("{} is slow", words::service(target)),
-            )
+        C::Computing | C::Sleeping | C::Waiting | C::Missed => {
+            (R::SlowWork, format!("{callee} is slow"))
         }
-        CauseKind::Failing | CauseKind::Failed => plain(
-            RootKind::Handler,
-            format!("{} fails by itself", words::service(target)),
-        ),
-        CauseKind::Lost => plain(
-            RootKind::Network,
-            format!("lost messages between {} and {target}", words::caller(at)),
-        ),
-        CauseKind::Travelling => plain(
-            RootKind::Network,
-            format!("late messages between {} and {target}", words::caller(at)),
-        ),
-        CauseKind::Leaderless | CauseKind::Replicating => {
-            plain(RootKind::Leaderless, format!("{at} without a leader"))
-        }
-        CauseKind::Conflict => plain(RootKind::Contention, format!("write conflicts at {at}")),
-        CauseKind::Transaction | CauseKind::Aborted => {
-            plain(RootKind::Contention, format!("transactions of {at}"))
-        }
-        CauseKind::Publishing | CauseKind::QueueFull => plain(
-            RootKind::QueueFull,
-            format!("{at} accepts no more messages"),
-        ),
-        CauseKind::Down | CauseKind::Paused => {
-            plain(RootKind::Down, format!("instances of {at} are down"))
-        }
-        CauseKind::NoInstance => plain(RootKind::Down, format!("no instance of {target} is known")),
-        _ => plain(RootKind::Unknown, format!("{target}: not known")),
-    }
+        C::Failing | C::Failed => (R::Handler, format!("{callee} fails by itself")),
+        C::Lost => (R::Network, format!("lost {}", between())),
+        C::Travelling => (R::Network, format!("late {}", between())),
+        C::Leaderless | C::Replicating => (R::Leaderless, format!("{at} without a leader")),
+        C::Conflict => (R::Contention, format!("write conflicts at {at}")),
+        C::Transaction | C::Aborted => (R::Contention, format!("transactions of {at}")),
+        C::Publishing | C::QueueFull => (R::QueueFull, format!("{at} accepts no more messages")),
+        C::Down | C::Paused => (R::Down, format!("instances of {at} are down")),
+        C::NoInstance => (R::Down, format!("no instance of {target} is known")),
+        _ => (R::Unknown, format!("{target}: not known")),
+    };
+    plain(kind, label)
 }
 
 /// The service in which a chain without a cause ends, if it is overloaded: the last one in whose queue the
 /// request waited, or whose cores are all busy.
 fn overloaded<'a>(record: &RunRecord, links: &'a [Cause], window: usize) -> Option<&'a str> {
     let last = links.last()?;
-    match last.what {
-        CauseKind::Queued
-        | CauseKind::Full
-        | CauseKind::Overdue
-        | CauseKind::Admission
-        | CauseKind::InVain => {
-            return Some(&last.at);
-        }
-        CauseKind::Computing | CauseKind::Missed if is_busy(record, &last.at, window) => {
-            return Some(&last.at);
-        }
-        _ => {}
+    let is_computing = matches!(last.what, CauseKind::Computing | CauseKind::Missed);
+    let is_saturated = is_computing && is_busy(record, &last.at, window);
+    if last.what.is_at_queue() || last.what == CauseKind::InVain || is_saturated {
+        return Some(&last.at);
     }
-    let waits = |link: &&Cause| {
-        matches!(
-            link.what,
-            CauseKind::Queued | CauseKind::Full | CauseKind::Overdue | CauseKind::Admission
-        )
-    };
     // It works at full speed, and requests queue: there is too much work.
     let works = matches!(
         last.what,
         CauseKind::Computing | CauseKind::Sleeping | CauseKind::Travelling
     );
-    let queue = links.iter().rev().find(waits)?;
+    let queue = links.iter().rev().find(|link| link.what.is_at_queue())?;
     works.then_some(queue.at.as_str())
 }
 
@@ -215,8 +172,8 @@ fn reaches(record: &RunRecord, workload: &str, service: &str) -> bool {
     while let Some(from) = reached.get(at).copied() {
         at += 1;
         for edge in record.series.edges.keys() {
-            let to = words::service(words::target(edge));
-            if words::caller(edge) == from && !reached.contains(&to) {
+            let to = edge::callee(edge);
+            if edge::caller(edge) == from && !reached.contains(&to) {
                 reached.push(to);
             }
         }

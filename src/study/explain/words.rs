@@ -1,23 +1,7 @@
 //! Chains of causes in words.
 
+use crate::edge::{caller, target};
 use crate::record::{Cause, CauseKind, UNANSWERED};
-
-/// `order.create` of `gateway->order.create`.
-pub(super) fn target(edge: &str) -> &str {
-    edge.split_once("->").map_or(edge, |(_, target)| target)
-}
-
-/// `gateway` of `gateway->order.create`.
-pub(super) fn caller(edge: &str) -> &str {
-    edge.split_once("->").map_or(edge, |(caller, _)| caller)
-}
-
-/// `order` of `order.create`.
-pub(super) fn service(target: &str) -> &str {
-    target
-        .rsplit_once('.')
-        .map_or(target, |(service, _)| service)
-}
 
 /// `circuit breaker` of `circuit_breaker`.
 fn layer(how: Option<&str>) -> String {

@@ -154,7 +154,7 @@ pub(super) fn declare(t: &mut Table<Call>) {
 }
 
 fn pool(parts: &Parts<'_>, edge: usize) -> Option<Places> {
-    *parts.pools.get(edge)?
+    *parts.bulkheads.get(edge)?
 }
 
 #[cfg(test)]

@@ -1,13 +1,14 @@
 //! The calls of one caller to one endpoint.
 
 use super::bulkhead::{self, Bulkhead};
-use super::{Kind, Subject, Table};
-use crate::counters::counters;
+use super::{Kind, Table, named};
+use crate::counters::{Ended, counters, succeeded};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::Count;
 use crate::observed::per;
 use cluster::CallCounters;
-use model::{FaultKind, Model};
+use model::FaultKind::{Crash, CrashLeader};
+use model::Model;
 use policy::Outcome;
 
 counters! {
@@ -17,8 +18,7 @@ counters! {
         attempts: u64,
         /// Attempts to instances that were down.
         sent_to_dead: u64,
-        /// By the number of the outcome.
-        ended: [u64; Outcome::ALL.len()],
+        ended: Ended,
     }
 }
 
@@ -42,7 +42,7 @@ impl CallCounts {
 
     /// Including degraded answers.
     pub(crate) fn succeeded(&self) -> u64 {
-        self.ended[Outcome::Success as usize] + self.degraded()
+        succeeded(&self.ended)
     }
 
     pub(crate) fn degraded(&self) -> u64 {
@@ -101,17 +101,12 @@ pub(super) fn kind() -> Kind {
         one: "call",
         about: "The calls of one caller to one endpoint that began after the warm-up",
         rows: t.finish(),
-        subjects: |parts| Subject::all(parts.edges.iter()),
+        names: |parts| named(parts.edges.iter()),
     }
 }
 
 /// Whether instances can be down at all, so that something may be sent to them.
 fn can_crash(model: &Model) -> bool {
-    let crashes = |kind: &FaultKind| {
-        matches!(
-            kind,
-            FaultKind::Crash { .. } | FaultKind::CrashLeader { .. }
-        )
-    };
-    model.faults.iter().any(|fault| crashes(&fault.kind))
+    let mut kinds = model.faults.iter().map(|fault| &fault.kind);
+    kinds.any(|kind| matches!(kind, Crash { .. } | CrashLeader { .. }))
 }

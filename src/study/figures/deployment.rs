@@ -2,7 +2,7 @@
 //!
 //! They count even if they happen during the warm-up, as they happen only once.
 
-use super::{Kind, Parts, Subject, Table};
+use super::{Kind, Parts, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds};
 use crate::observed::Observed;
@@ -154,14 +154,9 @@ pub(super) fn kind() -> Kind {
         about: "A deployment, or a configuration push that may be rolled back. It also counts during the warm-up; times \
                 are in seconds",
         rows: t.finish(),
-        subjects: |parts| {
-            let changes = changes(parts.model).into_iter().enumerate();
-            changes
-                .map(|(number, change)| Subject {
-                    number,
-                    name: format!("{}.{}", change.service, change.key()),
-                })
-                .collect()
+        names: |parts| {
+            let name = |change: ChangeName| Some(format!("{}.{}", change.service, change.key()));
+            changes(parts.model).into_iter().map(name).collect()
         },
     }
 }

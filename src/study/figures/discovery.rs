@@ -1,6 +1,6 @@
 //! How callers learn which instances of a service exist.
 
-use super::{Kind, Subject, Table};
+use super::{Kind, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds};
 use crate::observed::per;
@@ -119,15 +119,9 @@ pub(super) fn kind() -> Kind {
         one: "discovery",
         about: "How callers learned of the instances of a service, after the warm-up",
         rows: t.finish(),
-        subjects: |parts| {
-            let services = parts.model.services.iter().enumerate();
-            let discovered = services.filter(|(_, service)| name(&service.discovery).is_some());
-            discovered
-                .map(|(number, service)| Subject {
-                    number,
-                    name: service.name.clone(),
-                })
-                .collect()
+        names: |parts| {
+            let services = parts.model.services.iter();
+            Vec::from_iter(services.map(|s| name(&s.discovery).map(|_| s.name.clone())))
         },
     }
 }

@@ -4,7 +4,7 @@
 //! the end of the run counts up to there.
 
 use super::times::{Part, Times};
-use super::{Kind, Parts, Subject, Table};
+use super::{Kind, Parts, Table, named};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::Milliseconds;
 use crate::record::Value;
@@ -192,9 +192,9 @@ pub(super) fn kind() -> Kind {
         one: "group",
         about: "A replicated service after the warm-up; times are pooled over replications",
         rows: t.finish(),
-        subjects: |parts| {
+        names: |parts| {
             let services = parts.model.replicated();
-            Subject::all(services.map(|s| &parts.model.services[s].name))
+            named(services.map(|s| &parts.model.services[s].name))
         },
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! This includes those of the warm-up, so that no order is missing.
 
-use super::{Kind, Subject, Table};
+use super::{Kind, Table};
 use crate::metrics::Better::{Less, More, Neither};
 use crate::metrics::Unit::Ratio;
 use crate::observed::per;
@@ -61,14 +61,6 @@ pub(super) fn kind() -> Kind {
         one: "orders",
         about: "The orders of the whole run, including the warm-up, by final state",
         rows: t.finish(),
-        subjects: |parts| {
-            let followed = parts.model.orders.iter();
-            followed
-                .map(|_| Subject {
-                    number: 0,
-                    name: String::new(),
-                })
-                .collect()
-        },
+        names: |parts| vec![parts.model.orders.as_ref().map(|_| String::new())],
     }
 }

@@ -1,7 +1,7 @@
 //! Pools of connections that services hold for some of their steps. What happens there is counted as at a bulkhead.
 
 use super::bulkhead::{Bulkhead, Places};
-use super::{Kind, Subject, Table};
+use super::{Kind, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::record::Value;
@@ -28,13 +28,11 @@ pub(super) fn kind() -> Kind {
         one: "pool",
         about: "A pool of connections after the warm-up, over all instances of its service",
         rows: t.finish(),
-        subjects: |parts| {
-            let pools = parts.model.pools().enumerate();
-            let named = pools.map(|(number, (service, pool))| Subject {
-                number,
-                name: format!("{}.{}", parts.model.services[service].name, pool.name),
-            });
-            named.collect()
+        names: |parts| {
+            let (services, pools) = (&parts.model.services, parts.model.pools());
+            Vec::from_iter(
+                pools.map(|(s, pool)| Some(format!("{}.{}", services[s].name, pool.name))),
+            )
         },
     }
 }

@@ -4,7 +4,7 @@
 //! consumers, its events in each of them count.
 
 use super::times::{Part, Times};
-use super::{Kind, Subject, Table};
+use super::{Kind, Table, named};
 use crate::counters::counters;
 use crate::drain::Draining;
 use crate::metrics::Better::{Less, Neither};
@@ -29,7 +29,7 @@ pub(crate) struct QueueRecorder {
     expired: Histogram,
     depth: Gauge,
     /// How the queue drains after its peak.
-    pub(crate) draining: Draining,
+    draining: Draining,
     /// Up to the end of the warm-up.
     depth_before: u128,
     /// For all messages, including those published before the end of the warm-up.
@@ -80,10 +80,11 @@ impl QueueRecorder {
         }
     }
 
-    /// For a queue with this many groups of consumers.
-    pub(crate) fn of(groups: usize) -> Self {
+    /// For a queue with this many groups of consumers, which can process this many messages at once.
+    pub(crate) fn of(groups: usize, at_once: u64) -> Self {
         Self {
             groups: groups as u64,
+            draining: Draining::new(at_once),
             ..Self::default()
         }
     }
@@ -263,7 +264,7 @@ pub(super) fn kind() -> Kind {
              every group of consumers. Published × groups + replayed = acknowledged + \
              dead-lettered + dropped + expired + in the queue.",
         rows: t.finish(),
-        subjects: |parts| Subject::all(parts.model.queues.iter().map(|queue| &queue.name)),
+        names: |parts| named(parts.model.queues.iter().map(|queue| &queue.name)),
     }
 }
 
@@ -288,7 +289,7 @@ mod tests {
     #[test]
     fn figures_by_hand() {
         use MessageFact::*;
-        let mut queue = QueueRecorder::of(1);
+        let mut queue = QueueRecorder::of(1, 0);
         let warm = at(10);
         let heard = [
             (5, 5, Published),

@@ -1,7 +1,7 @@
 //! Services, over all their instances.
 
 use super::times::{Part, Times};
-use super::{Kind, Parts, Subject, Table};
+use super::{Kind, Parts, Table, named};
 use crate::counters::counters;
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds, Ratio};
@@ -239,7 +239,7 @@ pub(super) fn kind() -> Kind {
         one: "service",
         about: "A service after the warm-up, over all its instances",
         rows: t.finish(),
-        subjects: |parts| Subject::all(parts.model.services.iter().map(|s| &s.name)),
+        names: |parts| named(parts.model.services.iter().map(|s| &s.name)),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Reads at copies of stores: how many missed writes, and how old these writes were.
 
 use super::times::{Part, Times};
-use super::{Kind, Subject, Table};
+use super::{Kind, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::Ratio;
 use crate::observed::per;
@@ -65,15 +65,9 @@ pub(super) fn kind() -> Kind {
         one: "store",
         about: "The `replicas` of a store after the warm-up; times are pooled over replications",
         rows: t.finish(),
-        subjects: |parts| {
-            let stores = parts.model.stores.iter().enumerate();
-            let copied = stores.filter(|(_, store)| store.replicas > 0);
-            copied
-                .map(|(number, store)| Subject {
-                    number,
-                    name: store.name.clone(),
-                })
-                .collect()
+        names: |parts| {
+            let stores = parts.model.stores.iter();
+            Vec::from_iter(stores.map(|store| (store.replicas > 0).then(|| store.name.clone())))
         },
     }
 }

@@ -1,13 +1,10 @@
-//! A table of figures: how a row is declared, and what it provides.
+//! A table of figures: what a kind and each of its rows provide.
 
-use super::bulkhead::Places;
-use super::times::{Part, Times};
+use super::Parts;
+use super::times::Part;
 use crate::metrics::{Better, Unit};
 use crate::observed::{Observed, per};
 use crate::record;
-use cluster::TransactionStep;
-use model::Model;
-use policy::Outcome;
 use serde_json::{Value as Json, json};
 use std::fmt;
 
@@ -21,27 +18,9 @@ pub struct Kind {
     pub rows: Vec<Row>,
     /// A sentence about the kind.
     pub(crate) about: &'static str,
-    /// The things of this kind in a model, in its order.
-    pub(crate) subjects: fn(&Parts<'_>) -> Vec<Subject>,
-}
-
-/// One measured thing.
-pub(crate) struct Subject {
-    /// Its position among its kind in [`Observed`].
-    pub(crate) number: usize,
-    /// Its key in results, and in the names of metrics.
-    pub(crate) name: String,
-}
-
-/// The parts of a model, as far as figures need them.
-#[derive(Clone, Copy)]
-pub(crate) struct Parts<'a> {
-    pub(crate) model: &'a Model,
-    /// `caller->service.endpoint`; those of workloads come first.
-    pub(crate) edges: &'a [String],
-    /// The bulkheads of each edge.
-    pub(crate) pools: &'a [Option<Places>],
-    pub(crate) transactions: &'a [TransactionStep],
+    /// The names of the things of this kind in a model, by their positions in [`Observed`]; `None` for one without
+    /// figures.
+    pub(crate) names: fn(&Parts<'_>) -> Vec<Option<String>>,
 }
 
 /// A figure.
@@ -58,22 +37,22 @@ pub struct Row {
     pub help: &'static str,
     pub(crate) over: Aggregation,
     /// If not every thing has it: those that do.
-    only: Option<Condition>,
+    pub(super) only: Option<Condition>,
     /// If it is absent from the JSON when nothing was measured: when something is.
     pub(crate) measured: Option<&'static str>,
     /// If it belongs to a distribution of times: which part.
     pub(crate) part: Option<Part>,
-    value: Get,
+    pub(super) value: Get,
     /// As a metric, a count can be a share of another count.
-    whole: Option<Get>,
+    pub(super) whole: Option<Get>,
 }
 
-type Get = Box<dyn Fn(&Observed, usize) -> Option<f64> + Send + Sync>;
-type Given = fn(&Parts<'_>, usize) -> Option<record::Value>;
+pub(super) type Get = Box<dyn Fn(&Observed, usize) -> Option<f64> + Send + Sync>;
+pub(super) type Given = fn(&Parts<'_>, usize) -> Option<record::Value>;
 
-struct Condition {
-    words: &'static str,
-    is_there: fn(&Parts<'_>, usize) -> bool,
+pub(super) struct Condition {
+    pub(super) words: &'static str,
+    pub(super) is_there: fn(&Parts<'_>, usize) -> bool,
 }
 
 /// How the values of replications are combined in the JSON.
@@ -101,6 +80,15 @@ impl Kind {
     pub fn row(&self, key: &str) -> &Row {
         let row = self.rows.iter().find(|row| row.key == key);
         row.unwrap_or_else(|| panic!("`{}` have no figure `{key}`", self.key))
+    }
+
+    /// The things of this kind that have figures: the position of each in [`Observed`], and its name in results.
+    pub(crate) fn subjects(
+        &self,
+        parts: &Parts<'_>,
+    ) -> impl Iterator<Item = (usize, String)> + use<> {
+        let names = (self.names)(parts).into_iter().enumerate();
+        names.filter_map(|(number, name)| Some((number, name?)))
     }
 
     /// The name of a metric: `queues.jobs.depth.max`. Those of workloads begin with the name of the workload.
@@ -160,16 +148,6 @@ fn require(schema: &mut Json, key: &str) {
         && required.iter().all(|known| known != key)
     {
         required.push(key.into());
-    }
-}
-
-impl Subject {
-    /// All things of a kind, by their names.
-    pub(crate) fn all<'a>(names: impl Iterator<Item = &'a String>) -> Vec<Self> {
-        let numbered = names.cloned().enumerate();
-        numbered
-            .map(|(number, name)| Self { number, name })
-            .collect()
     }
 }
 
@@ -244,233 +222,4 @@ impl PartialEq for Row {
     fn eq(&self, other: &Self) -> bool {
         std::ptr::eq(self, other)
     }
-}
-
-/// Rows that are being declared; `S` is what one replication measured of a thing.
-pub(super) struct Table<S> {
-    rows: Vec<Row>,
-    of: fn(&Observed, usize) -> Option<&S>,
-}
-
-impl<S: 'static> Table<S> {
-    pub(super) fn new(of: fn(&Observed, usize) -> Option<&S>) -> Self {
-        let rows = Vec::new();
-        Self { rows, of }
-    }
-
-    pub(super) fn finish(self) -> Vec<Row> {
-        self.rows
-    }
-
-    pub(super) fn len(&self) -> usize {
-        self.rows.len()
-    }
-
-    /// The rows from this one on.
-    pub(super) fn from(&mut self, first: usize) -> Declared<'_> {
-        Declared(&mut self.rows[first..])
-    }
-
-    /// A setting of the model, as a value of this JSON type.
-    pub(super) fn given(
-        &mut self,
-        key: &str,
-        json_type: &'static str,
-        given: Given,
-    ) -> Declared<'_> {
-        let over = Aggregation::Given(json_type, given);
-        self.row(key, Unit::Count, Better::Neither, over, |_| None)
-    }
-
-    /// A count that is added up over replications.
-    pub(super) fn sum(&mut self, key: &str, better: Better, count: fn(&S) -> u64) -> Declared<'_> {
-        self.row(key, Unit::Count, better, Aggregation::Sum, move |s| {
-            Some(count(s) as f64)
-        })
-    }
-
-    /// The same, if some replications may have no value.
-    pub(super) fn sum_if(
-        &mut self,
-        key: &str,
-        better: Better,
-        count: fn(&S) -> Option<u64>,
-    ) -> Declared<'_> {
-        self.row(key, Unit::Count, better, Aggregation::Sum, move |s| {
-            count(s).map(|n| n as f64)
-        })
-    }
-
-    /// A count that is part of another one. The metric is the share.
-    pub(super) fn share(
-        &mut self,
-        key: &str,
-        better: Better,
-        count: fn(&S) -> u64,
-        whole: fn(&S) -> u64,
-    ) -> Declared<'_> {
-        let whole = self.value(move |s| Some(whole(s) as f64));
-        let row = self.row(key, Unit::Ratio, better, Aggregation::Sum, move |s| {
-            Some(count(s) as f64)
-        });
-        row.0[0].whole = Some(whole);
-        row
-    }
-
-    /// Failures by their kind, given the number of each outcome. The metrics are shares of all that ended.
-    pub(super) fn failures(&mut self, key: &str, ended: fn(&S) -> &Ended) -> Declared<'_> {
-        let first = self.rows.len();
-        let all = |ended: &Ended| ended.iter().sum::<u64>() as f64;
-        let failed = move |s: &S| {
-            let kinds = Outcome::FAILURES.iter();
-            Some(kinds.map(|kind| ended(s)[*kind as usize]).sum::<u64>() as f64)
-        };
-        self.row(key, Unit::Ratio, Better::Less, Aggregation::Kinds, failed);
-        for kind in Outcome::FAILURES {
-            let key = format!("{key}.{}", kind.name());
-            let of_kind = move |s: &S| Some(ended(s)[kind as usize] as f64);
-            self.row(
-                &key,
-                Unit::Ratio,
-                Better::Less,
-                Aggregation::OfKinds,
-                of_kind,
-            );
-        }
-        for at in first..self.rows.len() {
-            self.rows[at].whole = Some(self.value(move |s| Some(all(ended(s)))));
-        }
-        Declared(&mut self.rows[first..])
-    }
-
-    /// A figure with a mean over replications, and an interval.
-    pub(super) fn mean(
-        &mut self,
-        key: &str,
-        unit: Unit,
-        better: Better,
-        value: fn(&S) -> Option<f64>,
-    ) -> Declared<'_> {
-        self.row(key, unit, better, Aggregation::Mean, value)
-    }
-
-    /// A figure that is computed for all replications together.
-    pub(super) fn of_all(
-        &mut self,
-        key: &str,
-        unit: Unit,
-        better: Better,
-        value: fn(&S) -> Option<f64>,
-    ) -> Declared<'_> {
-        self.row(key, unit, better, Aggregation::All, value)
-    }
-
-    /// These parts of a distribution of times, each with a mean over replications and an interval.
-    pub(super) fn times(
-        &mut self,
-        key: &str,
-        parts: &[Part],
-        times: fn(&S) -> Option<Times>,
-    ) -> Declared<'_> {
-        self.distribution(key, parts, Aggregation::Mean, times)
-    }
-
-    /// These parts of the distribution of the times of all replications together.
-    pub(super) fn times_of_all(
-        &mut self,
-        key: &str,
-        parts: &[Part],
-        times: fn(&S) -> Option<Times>,
-    ) -> Declared<'_> {
-        self.distribution(key, parts, Aggregation::All, times)
-    }
-
-    fn distribution(
-        &mut self,
-        key: &str,
-        parts: &[Part],
-        over: Aggregation,
-        times: fn(&S) -> Option<Times>,
-    ) -> Declared<'_> {
-        let first = self.rows.len();
-        for part in parts.iter().copied() {
-            let key = format!("{key}.{}", part.name());
-            let value = move |s: &S| Some(part.of(&times(s)?));
-            let row = self.row(&key, Unit::Milliseconds, Better::Less, over, value);
-            row.0[0].part = Some(part);
-        }
-        Declared(&mut self.rows[first..])
-    }
-
-    fn value(&self, value: impl Fn(&S) -> Option<f64> + Send + Sync + 'static) -> Get {
-        let of = self.of;
-        Box::new(move |observed, number| value(of(observed, number)?))
-    }
-
-    fn row(
-        &mut self,
-        key: &str,
-        unit: Unit,
-        better: Better,
-        over: Aggregation,
-        value: impl Fn(&S) -> Option<f64> + Send + Sync + 'static,
-    ) -> Declared<'_> {
-        let row = Row {
-            key: key.to_owned(),
-            name: without_units(key),
-            unit,
-            better,
-            help: "",
-            over,
-            only: None,
-            measured: None,
-            part: None,
-            value: self.value(value),
-            whole: None,
-        };
-        self.rows.push(row);
-        let last = self.rows.len() - 1;
-        Declared(&mut self.rows[last..])
-    }
-}
-
-/// How many ended with each outcome, by the number of the outcome.
-pub(crate) type Ended = [u64; Outcome::ALL.len()];
-
-/// Rows that were declared together.
-pub(super) struct Declared<'a>(&'a mut [Row]);
-
-impl Declared<'_> {
-    pub(super) fn help(self, help: &'static str) -> Self {
-        self.each(|row| row.help = help)
-    }
-
-    /// Sets its name as a metric, if that is not its key without units.
-    pub(super) fn named(self, name: &'static str) -> Self {
-        self.each(|row| row.name = name.to_owned())
-    }
-
-    /// Not every thing has it. `words` says which ones do: "where …", "with …".
-    pub(super) fn only(self, words: &'static str, is_there: fn(&Parts<'_>, usize) -> bool) -> Self {
-        self.each(|row| row.only = Some(Condition { words, is_there }))
-    }
-
-    /// It is absent from the JSON if nothing was measured. `words` says when something is.
-    pub(super) fn only_measured(self, words: &'static str) -> Self {
-        self.each(|row| row.measured = Some(words))
-    }
-
-    fn each(self, change: impl Fn(&mut Row)) -> Self {
-        self.0.iter_mut().for_each(change);
-        self
-    }
-}
-
-/// The name of the metric whose key in the JSON this is: `latency.p99` of `latency_ms.p99`.
-pub(super) fn without_units(key: &str) -> String {
-    let parts = key.split('.').map(|part| {
-        let time = part.strip_suffix("_ms").or(part.strip_suffix("_s"));
-        time.unwrap_or(part)
-    });
-    parts.collect::<Vec<_>>().join(".")
 }

@@ -3,7 +3,7 @@
 //! A transaction counts if its step was reached after the warm-up, with all its later events.
 
 use super::times::{Part, Times};
-use super::{Kind, Subject, Table};
+use super::{Kind, Table, named};
 use crate::metrics::Better::{Less, More, Neither};
 use crate::metrics::Unit::Ratio;
 use crate::observed::per;
@@ -140,7 +140,7 @@ pub(super) fn kind() -> Kind {
         one: "transaction",
         about: "The transactions of one step that began after the warm-up",
         rows: t.finish(),
-        subjects: |parts| Subject::all(parts.transactions.iter().map(|step| &step.name)),
+        names: |parts| named(parts.transactions.iter().map(|step| &step.name)),
     }
 }
 

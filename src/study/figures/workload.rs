@@ -2,7 +2,7 @@
 
 use super::call::CallCounts;
 use super::times::{Part, Times};
-use super::{Kind, Subject, Table};
+use super::{Kind, Table, named};
 use crate::metrics::Better::{Less, More, Neither};
 use crate::metrics::Unit::{PerSecond, Ratio};
 use crate::observed::per;
@@ -59,7 +59,7 @@ pub(super) fn kind() -> Kind {
         one: "workload",
         about: "The requests of a workload that were issued after the warm-up",
         rows: t.finish(),
-        subjects: |parts| Subject::all(parts.model.workloads.iter().map(|w| &w.name)),
+        names: |parts| named(parts.model.workloads.iter().map(|w| &w.name)),
     }
 }
 

@@ -1,5 +1,5 @@
 use super::*;
-use crate::testing;
+use crate::{testing, to_json};
 
 fn target(metric: &str, expected: f64) -> Target {
     Target {
@@ -60,7 +60,10 @@ fn the_work_is_found_by_the_latency() {
     assert!(it.comparisons.iter().all(Comparison::agrees), "{it:?}");
     let json: serde_json::Value = serde_json::from_str(&to_json(&it)).unwrap();
     assert_eq!(json["comparisons"][2]["metric"], "w.latency.p90");
-    crate::json::conforms_to(&json, &serde_json::from_str(&schema()).unwrap());
+    crate::testing::conforms_to(
+        &json,
+        &serde_json::from_str(&crate::schema_of::<Fit>()).unwrap(),
+    );
 }
 
 /// With four workers, nearly no request waits; with more of them, none does.

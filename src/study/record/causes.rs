@@ -28,6 +28,13 @@ pub struct Causes {
     pub workers: BTreeMap<String, f64>,
 }
 
+impl Causes {
+    /// The number of windows that the run reached.
+    pub(crate) fn windows(&self) -> usize {
+        self.ended.values().map(Vec::len).max().unwrap_or(0)
+    }
+}
+
 /// The number of requests that failed in the same way.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct CauseCount {
@@ -60,6 +67,18 @@ pub struct Cause {
     /// other cause than the load, or chance.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub due_to: Option<DueTo>,
+}
+
+impl Cause {
+    /// A link that has nothing but its kind and its place.
+    pub(crate) fn new(what: CauseKind, at: &str) -> Self {
+        Self {
+            what,
+            at: at.to_owned(),
+            how: None,
+            due_to: None,
+        }
+    }
 }
 
 /// An event that affects the system.
@@ -159,4 +178,14 @@ pub enum CauseKind {
     QueueFull,
     /// No cause is known.
     Unknown,
+}
+
+impl CauseKind {
+    /// Whether a request waited for a worker, or was refused before it got one.
+    pub(crate) fn is_at_queue(self) -> bool {
+        matches!(
+            self,
+            Self::Queued | Self::Full | Self::Overdue | Self::Admission
+        )
+    }
 }

@@ -6,6 +6,7 @@
 //! so few requests; otherwise the windows before it are added to it until it is clear. A replication is healthy
 //! if the last tenth of the time after the trigger is.
 
+use crate::counters::succeeded;
 use crate::windows::{Windows, WorkloadWindow};
 use clock::{Duration, Instant};
 use policy::Outcome;
@@ -31,7 +32,7 @@ const CHANCE: f64 = 4.0;
 const ODDS: f64 = 10.0;
 
 /// The counts of a window, from the end of the trigger on.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 struct Counts {
     issued: f64,
     answered: f64,
@@ -60,12 +61,9 @@ impl Degraded {
         let last = end.since(from).as_nanos() / LAST;
         let first = end.as_nanos().saturating_sub(last) / length.as_nanos();
         let rows = windows.workloads[workload].iter().skip(first as usize);
-        rows.map(|row| {
-            let degraded = row.ended[Outcome::Degraded as usize];
-            Self {
-                answered: degraded + row.ended[Outcome::Success as usize],
-                degraded,
-            }
+        rows.map(|row| Self {
+            answered: succeeded(&row.ended),
+            degraded: row.ended[Outcome::Degraded as usize],
         })
         .sum()
     }
@@ -126,12 +124,9 @@ impl Health {
         let mut counts = Vec::with_capacity(all.len());
         for (i, window) in all.iter().enumerate() {
             let part = if i == first { 1.0 - spoilt } else { 1.0 };
-            let of = |kind: Outcome| window.ended[kind as usize] as f64;
-            let answered = of(Outcome::Success) + of(Outcome::Degraded);
-            let (issued, ended) = (
-                window.issued as f64,
-                window.ended.iter().sum::<u64>() as f64,
-            );
+            let answered = succeeded(&window.ended) as f64;
+            let issued = window.issued as f64;
+            let ended = window.ended.iter().sum::<u64>() as f64;
             let before = under_way;
             under_way = (before + issued - ended).max(0.0);
             let median = window.quantiles[0].checked_div(window.measured.into());
@@ -155,11 +150,8 @@ impl Health {
             return false;
         };
         let mut sum = Counts {
-            issued: 0.0,
-            answered: 0.0,
-            ended: 0.0,
-            late: 0.0,
             under_way: last.under_way,
+            ..Counts::default()
         };
         let mut open = [true; 3];
         for (i, one) in counts[..windows.end].iter().enumerate().rev() {

@@ -92,9 +92,10 @@ fn settings_and_lengths_of_the_trigger() {
     let states = |setting: usize| found.settings[setting].states.clone();
     assert_eq!(states(0), [State::Vulnerable, State::Overloaded]);
     assert_eq!(states(1), [State::Stable, State::Overloaded]);
-    let json = crate::stability_to_json(&found);
-    let schema: serde_json::Value = serde_json::from_str(&crate::stability_schema()).unwrap();
-    crate::json::conforms_to(&serde_json::from_str(&json).unwrap(), &schema);
+    let json = crate::to_json(&found);
+    let schema: serde_json::Value =
+        serde_json::from_str(&crate::schema_of::<crate::stability::Stability>()).unwrap();
+    crate::testing::conforms_to(&serde_json::from_str(&json).unwrap(), &schema);
 }
 
 #[test]
@@ -109,7 +110,7 @@ fn the_same_bytes_with_any_number_of_threads() {
     let with = |threads| {
         let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
         pool.unwrap().install(|| {
-            crate::stability_to_json(&one(
+            crate::to_json(&one(
                 &model,
                 &StabilityPlan {
                     points: 4,

@@ -1,8 +1,8 @@
 //! The result of a cell: the values of every figure in every replication.
 
 use crate::metrics::{Metric, Unit};
+use crate::objectives::Standing;
 use crate::record::Estimate;
-use crate::standing::Standing;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::Summary;

@@ -5,13 +5,13 @@ use super::outline::{Cell, Outline};
 use super::plan::SweepPlan;
 use super::store::CellStore;
 use crate::StudyError;
-use crate::metrics::{Metric, find_metric};
+use crate::metrics::{Metric, find_metric, require_metric};
+use crate::objectives::Standing;
 use crate::progress::Progress;
 use crate::record::WithinRunRecord;
-use crate::run::{Options, chain};
-use crate::standing::Standing;
-use crate::trial::{Trial, Trials};
-use model::{Model, Replications, Until};
+use crate::run::{Options, fingerprint};
+use crate::trial::{Trial, Trials, summary, violations};
+use model::{Replications, Until};
 use rayon::prelude::*;
 use stats::Summary;
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,7 +44,7 @@ pub fn sweep(
     options: &Options,
     progress: &Progress,
 ) -> Result<SweepResults, StudyError> {
-    check_metrics(plan, options)?;
+    check_metrics(plan)?;
     let wanted: Vec<&Cell> = plan.outline.cells.iter().filter(|c| wanted(c)).collect();
     // Rounding can make two cells equal; then only one of them is run.
     let mut first_of: BTreeMap<&str, usize> = BTreeMap::new();
@@ -123,7 +123,7 @@ fn most_more(replications: &Replications) -> u64 {
 }
 
 /// Checks that each requested metric exists in some cell.
-fn check_metrics(plan: &SweepPlan, options: &Options) -> Result<(), StudyError> {
+fn check_metrics(plan: &SweepPlan) -> Result<(), StudyError> {
     let until = plan.replications.until.iter().map(|until| &until.metric);
     let mut missing: Vec<&String> = plan.outline.metrics.iter().chain(until).collect();
     if missing.is_empty() {
@@ -139,7 +139,7 @@ fn check_metrics(plan: &SweepPlan, options: &Options) -> Result<(), StudyError> 
         if seen.len() == looked_at {
             continue;
         }
-        let all = metrics_of(&plan.model(cell), options)?;
+        let all = Metric::of(&plan.model(cell));
         missing.retain(|word| find_metric(&all, word).is_none());
         if missing.is_empty() {
             return Ok(());
@@ -148,28 +148,7 @@ fn check_metrics(plan: &SweepPlan, options: &Options) -> Result<(), StudyError> 
             known = all;
         }
     }
-    Err(no_metric(missing[0], &known))
-}
-
-/// The figures of a model, without simulating it.
-fn metrics_of(model: &Model, options: &Options) -> Result<Vec<Metric>, StudyError> {
-    let fixed = Model {
-        run: model::Run {
-            warmup: model::Warmup::Fixed(clock::Duration::ZERO),
-            ..model.run.clone()
-        },
-        ..model.clone()
-    };
-    let quiet = Progress::new();
-    let trials = Trials::new(&fixed, options, &quiet)?;
-    Ok(trials.metrics().to_vec())
-}
-
-fn no_metric(word: &str, known: &[Metric]) -> StudyError {
-    StudyError::NoMetric {
-        name: word.to_owned(),
-        known: known.iter().map(|metric| metric.name.clone()).collect(),
-    }
+    Err(StudyError::no_metric(missing[0], &known))
 }
 
 /// Each cell decides for itself when it is precise enough, so that it does not matter what else is run, and
@@ -186,11 +165,7 @@ fn run_cell(
         trials = trials.alone();
     }
     let until = match &replications.until {
-        Some(until) => {
-            let metric = find_metric(trials.metrics(), &until.metric)
-                .ok_or_else(|| no_metric(&until.metric, trials.metrics()))?;
-            Some((metric, until))
-        }
+        Some(until) => Some((require_metric(trials.metrics(), &until.metric)?, until)),
         None => None,
     };
     let mut done: Vec<Trial> = Vec::new();
@@ -205,8 +180,7 @@ fn run_cell(
         let Some((metric, until)) = until else {
             break None;
         };
-        let observed: Summary = done.iter().filter_map(|t| t.values[metric]).collect();
-        match more(&observed, until, goal) {
+        match more(&summary(&done, metric), until, goal) {
             None => break Some(true),
             Some(_) if goal >= replications.max => break Some(false),
             Some(wanted) => {
@@ -219,13 +193,7 @@ fn run_cell(
     };
     let spared = u64::from(replications.min) + most_more(replications) - done.len() as u64;
     progress.forget(model.run.duration.saturating_mul(spared));
-    let mut warnings = trials.warnings().to_vec();
-    for trial in &done {
-        if let Some(cut) = &trial.cut {
-            warnings.push(format!("replication {}: {cut}", trial.replication));
-        }
-    }
-    let fingerprint = done.iter().map(|t| t.fingerprint).reduce(chain);
+
     let within = match &*done {
         [only] => only.within.as_ref(),
         _ => None,
@@ -236,22 +204,20 @@ fn run_cell(
         key: cell.key.clone(),
         figures: trials.metrics().iter().map(Figure::from).collect(),
         events: done.iter().map(|t| t.events).sum(),
-        fingerprint: format!("{:016x}", fingerprint.unwrap_or_default()),
+        fingerprint: fingerprint(done.iter().map(|t| t.fingerprint)),
         precise,
-        warnings,
-        violations: done.iter().map(|t| t.violations.len() as u64).sum(),
+        warnings: trials.warnings(&done),
+        violations: violations(&done),
         values: done.into_iter().map(|t| t.values).collect(),
         within,
     })
 }
 
-/// By figure, the ends of the reliable intervals. If there is no variation at all, that does not prove that
-/// nothing varies, so there is no interval.
+/// By figure, the ends of the reliable intervals.
 fn intervals(metrics: &[Metric], within: &WithinRunRecord) -> Vec<Option<[f64; 2]>> {
     let interval = |metric: &Metric| {
         let found = within.metrics.get(&metric.name)?;
-        let sound = found.reliable && found.low < found.high && found.high.is_finite();
-        sound.then_some([found.low, found.high])
+        found.interval().filter(|[_, high]| high.is_finite())
     };
     metrics.iter().map(interval).collect()
 }

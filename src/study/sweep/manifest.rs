@@ -3,7 +3,7 @@
 use super::cell::Figure;
 use super::outline::{AxisOutline, Cell, Outline, Program, Source, Times};
 use super::record::SweepRecord;
-use crate::standing::Standing;
+use crate::objectives::Standing;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -110,7 +110,7 @@ pub fn manifest(outline: &Outline, record: &SweepRecord) -> String {
             })
             .collect(),
     };
-    serde_json::to_string_pretty(&manifest).expect("plain data can be serialised")
+    crate::to_json(&manifest)
 }
 
 /// The JSON Schema (2020-12) of what [`manifest`] writes.

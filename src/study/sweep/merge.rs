@@ -3,7 +3,7 @@
 use super::cell::CellResult;
 use super::outline::Outline;
 use super::store::{CellStore, ShardRecord};
-use super::words::shell_line;
+use crate::shell::shell_line;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

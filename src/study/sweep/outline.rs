@@ -4,8 +4,8 @@
 //! but the figures.
 
 use super::quantity::Kind;
-use super::words::{plain_path, shell_line, shown_path};
 use crate::hash::{digest, sha256};
+use crate::shell::{plain_path, run_command, shell_line};
 use model::{Experiment, Replications, Set};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -193,15 +193,11 @@ impl Outline {
 
     /// The command that repeats one cell, with this many replications.
     pub fn run_command(&self, cell: &Cell, replications: usize) -> String {
-        let mut words = ["stormglass", "run", &*self.model.file]
-            .map(str::to_owned)
-            .to_vec();
-        for set in self.sets(cell) {
-            words.extend(["--set".to_owned(), set.to_string()]);
-        }
-        words.extend(["--seed".to_owned(), cell.seed.to_string()]);
-        words.extend(["--replications".to_owned(), replications.to_string()]);
-        shell_line(words.iter().map(String::as_str))
+        let options = [
+            ("--seed", cell.seed),
+            ("--replications", replications as u64),
+        ];
+        run_command(&self.model.file, &self.sets(cell), &options)
     }
 
     /// The shard, from 1, that a cell belongs to. Cells are assigned in turn, so that values that change along
@@ -223,7 +219,7 @@ impl Source {
         // It was read before; if it is gone since, this is the hash of an empty file.
         let bytes = fs::read(path).unwrap_or_default();
         Self {
-            file: shown_path(path),
+            file: path.display().to_string(),
             sha256: sha256(&bytes),
         }
     }

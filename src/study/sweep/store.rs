@@ -90,7 +90,7 @@ impl CellStore {
             of,
             sweep: sweep.clone(),
         };
-        let text = serde_json::to_string_pretty(&record).expect("plain data can be serialised");
+        let text = crate::to_json(&record);
         let name = file_of_shard(shard, of);
         write_files(&self.folder, &[(name, text + "\n")])?;
         Ok(())

@@ -133,7 +133,7 @@ pub fn tasks(outline: &Outline, store: &CellStore, shards: u32) -> String {
         merge: words(&["stormglass", "merge", &folder, "--out", &folder]),
         folder,
     };
-    serde_json::to_string_pretty(&plan).expect("plain data can be serialised")
+    crate::to_json(&plan)
 }
 
 /// The JSON Schema (2020-12) of what [`tasks`] writes.

@@ -277,7 +277,7 @@ replications: {min: 2, max: 3, until: {metric: users.availability, half_width: 1
         (tasks(&plan.outline, &store, 3), plan_schema()),
     ] {
         let [value, schema] = [text, schema].map(|text| serde_json::from_str(&text).unwrap());
-        crate::json::conforms_to(&value, &schema);
+        crate::testing::conforms_to(&value, &schema);
     }
 }
 

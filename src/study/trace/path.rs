@@ -6,6 +6,7 @@
 //! distributed programs", ICDCS 1988), found backwards. The shares add up to the latency.
 
 use super::record::{Kind, Span, Spent};
+use crate::edge;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -75,16 +76,11 @@ pub(super) fn spent(spans: &[Span]) -> Vec<Spent> {
 fn place(span: &Span) -> (Kind, &str) {
     match span.kind {
         // It waits for something that is not followed.
-        Kind::Call | Kind::Attempt => (Kind::Attempt, target_service(&span.name)),
-        Kind::Leader => (span.kind, target_service(&span.name)),
+        Kind::Call | Kind::Attempt => (Kind::Attempt, edge::service(&span.name)),
+        Kind::Leader => (span.kind, edge::service(&span.name)),
         Kind::Rest | Kind::Publish => (span.kind, &span.name),
         Kind::Network => (Kind::Network, ""),
         Kind::Consume | Kind::Participate | Kind::Branch => (Kind::Serve, &span.service),
         kind => (kind, &span.service),
     }
-}
-
-/// The service of `service.endpoint`; the name of an endpoint has no dot.
-fn target_service(name: &str) -> &str {
-    name.rsplit_once('.').map_or(name, |(service, _)| service)
 }

@@ -364,6 +364,9 @@ workloads: {w: {target: shop.buy, arrivals: {deterministic: {rate: 10/s}}}}
         BTreeSet::from(["success", "error"])
     );
     let value = |text: &str| serde_json::from_str(text).unwrap();
-    let json = value(&crate::traces_to_json(&found));
-    crate::json::conforms_to(&json, &value(&crate::trace_schema()));
+    let json = value(&crate::to_json(&found));
+    crate::testing::conforms_to(
+        &json,
+        &value(&crate::schema_of::<crate::trace::record::Traces>()),
+    );
 }

@@ -1,8 +1,7 @@
 //! How a value is written, according to its unit. Text and the page's scripts use the same rules.
 
-use crate::units::clock;
 use crate::units::{
-    NOTHING, availability, figure, milliseconds, percent, rate, seconds, three_digits,
+    NOTHING, availability, clock, figure, milliseconds, percent, rate, seconds, three_digits,
 };
 use serde::Serialize;
 use study::Unit;

@@ -1,12 +1,12 @@
 use super::Design;
 use crate::chart::{Chart, sweep};
 use crate::sweep::by_interest;
-use study::capacity::{Goal, Verdict};
+use study::Unit;
+use study::objectives::{Goal, GoalStanding, Standing, Verdict};
 use study::record::Estimate;
 use study::sweep::{
     AxisOutline, Cell, CellResult, Figure, Kind, Outline, Program, Source, SweepRecord, Times,
 };
-use study::{GoalStanding, Standing, Unit};
 
 /// A path, the kind of its values, and the values.
 type Axis<'a> = (&'a str, Kind, &'a [&'a str]);

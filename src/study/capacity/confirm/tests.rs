@@ -99,8 +99,7 @@ impl System {
             Ok::<_, Infallible>(judged.collect())
         };
         let Ok(tried) = find(&wanted, &seen.unwrap_or_default(), measure);
-        let verdicts: Vec<_> = tried.iter().map(|t| (t.load, t.verdict)).collect();
-        let (low, high) = bracket(&verdicts);
+        let (low, high) = bracket(tried.iter().map(|t| (t.load, t.verdict)));
         low.zip(high)
     }
 }

@@ -3,7 +3,7 @@
 //! With several replications, an objective is met, or missed, if the whole 95 % interval of its mean is on one
 //! side of the target.
 
-use crate::capacity::{Goal, Goals, Verdict};
+use crate::objectives::{Goal, Goals, Verdict};
 use crate::record::Estimate;
 use crate::trial::{Trial, Trials};
 use model::Model;
@@ -68,8 +68,7 @@ impl Standing {
         for (one, judged) in self.objectives.iter_mut().zip(goals.judged()) {
             let name = one.goal.metric();
             let within = trial.within.as_ref().and_then(|all| all.metrics.get(&name));
-            let ends = within.filter(|it| it.reliable && it.low < it.high);
-            let ends = ends.map(|it| [it.low, it.high]);
+            let ends = within.and_then(|within| within.interval());
             self.sure &= ends.is_some();
             if let Some([low, high]) = ends {
                 (one.value.low, one.value.high) = (Some(low), Some(high));
@@ -77,12 +76,8 @@ impl Standing {
             let Some(value) = one.value.mean else {
                 continue;
             };
-            let [low, high] = ends.unwrap_or([value; 2]).map(|value| judged.is_met(value));
-            one.verdict = match (low, high) {
-                (true, true) => Verdict::Met,
-                (false, false) => Verdict::Missed,
-                _ => Verdict::Unclear,
-            };
+            let [low, high] = ends.unwrap_or([value; 2]);
+            one.verdict = judged.verdict(low, high);
         }
         let is = |verdict: Verdict| move |one: &GoalStanding| one.verdict == verdict;
         self.verdict = if trial.cut.is_some() || self.objectives.iter().any(is(Verdict::Missed)) {

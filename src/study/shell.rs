@@ -1,5 +1,6 @@
 //! Quotes paths and commands for a shell.
 
+use model::Set;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
@@ -22,9 +23,16 @@ pub(crate) fn plain_path(path: &Path) -> PathBuf {
     }
 }
 
-/// A path as shown to users and in commands.
-pub(crate) fn shown_path(path: &Path) -> String {
-    path.display().to_string()
+/// The command that runs a model file with these changes, followed by options with numbers.
+pub fn run_command(file: &str, sets: &[Set], options: &[(&str, u64)]) -> String {
+    let mut line = shell_line(["stormglass", "run", file]);
+    for set in sets {
+        line += &format!(" --set {}", quoted(&set.to_string()));
+    }
+    for (option, value) in options {
+        line += &format!(" {option} {value}");
+    }
+    line
 }
 
 /// A command for a POSIX shell, whatever characters its words have.

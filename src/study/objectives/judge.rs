@@ -1,15 +1,13 @@
-//! Whether a load meets the objectives, and how certain that is.
+//! Whether replications meet the objectives, and how certain that is.
 //!
 //! An objective is judged by Student's interval of its mean over replications. It is met or missed if the whole
-//! interval lies on one side of the target, otherwise undecided. A load meets its objectives if each of them is
+//! interval lies on one side of the target, otherwise undecided. The objectives are met if each of them is
 //! met at the level of a single one (an intersection-union test: R. L. Berger, "Multiparameter hypothesis
-//! testing and acceptance sampling", Technometrics 24, 1982). It misses them if one is missed at the level that
+//! testing and acceptance sampling", Technometrics 24, 1982). They are missed if one is missed at the level that
 //! all share (Bonferroni).
 
-use super::crossing::Reading;
-use super::record::Goal;
 use crate::metrics::{Metric, find_metric};
-use crate::objectives::{Aim, aims, unmeasured};
+use crate::objectives::{Goal, aims};
 use crate::trial::Trial;
 use model::Model;
 use schemars::JsonSchema;
@@ -75,18 +73,12 @@ impl Goals {
         Self::with_limits(model, metrics, |aim| aim.limit(seconds))
     }
 
-    fn with_limits(model: &Model, metrics: &[Metric], limit: impl Fn(&Aim) -> f64) -> Self {
-        let judged = |aim: Aim| {
+    fn with_limits(model: &Model, metrics: &[Metric], limit: impl Fn(&Goal) -> f64) -> Self {
+        let judged = |aim: Goal| {
             Some(Criterion {
-                at: find_metric(metrics, &aim.metric)?,
+                at: find_metric(metrics, &aim.metric())?,
                 limit: limit(&aim),
-                goal: Goal {
-                    objective: aim.objective,
-                    workload: aim.of,
-                    target: aim.target,
-                    unit: aim.unit,
-                    period_s: aim.period_s,
-                },
+                goal: aim,
             })
         };
         Self(aims(model).into_iter().filter_map(judged).collect())
@@ -110,36 +102,6 @@ impl Goals {
             let values = trials.iter().filter_map(|trial| one.value(trial));
             values.collect()
         })
-    }
-
-    /// The result of the worst objective, for the search for the load at which it changes. No measurement
-    /// counts as the worst result.
-    pub(super) fn reading(&self, load: f64, trials: &[Trial]) -> Reading {
-        let worst = Reading {
-            load,
-            balance: -1.0,
-            variance: 0.0,
-            runs: trials.len() as u32,
-        };
-        if trials.iter().any(|trial| trial.cut.is_some()) {
-            return worst;
-        }
-        let readings = self.0.iter().map(|one| {
-            if trials.iter().any(|trial| one.value(trial).is_none()) {
-                return worst;
-            }
-            let values = trials.iter().filter_map(|trial| one.value(trial));
-            let each: Summary = values.clone().map(|v| one.balance(v)).collect();
-            let all: Summary = values.collect();
-            Reading {
-                balance: one.balance(all.mean().unwrap_or(f64::NAN)),
-                variance: each.variance().unwrap_or(0.0),
-                ..worst
-            }
-        });
-        readings
-            .min_by(|a, b| a.balance.total_cmp(&b.balance))
-            .unwrap_or(worst)
     }
 
     /// Judges a load by its trials, so that a wrong verdict has at most this probability.
@@ -175,12 +137,12 @@ impl Goals {
 }
 
 impl Criterion {
-    fn value(&self, trial: &Trial) -> Option<f64> {
-        trial.values[self.at].or_else(|| unmeasured(&self.goal.workload))
+    pub(crate) fn value(&self, trial: &Trial) -> Option<f64> {
+        trial.values[self.at].or_else(|| self.goal.unmeasured())
     }
 
     /// Whether a value is good enough.
-    pub(crate) fn is_met(&self, value: f64) -> bool {
+    fn is_met(&self, value: f64) -> bool {
         self.margin(value) >= 0.0
     }
 
@@ -189,6 +151,11 @@ impl Criterion {
         let Some(Interval { low, high }) = values.interval(1.0 - 2.0 * error) else {
             return Verdict::Unclear;
         };
+        self.verdict(low, high)
+    }
+
+    /// The verdict on an interval with these ends.
+    pub(crate) fn verdict(&self, low: f64, high: f64) -> Verdict {
         match (self.is_met(low), self.is_met(high)) {
             (true, true) => Verdict::Met,
             (false, false) => Verdict::Missed,
@@ -197,7 +164,7 @@ impl Criterion {
     }
 
     /// Above zero if a value is better than the limit: 1 for no latency at all, or no failure.
-    fn margin(&self, value: f64) -> f64 {
+    pub(crate) fn margin(&self, value: f64) -> f64 {
         let limit = self.limit;
         match self.goal.is_least() {
             true if limit < 1.0 => (value - limit) / (1.0 - limit),
@@ -205,25 +172,6 @@ impl Criterion {
             false if limit > 0.0 => 1.0 - value / limit,
             false => limit - value,
         }
-    }
-
-    /// A margin between -1 and 1: 0 at the limit, and nearly linear on both sides of it if latency grows without
-    /// bound, as in a queue.
-    fn balance(&self, value: f64) -> f64 {
-        let margin = self.margin(value);
-        margin / (2.0 - margin)
-    }
-}
-
-impl Goal {
-    /// Its metric, such as `shoppers.latency.p99`.
-    pub fn metric(&self) -> String {
-        format!("{}.{}", self.workload, self.objective)
-    }
-
-    /// Whether the target is a minimum; otherwise it is a maximum.
-    pub fn is_least(&self) -> bool {
-        self.objective == "availability"
     }
 }
 

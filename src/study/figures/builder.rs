@@ -1,0 +1,240 @@
+//! How the rows of a table of figures are declared.
+
+use super::Parts;
+use super::table::{Aggregation, Condition, Get, Given, Row};
+use super::times::{Part, Times};
+use crate::counters::Ended;
+use crate::metrics::{Better, Unit};
+use crate::observed::Observed;
+use policy::Outcome;
+
+/// Rows that are being declared; `S` is what one replication measured of a thing.
+pub(super) struct Table<S> {
+    rows: Vec<Row>,
+    of: fn(&Observed, usize) -> Option<&S>,
+}
+
+impl<S: 'static> Table<S> {
+    pub(super) fn new(of: fn(&Observed, usize) -> Option<&S>) -> Self {
+        let rows = Vec::new();
+        Self { rows, of }
+    }
+
+    pub(super) fn finish(self) -> Vec<Row> {
+        self.rows
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.rows.len()
+    }
+
+    /// The rows from this one on.
+    pub(super) fn from(&mut self, first: usize) -> Declared<'_> {
+        Declared(&mut self.rows[first..])
+    }
+
+    /// A setting of the model, as a value of this JSON type.
+    pub(super) fn given(
+        &mut self,
+        key: &str,
+        json_type: &'static str,
+        given: Given,
+    ) -> Declared<'_> {
+        let over = Aggregation::Given(json_type, given);
+        self.row(key, Unit::Count, Better::Neither, over, |_| None)
+    }
+
+    /// A count that is added up over replications.
+    pub(super) fn sum(&mut self, key: &str, better: Better, count: fn(&S) -> u64) -> Declared<'_> {
+        self.row(key, Unit::Count, better, Aggregation::Sum, move |s| {
+            Some(count(s) as f64)
+        })
+    }
+
+    /// The same, if some replications may have no value.
+    pub(super) fn sum_if(
+        &mut self,
+        key: &str,
+        better: Better,
+        count: fn(&S) -> Option<u64>,
+    ) -> Declared<'_> {
+        self.row(key, Unit::Count, better, Aggregation::Sum, move |s| {
+            count(s).map(|n| n as f64)
+        })
+    }
+
+    /// A count that is part of another one. The metric is the share.
+    pub(super) fn share(
+        &mut self,
+        key: &str,
+        better: Better,
+        count: fn(&S) -> u64,
+        whole: fn(&S) -> u64,
+    ) -> Declared<'_> {
+        let whole = self.value(move |s| Some(whole(s) as f64));
+        let row = self.row(key, Unit::Ratio, better, Aggregation::Sum, move |s| {
+            Some(count(s) as f64)
+        });
+        row.0[0].whole = Some(whole);
+        row
+    }
+
+    /// Failures by their kind, given the number of each outcome. The metrics are shares of all that ended.
+    pub(super) fn failures(&mut self, key: &str, ended: fn(&S) -> &Ended) -> Declared<'_> {
+        let first = self.rows.len();
+        let all = |ended: &Ended| ended.iter().sum::<u64>() as f64;
+        let failed = move |s: &S| {
+            let kinds = Outcome::FAILURES.iter();
+            Some(kinds.map(|kind| ended(s)[*kind as usize]).sum::<u64>() as f64)
+        };
+        self.row(key, Unit::Ratio, Better::Less, Aggregation::Kinds, failed);
+        for kind in Outcome::FAILURES {
+            let key = format!("{key}.{}", kind.name());
+            let of_kind = move |s: &S| Some(ended(s)[kind as usize] as f64);
+            self.row(
+                &key,
+                Unit::Ratio,
+                Better::Less,
+                Aggregation::OfKinds,
+                of_kind,
+            );
+        }
+        for at in first..self.rows.len() {
+            self.rows[at].whole = Some(self.value(move |s| Some(all(ended(s)))));
+        }
+        Declared(&mut self.rows[first..])
+    }
+
+    /// A figure with a mean over replications, and an interval.
+    pub(super) fn mean(
+        &mut self,
+        key: &str,
+        unit: Unit,
+        better: Better,
+        value: fn(&S) -> Option<f64>,
+    ) -> Declared<'_> {
+        self.row(key, unit, better, Aggregation::Mean, value)
+    }
+
+    /// A figure that is computed for all replications together.
+    pub(super) fn of_all(
+        &mut self,
+        key: &str,
+        unit: Unit,
+        better: Better,
+        value: fn(&S) -> Option<f64>,
+    ) -> Declared<'_> {
+        self.row(key, unit, better, Aggregation::All, value)
+    }
+
+    /// These parts of a distribution of times, each with a mean over replications and an interval.
+    pub(super) fn times(
+        &mut self,
+        key: &str,
+        parts: &[Part],
+        times: fn(&S) -> Option<Times>,
+    ) -> Declared<'_> {
+        self.distribution(key, parts, Aggregation::Mean, times)
+    }
+
+    /// These parts of the distribution of the times of all replications together.
+    pub(super) fn times_of_all(
+        &mut self,
+        key: &str,
+        parts: &[Part],
+        times: fn(&S) -> Option<Times>,
+    ) -> Declared<'_> {
+        self.distribution(key, parts, Aggregation::All, times)
+    }
+
+    fn distribution(
+        &mut self,
+        key: &str,
+        parts: &[Part],
+        over: Aggregation,
+        times: fn(&S) -> Option<Times>,
+    ) -> Declared<'_> {
+        let first = self.rows.len();
+        for part in parts.iter().copied() {
+            let key = format!("{key}.{}", part.name());
+            let value = move |s: &S| Some(part.of(&times(s)?));
+            let row = self.row(&key, Unit::Milliseconds, Better::Less, over, value);
+            row.0[0].part = Some(part);
+        }
+        Declared(&mut self.rows[first..])
+    }
+
+    fn value(&self, value: impl Fn(&S) -> Option<f64> + Send + Sync + 'static) -> Get {
+        let of = self.of;
+        Box::new(move |observed, number| value(of(observed, number)?))
+    }
+
+    fn row(
+        &mut self,
+        key: &str,
+        unit: Unit,
+        better: Better,
+        over: Aggregation,
+        value: impl Fn(&S) -> Option<f64> + Send + Sync + 'static,
+    ) -> Declared<'_> {
+        let row = Row {
+            key: key.to_owned(),
+            name: without_units(key),
+            unit,
+            better,
+            help: "",
+            over,
+            only: None,
+            measured: None,
+            part: None,
+            value: self.value(value),
+            whole: None,
+        };
+        self.rows.push(row);
+        let last = self.rows.len() - 1;
+        Declared(&mut self.rows[last..])
+    }
+}
+
+/// Rows that were declared together.
+pub(super) struct Declared<'a>(&'a mut [Row]);
+
+impl Declared<'_> {
+    pub(super) fn help(self, help: &'static str) -> Self {
+        self.each(|row| row.help = help)
+    }
+
+    /// Sets its name as a metric, if that is not its key without units.
+    pub(super) fn named(self, name: &'static str) -> Self {
+        self.each(|row| row.name = name.to_owned())
+    }
+
+    /// Not every thing has it. `words` says which ones do: "where …", "with …".
+    pub(super) fn only(self, words: &'static str, is_there: fn(&Parts<'_>, usize) -> bool) -> Self {
+        self.each(|row| row.only = Some(Condition { words, is_there }))
+    }
+
+    /// It is absent from the JSON if nothing was measured. `words` says when something is.
+    pub(super) fn only_measured(self, words: &'static str) -> Self {
+        self.each(|row| row.measured = Some(words))
+    }
+
+    fn each(self, change: impl Fn(&mut Row)) -> Self {
+        self.0.iter_mut().for_each(change);
+        self
+    }
+}
+
+/// The name of the metric whose key in the JSON this is: `latency.p99` of `latency_ms.p99`.
+pub(super) fn without_units(key: &str) -> String {
+    let parts = key.split('.').map(|part| {
+        let time = part.strip_suffix("_ms").or(part.strip_suffix("_s"));
+        time.unwrap_or(part)
+    });
+    parts.collect::<Vec<_>>().join(".")
+}
+
+/// The names of things that all have figures.
+pub(super) fn named<'a>(names: impl Iterator<Item = &'a String>) -> Vec<Option<String>> {
+    names.cloned().map(Some).collect()
+}
