@@ -5,6 +5,7 @@ mod page;
 pub use page::capacity_page;
 pub(crate) use page::{answer, goal_words, imprecision, runs};
 
+use crate::chart::Chart;
 use crate::columns::{Cells, DataTable};
 use crate::{Error, File, chart};
 use study::Unit;
@@ -17,9 +18,7 @@ use study::record::Estimate;
 /// When one cannot be formed, which is a defect of this crate.
 pub fn capacity_files(record: &Capacity) -> Result<Vec<File>, Error> {
     let mut files = tables(record)?;
-    for chart in chart::capacity(record)? {
-        files.extend(chart.files());
-    }
+    files.extend(chart::capacity(record)?.into_iter().flat_map(Chart::files));
     Ok(files)
 }
 
@@ -58,7 +57,7 @@ fn figures(record: &Capacity, one: &LoadRecord) -> Vec<(String, Unit, Estimate)>
         figures.insert(2, (own("degraded"), Unit::Ratio, one.degraded));
     }
     for (goal, measured) in record.objectives.iter().zip(&one.objectives) {
-        let metric = format!("{}.{}", goal.workload, goal.objective);
+        let metric = goal.metric();
         if figures.iter().all(|(known, ..)| *known != metric) {
             figures.push((metric, goal.unit, measured.value));
         }

@@ -79,11 +79,11 @@ impl Chart {
 
     /// Both files.
     pub(crate) fn files(self) -> [File; 2] {
-        let stem = self.stem();
-        [("svg", self.svg.into_bytes()), ("png", self.png)].map(|(ending, bytes)| File {
-            name: format!("{stem}.{ending}"),
-            bytes,
-        })
+        let (stem, svg) = (self.stem(), self.svg.into_bytes());
+        [
+            File::new(&format!("{stem}.svg"), svg),
+            File::new(&format!("{stem}.png"), self.png),
+        ]
     }
 }
 

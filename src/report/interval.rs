@@ -10,14 +10,13 @@ pub(crate) fn with_interval(
     over_replications: &Estimate,
 ) -> Estimate {
     let within = record.within_run.as_ref();
-    match within.and_then(|within| within.metrics.get(metric)) {
-        // An interval without width only shows that no variation was seen, not that there is none.
-        Some(figure) if figure.reliable && figure.low < figure.high => Estimate {
+    match within.and_then(|within| within.metrics.get(metric)?.interval()) {
+        Some([low, high]) => Estimate {
             mean: over_replications.mean,
-            low: Some(figure.low),
-            high: Some(figure.high),
+            low: Some(low),
+            high: Some(high),
         },
-        _ => *over_replications,
+        None => *over_replications,
     }
 }
 

@@ -36,6 +36,7 @@ pub use style::Style;
 pub use sweep::{sweep_files, sweep_page};
 pub use trace::{trace_files, trace_page};
 
+use crate::chart::Chart;
 use study::record::RunRecord;
 
 /// A file of a run: its name, without a folder, and its content.
@@ -74,13 +75,9 @@ pub enum Error {
 /// When a table or a chart cannot be formed, which is a defect of this crate.
 pub fn files(record: &RunRecord) -> Result<Vec<File>, Error> {
     let mut files = csv_files::figures(record)?;
+    let timeseries = File::new("timeseries.csv", csv_files::timeseries(record)?);
     // After `summary.csv`.
-    files.insert(
-        1,
-        File::new("timeseries.csv", csv_files::timeseries(record)?),
-    );
-    for chart in chart::all(record)? {
-        files.extend(chart.files());
-    }
+    files.insert(1, timeseries);
+    files.extend(chart::all(record)?.into_iter().flat_map(Chart::files));
     Ok(files)
 }

@@ -5,15 +5,16 @@ use study::record::WorkloadSeries;
 
 /// Availability by window; NaN if no request ended.
 pub(crate) fn availability(series: &WorkloadSeries) -> Vec<f64> {
-    series
-        .goodput
-        .iter()
-        .enumerate()
-        .map(|(window, good)| {
-            let failed = series.failed.values().filter_map(|v| v.get(window));
-            good / (good + failed.sum::<f64>())
-        })
+    let windows = series.goodput.iter().zip(failed(series));
+    windows
+        .map(|(good, failed)| good / (good + failed))
         .collect()
+}
+
+/// Failures of all kinds per second, by window.
+pub(crate) fn failed(series: &WorkloadSeries) -> Vec<f64> {
+    let at = |window: usize| series.failed.values().filter_map(|v| v.get(window)).sum();
+    (0..series.goodput.len()).map(at).collect()
 }
 
 /// The start of an axis of availability, chosen so that its lowest value is visible: a round share below it. If

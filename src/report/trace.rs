@@ -16,13 +16,7 @@ use study::trace::record::Traces;
 /// The traces in the two formats that other tools read.
 pub fn trace_files(traces: &Traces) -> Vec<File> {
     vec![
-        File {
-            name: "traces.otlp.json".into(),
-            bytes: otlp::json(traces),
-        },
-        File {
-            name: "traces.chrome.json".into(),
-            bytes: chrome::json(traces),
-        },
+        File::new("traces.otlp.json", otlp::json(traces)),
+        File::new("traces.chrome.json", chrome::json(traces)),
     ]
 }

@@ -315,6 +315,12 @@ pub(crate) fn bound(is_least: bool, value: f64, unit: Unit, period_s: Option<f64
     format!("{sign} {}{}", target(value, unit), over.unwrap_or_default())
 }
 
+/// The texts that are not empty, with a separator between them.
+pub(crate) fn joined(texts: &[impl AsRef<str>], separator: &str) -> String {
+    let texts = texts.iter().map(AsRef::as_ref);
+    Vec::from_iter(texts.filter(|text| !text.is_empty())).join(separator)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

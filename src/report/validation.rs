@@ -60,10 +60,7 @@ pub fn markdown(comparisons: &[Comparison]) -> String {
 
 /// The number of figures that agree, and the errors.
 fn headline(comparisons: &[Comparison]) -> String {
-    let agree = comparisons
-        .iter()
-        .filter(|comparison| comparison.agrees())
-        .count();
+    let agree = comparisons.iter().filter(|c| c.agrees()).count();
     let median = median_error(comparisons).map_or(NOTHING.into(), |error| percent(error, false));
     format!(
         "{agree} of {} figures agree; the median error is {median}",
@@ -89,13 +86,10 @@ fn title(group: &str) -> &str {
 /// The expected and the simulated value with their intervals, and the error.
 fn cells(comparison: &Comparison) -> [String; 3] {
     let known = &comparison.known;
+    let shown = |value: f64| figure(value, comparison.unit, None);
     let with = |value: f64, half: f64| match half > 0.0 {
-        true => format!(
-            "{} ± {}",
-            figure(value, comparison.unit, None),
-            figure(half, comparison.unit, None)
-        ),
-        false => figure(value, comparison.unit, None),
+        true => format!("{} ± {}", shown(value), shown(half)),
+        false => shown(value),
     };
     [
         with(known.expected, known.spread),

@@ -6,7 +6,7 @@
 use crate::combine::Combined;
 use crate::figures::bulkhead::Places;
 use crate::figures::service::ServiceTotals;
-use crate::record::{Exhausted, Resource, RunRecord};
+use crate::record::{Exhausted, Resource};
 use model::{Scheduling, Service};
 
 /// The share in use from which a resource counts as exhausted. It is below 1 because the instances of a service do
@@ -14,12 +14,6 @@ use model::{Scheduling, Service};
 const NEARLY_ALL: f64 = 0.95;
 /// Fewer consecutive windows may be chance; a run has up to 240.
 const LEAST_WINDOWS: usize = 3;
-
-/// The exhausted resources of a run, the longest exhausted first. If both workers and cores are exhausted, only
-/// the cores are listed, as they are the cause.
-pub fn exhausted(record: &RunRecord) -> Vec<Exhausted> {
-    record.exhausted.clone()
-}
 
 /// One resource over time: by window, how much was in use, and how much there was.
 struct Usage {
@@ -32,6 +26,8 @@ struct Usage {
 }
 
 impl Combined<'_> {
+    /// The exhausted resources of a run, the longest exhausted first. If both workers and cores are exhausted, only
+    /// the cores are listed, as they are the cause.
     pub(crate) fn exhausted(&self) -> Vec<Exhausted> {
         let window = self.window.as_secs_f64();
         let first = (self.warmup.as_secs_f64() / window).ceil() as usize;
@@ -196,7 +192,7 @@ mod tests {
 
     fn found(text: &str) -> Vec<(String, Resource, f64, f64)> {
         let record = run(&testing::model(text), &Options::default(), &Progress::new()).unwrap();
-        let found = exhausted(&record).into_iter();
+        let found = record.exhausted.into_iter();
         found
             .map(|e| (e.service, e.resource, e.time, e.since_s))
             .collect()

@@ -62,7 +62,7 @@ mod within_run;
 
 pub use contents::Contents;
 pub use error::StudyError;
-pub use exhausted::exhausted;
+
 pub use json::{results_schema, schema_of, to_json, write_json};
 pub use load::Load;
 pub use loss::Loss;

@@ -42,6 +42,11 @@ pub struct Estimate {
 }
 
 impl Estimate {
+    /// Half of the width of the interval; `None` if there is none.
+    pub fn half_width(&self) -> Option<f64> {
+        Some((self.high? - self.low?) / 2.0).filter(|half| half.is_finite())
+    }
+
     /// From one value per replication. The interval is cut to the range of the unit.
     pub(crate) fn of(observed: &Summary, unit: Unit) -> Self {
         let (least, most) = unit.bounds();

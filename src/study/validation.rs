@@ -44,10 +44,7 @@ impl KnownAnswer {
         let metric = record.metrics.get(&self.metric)?;
         Some(Comparison {
             simulated: metric.mean,
-            half: metric
-                .high
-                .zip(metric.low)
-                .map(|(high, low)| (high - low) / 2.0),
+            half: metric.estimate().half_width(),
             unit: metric.unit.unwrap_or(Unit::Count),
             known: self,
         })

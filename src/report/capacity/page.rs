@@ -1,7 +1,7 @@
 //! The page of a capacity: the answer for the system as it is and for each loss, then the curves.
 
 use crate::Style;
-use crate::chart::plot::show::half;
+
 use crate::compare::words::Amount;
 use crate::page::Page;
 use crate::style::{Ink, verdict_mark};
@@ -217,7 +217,7 @@ fn curve(record: &Capacity, case: &Case, page: &mut Page) {
 
 /// A latency with the half-width of its interval.
 fn latency(value: Estimate) -> Option<String> {
-    Some(match half(&value).filter(|half| *half > 0.0) {
+    Some(match value.half_width().filter(|half| *half > 0.0) {
         None => milliseconds(value.mean?),
         half => Amount::of(Unit::Milliseconds, value.mean?, half).size(),
     })

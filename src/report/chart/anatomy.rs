@@ -27,6 +27,10 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let wasted = strips
         .flat_map(|strip| &strip.curves)
         .any(|c| c.ink == measure::WASTED.ink);
+    let dark = match wasted {
+        true => " · dark: work for callers that had given up",
+        false => "",
+    };
     let groups = groups.into_iter().map(|group| Group {
         name: group.name,
         is_quiet: group.is_quiet,
@@ -36,12 +40,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
         name: "anatomy",
         of: None,
         title: title.to_owned(),
-        about: per_window("", record)
-            + if wasted {
-                " · dark: work for callers that had given up"
-            } else {
-                ""
-            },
+        about: per_window("", record) + dark,
         source: record.model.clone(),
         body: Body::Strips(Strips {
             groups: groups.collect(),
@@ -83,11 +82,7 @@ fn groups(record: &RunRecord, graph: &Graph<'_>) -> Vec<Ranked> {
         of_service(series, name, service, part, most)
     });
     let by_trouble = |mut groups: Vec<Ranked>| {
-        let key = |group: &Ranked| (group.is_quiet, -group.trouble);
-        groups.sort_by(|a, b| {
-            let (a, b) = (key(a), key(b));
-            a.0.cmp(&b.0).then(a.1.total_cmp(&b.1))
-        });
+        groups.sort_by(|a, b| (a.is_quiet.cmp(&b.is_quiet)).then(b.trouble.total_cmp(&a.trouble)));
         groups
     };
     let mut groups = by_trouble(workloads.collect());
@@ -104,49 +99,33 @@ fn of_service(
     part: Option<&Part<'_>>,
     most_failing: f64,
 ) -> Ranked {
-    let (busy, queue) = (
-        highest(&service.utilization),
-        highest(&service.queue_length),
-    );
+    let busy = highest(&service.utilization);
+    let queue = highest(&service.queue_length);
+    let strip = |what, values: &[f64], most| strip(series, what, values, most);
     let mut strips = Vec::new();
     if busy >= 0.01 {
-        let mut strip = strip(series, measure::BUSY, &service.utilization, busy.max(1.0));
+        let mut plot = strip(measure::BUSY, &service.utilization, busy.max(1.0));
         if highest(&service.wasted) >= 0.01 {
             let wasted = Curve::of(measure::WASTED, Kind::Area, service.wasted.clone());
-            strip.curves.push(wasted);
+            plot.curves.push(wasted);
         }
-        strips.push(strip);
+        strips.push(plot);
     }
     let healthy = strips.len();
     // A queue of less than one request on average over a window is left out.
     if queue >= 1.0 {
-        strips.push(strip(
-            series,
-            measure::WAITING,
-            &service.queue_length,
-            queue,
-        ));
+        strips.push(strip(measure::WAITING, &service.queue_length, queue));
     }
     let failing = part.map_or(&[][..], |part| &part.failing);
     strips.extend(failures(series, failing, most_failing));
     let open = part.map_or(&[][..], |part| &part.open);
     if highest(open) > 0.0 {
-        strips.push(strip(
-            series,
-            measure::BREAKERS_OPEN,
-            open,
-            highest(open).max(1.0),
-        ));
+        strips.push(strip(measure::BREAKERS_OPEN, open, highest(open).max(1.0)));
     }
     let is_quiet = busy < FULL && strips.len() == healthy;
     let instances = highest(&service.instances);
     if service.instances.iter().any(|count| *count < instances) {
-        strips.push(strip(
-            series,
-            measure::INSTANCES,
-            &service.instances,
-            instances,
-        ));
+        strips.push(strip(measure::INSTANCES, &service.instances, instances));
     }
     let full = service.utilization.iter().filter(|busy| **busy > 0.95);
     let full = full.count() as f64 / service.utilization.len().max(1) as f64;

@@ -5,8 +5,7 @@ use super::over_time::{self, per_window};
 use super::picture::Picture;
 use super::plot::{Axis, Curve, Kind, Plot, Rule, measure, values};
 use super::traffic;
-use crate::{share, units};
-use study::Unit;
+use crate::share;
 use study::record::RunRecord;
 
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
@@ -51,9 +50,6 @@ fn objectives(record: &RunRecord, actors: &[Actor<'_>]) -> Vec<Rule> {
         .collect();
     targets.sort_by(f64::total_cmp);
     targets.dedup();
-    let rules = targets.into_iter().map(|target| Rule {
-        label: format!("objective ≥ {}", units::target(target, Unit::Ratio)),
-        y: target,
-    });
-    rules.collect()
+    let rule = |target| Rule::of("availability", target);
+    targets.into_iter().map(rule).collect()
 }

@@ -6,7 +6,6 @@ use super::plot::{
     Axis, Band, Curve, Ink, Kind, Measure, Plot, Rule, Shade, ValueFormat, measure, values,
 };
 use crate::units;
-use study::Unit;
 use study::capacity::{Capacity, Case, LoadRecord, Outcome, Span};
 use study::record::Estimate;
 
@@ -53,13 +52,7 @@ fn of_latency(record: &Capacity) -> Plot {
         curves.push(p99);
     }
     curves.extend(knees);
-    let rules = rules(record, |objective, target| {
-        let quantile = objective.strip_prefix("latency.")?.replace('_', ".");
-        Some(format!(
-            "objective {quantile} ≤ {}",
-            units::target(target, Unit::Milliseconds)
-        ))
-    });
+    let rules = rules(record, "latency.");
     let y = Axis::of_latencies(values(&curves).chain(rules.iter().map(|rule| rule.y)));
     plot(record, "Latency", y, curves, rules)
 }
@@ -79,27 +72,16 @@ fn of_availability(record: &Capacity) -> Plot {
             ..Estimate::default()
         }));
     }
-    let rules = rules(record, |objective, target| {
-        let ours = objective == "availability";
-        ours.then(|| format!("objective ≥ {}", units::target(target, Unit::Ratio)))
-    });
+    let rules = rules(record, "availability");
     let y = Axis::of_availability(values(&curves).chain(rules.iter().map(|rule| rule.y)));
     plot(record, "Availability", y, curves, rules)
 }
 
-/// The objectives of the workload for which `label` returns a text.
-fn rules(record: &Capacity, label: impl Fn(&str, f64) -> Option<String>) -> Vec<Rule> {
-    let own = record
-        .objectives
-        .iter()
-        .filter(|goal| goal.workload == record.workload);
-    let rules = own.filter_map(|goal| {
-        Some(Rule {
-            label: label(&goal.objective, goal.target)?,
-            y: goal.target,
-        })
-    });
-    rules.collect()
+/// The objectives of the workload whose names begin like this.
+fn rules(record: &Capacity, prefix: &str) -> Vec<Rule> {
+    let goals = record.objectives.iter();
+    let own = goals.filter(|g| g.workload == record.workload && g.objective.starts_with(prefix));
+    own.map(|g| Rule::of(&g.objective, g.target)).collect()
 }
 
 /// Each case has its colour in both charts.
@@ -108,7 +90,7 @@ fn colored(record: &Capacity) -> impl Iterator<Item = (&Case, Ink)> {
     cases.map(|(at, case)| (case, Ink::own(at)))
 }
 
-/// `as it is`, `without node:a-1`.
+/// `full system`, `without node:a-1`.
 fn name(case: &Case) -> String {
     match case.without.as_str() {
         "" => "full system".to_owned(),
@@ -125,18 +107,13 @@ fn curve(
     // Above its own capacity a curve is very steep, and crosses the labels of the others.
     let far = case.capacity.map_or(farthest(record), |load| load * SHOWN);
     let shown: Vec<&LoadRecord> = case.loads.iter().filter(|one| one.load <= far).collect();
-    let column = |part: fn(&Estimate) -> Option<f64>| -> Vec<f64> {
-        let values = shown.iter().map(|one| part(&of(one)).unwrap_or(f64::NAN));
-        values.collect()
-    };
+    let estimates = Vec::from_iter(shown.iter().map(|one| of(one)));
     let name = match record.cases.len() {
         1 => what.name.to_owned(),
         _ => name(case),
     };
-    let curve = Curve::new(name, ink, Kind::Strong, column(|e| e.mean));
-    curve
-        .at(shown.iter().map(|one| one.load).collect())
-        .within(column(|e| e.low.or(e.mean)), column(|e| e.high.or(e.mean)))
+    let loads = shown.iter().map(|one| one.load).collect();
+    Curve::of_estimates(name, ink, Kind::Strong, &estimates).at(loads)
 }
 
 /// A mark on the curve where latency begins to rise faster than throughput; `None` if the curve does not reach
@@ -196,16 +173,12 @@ fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<R
     let loads = curves.iter().flat_map(|curve| curve.x.iter().flatten());
     let most = loads.copied().chain(bands.iter().map(|band| band.to));
     let x = Axis::from_zero(ValueFormat::Rate, most);
+    let x = x.named(format!("load of {}", record.workload));
+    let title = format!("{what} of {} against load", record.workload);
     Plot {
-        title: format!("{what} of {} against load", record.workload),
-        about: String::new(),
         group: "load",
-        window: 1.0,
-        x: x.named(format!("load of {}", record.workload)),
-        y,
-        curves,
         bands,
         rules,
-        lane: false,
+        ..Plot::new(title, x, y, curves)
     }
 }

@@ -100,16 +100,11 @@ fn around(rows: &[Row<'_>], series: &Series) -> Axis {
     let from = spans().map(|span| span.0).min().unwrap_or(0) as f64 * series.window_s;
     let to = spans().map(|span| span.1).max().unwrap_or(1) as f64 * series.window_s;
     let air = ((to - from) * 0.25).max(2.0 * series.window_s);
-    let whole = over_time::plot(
-        series,
-        "",
-        Axis::linear(measure::BUSY.show, 0.0, 1.0),
-        Vec::new(),
-    );
+
     Axis {
         low: (from - air).max(0.0),
         high: (to + air).min(total(series)).max(from + air),
-        ..whole.x
+        ..over_time::axis(series)
     }
 }
 

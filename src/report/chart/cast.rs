@@ -29,20 +29,14 @@ pub(crate) fn cast(record: &RunRecord) -> Vec<Actor<'_>> {
     let mut chosen: Vec<&String> = names.iter().copied().take(Ink::OWN.len()).collect();
     chosen.sort();
 
-    let mut actors: Vec<Actor<'_>> = record
-        .series
-        .workloads
-        .iter()
-        .map(|(name, series)| {
-            let place = chosen.iter().position(|n| *n == name);
-            Actor {
-                name,
-                series,
-                ink: place.map_or(Ink::Grey, Ink::own),
-                named: place.is_some(),
-            }
-        })
-        .collect();
+    let workloads = record.series.workloads.iter();
+    let actors = workloads.map(|(name, series)| Actor {
+        name,
+        series,
+        ink: Ink::among(&chosen, name),
+        named: chosen.contains(&name),
+    });
+    let mut actors: Vec<Actor<'_>> = actors.collect();
     actors.sort_by_key(|actor| actor.named);
     actors
 }

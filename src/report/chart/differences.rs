@@ -4,6 +4,7 @@
 use super::picture::{Body, Column, Interval, Intervals, Picture};
 use super::plot::{Axis, Ink, measure};
 use super::scale::{decimals, multiples, round_step};
+use crate::chart::plot::axis::extent;
 use crate::compare::words::{Amount, is_doubtful, metric, scale, several};
 use study::Unit;
 use study::compare::{Comparison, Difference, Verdict};
@@ -81,9 +82,7 @@ fn axis(differences: &[Option<&Difference>]) -> Axis {
     let known = || differences.iter().flatten();
     let ends = known().flat_map(|d| [d.mean, d.low, d.high]).flatten();
     let ends = ends.filter(|end| end.is_finite());
-    let (low, high) = ends.fold((0.0_f64, 0.0_f64), |(low, high), end| {
-        (low.min(end), high.max(end))
-    });
+    let (low, high) = extent(ends.chain([0.0]));
     let unit = known().next().map_or(Unit::Count, |d| d.unit);
     let (factor, unit_name) = scale(unit, high.max(-low));
     let span = if high > low { high - low } else { 1.0 / factor };

@@ -5,8 +5,6 @@ use super::over_time::{self, per_window};
 use super::picture::Picture;
 use super::plot::{Axis, Curve, Kind, Measure, Plot, Rule, measure, values};
 use super::traffic;
-use crate::units;
-use study::Unit;
 use study::record::{RunRecord, WorkloadSeries};
 
 /// With more workloads than this, medians are left out: they would cover the tails.
@@ -103,14 +101,7 @@ fn objectives(record: &RunRecord, actors: &[Actor<'_>]) -> Vec<Rule> {
         if !drawn || !of_them || !target.is_finite() || target <= 0.0 {
             continue;
         }
-        let what = what.replace('_', ".");
-        let rule = Rule {
-            label: format!(
-                "objective {what} ≤ {}",
-                units::target(target, Unit::Milliseconds)
-            ),
-            y: target,
-        };
+        let rule = Rule::of(&objective.objective, target);
         if !rules.contains(&rule) {
             rules.push(rule);
         }

@@ -10,18 +10,18 @@ const TIME: &str = "time";
 
 /// A chart over the whole run.
 pub(crate) fn plot(series: &Series, title: impl Into<String>, y: Axis, curves: Vec<Curve>) -> Plot {
+    let x = axis(series);
     Plot {
-        title: title.into(),
-        about: String::new(),
         group: TIME,
         window: series.window_s,
-        x: Axis::linear(ValueFormat::Clock, 0.0, total(series)).named("simulated time"),
-        y,
-        curves,
         bands: bands(series),
-        rules: Vec::new(),
-        lane: false,
+        ..Plot::new(title, x, y, curves)
     }
+}
+
+/// The time of the whole run.
+pub(super) fn axis(series: &Series) -> Axis {
+    Axis::linear(ValueFormat::Clock, 0.0, total(series)).named("simulated time")
 }
 
 /// The number of windows that the run reached.

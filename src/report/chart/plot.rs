@@ -1,5 +1,8 @@
 //! Curves over two axes, with shaded spans and horizontal and vertical lines. Each has a name, a unit and a
 //! colour. Positions on the page are computed elsewhere.
+use crate::units;
+use study::Unit;
+use study::record::Estimate;
 
 pub(crate) mod axis;
 mod ink;
@@ -116,6 +119,23 @@ pub(crate) struct Rule {
     pub(crate) y: f64,
 }
 
+impl Rule {
+    /// The line of an objective, such as `availability` or `latency.p99`.
+    pub(crate) fn of(objective: &str, target: f64) -> Self {
+        let bound = match objective {
+            "availability" => units::bound(true, target, Unit::Ratio, None),
+            quantile => {
+                let bound = units::bound(false, target, Unit::Milliseconds, None);
+                format!("{} {bound}", units::objective(quantile))
+            }
+        };
+        Self {
+            label: format!("objective {bound}"),
+            y: target,
+        }
+    }
+}
+
 /// Curves over two axes.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Plot {
@@ -153,6 +173,20 @@ impl Curve {
         Self::new(measure.name, measure.ink, kind, y)
     }
 
+    /// The means of some estimates, with their intervals.
+    pub(crate) fn of_estimates(
+        name: impl Into<String>,
+        ink: Ink,
+        kind: Kind,
+        estimates: &[Estimate],
+    ) -> Self {
+        let column = |end: fn(&Estimate) -> Option<f64>| -> Vec<f64> {
+            let values = estimates.iter().map(|e| end(e).or(e.mean));
+            values.map(|value| value.unwrap_or(f64::NAN)).collect()
+        };
+        Self::new(name, ink, kind, column(|e| e.mean)).within(column(|e| e.low), column(|e| e.high))
+    }
+
     /// Sets the x values.
     pub(crate) fn at(self, x: Vec<f64>) -> Self {
         Self { x: Some(x), ..self }
@@ -177,6 +211,28 @@ impl Curve {
 }
 
 impl Plot {
+    /// A plot without bands and rules, which is zoomed by itself.
+    pub(crate) fn new(title: impl Into<String>, x: Axis, y: Axis, curves: Vec<Curve>) -> Self {
+        Self {
+            title: title.into(),
+            about: String::new(),
+            group: "",
+            window: 1.0,
+            x,
+            y,
+            curves,
+            bands: Vec::new(),
+            rules: Vec::new(),
+            lane: false,
+        }
+    }
+
+    /// The same with what readers must know.
+    pub(crate) fn about(self, about: impl Into<String>) -> Self {
+        let about = about.into();
+        Self { about, ..self }
+    }
+
     /// Whether there is a value to show.
     pub(crate) fn has_data(&self) -> bool {
         values(&self.curves).any(f64::is_finite)
@@ -216,15 +272,8 @@ pub(crate) fn on_top(floor: Option<&[f64]>, values: &[f64]) -> Vec<f64> {
     let below = floor.unwrap_or_default();
     let windows = values.len().max(below.len());
     let at = |values: &[f64], window: usize| values.get(window).copied().unwrap_or(0.0);
-    let height = |window| {
-        let value = at(values, window);
-        at(below, window)
-            + if value.is_finite() {
-                value.max(0.0)
-            } else {
-                0.0
-            }
-    };
+    let finite = |value: f64| if value.is_finite() { value } else { 0.0 };
+    let height = |window| at(below, window) + finite(at(values, window)).max(0.0);
     (0..windows).map(height).collect()
 }
 

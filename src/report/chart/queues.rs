@@ -7,8 +7,6 @@ use super::plot::{Axis, Band, Curve, Ink, Kind, Plot, Shade, ValueFormat, highes
 use crate::units::{seconds, three_digits};
 use study::record::{QueueSeries, RunRecord, Series};
 
-/// The largest number of queues with a colour.
-const MOST: usize = 6;
 /// A smaller backlog is part of normal operation.
 const LEAST: f64 = 10.0;
 /// A queue is drained when this share of its peak is left, or about as much as usual.
@@ -118,12 +116,13 @@ pub(crate) fn of_note(series: &Series) -> Vec<(&str, PeakBacklog)> {
 fn colored(series: &Series) -> Vec<(&str, &QueueSeries, Ink)> {
     let mut all: Vec<(&String, &QueueSeries)> = series.queues.iter().collect();
     all.sort_by(|a, b| highest(&b.1.depth).total_cmp(&highest(&a.1.depth)));
-    let mut chosen: Vec<&String> = all.iter().take(MOST).map(|queue| queue.0).collect();
+    let mut chosen: Vec<&String> = all
+        .iter()
+        .take(Ink::OWN.len())
+        .map(|queue| queue.0)
+        .collect();
     chosen.sort();
-    let ink = |name| match chosen.iter().position(|known| *known == name) {
-        Some(place) => Ink::own(place),
-        None => Ink::Grey,
-    };
+    let ink = |name| Ink::among(&chosen, name);
     let all = all.into_iter().rev();
     all.map(|(name, queue)| (name.as_str(), queue, ink(name)))
         .collect()

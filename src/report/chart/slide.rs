@@ -17,6 +17,7 @@ mod theme;
 
 use super::picture::{Body, Picture};
 use super::{Chart, Error};
+use crate::units::joined;
 use paint::canvas::Canvas;
 use paint::image;
 
@@ -38,8 +39,8 @@ pub(super) fn draw(picture: &Picture) -> Result<Chart, Error> {
         _ => "",
     };
     let words = [picture.source.as_str(), &picture.about, arrows, &left_out];
-    let words: Vec<&str> = words.into_iter().filter(|part| !part.is_empty()).collect();
-    frame::head(&mut canvas, &picture.title, &words.join(" · "));
+
+    frame::head(&mut canvas, &picture.title, &joined(&words, " · "));
     Ok(Chart {
         name: picture.name,
         of: picture.of.clone(),

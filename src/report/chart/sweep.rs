@@ -9,7 +9,7 @@ mod rows;
 mod scatter;
 
 use super::picture::{Body, Picture};
-use crate::units::{availability, milliseconds, percent, rate, three_digits};
+use crate::units::{availability, joined, milliseconds, percent, rate, three_digits};
 use design::Design;
 use study::Unit;
 use study::record::Estimate;
@@ -51,15 +51,11 @@ fn picture(
     about: &[String],
     body: Body,
 ) -> Picture {
-    let known = about
-        .iter()
-        .map(String::as_str)
-        .filter(|part| !part.is_empty());
     Picture {
         name,
         of: None,
         title,
-        about: known.collect::<Vec<_>>().join(" · "),
+        about: joined(about, " · "),
         source: design.name.to_owned(),
         body,
     }
@@ -78,13 +74,13 @@ fn shown(name: &str, unit: Unit, value: f64) -> String {
 
 /// Half of the interval, if there is one: `± 3`, in the unit of the figure.
 fn half_width(unit: Unit, estimate: Estimate) -> Option<String> {
-    let half = (estimate.high? - estimate.low?) / 2.0;
+    let half = estimate.half_width()?;
     let text = match unit {
         Unit::Ratio => three_digits(half * 100.0),
         Unit::Milliseconds => milliseconds(half),
         Unit::PerSecond | Unit::Count => three_digits(half),
     };
-    half.is_finite().then(|| format!("± {text}"))
+    Some(format!("± {text}"))
 }
 
 /// `only duration 2m, workers 3`: the axes that a chart does not vary, with their first value.

@@ -5,10 +5,9 @@ use super::cast::{Actor, cast, of_whom, remark};
 use super::over_time;
 use super::picture::Picture;
 use super::plot::axis::plottable;
-use super::plot::{Axis, Curve, Ink, Kind, Plot, ValueFormat, values};
-use crate::units::{self, three_digits};
-use study::Unit;
-use study::record::{Objective, RunRecord, Series};
+use super::plot::{Axis, Curve, Ink, Kind, Plot, Rule, ValueFormat, values};
+use crate::units::three_digits;
+use study::record::{Objective, RunRecord};
 
 /// Smaller shares are not drawn.
 const LEAST: f64 = 1e-5;
@@ -31,15 +30,9 @@ pub(super) fn ccdf(record: &RunRecord) -> Option<Picture> {
     let y = Axis::log(ValueFormat::Share, 10f64.powi(-decades), 1.0)
         .named("share of answers that were slower, log scale")
         .marked(marks.collect());
-    let plot = Plot {
-        title: format!("Latency tail {}", of_whom(&actors)),
-        about: format!(
-            "share of {} slower than a latency, after the warm-up{}",
-            counted(record),
-            remark(&actors)
-        ),
-        ..free(x, y, curves)
-    };
+    let (what, remark) = (counted(record), remark(&actors));
+    let about = format!("share of {what} slower than a latency, after the warm-up{remark}");
+    let plot = Plot::new(format!("Latency tail {}", of_whom(&actors)), x, y, curves).about(about);
     over_time::column("ccdf", record, vec![plot])
 }
 
@@ -60,15 +53,9 @@ pub(crate) fn by_percentile(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
         .named("percentile, log scale")
         .marked(marks.collect());
     let y = Axis::of_latencies(values(&curves));
-    Plot {
-        title: format!("Latency by percentile {}", of_whom(actors)),
-        about: format!(
-            "of all {} after the warm-up{}",
-            counted(record),
-            remark(actors)
-        ),
-        ..free(x, y, curves)
-    }
+    let title = format!("Latency by percentile {}", of_whom(actors));
+    let (what, remark) = (counted(record), remark(actors));
+    Plot::new(title, x, y, curves).about(format!("of all {what} after the warm-up{remark}"))
 }
 
 /// What the distribution is of.
@@ -77,15 +64,6 @@ fn counted(record: &RunRecord) -> &'static str {
     match workloads.any(|w| w.count("unanswered") > 0) {
         true => "successes, and of unanswered requests by their age,",
         false => "successes",
-    }
-}
-
-/// A plot whose x axis is not time.
-fn free(x: Axis, y: Axis, curves: Vec<Curve>) -> Plot {
-    Plot {
-        x,
-        group: "",
-        ..over_time::plot(&Series::default(), "", y, curves)
     }
 }
 
@@ -122,12 +100,8 @@ fn curves(
     let mut curves: Vec<Curve> = lines.collect();
     for (name, latency, share) in objectives {
         if !curves.iter().any(|known| known.name == name) {
-            curves.push(curve(
-                &name,
-                Ink::Black,
-                Kind::Cross,
-                vec![(latency, share)],
-            ));
+            let point = vec![(latency, share)];
+            curves.push(curve(&name, Ink::Black, Kind::Cross, point));
         }
     }
     curves
@@ -138,10 +112,7 @@ fn objective(objective: &Objective) -> Option<(String, f64, f64)> {
     let quantile = objective.objective.strip_prefix("latency.p")?;
     let percent: f64 = quantile.replace('_', ".").parse().ok()?;
     let target = objective.target;
-    let name = format!(
-        "objective p{percent} ≤ {}",
-        units::target(target, Unit::Milliseconds)
-    );
+    let name = Rule::of(&objective.objective, target).label;
     // Rounded, as 1 - 0.999 is not exactly 0.001.
     let share = ((100.0 - percent) * 1e7).round() / 1e9;
     (target.is_finite() && target > 0.0 && share > 0.0).then_some((name, target, share))

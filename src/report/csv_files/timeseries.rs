@@ -39,17 +39,12 @@ pub fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
     let kinds = kinds(series);
     let has_instances = series.services.values().any(|s| !s.instances.is_empty());
     let mut writer = CsvWriter::new();
-    let heads = |names: &[&str]| {
-        names
-            .iter()
-            .map(|name| (*name).to_owned())
-            .collect::<Vec<_>>()
-    };
-    let mut columns = heads(&["time_s", "scope", "name", "rate", "goodput", "degraded"]);
-    columns.extend(kinds.iter().map(|kind| format!("failed_{kind}")));
-    columns.extend(heads(&["p50_ms", "p90_ms", "p95_ms", "p99_ms", "p99_9_ms"]));
-    columns.extend(heads(&["queue_length", "utilization", "breakers_open"]));
-    columns.extend(has_instances.then(|| "instances".to_owned()));
+    let failed = Vec::from_iter(kinds.iter().map(|kind| format!("failed_{kind}")));
+    let mut columns = vec!["time_s", "scope", "name", "rate", "goodput", "degraded"];
+    columns.extend(failed.iter().map(String::as_str));
+    columns.extend(["p50_ms", "p90_ms", "p95_ms", "p99_ms", "p99_9_ms"]);
+    columns.extend(["queue_length", "utilization", "breakers_open"]);
+    columns.extend(has_instances.then_some("instances"));
     writer.write_record(&columns)?;
     let mut table = writer.finish()?;
 

@@ -53,7 +53,7 @@ impl Cell {
 
     /// A figure with half of its interval. It has enough digits to see on which side of an objective it is.
     pub(crate) fn estimate(show: ValueFormat, value: &Estimate, objective: Option<f64>) -> Self {
-        let half = super::show::half(value).filter(|half| *half > 0.0);
+        let half = value.half_width().filter(|half| *half > 0.0);
         let shown = html! {
             (show.beside(value.mean.unwrap_or(f64::NAN), objective))
             @if let Some(half) = half { small { " ± " (show.width(half)) } }

@@ -13,7 +13,6 @@ use crate::units::count;
 use maud::{Markup, html};
 use study::folder::SweepFolder;
 use study::objectives::Verdict;
-use study::record::Estimate;
 use study::sweep::{Kind, Outline, SweepRecord};
 
 /// If there are more figures than this, the others are only in the tables.
@@ -54,11 +53,8 @@ fn chosen(record: &SweepRecord) -> Vec<usize> {
 }
 
 fn facts(outline: &Outline, record: &SweepRecord) -> Markup {
-    let runs: u64 = record
-        .results
-        .iter()
-        .map(|result| result.values.len() as u64)
-        .sum();
+    let runs = record.results.iter().map(|result| result.values.len());
+    let runs = runs.sum::<usize>() as u64;
     let events: u64 = record.results.iter().map(|result| result.events).sum();
     html! { div.facts {
         span { "model " b { (outline.model.file) } }
@@ -106,7 +102,7 @@ fn ranges(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
         div.verdict {
             strong { "Effect on the results" }
             ul { @for at in chosen {
-                @let means = (0..outline.cells.len()).filter_map(|cell| Some((estimate(record, cell, *at)?.mean?, cell)));
+                @let means = (0..outline.cells.len()).filter_map(|cell| Some((record.estimate(cell, *at).mean?, cell)));
                 @let means: Vec<(f64, usize)> = means.collect();
                 @let least = means.iter().min_by(|a, b| a.0.total_cmp(&b.0));
                 @let most = means.iter().max_by(|a, b| a.0.total_cmp(&b.0));
@@ -177,13 +173,13 @@ fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
     sheet = sheet.figures("runs", "replications", |cell| {
         Cell::count(runs(cell) as u64).bad_if(results[cell].precise == Some(false))
     });
-    let verdict = |cell: usize| Some(results[cell].standing.as_ref()?.verdict);
+
     if results.iter().any(|result| result.standing.is_some()) {
-        sheet = sheet.words("objectives", |cell| verdict_mark(verdict(cell)));
+        sheet = sheet.words("objectives", |cell| verdict_mark(record.verdict(cell)));
     }
     for &at in chosen {
         sheet = sheet.figures(&record.figures[at].name, "", |cell| {
-            let value = estimate(record, cell, at).unwrap_or_default();
+            let value = record.estimate(cell, at);
             Cell::estimate(record.figures[at].unit.into(), &value, None)
         });
     }
@@ -196,9 +192,4 @@ fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
         (sheet.draw("sheet"))
         @if more > 0 { p.about { "… and " (count(more as u64)) " more figures of each cell in sweep.csv." } }
     }
-}
-
-fn estimate(record: &SweepRecord, cell: usize, figure: usize) -> Option<Estimate> {
-    let place = record.place(cell, figure)?;
-    Some(record.results[cell].estimate(place))
 }

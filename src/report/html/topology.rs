@@ -1,11 +1,15 @@
 //! Draws a call graph: boxes show how busy services are, edges how many of their calls failed. `layered` finds
 //! the positions.
 
+mod shape;
+
 use super::layered::{Spacing, layout};
 use crate::chart::slide::labels::fit;
-use crate::units::{count, percent};
+use crate::units::{count, joined, percent};
 use maud::{Markup, html};
 use paint::font::width as letters;
+use shape::{Shape, circle, curve};
+use study::record::NodeKind;
 
 /// The least and the largest width of a box, in the drawing's units, which are those of its text.
 const WIDTHS: (f64, f64) = (138.0, 240.0);
@@ -40,20 +44,11 @@ const STEPS: [(f64, &str, &str); 5] = [
 /// From this share on, an edge has a label with the share that failed.
 const SAID: f64 = 0.01;
 
-/// The kind of thing that a box shows.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Kind {
-    Workload,
-    Service,
-    Queue,
-    Store,
-}
-
 /// A box.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Place {
     pub(crate) name: String,
-    pub(crate) kind: Kind,
+    pub(crate) kind: NodeKind,
     /// A few words below the name.
     pub(crate) note: String,
     /// More details, shown on hover.
@@ -216,19 +211,19 @@ fn corner((x, y): (f64, f64)) -> (f64, f64) {
 
 fn node(number: usize, place: &Place, (x, y): (f64, f64), wide: f64) -> Markup {
     let round = match place.kind {
-        Kind::Workload => HEIGHT / 2.0,
-        Kind::Service => 5.0,
-        Kind::Queue | Kind::Store => 0.0,
+        NodeKind::Workload => HEIGHT / 2.0,
+        NodeKind::Service => 5.0,
+        NodeKind::Queue | NodeKind::Store => 0.0,
     };
     let busy = place.busy.unwrap_or(0.0).clamp(0.0, 1.0);
     let shape = match place.kind {
         // A cylinder on its side, and an upright one.
-        Kind::Queue => Some(format!(
+        NodeKind::Queue => Some(format!(
             "M{a} {y}H{b}a8 20 0 0 1 0 {HEIGHT}H{a}a8 20 0 0 1 0 -{HEIGHT}M{b} {y}a8 20 0 0 0 0 {HEIGHT}",
             a = x + 8.0,
             b = x + wide - 8.0,
         )),
-        Kind::Store => Some(format!(
+        NodeKind::Store => Some(format!(
             "M{x} {a}v{h}a{r} 5 0 0 0 {wide} 0v-{h}a{r} 5 0 0 0 -{wide} 0a{r} 5 0 0 0 {wide} 0",
             a = y + 5.0,
             h = HEIGHT - 10.0,
@@ -241,10 +236,10 @@ fn node(number: usize, place: &Place, (x, y): (f64, f64), wide: f64) -> Markup {
         names => zones(names),
     };
     let more = [place.name.as_str(), &place.note, &place.detail, &stands];
-    let more: Vec<&str> = more.into_iter().filter(|text| !text.is_empty()).collect();
+
     html! {
         g.node data-node=(number) tabindex="0" role="button" {
-            title { (more.join("\n")) }
+            title { (joined(&more, "\n")) }
             @if let Some(shape) = shape { path.box d=(shape) {} }
             @else {
                 rect.box x=(x) y=(y) width=(wide) height=(HEIGHT) rx=(round) {}
@@ -304,84 +299,6 @@ fn edge(
     }
 }
 
-struct Shape {
-    line: String,
-    tip: String,
-    middle: (f64, f64),
-}
-
-/// A curve from the side of the first box to that of the last, horizontal at each point between them.
-fn curve(path: &[(f64, f64)], wide: f64) -> Shape {
-    let last = path.len() - 1;
-    let right = path[last].0 > path[0].0;
-    let way = if right { 1.0 } else { -1.0 };
-    let middle = |at: usize| {
-        let (x, y) = corner(path[at]);
-        (x + wide / 2.0, y + HEIGHT / 2.0)
-    };
-    let start = (middle(0).0 + way * wide / 2.0, middle(0).1);
-    let end = (middle(last).0 - way * (wide / 2.0 + 6.0), middle(last).1);
-    let mut line = format!("M{:.0} {:.1}", start.0, start.1);
-    let mut from = start;
-    let mut longest = (start, end);
-    for at in 1..=last {
-        // If an edge passes through a layer, it is straight for the width of its boxes.
-        let (into, out) = match at {
-            _ if at == last => (end, end),
-            _ => {
-                let (x, y) = middle(at);
-                ((x - way * wide / 2.0, y), (x + way * wide / 2.0, y))
-            }
-        };
-        let half = (from.0 + into.0) / 2.0;
-        line.push_str(&format!(
-            "C{half:.0} {:.1} {half:.0} {:.1} {:.0} {:.1}",
-            from.1, into.1, into.0, into.1
-        ));
-        if at != last {
-            line.push_str(&format!("H{:.0}", out.0));
-        }
-        if at == 1 {
-            longest = (from, into);
-        }
-        from = out;
-    }
-    let (x, y) = end;
-    Shape {
-        line,
-        tip: format!(
-            "M{:.0} {y:.1}L{x:.0} {:.1}V{:.1}Z",
-            x + way * 6.0,
-            y - 4.0,
-            y + 4.0
-        ),
-        middle: (
-            (longest.0.0 + longest.1.0) / 2.0,
-            (longest.0.1 + longest.1.1) / 2.0,
-        ),
-    }
-}
-
-/// The loop of a node that calls itself.
-fn circle((x, y): (f64, f64), wide: f64) -> Shape {
-    let (a, b) = (x + wide - 34.0, x + wide - 14.0);
-    Shape {
-        line: format!(
-            "M{a:.0} {y:.1}C{a:.0} {:.1} {b:.0} {:.1} {b:.0} {:.1}",
-            y - 16.0,
-            y - 16.0,
-            y - 5.0
-        ),
-        tip: format!(
-            "M{b:.0} {y:.1}L{:.0} {:.1}H{:.0}Z",
-            b - 4.0,
-            y - 6.0,
-            b + 4.0
-        ),
-        middle: ((a + b) / 2.0, y - 12.0),
-    }
-}
-
 fn legend(arrows: &[Arrow<'_>]) -> Markup {
     let counted = arrows.iter().any(|arrow| arrow.ended > 0);
     let aside = arrows.iter().any(|arrow| !arrow.is_call);
@@ -406,7 +323,7 @@ mod tests {
     fn place(name: &str) -> Place {
         Place {
             name: name.into(),
-            kind: Kind::Service,
+            kind: NodeKind::Service,
             note: "40 % busy".into(),
             detail: String::new(),
             busy: Some(0.4),

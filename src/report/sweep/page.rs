@@ -152,9 +152,9 @@ fn settings(outline: &Outline, record: &SweepRecord, most: usize, style: &Style)
         let runs = record.results[cell].values.len().to_string();
         (runs, if is_wide { Ink::Bad } else { Ink::Plain })
     });
-    let verdict = |cell: usize| Some(record.results[cell].standing.as_ref()?.verdict);
-    match (0..record.results.len()).find_map(verdict) {
-        Some(_) => table.column("objectives", |cell| verdict_mark(verdict(cell))),
+
+    match (0..record.results.len()).find_map(|cell| record.verdict(cell)) {
+        Some(_) => table.column("objectives", |cell| verdict_mark(record.verdict(cell))),
         None => table,
     }
 }
@@ -189,9 +189,7 @@ fn broken(name: &str, width: usize) -> String {
     let width = words
         .iter()
         .map(|word| word.width())
-        .chain([width])
-        .max()
-        .unwrap_or(0);
+        .fold(width, usize::max);
     let (mut lines, mut used) = (String::new(), 0);
     for word in words {
         if used > 0 && used + word.width() > width {
@@ -207,15 +205,15 @@ fn broken(name: &str, width: usize) -> String {
 /// The figure with enough digits to see on which side of an objective it is.
 fn shown(record: &SweepRecord, cell: usize, at: usize) -> String {
     let result = &record.results[cell];
-    let estimate = record.place(cell, at).map(|at| result.estimate(at));
-    let Some((estimate, mean)) = estimate.and_then(|e| Some((e, e.mean?))) else {
+    let estimate = record.estimate(cell, at);
+    let Some(mean) = estimate.mean else {
         return NOTHING.to_owned();
     };
     let metric = &record.figures[at];
     let standing = result.standing.as_ref();
     let target = standing.and_then(|standing| standing.target(&metric.name));
-    match estimate.low.zip(estimate.high) {
-        Some((low, high)) => figure_within(mean, (high - low) / 2.0, metric.unit, target),
+    match estimate.half_width() {
+        Some(half) => figure_within(mean, half, metric.unit, target),
         None => figure(mean, metric.unit, target),
     }
 }

@@ -1,5 +1,6 @@
 //! A sweep as tidy tables: one with a row for each cell and metric, one with a row for each replication.
 
+use crate::chart::Chart;
 use crate::columns::{Cells, DataTable, Values};
 use crate::{Error, File, chart};
 use study::sweep::{Kind, Method, Outline, SweepRecord};
@@ -14,9 +15,7 @@ pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>,
     let ((cells, replications), charts) = rayon::join(tables, || chart::sweep(outline, record));
     let mut files = cells?;
     files.extend(replications?);
-    for chart in charts? {
-        files.extend(chart.files());
-    }
+    files.extend(charts?.into_iter().flat_map(Chart::files));
     Ok(files)
 }
 
@@ -65,12 +64,12 @@ fn cells(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
         for (at, figure) in record.figures.iter().enumerate() {
             let place = record.place(cell, at);
             let runs = place.map_or(0, |place| result.observations(place).count() as i64);
-            let estimate = place.map(|place| result.estimate(place));
+
             let method = place.and_then(|place| result.method(place));
-            rows.push((cell, (figure, runs, estimate.unwrap_or_default(), method)));
+            rows.push((cell, (figure, runs, record.estimate(cell, at), method)));
         }
     }
-    let verdict = |cell: usize| Some(record.results[cell].standing.as_ref()?.verdict.name());
+    let verdict = |cell: usize| Some(record.verdict(cell)?.name());
     settings(outline, rows)
         .text("metric", |(_, (figure, ..))| &figure.name)
         .text("unit", |(_, (figure, ..))| figure.unit.name())

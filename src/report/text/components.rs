@@ -129,14 +129,11 @@ pub(super) fn discovery(all: &Entries, page: &mut Page) {
 }
 
 pub(super) fn queues(all: &Entries, page: &mut Page) {
-    // Format 1 has no delay, which also counts messages that are still waiting.
-    let is_old = all.values().all(|q| q.mean("delay_ms.p50").is_none());
-    let time = if is_old { "time_ms" } else { "delay_ms" };
     let columns = [
         ("published", "published"),
         ("acknowledged", "acknowledged"),
-        ("p50", &format!("{time}.p50")),
-        ("p99", &format!("{time}.p99")),
+        ("p50", "delay_ms.p50"),
+        ("p99", "delay_ms.p99"),
         ("depth max", "depth.max"),
         ("end", "depth.end"),
     ];

@@ -11,15 +11,14 @@ const MOST: usize = 6;
 const LEAST_TIME: f64 = 0.01;
 
 pub(super) fn write(record: &RunRecord, page: &mut Page) {
-    let all = study::exhausted(record);
-    let long = all.iter().filter(|e| e.time >= LEAST_TIME);
+    let long = record.exhausted.iter().filter(|e| e.time >= LEAST_TIME);
     for exhausted in long.take(MOST) {
         page.item(Ink::Warning, 2, &format!("! {}", words(exhausted, record)));
     }
 }
 
 /// `web ran out of workers for 40 % of the time, first after 20 s; they wait: its cores are 41 % busy`.
-pub(crate) fn words(exhausted: &Exhausted, record: &RunRecord) -> String {
+fn words(exhausted: &Exhausted, record: &RunRecord) -> String {
     let Exhausted { service, .. } = exhausted;
     let what = match (exhausted.resource, &exhausted.call) {
         (Resource::Queue, _) => format!("the queue of {service} was full"),

@@ -25,9 +25,8 @@ pub(super) fn json(traces: &Traces) -> Vec<u8> {
                 dur: Some(us(span.length_ns())),
                 pid,
                 tid,
-                id: None,
-                bp: None,
                 args: args(trace, index),
+                ..Event::default()
             });
             let caused = matches!(span.kind, Kind::Serve | Kind::Consume | Kind::Participate);
             let Some(from) = span.parent.filter(|_| caused) else {
@@ -41,12 +40,11 @@ pub(super) fn json(traces: &Traces) -> Vec<u8> {
                 cat: "flow",
                 ph,
                 ts: Some(us(at)),
-                dur: None,
                 pid,
                 tid,
                 id: Some(arrows),
                 bp,
-                args: Map::new(),
+                ..Event::default()
             };
             events.push(arrow("s", None, cause.start_ns, pid_of_cause, tid_of_cause));
             events.push(arrow("f", Some("e"), span.start_ns, pid, tid));
@@ -70,7 +68,6 @@ pub(super) fn json(traces: &Traces) -> Vec<u8> {
 /// A process for each service, in the order in which requests reach them; in each process, a thread for each
 /// lane, in order.
 fn threads<'a>(traces: &Traces, lanes: &[Vec<Lane<'a>>]) -> BTreeMap<Lane<'a>, (u32, u32)> {
-    let mut pids: BTreeMap<&str, u32> = BTreeMap::new();
     let mut firsts: BTreeMap<&str, (u64, usize)> = BTreeMap::new();
     for (trace, lanes) in traces.traces.iter().zip(lanes) {
         for (index, (span, lane)) in trace.spans.iter().zip(lanes).enumerate() {
@@ -79,14 +76,9 @@ fn threads<'a>(traces: &Traces, lanes: &[Vec<Lane<'a>>]) -> BTreeMap<Lane<'a>, (
             *first = since.min(*first);
         }
     }
-    let mut order: Vec<_> = firsts
-        .iter()
-        .map(|(service, first)| (first, *service))
-        .collect();
-    order.sort_unstable();
-    for (number, (_, service)) in order.into_iter().enumerate() {
-        pids.insert(service, number as u32 + 1);
-    }
+    let mut order = Vec::from_iter(firsts.keys().copied());
+    order.sort_by_key(|service| firsts[service]);
+    let pids: BTreeMap<&str, u32> = order.into_iter().zip(1..).collect();
     let mut threads: BTreeMap<Lane<'a>, (u32, u32)> = BTreeMap::new();
     for lane in lanes.iter().flatten() {
         threads.insert(*lane, (pids[lane.service], 0));
@@ -107,13 +99,10 @@ fn names(threads: &BTreeMap<Lane<'_>, (u32, u32)>) -> Vec<Event> {
         name: name.to_owned(),
         cat: "__metadata",
         ph: "M",
-        ts: None,
-        dur: None,
         pid,
         tid,
-        id: None,
-        bp: None,
         args: args.as_object().cloned().unwrap_or_default(),
+        ..Event::default()
     };
     for (lane, &(pid, tid)) in threads {
         if tid == 1 {
@@ -192,7 +181,7 @@ struct File {
     trace_events: Vec<Event>,
 }
 
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 struct Event {
     name: String,
     cat: &'static str,

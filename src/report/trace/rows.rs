@@ -43,12 +43,7 @@ pub(super) struct Row {
 
 /// All rows of a trace, each below its parent, in the order of time.
 pub(super) fn rows(trace: &Trace) -> Vec<Row> {
-    let mut children = vec![Vec::new(); trace.spans.len()];
-    for (index, span) in trace.spans.iter().enumerate() {
-        if let Some(parent) = span.parent {
-            children[parent as usize].push(index);
-        }
-    }
+    let mut children = Span::children(&trace.spans);
     for below in &mut children {
         below.sort_by_key(|&index| (trace.spans[index].start_ns, index));
     }

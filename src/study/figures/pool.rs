@@ -40,7 +40,7 @@ pub(super) fn kind() -> Kind {
 #[cfg(test)]
 mod tests {
     use crate::record::Resource;
-    use crate::{Options, Progress, exhausted, run, testing};
+    use crate::{Options, Progress, run, testing};
 
     /// One connection; three requests come at once, hold it for 10 ms each, and wait for at most 15.
     #[test]
@@ -86,7 +86,7 @@ workloads: {users: {target: app.get, arrivals: {deterministic: {rate: 150/s}}}}
 ",
         );
         let record = run(&model, &Options::default(), &Progress::new()).unwrap();
-        let found = exhausted(&record);
+        let found = record.exhausted.clone();
         assert_eq!(found.len(), 1, "{found:?}");
         let pool = found[0].pool.as_deref();
         assert_eq!(

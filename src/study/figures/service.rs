@@ -295,7 +295,7 @@ fn instances(t: &mut Table<Service>) {
 #[cfg(test)]
 mod tests {
     use crate::record::Resource;
-    use crate::{Options, Progress, exhausted, run, testing};
+    use crate::{Options, Progress, run, testing};
 
     #[test]
     fn the_service_time_is_how_long_a_request_keeps_a_worker_busy() {
@@ -352,7 +352,7 @@ workloads: {w: {target: s.e, batch: {size: 1, at: 100ms}}}
         close(service.mean("quota.throttled_time").unwrap(), 0.08);
         // 30 ms of the 200 that 0.2 cores do in a second.
         close(service.mean("utilization").unwrap(), 0.15);
-        let found = exhausted(&record);
+        let found = record.exhausted.clone();
         assert_eq!(found.len(), 1, "{found:?}");
         assert_eq!(found[0].resource, Resource::Quota);
         close(found[0].time, 0.08);

@@ -3,6 +3,8 @@
 use super::cell::{CellResult, Figure};
 use super::outline::Outline;
 use crate::metrics::plain_name;
+use crate::objectives::Verdict;
+use crate::record::Estimate;
 
 /// The results of all cells of a sweep.
 #[derive(Clone, Debug)]
@@ -58,6 +60,17 @@ impl SweepRecord {
     /// The position of a figure in the result of a cell; `None` if its model does not have it.
     pub fn place(&self, cell: usize, figure: usize) -> Option<usize> {
         self.places[cell][figure]
+    }
+
+    /// The mean and the interval of a figure in a cell; empty if its model does not have the figure.
+    pub fn estimate(&self, cell: usize, figure: usize) -> Estimate {
+        let place = self.place(cell, figure);
+        place.map_or_else(Estimate::default, |at| self.results[cell].estimate(at))
+    }
+
+    /// Whether a cell meets the objectives of its model; `None` if there are none.
+    pub fn verdict(&self, cell: usize) -> Option<Verdict> {
+        Some(self.results[cell].standing.as_ref()?.verdict)
     }
 
     /// The number of cells that have not reached the requested precision.

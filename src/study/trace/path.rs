@@ -15,12 +15,7 @@ pub(super) fn spent(spans: &[Span]) -> Vec<Spent> {
     let Some(root) = spans.first() else {
         return Vec::new();
     };
-    let mut children = vec![Vec::new(); spans.len()];
-    for (index, span) in spans.iter().enumerate() {
-        if let Some(parent) = span.parent {
-            children[parent as usize].push(index);
-        }
-    }
+    let children = Span::children(spans);
     let mut times: BTreeMap<(Kind, &str), u64> = BTreeMap::new();
     // Spans are nested as deeply as the model makes calls: this uses a list of what is left instead of
     // recursion.

@@ -233,6 +233,17 @@ impl Kind {
 }
 
 impl Span {
+    /// For each span of a trace, the indices of the spans in it.
+    pub fn children(spans: &[Self]) -> Vec<Vec<usize>> {
+        let mut children = vec![Vec::new(); spans.len()];
+        for (index, span) in spans.iter().enumerate() {
+            if let Some(parent) = span.parent {
+                children[parent as usize].push(index);
+            }
+        }
+        children
+    }
+
     /// Nanoseconds from its start to its end.
     pub fn length_ns(&self) -> u64 {
         self.end_ns - self.start_ns

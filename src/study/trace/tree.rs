@@ -170,12 +170,7 @@ impl Tree {
 
 /// Replaces each call that has only one attempt by that attempt.
 fn joined(mut spans: Vec<Span>) -> Vec<Span> {
-    let mut parts = vec![0_u32; spans.len()];
-    for span in &spans {
-        if let Some(parent) = span.parent {
-            parts[parent as usize] += 1;
-        }
-    }
+    let children = Span::children(&spans);
     // By old number: the new one, which is the same for a call and the attempt that replaces it.
     let mut numbers: Vec<u32> = Vec::with_capacity(spans.len());
     let mut kept: Vec<Span> = Vec::with_capacity(spans.len());
@@ -186,7 +181,7 @@ fn joined(mut spans: Vec<Span>) -> Vec<Span> {
             let call_span = &spans[call];
             span.kind == Kind::Attempt
                 && call_span.kind == Kind::Call
-                && parts[call] == 1
+                && children[call].len() == 1
                 && (call_span.start_ns, call_span.end_ns) == (span.start_ns, span.end_ns)
         });
         if let Some(call) = stands_for {

@@ -73,11 +73,8 @@ impl Axis {
 
     /// An axis for milliseconds: from 0, or logarithmic if they differ by more than a factor of 30.
     pub(crate) fn of_latencies(values: impl Iterator<Item = f64>) -> Self {
-        let (mut low, mut high) = (f64::INFINITY, 0.0_f64);
-        for value in values.filter(|v| v.is_finite() && *v > 0.0) {
-            low = low.min(plottable(value));
-            high = high.max(plottable(value));
-        }
+        let known = values.filter(|v| v.is_finite() && *v > 0.0);
+        let (low, high) = extent(known.map(plottable));
         if high > WIDE * low {
             let (low, high) = round_log_range(low, high);
             Self::log(ValueFormat::Milliseconds, low, high).named("latency, log scale")
@@ -102,10 +99,7 @@ impl Axis {
     /// value below the least.
     pub(crate) fn of(unit: Unit, values: impl Iterator<Item = f64>) -> Self {
         let known = values.filter(|v| v.is_finite() && v.abs() < 1e15);
-        let (mut low, mut high) = known
-            .fold((f64::INFINITY, f64::NEG_INFINITY), |(low, high), v| {
-                (low.min(v), high.max(v))
-            });
+        let (mut low, mut high) = extent(known);
         if unit == Unit::Milliseconds && low > 0.0 && high / low > WIDE {
             return Self::of_latencies([low, high].into_iter()).named("");
         }
@@ -195,23 +189,19 @@ impl Axis {
 
     /// The factor by which values are multiplied for their labels, and the unit.
     fn scale(&self) -> (f64, &'static str) {
+        // Of values in a unit of this many milliseconds.
+        let time = |ms: f64| match self.high * ms {
+            top if top > 2000.0 => (ms / 1e3, " s"),
+            top if top < 2.0 => (ms * 1e3, " µs"),
+            _ => (ms, " ms"),
+        };
         match self.show {
             ValueFormat::Share => (100.0, " %"),
             ValueFormat::Rate => (1.0, "/s"),
             ValueFormat::Count | ValueFormat::Quantile => (1.0, ""),
             ValueFormat::Clock => (1.0, " s"),
-            ValueFormat::Milliseconds | ValueFormat::Seconds => {
-                let ms = if self.show == ValueFormat::Seconds {
-                    1e3
-                } else {
-                    1.0
-                };
-                match self.high * ms {
-                    top if top > 2000.0 => (ms / 1e3, " s"),
-                    top if top < 2.0 => (ms * 1e3, " µs"),
-                    _ => (ms, " ms"),
-                }
-            }
+            ValueFormat::Milliseconds => time(1.0),
+            ValueFormat::Seconds => time(1e3),
         }
     }
 
@@ -225,6 +215,12 @@ impl Axis {
             false => ticks,
         }
     }
+}
+
+/// The least and the largest value; infinity and minus infinity if there are none.
+pub(crate) fn extent(values: impl Iterator<Item = f64>) -> (f64, f64) {
+    let none = (f64::INFINITY, f64::NEG_INFINITY);
+    values.fold(none, |(low, high), v| (low.min(v), high.max(v)))
 }
 
 /// Limits a latency to between a nanosecond and thirty years: other values would stretch the axis until nothing

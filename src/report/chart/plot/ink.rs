@@ -85,6 +85,12 @@ impl Ink {
         Self::OWN.get(number).copied().unwrap_or(Self::Grey)
     }
 
+    /// The colour of a name by its position among the chosen ones; grey for all others.
+    pub(crate) fn among(chosen: &[&String], name: &String) -> Self {
+        let position = chosen.iter().position(|known| *known == name);
+        position.map_or(Self::Grey, Self::own)
+    }
+
     /// The colour of one of `count` settings; for numbers, colours follow their order.
     pub(crate) fn level(is_number: bool, at: usize, count: usize) -> Self {
         match is_number && count > 2 {
@@ -204,7 +210,16 @@ mod tests {
             15.0,
         );
         // Percentiles may be more similar, as their order is known: a higher one is never below a lower one.
-        told_apart(&inks(&measure::PERCENTILES), 10.0);
+        told_apart(
+            &inks(&[
+                measure::P50,
+                measure::P90,
+                measure::P95,
+                measure::P99,
+                measure::P99_9,
+            ]),
+            10.0,
+        );
     }
 
     #[test]

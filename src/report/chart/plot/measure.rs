@@ -47,8 +47,6 @@ pub(crate) const P90: Measure = measure("p90", Ink::Blue2, ValueFormat::Millisec
 pub(crate) const P95: Measure = measure("p95", Ink::Blue3, ValueFormat::Milliseconds);
 pub(crate) const P99: Measure = measure("p99", Ink::Blue4, ValueFormat::Milliseconds);
 pub(crate) const P99_9: Measure = measure("p99.9", Ink::Blue5, ValueFormat::Milliseconds);
-#[cfg(test)]
-pub(crate) const PERCENTILES: [Measure; 5] = [P50, P90, P95, P99, P99_9];
 
 /// Busy workers ÷ workers.
 pub(crate) const BUSY: Measure = measure("workers busy", Ink::Blue, ValueFormat::Share);

@@ -5,7 +5,6 @@ use crate::units::{
 };
 use serde::Serialize;
 use study::Unit;
-use study::record::Estimate;
 
 /// The kind of a value, which decides how it is written; `page.js` knows the same names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
@@ -92,15 +91,10 @@ impl From<Unit> for ValueFormat {
     }
 }
 
-/// Half of the width of an interval; `None` if an end is missing.
-pub(crate) fn half(value: &Estimate) -> Option<f64> {
-    let (low, high) = value.low.zip(value.high)?;
-    Some((high - low) / 2.0).filter(|half| half.is_finite())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use study::record::Estimate;
 
     #[test]
     fn a_value_has_its_unit_and_an_interval_its_own() {
@@ -121,8 +115,8 @@ mod tests {
             low,
             high,
         };
-        let half = half(&estimate(Some(0.25), Some(0.75))).unwrap();
+        let half = estimate(Some(0.25), Some(0.75)).half_width().unwrap();
         assert_eq!(ValueFormat::Share.width(half), "25 pts");
-        assert_eq!(super::half(&estimate(None, None)), None);
+        assert_eq!(estimate(None, None).half_width(), None);
     }
 }

@@ -1,6 +1,7 @@
 //! The settings of a sweep, prepared for its charts: which axes vary, the order of their values, and which cell
 //! has which values.
 
+use crate::chart::plot::axis::extent;
 use crate::chart::plot::{Axis, ValueFormat};
 use crate::sweep::{by_interest, endings};
 use std::collections::BTreeMap;
@@ -90,8 +91,7 @@ impl<'a> Design<'a> {
 
     /// The estimate of a figure in a cell; `None` unless its mean is finite.
     pub(super) fn estimate(&self, cell: usize, figure: usize) -> Option<Estimate> {
-        let place = self.record.place(cell, figure)?;
-        let estimate = self.record.results[cell].estimate(place);
+        let estimate = self.record.estimate(cell, figure);
         estimate.mean.filter(|mean| mean.is_finite())?;
         Some(estimate)
     }
@@ -169,6 +169,11 @@ impl Dimension {
         self.levels.iter().all(|level| level.number.is_some())
     }
 
+    /// The values as they were written.
+    pub(super) fn labels(&self) -> Vec<String> {
+        self.levels.iter().map(|l| l.label.clone()).collect()
+    }
+
     /// The values as numbers; complete if the axis is numeric.
     pub(super) fn numbers(&self) -> Vec<f64> {
         self.levels.iter().filter_map(|l| l.number).collect()
@@ -225,9 +230,7 @@ impl Dimension {
             return false;
         }
         let steps = numbers.windows(2).map(|pair| pair[1] / pair[0]);
-        let (least, most) = steps.fold((f64::INFINITY, 0.0_f64), |(least, most), step| {
-            (least.min(step), most.max(step))
-        });
+        let (least, most) = extent(steps);
         // 1, 2, 5, 10 are; random samples of a linear axis are not.
         most.ln() <= least.ln() * 1.4
     }

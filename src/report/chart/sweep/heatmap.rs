@@ -4,6 +4,7 @@
 use super::design::Design;
 use super::{half_width, held, shown};
 use crate::chart::picture::{Body, Cell, Map, Maps, Picture};
+use crate::chart::plot::axis::extent;
 use crate::chart::plot::{Axis, ValueFormat};
 use paint::color::{Rgb, viridis};
 
@@ -50,16 +51,12 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
             lines: Vec::new(),
         }
     });
+    let labels = rows.labels();
     let maps = Maps {
         down: rows.name.clone(),
         across: columns.name.clone(),
-        rows: down
-            .iter()
-            .map(|row| rows.levels[*row].label.clone())
-            .collect(),
-        columns: (columns.levels.iter().take(count(0)))
-            .map(|level| level.label.clone())
-            .collect(),
+        rows: down.iter().map(|row| labels[*row].clone()).collect(),
+        columns: columns.labels()[..count(0)].to_vec(),
         maps: maps.collect(),
         key: Some(colors),
     };
@@ -67,17 +64,12 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
         "mean, ± half of the 95 % interval".to_owned(),
         held(design, 3),
     ];
-    about.extend((design.axes.iter().enumerate().take(3)).map(|(at, axis)| {
-        match axis.levels.len() > count(at) {
-            true => format!(
-                "the first {} of {} values of {}",
-                count(at),
-                axis.levels.len(),
-                axis.name
-            ),
-            false => String::new(),
+    for (at, axis) in design.axes.iter().enumerate().take(3) {
+        let (some, all) = (count(at), axis.levels.len());
+        if some < all {
+            about.push(format!("the first {some} of {all} values of {}", axis.name));
         }
-    }));
+    }
     about.push(design.left_out());
     let title = format!("{name} by {} and {}", columns.name, rows.name);
     Picture {
@@ -88,10 +80,7 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
 
 /// The colour scale, from the least value to the largest.
 fn colors(values: impl Iterator<Item = f64>, show: ValueFormat) -> Axis {
-    let (low, high) = values.fold((f64::INFINITY, f64::NEG_INFINITY), |(low, high), value| {
-        (low.min(value), high.max(value))
-    });
-    match (low, high) {
+    match extent(values) {
         (low, high) if low > 0.0 && high > WIDE * low => Axis::log(show, low, high),
         (low, high) if low < high => Axis::linear(show, low, high),
         (low, high) if low == high => Axis::linear(show, low - low.abs().max(1.0) * 0.1, high),

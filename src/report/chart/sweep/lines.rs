@@ -5,7 +5,6 @@ use super::design::Design;
 use super::held;
 use crate::chart::picture::{Body, Picture};
 use crate::chart::plot::{Axis, Curve, Ink, Kind, Plot};
-use study::record::Estimate;
 
 /// The largest number of lines in a panel.
 const MOST_LINES: usize = 8;
@@ -36,17 +35,9 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
         design.left_out(),
     ];
     let title = format!("{figures} against {}", axis.name);
-    let plots = design
-        .figures
-        .iter()
-        .map(|figure| plot(design, *figure, &lines));
-    super::picture(
-        design,
-        "lines",
-        title,
-        &about,
-        Body::Panels(plots.collect()),
-    )
+    let plots = design.figures.iter().map(|at| plot(design, *at, &lines));
+    let body = Body::Panels(plots.collect());
+    super::picture(design, "lines", title, &about, body)
 }
 
 /// Evenly chosen values, as many as fit, including the first and the last.
@@ -74,18 +65,8 @@ fn plot(design: &Design<'_>, figure: usize, lines: &[usize]) -> Plot {
     let ribbons = curves.iter().filter_map(|curve| curve.ribbon.as_ref());
     let ends = ribbons.flat_map(|ribbon| ribbon.low.iter().chain(&ribbon.high));
     let values = curves.iter().flat_map(|curve| &curve.y).chain(ends);
-    Plot {
-        title: name.to_owned(),
-        about: String::new(),
-        group: "",
-        window: 1.0,
-        x: design.axes[0].axis(),
-        y: Axis::of(unit, values.copied()),
-        curves,
-        bands: Vec::new(),
-        rules: Vec::new(),
-        lane: false,
-    }
+    let y = Axis::of(unit, values.copied());
+    Plot::new(name, design.axes[0].axis(), y, curves)
 }
 
 fn curve(design: &Design<'_>, figure: usize, line: Option<usize>, name: &str, ink: Ink) -> Curve {
@@ -97,13 +78,6 @@ fn curve(design: &Design<'_>, figure: usize, line: Option<usize>, name: &str, in
         };
         design.estimate(cell?, figure)
     });
-    let estimates: Vec<Option<Estimate>> = estimates.collect();
-    let column = |of: fn(&Estimate) -> Option<f64>| -> Vec<f64> {
-        let values = estimates.iter().map(|e| of(e.as_ref()?));
-        values.map(|value| value.unwrap_or(f64::NAN)).collect()
-    };
-    let (low, high) = (column(|e| e.low.or(e.mean)), column(|e| e.high.or(e.mean)));
-    Curve::new(name, ink, Kind::Line, column(|e| e.mean))
-        .at(design.axes[0].numbers())
-        .within(low, high)
+    let estimates = Vec::from_iter(estimates.map(Option::unwrap_or_default));
+    Curve::of_estimates(name, ink, Kind::Line, &estimates).at(design.axes[0].numbers())
 }

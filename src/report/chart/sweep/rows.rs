@@ -34,11 +34,7 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
         }
     });
     let intervals = Intervals {
-        rows: axis
-            .levels
-            .iter()
-            .map(|level| level.label.clone())
-            .collect(),
+        rows: axis.labels(),
         columns: columns.collect(),
     };
     let about = [

@@ -35,18 +35,9 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
         };
         let means = points.iter().map(|(_, mean)| *mean).collect();
         let cloud = Curve::new(name, Ink::Blue, Kind::Dots, means);
-        Plot {
-            title: axis.name.clone(),
-            about: r.map_or_else(String::new, |r| format!("r {r:+.2}")),
-            group: "",
-            window: 1.0,
-            x: axis.axis(),
-            y: y.clone(),
-            curves: vec![cloud.at(points.iter().map(place).collect())],
-            bands: Vec::new(),
-            rules: Vec::new(),
-            lane: false,
-        }
+        let curves = vec![cloud.at(points.iter().map(place).collect())];
+        let about = r.map_or_else(String::new, |r| format!("r {r:+.2}"));
+        Plot::new(&axis.name, axis.axis(), y.clone(), curves).about(about)
     });
     let body = Body::Panels(plots.collect());
     let about = [

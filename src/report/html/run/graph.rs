@@ -1,8 +1,9 @@
 //! The call graph of a run, with what was measured.
 
-use crate::html::topology::{Kind, Link, Place};
+use crate::html::topology::{Link, Place};
 use crate::units::{count, percent, rate, three_digits};
-use study::record::{LinkKind, Node, NodeKind, RunRecord};
+use std::collections::BTreeMap;
+use study::record::{Entry, LinkKind, Node, NodeKind, RunRecord};
 
 /// Boxes and arrows of a run.
 pub(super) fn of(record: &RunRecord) -> (Vec<Place>, Vec<Link>) {
@@ -49,44 +50,20 @@ fn busy_in_words(mean: f64, peak: Option<f64>) -> String {
 
 fn place(record: &RunRecord, node: &Node) -> Place {
     let name = &node.name;
-    let mut busy = None;
-    let (kind, note) = match node.kind {
-        NodeKind::Workload => {
-            let throughput = record
-                .workloads
-                .get(name)
-                .and_then(|w| w.mean("throughput"));
-            (
-                Kind::Workload,
-                throughput.map(|per_second| format!("{} served", rate(per_second))),
-            )
-        }
-        NodeKind::Service => {
-            busy = record
-                .services
-                .get(name)
-                .and_then(|s| s.mean("utilization"));
-            let peak = record
-                .services
-                .get(name)
-                .and_then(|s| s.mean("utilization_peak"));
-            (Kind::Service, busy.map(|busy| busy_in_words(busy, peak)))
-        }
-        NodeKind::Queue => {
-            let most = record.queues.get(name).and_then(|q| q.mean("depth.max"));
-            (
-                Kind::Queue,
-                most.map(|most| format!("at most {}", three_digits(most))),
-            )
-        }
-        NodeKind::Store => {
-            let reads = record.stores.get(name).map(|s| s.count("reads"));
-            (
-                Kind::Store,
-                reads.map(|reads| format!("{} reads", count(reads))),
-            )
-        }
-    };
+    let mean = |of: &BTreeMap<String, Entry>, key| of.get(name)?.mean(key);
+    let busy = mean(&record.services, "utilization").filter(|_| node.kind == NodeKind::Service);
+    let note =
+        match node.kind {
+            NodeKind::Workload => mean(&record.workloads, "throughput")
+                .map(|per_second| format!("{} served", rate(per_second))),
+            NodeKind::Service => {
+                busy.map(|busy| busy_in_words(busy, mean(&record.services, "utilization_peak")))
+            }
+            NodeKind::Queue => mean(&record.queues, "depth.max")
+                .map(|most| format!("at most {}", three_digits(most))),
+            NodeKind::Store => (record.stores.get(name))
+                .map(|store| format!("{} reads", count(store.count("reads")))),
+        };
     let detail = match (node.kind, node.count) {
         (NodeKind::Workload, _) | (_, 1) => String::new(),
         (NodeKind::Service, n) => format!("{n} instances"),
@@ -95,7 +72,7 @@ fn place(record: &RunRecord, node: &Node) -> Place {
     };
     Place {
         name: name.clone(),
-        kind,
+        kind: node.kind,
         note: note.unwrap_or_default(),
         detail,
         busy,

@@ -8,6 +8,7 @@ use crate::chart::plot::{
 };
 use crate::chart::{availability, failures, latency, tail};
 use crate::html::plot::Plots;
+use crate::share;
 use maud::{Markup, html};
 use study::record::{RunRecord, Series, WorkloadSeries};
 
@@ -56,36 +57,15 @@ fn ended(series: &Series, workload: &WorkloadSeries) -> Plot {
     let mut curves = vec![Curve::of(measure::SUCCEEDED, Kind::Stack, whole)];
     let others = [
         (measure::DEGRADED, workload.degraded.clone()),
-        (measure::FAILED, failed(workload)),
+        (measure::FAILED, share::failed(workload)),
     ];
     let there = others.into_iter().filter(|(_, rates)| highest(rates) > 0.0);
     curves.extend(there.map(|(what, rates)| Curve::of(what, Kind::Stack, rates)));
     let ended = stacked(&curves).into_iter();
-    let y = Axis::from_zero(
-        ValueFormat::Rate,
-        ended.chain(workload.issued.iter().copied()),
-    );
-    curves.push(Curve::of(
-        measure::ISSUED,
-        Kind::Dash,
-        workload.issued.clone(),
-    ));
-    Plot {
-        about: "issued per second, and by outcome".into(),
-        ..plot(series, "Requests", y, curves)
-    }
-}
-
-/// All kinds of failure together, per second.
-fn failed(workload: &WorkloadSeries) -> Vec<f64> {
-    let at = |window: usize| {
-        let kinds = workload
-            .failed
-            .values()
-            .filter_map(|rates| rates.get(window));
-        kinds.sum::<f64>()
-    };
-    (0..workload.goodput.len()).map(at).collect()
+    let issued = workload.issued.clone();
+    let y = Axis::from_zero(ValueFormat::Rate, ended.chain(issued.iter().copied()));
+    curves.push(Curve::of(measure::ISSUED, Kind::Dash, issued));
+    plot(series, "Requests", y, curves).about("issued per second, and by outcome")
 }
 
 /// The number of requests that wait for an answer at the same time. A closed workload has at most one for each
@@ -99,10 +79,7 @@ fn under_way(series: &Series, name: &str) -> Option<Plot> {
     let (_, edge) = edges.find(|(edge, _)| own(edge))?;
     let curve = Curve::of(measure::UNDER_WAY, Kind::Area, edge.in_flight.clone());
     let y = Axis::from_zero(ValueFormat::Count, edge.in_flight.iter().copied());
-    Some(Plot {
-        about: "in flight, mean per window".into(),
-        ..plot(series, "Concurrent requests", y, vec![curve])
-    })
+    Some(plot(series, "Concurrent requests", y, vec![curve]).about("in flight, mean per window"))
 }
 
 /// Latency against load, which shows whether the load makes answers slow: a point for each window after the
@@ -118,19 +95,10 @@ fn against_rate(workload: &WorkloadSeries) -> Option<Plot> {
     ];
     let most = workload.issued.iter().copied().fold(0.0, f64::max);
     let any = values(&curves).any(f64::is_finite);
-    (any && most > 0.0).then(|| Plot {
-        about: "issued per second, a point for each window".into(),
-        group: "",
-        x: Axis::linear(ValueFormat::Rate, 0.0, most * 1.05),
-        y: Axis::of_latencies(values(&curves).collect::<Vec<_>>().into_iter()),
-        bands: Vec::new(),
-        ..plot(
-            &Series::default(),
-            "Latency against load",
-            Axis::linear(ValueFormat::Rate, 0.0, 1.0),
-            curves,
-        )
-    })
+    let x = Axis::linear(ValueFormat::Rate, 0.0, most * 1.05);
+    let y = Axis::of_latencies(values(&curves));
+    let plot = Plot::new("Latency against load", x, y, curves);
+    (any && most > 0.0).then(|| plot.about("issued per second, a point for each window"))
 }
 
 /// The share of successes in each range of latency; the ranges are equally wide on a log scale.
@@ -161,17 +129,8 @@ fn distribution(workload: &WorkloadSeries) -> Option<Plot> {
         "share of successes by latency, each step {:.0} % longer",
         (step.exp() - 1.0) * 100.0
     );
-    Some(Plot {
-        about,
-        group: "",
-        x: Axis::log(ValueFormat::Milliseconds, low, high),
-        ..plot(
-            &Series::default(),
-            "Distribution of latency",
-            y,
-            vec![curve],
-        )
-    })
+    let x = Axis::log(ValueFormat::Milliseconds, low, high);
+    Some(Plot::new("Distribution of latency", x, y, vec![curve]).about(about))
 }
 
 /// The share of answers that are slower, interpolated from the points of the distribution.

@@ -56,7 +56,7 @@ fn tiles(record: &RunRecord) -> Markup {
     };
     let figure = |what: &str, key: &str, show: ValueFormat, text: fn(f64) -> String| {
         let figure = w.estimate(key);
-        let half = crate::html::show::half(&figure).filter(|half| *half > 0.0);
+        let half = figure.half_width().filter(|half| *half > 0.0);
         let half = half.map(|half| format!("± {}", show.width(half)));
         let value = figure.mean.map_or("–".to_owned(), text);
         tile(what, value, half.unwrap_or_default())
