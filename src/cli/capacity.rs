@@ -2,15 +2,16 @@
 
 use crate::args::{Changes, Output, Threads, input_file};
 use crate::ending::{Ending, after_result};
-use crate::files::{Destination, keep};
+use crate::files::Sink;
 use crate::input::{Input, located};
 use crate::quantities::Share;
 use crate::work;
 use model::Model;
+use report::{capacity_files, capacity_page};
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::capacity::CapacityPlan;
-use study::{Kind, Loss, Progress};
+use study::{Kind, Loss, Progress, to_json};
 
 /// Width of the interval, as a share of the capacity, without `--within`.
 const WITHIN: f64 = 0.02;
@@ -78,14 +79,8 @@ pub(crate) fn capacity(args: &CapacityArgs) -> Result<Ending, Ending> {
     if args.calm {
         model.faults.clear();
     }
-    let destination = Destination {
-        kind: Kind::Capacity,
-        from: vec![&args.file],
-        model: None,
-        out: args.output.out.as_deref(),
-        name: format!("{}-capacity", model.name),
-    };
-    let place = destination.place_for(&args.output)?;
+    let name = format!("{}-capacity", model.name);
+    let sink = Sink::open(&args.output, Kind::Capacity, vec![&args.file], name, None)?;
     let plan = CapacityPlan {
         workload: args.workload.clone(),
         without: args.without.clone(),
@@ -107,16 +102,7 @@ pub(crate) fn capacity(args: &CapacityArgs) -> Result<Ending, Ending> {
             "the model's own faults are part of every run; `--calm` leaves them out".to_owned(),
         );
     }
-    let format = args.output.format;
-    format.print(
-        |style| report::capacity_page(&record, style),
-        || study::to_json(&record),
-    );
-    if let Some(place) = &place {
-        let json = study::to_json(&record) + "\n";
-        let own = [("capacity.json", json.into())];
-        keep(place, format, report::capacity_files(&record), own)?;
-    }
+    sink.deliver(&record, to_json, capacity_page, capacity_files)?;
     let is_precise = args.within.is_none() || record.precise;
     let is_stopped = progress.is_stopped();
     Ok(after_result(record.violations, is_stopped, is_precise))

@@ -2,16 +2,17 @@
 
 use crate::args::{Changes, Output, Threads, input_file};
 use crate::ending::{Ending, after_result};
-use crate::files::{Destination, keep};
+use crate::files::Sink;
 use crate::input::Input;
 use crate::variant::Variant;
 use crate::work;
 use clap::ValueEnum;
 use model::Set;
+use report::{compare_files, compare_page};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use study::compare::{ComparePlan, Correction, Precision, Setting};
-use study::{Kind, Progress};
+use study::{Kind, Progress, to_json};
 
 /// Pairs of replications when neither the model nor the command gives a number.
 const PAIRS: u32 = 10;
@@ -109,27 +110,13 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<Ending, Ending> {
 pub(crate) fn compare_inputs(inputs: &[Input], args: &CompareArgs) -> Result<Ending, Ending> {
     let settings = settings(inputs, args)?;
     let plan = plan(args, &settings);
-    let destination = Destination {
-        kind: Kind::Comparison,
-        from: args.files.iter().map(PathBuf::as_path).collect(),
-        model: None,
-        out: args.output.out.as_deref(),
-        name: folder_name(&settings),
-    };
-    let place = destination.place_for(&args.output)?;
+    let from = args.files.iter().map(PathBuf::as_path).collect();
+    let name = folder_name(&settings);
+    let sink = Sink::open(&args.output, Kind::Comparison, from, name, None)?;
     let progress = Arc::new(Progress::new());
     let compare = || study::compare::compare(&settings, &plan, &progress);
     let record = work::run(args.threads.threads, &progress, compare)?;
-    let format = args.output.format;
-    format.print(
-        |style| report::compare_page(&record, style),
-        || study::to_json(&record),
-    );
-    if let Some(place) = &place {
-        let json = study::to_json(&record) + "\n";
-        let own = [("comparison.json", json.into())];
-        keep(place, format, report::compare_files(&record), own)?;
-    }
+    sink.deliver(&record, to_json, compare_page, compare_files)?;
     let is_precise = record.precise != Some(false);
     let is_stopped = progress.is_stopped();
     Ok(after_result(record.violations, is_stopped, is_precise))

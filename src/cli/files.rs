@@ -4,7 +4,7 @@
 use crate::args::{Format, Output};
 use crate::ending::Ending;
 use crate::terminal;
-use report::File;
+use report::{File, Style};
 use std::path::{Path, PathBuf};
 use study::{Contents, Kind, Place, PlannedOutput};
 
@@ -22,17 +22,6 @@ pub(crate) struct Destination<'a> {
 }
 
 impl Destination<'_> {
-    /// The folder; `None` when JSON is printed and there is no `--out`.
-    ///
-    /// # Errors
-    /// Those of [`place`](Self::place).
-    pub(crate) fn place_for(&self, output: &Output) -> Result<Option<Place>, Ending> {
-        match (self.out, output.format) {
-            (None, Format::Json) => Ok(None),
-            _ => self.place().map(Some),
-        }
-    }
-
     /// The folder.
     ///
     /// # Errors
@@ -79,6 +68,67 @@ impl Destination<'_> {
     }
 }
 
+/// Where the result of a command goes: to standard output, and into a folder.
+pub(crate) struct Sink {
+    kind: Kind,
+    format: Format,
+    /// `None` when JSON is printed and there is no `--out`.
+    pub(crate) place: Option<Place>,
+}
+
+impl Sink {
+    /// For the result of these files, with the text of the model where that is written, too. `name` is that of the
+    /// default folder.
+    ///
+    /// # Errors
+    /// Those of [`Destination::place`].
+    pub(crate) fn open(
+        output: &Output,
+        kind: Kind,
+        from: Vec<&Path>,
+        name: String,
+        model: Option<&str>,
+    ) -> Result<Self, Ending> {
+        let (format, out) = (output.format, output.out.as_deref());
+        let destination = Destination {
+            kind,
+            from,
+            model,
+            out,
+            name,
+        };
+        let place = match (out, format) {
+            (None, Format::Json) => None,
+            _ => Some(destination.place()?),
+        };
+        Ok(Self {
+            kind,
+            format,
+            place,
+        })
+    }
+
+    /// Prints a result as a page or as JSON, then writes that JSON and its other files.
+    ///
+    /// # Errors
+    /// Those of [`keep`].
+    pub(crate) fn deliver<R>(
+        &self,
+        result: &R,
+        json: fn(&R) -> String,
+        page: fn(&R, &Style) -> String,
+        files: fn(&R) -> Result<Vec<File>, report::Error>,
+    ) -> Result<(), Ending> {
+        self.format
+            .print(|style| page(result, style), || json(result));
+        let Some(place) = &self.place else {
+            return Ok(());
+        };
+        let main = (self.kind.file(), (json(result) + "\n").into());
+        keep(place, self.format, files(result), [main])
+    }
+}
+
 /// Writes the files of a result. After a page it prints where they are.
 ///
 /// # Errors
@@ -90,13 +140,9 @@ pub(crate) fn keep<'a>(
     more: impl IntoIterator<Item = (&'static str, Contents<'a>)>,
 ) -> Result<(), Ending> {
     let files = files.map_err(|error| Ending::Failed(error.to_string()))?;
-    let files = files
-        .into_iter()
-        .map(|file| (file.name, Contents::Bytes(file.bytes)));
-    let more = more
-        .into_iter()
-        .map(|(name, contents)| (name.to_owned(), contents));
-    let kept = place.keep(files.chain(more).collect())?;
+    let bytes = |file: File| (file.name, Contents::Bytes(file.bytes));
+    let more = more.into_iter().map(|(name, it)| (name.to_owned(), it));
+    let kept = place.keep(files.into_iter().map(bytes).chain(more).collect())?;
     let folder = kept.folder.display().to_string();
     if format == Format::Text {
         let list = report::text::files(&folder, &kept.names, &terminal::style());
@@ -117,10 +163,7 @@ pub(crate) fn keep<'a>(
 /// A name with only those characters that are safe in the name of a folder.
 fn safe_name(name: &str) -> String {
     let safe = |c: char| c.is_alphanumeric() || matches!(c, '-' | '_' | '.');
-    let name: String = name
-        .chars()
-        .map(|c| if safe(c) { c } else { '-' })
-        .collect();
+    let name = name.replace(|c| !safe(c), "-");
     let name = name.trim_start_matches('.');
     if name.is_empty() { "model" } else { name }.to_owned()
 }

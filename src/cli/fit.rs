@@ -8,8 +8,8 @@ use crate::work;
 use model::{Model, Set};
 use std::path::PathBuf;
 use std::sync::Arc;
+use study::Progress;
 use study::fit::{FitPlan, FittedValue, MOST_UNKNOWN, Target, Unknown};
-use study::{Progress, shell_line};
 
 /// Options of `fit`.
 #[derive(clap::Args, Debug)]
@@ -71,13 +71,8 @@ pub(crate) fn fit(args: &FitArgs) -> Result<Ending, Ending> {
     let model_with = |sets: &[Set]| with(sets).ok();
     let search = || study::fit::fit(&plan, &model_with, &progress);
     let fit = work::run(args.threads.threads, &progress, search)?;
-    let page = |style: &_| {
-        format!(
-            "{}\n{}\n",
-            report::fit::page(&fit, style),
-            next(args, &fit.found)
-        )
-    };
+    let next = next(args, &fit.found);
+    let page = |style: &_| format!("{}\n{next}\n", report::fit::page(&fit, style));
     args.format.print(page, || study::to_json(&fit));
     Ok(match fit.stopped {
         Some(_) => Ending::Interrupted(None),
@@ -87,18 +82,15 @@ pub(crate) fn fit(args: &FitArgs) -> Result<Ending, Ending> {
 
 /// The command that runs the model with the values that were found. Those of which the data tell nothing stay as they are.
 fn next(args: &FitArgs, found: &[FittedValue]) -> String {
-    let mut line = vec!["stormglass".to_owned(), "run".to_owned()];
-    line.push(args.model.display().to_string());
     let is_told = |found: &&FittedValue| found.low.is_some() || found.high.is_some();
     if !found.iter().any(|found| is_told(&found)) {
         return "the figures determine none of these values: leave them, or measure under more load"
             .into();
     }
     let found = (found.iter().filter(is_told)).map(|found| Set::new(&*found.path, &*found.best));
-    for set in args.sets.iter().cloned().chain(found) {
-        line.extend(["--set".to_owned(), set.to_string()]);
-    }
-    format!("next: {}", shell_line(line.iter().map(|word| &**word)))
+    let sets: Vec<Set> = args.sets.iter().cloned().chain(found).collect();
+    let file = args.model.display().to_string();
+    format!("next: {}", study::run_command(&file, &sets, &[]))
 }
 
 /// Both ends of each range must be values that the model can have.
@@ -135,15 +127,14 @@ fn figures(args: &FitArgs, model: &Model) -> Result<(Vec<Target>, Vec<Target>), 
     let (mut fitted, mut held_back) = (Vec::new(), Vec::new());
     let mut traces = Vec::new();
     for file in &args.to {
-        match table(file)? {
-            None => traces.push(file.clone()),
-            Some(targets) => {
-                for (number, target) in targets.into_iter().enumerate() {
-                    match number % 3 {
-                        2 => held_back.push(target),
-                        _ => fitted.push(target),
-                    }
-                }
+        let Some(targets) = table(file)? else {
+            traces.push(file.clone());
+            continue;
+        };
+        for (number, target) in targets.into_iter().enumerate() {
+            match number % 3 {
+                2 => held_back.push(target),
+                _ => fitted.push(target),
             }
         }
     }

@@ -63,31 +63,19 @@ pub(crate) fn import(args: &ImportArgs) -> Result<Ending, Ending> {
     if let Some(out) = out
         && out.symlink_metadata().is_ok()
     {
-        return Ok(Ending::BadInput(format!(
-            "error: `{}` already exists; remove it, or name another file\n",
+        return Ok(Ending::bad_input(format!(
+            "`{}` already exists; remove it, or name another file",
             out.display()
         )));
     }
     let name = name(out.or(args.files.first().map(|file| &**file)));
-    let imported = read(
-        &args.files,
-        name,
-        args.rate.map(|rate| rate.0),
-        args.workers,
-    )?;
-    let Imported { model, notes, .. } = imported;
-    let mut said = String::new();
+    let rate = args.rate.map(|rate| rate.0);
+    let Imported { model, notes, .. } = read(&args.files, name, rate, args.workers)?;
     for note in &notes {
-        said += &format!("note: {}: {}\n", note.about, note.text);
+        terminal::complain(&format!("note: {}: {}\n", note.about, note.text));
     }
-    terminal::complain(&said);
-    if let Err(report) = model::read_with(
-        &model,
-        "the imported model",
-        &(),
-        &[],
-        &adapters::registry(),
-    ) {
+    let registry = adapters::registry();
+    if let Err(report) = model::read_with(&model, "the imported model", &(), &[], &registry) {
         let why = "the generated model cannot be read; please report this, with the files if you may share them";
         return Err(Ending::Failed(format!("{why}\n{}", input::draw(&report))));
     }
@@ -134,8 +122,7 @@ pub(crate) fn read(
         rate,
         workers,
     };
-    import::import(sources.collect(), &options)
-        .map_err(|error| Ending::BadInput(format!("error: {error}\n")))
+    import::import(sources.collect(), &options).map_err(Ending::bad_input)
 }
 
 /// The files that were named, and those in folders that were named, by name; with whether it was found in a folder.
@@ -150,11 +137,8 @@ fn files(named: &[PathBuf]) -> Result<Vec<(PathBuf, bool)>, Ending> {
         find(path, &mut found)?;
         if found.is_empty() {
             let endings = ENDINGS.join(", .");
-            let message = format!(
-                "error: no file in `{}` ends with .{endings}\n",
-                path.display()
-            );
-            return Err(Ending::BadInput(message));
+            let why = format!("no file in `{}` ends with .{endings}", path.display());
+            return Err(Ending::bad_input(why));
         }
         found.sort();
         files.extend(found.into_iter().map(|file| (file, true)));
@@ -179,8 +163,8 @@ fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Ending> {
             found.push(path);
         }
         if found.len() > MAX_FILES {
-            return Err(Ending::BadInput(format!(
-                "error: `{}` has more than {MAX_FILES} files that could be read; name the folders that describe the system\n",
+            return Err(Ending::bad_input(format!(
+                "`{}` has more than {MAX_FILES} files that could be read; name the folders that describe the system",
                 folder.display()
             )));
         }
@@ -190,24 +174,10 @@ fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Ending> {
 
 /// The model is called after its file, or the first that was read.
 fn name(file: Option<&Path>) -> String {
-    let stem = file
-        .and_then(Path::file_name)
-        .map(|name| name.to_string_lossy().into_owned());
-    let stem = stem.unwrap_or_default();
-    let plain = |c: char| {
-        if c.is_ascii_alphanumeric() || c == '-' || c == '_' {
-            c
-        } else {
-            '-'
-        }
-    };
-    let name: String = stem
-        .split('.')
-        .next()
-        .unwrap_or_default()
-        .chars()
-        .map(plain)
-        .collect();
+    let file = file.and_then(Path::file_name).unwrap_or_default();
+    let file = file.to_string_lossy();
+    let stem = file.split('.').next().unwrap_or_default();
+    let name = stem.replace(|c: char| !c.is_ascii_alphanumeric() && c != '_', "-");
     match name.trim_matches('-') {
         "" => "imported".into(),
         name => name.to_owned(),
@@ -223,9 +193,7 @@ fn write(out: &Path, model: &str) -> Result<(), Ending> {
 fn unreadable(path: &Path, error: &io::Error) -> Ending {
     let message = format!("cannot read `{}`: {error}", path.display());
     match error.kind() {
-        ErrorKind::NotFound | ErrorKind::PermissionDenied => {
-            Ending::BadInput(format!("error: {message}\n"))
-        }
+        ErrorKind::NotFound | ErrorKind::PermissionDenied => Ending::bad_input(message),
         _ => Ending::Failed(message),
     }
 }

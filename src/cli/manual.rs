@@ -21,10 +21,8 @@ pub(crate) fn completions(shell: Shell) -> Result<Ending, Ending> {
 
 /// Prints the page of the program, or writes it and one for each command into a folder.
 pub(crate) fn man(out: Option<&Path>) -> Result<Ending, Ending> {
-    let pages = match pages() {
-        Ok(pages) => pages,
-        Err(error) => return Ok(Ending::Failed(format!("cannot make the manual: {error}"))),
-    };
+    let failed = |error| Ending::Failed(format!("cannot make the manual: {error}"));
+    let pages = pages().map_err(failed)?;
     let Some(folder) = out else {
         let first = pages.first().map_or(&[][..], |(_, page)| page);
         terminal::print_data(&String::from_utf8_lossy(first));

@@ -44,8 +44,8 @@ pub(crate) fn traced(
     }
     if found.is_empty() {
         let targets: Vec<&str> = measured.iter().map(|measured| &*measured.target).collect();
-        return Err(Ending::BadInput(format!(
-            "error: no workload of `{}` has a target that the traces show: {}\n",
+        return Err(Ending::bad_input(format!(
+            "no workload of `{}` has a target that the traces show: {}",
             file.display(),
             targets.join(", ")
         )));

@@ -3,7 +3,7 @@
 use crate::args::{Changes, Format, Output, Threads, input_file};
 use crate::check::warn_of_effects;
 use crate::ending::{Ending, after_result};
-use crate::files::{Destination, keep};
+use crate::files::{Sink, keep};
 use crate::input::{Input, located};
 use crate::program::program;
 use crate::scenario::{self, Chosen};
@@ -14,7 +14,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use study::folder::{RunFolder, RunManifest};
 use study::record::RunRecord;
-use study::{Kind, Options, Progress, shell_line};
+use study::{Kind, Options, Progress, run_command, shell_line};
 
 /// Options of `run`.
 #[derive(clap::Args, Debug)]
@@ -119,14 +119,8 @@ pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
     let text = sources.text().to_owned();
     // The syntax tree is larger than the model.
     drop((input, sources));
-    let destination = Destination {
-        kind: Kind::Run,
-        from: vec![&args.file],
-        model: Some(&text),
-        out: args.output.out.as_deref(),
-        name: model.name.clone(),
-    };
-    let place = destination.place_for(&args.output)?;
+    let (from, name) = (vec![&*args.file], model.name.clone());
+    let place = Sink::open(&args.output, Kind::Run, from, name, Some(&text))?.place;
     let simulate = || study::run(&model, &Options::default(), &progress);
     let record = match model.run.replications {
         1 => work::run_here(&progress, simulate),
@@ -173,19 +167,12 @@ fn replay(
 
 fn verdict(args: &RunArgs, sets: &[Set], record: &RunRecord, is_stopped: bool) -> Ending {
     if let Some(first) = record.violations.first() {
-        let mut command = vec!["stormglass".to_owned(), "run".to_owned()];
-        command.push(args.file.display().to_string());
-        for set in sets {
-            command.extend(["--set".to_owned(), set.to_string()]);
-        }
-        for (option, value) in [
+        let options = [
             ("--seed", record.seed),
             ("--replication", first.replication.into()),
             ("--until", first.event),
-        ] {
-            command.extend([option.to_owned(), value.to_string()]);
-        }
-        let command = shell_line(command.iter().map(String::as_str));
+        ];
+        let command = run_command(&args.file.display().to_string(), sets, &options);
         return Ending::Failed(format!(
             "{} broken invariants: this is a bug in stormglass; please report it with the model. This shows \
              what led to the first:\n  {command}",

@@ -2,15 +2,16 @@
 
 use crate::args::{Changes, Output, Threads, input_file};
 use crate::ending::{Ending, after_result};
-use crate::files::{Destination, keep};
+use crate::files::Sink;
 use crate::input::{Input, located};
 use crate::quantities::{Length, Rate, Share, Vary};
 use crate::work;
 use model::{Loaded, Model, Set};
+use report::{stability_files, stability_page};
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::stability::StabilityPlan;
-use study::{Kind, Progress};
+use study::{Kind, Progress, to_json};
 
 /// Options of `stability`.
 #[derive(clap::Args, Debug)]
@@ -71,14 +72,8 @@ pub(crate) struct StabilityArgs {
 /// Reads the model, tries the loads, prints and keeps the result.
 pub(crate) fn stability(args: &StabilityArgs) -> Result<Ending, Ending> {
     let (settings, first) = settings(args).map_err(Ending::BadInput)?;
-    let destination = Destination {
-        kind: Kind::Stability,
-        from: vec![&args.file],
-        model: None,
-        out: args.output.out.as_deref(),
-        name: format!("{}-stability", first.model.name),
-    };
-    let place = destination.place_for(&args.output)?;
+    let name = format!("{}-stability", first.model.name);
+    let sink = Sink::open(&args.output, Kind::Stability, vec![&args.file], name, None)?;
     let plan = StabilityPlan {
         workload: args.workload.clone(),
         loads: args.load.iter().map(|load| load.0).collect(),
@@ -97,16 +92,7 @@ pub(crate) fn stability(args: &StabilityArgs) -> Result<Ending, Ending> {
         record.map_err(|error| located(error, &args.file, &first))
     };
     let record = work::run(args.threads.threads, &progress, search)?;
-    let format = args.output.format;
-    format.print(
-        |style| report::stability_page(&record, style),
-        || study::to_json(&record),
-    );
-    if let Some(place) = &place {
-        let json = study::to_json(&record) + "\n";
-        let own = [("stability.json", json.into())];
-        keep(place, format, report::stability_files(&record), own)?;
-    }
+    sink.deliver(&record, to_json, stability_page, stability_files)?;
     Ok(after_result(record.violations, progress.is_stopped(), true))
 }
 

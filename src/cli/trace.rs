@@ -2,7 +2,7 @@
 
 use crate::args::{Changes, Output, input_file};
 use crate::ending::{Ending, after_result};
-use crate::files::{Destination, keep};
+use crate::files::{Sink, keep};
 use crate::input::{Input, located};
 use crate::work;
 use model::Set;
@@ -55,14 +55,8 @@ pub(crate) fn trace(args: &TraceArgs) -> Result<Ending, Ending> {
     let seed = seed.map(|n| Set::new("run.seed", n.to_string()));
     let sets: Vec<Set> = args.changes.sets.iter().cloned().chain(seed).collect();
     let loaded = input.model(&sets).map_err(Ending::BadInput)?;
-    let destination = Destination {
-        kind: Kind::Traces,
-        from: vec![&args.file],
-        model: None,
-        out: args.output.out.as_deref(),
-        name: format!("{}-trace", loaded.model.name),
-    };
-    let place = destination.place_for(&args.output)?;
+    let name = format!("{}-trace", loaded.model.name);
+    let sink = Sink::open(&args.output, Kind::Traces, vec![&args.file], name, None)?;
     let options = TraceOptions {
         slowest: args.slowest,
         failed: args.failed,
@@ -80,7 +74,7 @@ pub(crate) fn trace(args: &TraceArgs) -> Result<Ending, Ending> {
         |style| report::trace_page(&traces, style),
         || study::to_json(&traces),
     );
-    if let Some(place) = &place {
+    if let Some(place) = &sink.place {
         keep(place, format, Ok(report::trace_files(&traces)), [])?;
     }
     Ok(after_result(0, progress.is_stopped(), true))

@@ -3,6 +3,7 @@
 use crate::ending::Ending;
 use crate::input::Input;
 use crate::measured::{Quantile, Traced, traced};
+use crate::quantities::split_outside_brackets;
 use crate::{terminal, work};
 use model::{Model, Set};
 use std::path::{Path, PathBuf};
@@ -104,11 +105,7 @@ pub(crate) fn validate(args: &ValidateArgs) -> Result<Ending, Ending> {
             terminal::print(&format!("{page}{undecided}"));
         }
         Page::Markdown => {
-            let intro = if args.model.is_none() {
-                INTRODUCTION
-            } else {
-                ""
-            };
+            let intro = args.model.as_ref().map_or(INTRODUCTION, |_| "");
             let page = report::validation::markdown(&comparisons);
             terminal::print_data(&format!("{intro}{page}{undecided}"));
         }
@@ -116,10 +113,7 @@ pub(crate) fn validate(args: &ValidateArgs) -> Result<Ending, Ending> {
     if progress.is_stopped() {
         return Ok(Ending::Interrupted(None));
     }
-    let out = comparisons
-        .iter()
-        .filter(|comparison| !comparison.agrees())
-        .count();
+    let out = comparisons.iter().filter(|c| !c.agrees()).count();
     match out {
         0 => Ok(Ending::Done),
         out => Err(Ending::Failed(format!(
@@ -143,7 +137,8 @@ fn cases() -> Vec<Case> {
         .map(|row| row.expect("the suite is a table"));
     let case = |row: csv::StringRecord| {
         let text = |column: usize| row[column].to_owned();
-        let number = |column: usize| row[column].parse::<f64>().expect("a number");
+        let digits = |column: usize| row[column].trim_end_matches('%');
+        let number = |column: usize| digits(column).parse::<f64>().expect("a number");
         Case {
             model: text(2),
             changes: text(3),
@@ -153,11 +148,7 @@ fn cases() -> Vec<Case> {
                 metric: text(4),
                 expected: number(5),
                 spread: number(6),
-                tolerance: row[7]
-                    .trim_end_matches('%')
-                    .parse::<f64>()
-                    .expect("a percentage")
-                    / 100.0,
+                tolerance: number(7) / 100.0,
                 source: text(8),
             },
         }
@@ -172,13 +163,8 @@ fn suite(progress: &Arc<Progress>) -> Result<Vec<Comparison>, Ending> {
     let runs: Vec<(Model, &[Case])> = runs
         .map(|cases| (shipped(&cases[0].model, &cases[0].changes), cases))
         .collect();
-    for (model, _) in &runs {
-        progress.foresee(
-            model
-                .run
-                .duration
-                .saturating_mul(model.run.replications.into()),
-        );
+    for (Model { run, .. }, _) in &runs {
+        progress.foresee(run.duration.saturating_mul(run.replications.into()));
     }
     work::run(None, progress, || {
         let mut comparisons = Vec::new();
@@ -207,18 +193,9 @@ fn shipped(name: &str, changes: &str) -> Model {
     let found = MODELS.iter().find(|(known, _)| *known == name);
     let (_, text) = found.expect("the suite names its own models");
     // A change may have spaces within brackets.
-    let mut sets: Vec<Set> = Vec::new();
-    let mut rest = changes;
-    while !rest.is_empty() {
-        let mut depth = 0;
-        let end = rest.find(|c: char| {
-            depth += i32::from(matches!(c, '{' | '[')) - i32::from(matches!(c, '}' | ']'));
-            c == ' ' && depth == 0
-        });
-        let (change, behind) = rest.split_at(end.unwrap_or(rest.len()));
-        sets.push(change.parse().expect("a change is PATH=VALUE"));
-        rest = behind.trim_start();
-    }
+    let changes = split_outside_brackets(changes, ' ').filter(|change| !change.is_empty());
+    let sets = changes.map(|change| change.parse().expect("a change is PATH=VALUE"));
+    let sets: Vec<Set> = sets.collect();
     let loaded = model::read(text, name, &(), &sets);
     loaded
         .unwrap_or_else(|report| panic!("{}", report.render(100, false)))

@@ -2,7 +2,6 @@
 
 use super::alibaba::{Graph, Kind, Node};
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 
 /// Requests of users a second. Chosen: enough for every kind of request within a run, and little for one machine.
 const RATE: f64 = 1000.0;
@@ -210,25 +209,21 @@ fn gateway(graph: &Graph, names: &[String], text: &mut String) {
     }
     for (&first, share) in graph.requests.iter().zip(&graph.shares) {
         let (weight, name) = (share * 100.0, &names[first]);
-        writeln!(
-            text,
-            "            - {{weight: {weight:.4}, steps: [{{call: {name}.handle}}]}}"
-        )
-        .expect("writing to a string cannot fail");
+        *text +=
+            &format!("            - {{weight: {weight:.4}, steps: [{{call: {name}.handle}}]}}\n");
     }
 }
 
 fn service(node: &Node, name: &str, graph: &Graph, names: &[String], text: &mut String) {
     if node.kind != Kind::Service {
         let anchor = node.kind.anchor();
-        match instances(node.rate, node.kind) {
-            LEAST_INSTANCES => writeln!(text, "  {name}: *{anchor}"),
-            more => writeln!(text, "  {name}: {{<<: *{anchor}, instances: {more}}}"),
-        }
-        .expect("writing to a string cannot fail");
+        *text += &match instances(node.rate, node.kind) {
+            LEAST_INSTANCES => format!("  {name}: *{anchor}\n"),
+            more => format!("  {name}: {{<<: *{anchor}, instances: {more}}}\n"),
+        };
         return;
     }
-    writeln!(text, "  {name}:").expect("writing to a string cannot fail");
+    *text += &format!("  {name}:\n");
     common(node.rate, node.kind, text);
     text.push_str("    endpoints:\n      handle:\n        - compute: *work\n");
     for &(times, callee) in &node.calls {
@@ -237,14 +232,10 @@ fn service(node: &Node, name: &str, graph: &Graph, names: &[String], text: &mut 
             names[callee],
             graph.nodes[callee].kind.endpoint()
         );
-        match times {
-            1 => writeln!(text, "        - {call}"),
-            _ => writeln!(
-                text,
-                "        - repeat: {{times: {times}, steps: [{{{call}}}]}}"
-            ),
-        }
-        .expect("writing to a string cannot fail");
+        *text += &match times {
+            1 => format!("        - {call}\n"),
+            _ => format!("        - repeat: {{times: {times}, steps: [{{{call}}}]}}\n"),
+        };
     }
 }
 
@@ -253,7 +244,7 @@ fn common(rate: f64, kind: Kind, text: &mut String) {
     text.push_str("    <<: *service\n");
     let instances = instances(rate, kind);
     if instances > LEAST_INSTANCES {
-        writeln!(text, "    instances: {instances}").expect("writing to a string cannot fail");
+        *text += &format!("    instances: {instances}\n");
     }
 }
 
