@@ -89,7 +89,6 @@ pub(crate) fn capacity(args: &CapacityArgs) -> Result<Ending, Ending> {
         most: args.max_replications.max(args.replications),
         within: args.within.map_or(WITHIN, |share| share.0),
         points: args.points,
-        limits: Default::default(),
     };
     let progress = Arc::new(Progress::new());
     let search = || {

@@ -188,7 +188,6 @@ fn plan(args: &CompareArgs, settings: &[Setting]) -> ComparePlan {
         most: args.max_replications.max(replications),
         metrics: args.metrics.clone(),
         correction: args.correction.into(),
-        limits: Default::default(),
     }
 }
 

@@ -84,7 +84,6 @@ pub(crate) fn stability(args: &StabilityArgs) -> Result<Ending, Ending> {
         seed: args.changes.seed,
         healthy: args.healthy.0,
         within: args.within.0,
-        limits: Default::default(),
     };
     let progress = Arc::new(Progress::new());
     let search = || {

@@ -8,7 +8,7 @@ pub(crate) use page::{by_importance, changes, differences, method, open_objectiv
 
 use crate::columns::DataTable;
 use crate::{Error, File, chart};
-use study::compare::{Comparison, SettingRecord, Verdict};
+use study::compare::{Comparison, SettingRecord};
 
 /// The tables and the chart of a comparison.
 ///
@@ -18,18 +18,6 @@ pub fn compare_files(record: &Comparison) -> Result<Vec<File>, Error> {
     let mut files = vec![difference_table(record)?, replications(record)?];
     files.extend(chart::differences(record)?.files());
     Ok(files)
-}
-
-fn verdict(verdict: Verdict) -> &'static str {
-    match verdict {
-        Verdict::Better => "better",
-        Verdict::Worse => "worse",
-        Verdict::More => "more",
-        Verdict::Less => "less",
-        Verdict::Indistinguishable => "indistinguishable",
-        Verdict::Same => "same",
-        Verdict::Unknown => "unknown",
-    }
 }
 
 fn replications(record: &Comparison) -> Result<File, Error> {
@@ -71,7 +59,7 @@ fn difference_table(record: &Comparison) -> Result<File, Error> {
         .number("p", |d| d.p)
         .number("p_adjusted", |d| d.p_adjusted)
         .number("variance_ratio", |d| d.variance_ratio)
-        .text("verdict", |d| verdict(d.verdict))
+        .text("verdict", |d| d.verdict.name())
         .number("full_answers", |d| d.full.map(|full| full.mean))
         .text("objectives", |d| objectives(setting(&d.setting)))
         .text("baseline_objectives", |_| {

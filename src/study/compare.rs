@@ -53,8 +53,6 @@ pub struct ComparePlan {
     pub metrics: Vec<String>,
     /// The correction for comparing several metrics at once.
     pub correction: Correction,
-    /// For each replication.
-    pub limits: cluster::Limits,
 }
 
 /// Runs all settings and compares each with the first, on the current rayon pool.
@@ -72,11 +70,7 @@ pub fn compare(
     progress: &Progress,
 ) -> Result<Comparison, StudyError> {
     let seed = plan.seed.unwrap_or(settings[0].model.run.seed);
-    let options = Options {
-        seed: Some(seed),
-        replications: None,
-        limits: plan.limits,
-    };
+    let options = Options::seeded(Some(seed));
     // Wrong names are reported before anything is simulated.
     let names: Vec<_> = settings.iter().map(|s| Metric::of(&s.model)).collect();
     let (pairings, missing) = pairings(settings, &names, plan)?;

@@ -22,6 +22,7 @@ pub mod fit;
 pub mod folder;
 mod hash;
 mod json;
+mod keywords;
 mod listing;
 mod load;
 mod loss;

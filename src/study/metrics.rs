@@ -3,6 +3,7 @@
 use crate::StudyError;
 use crate::figures::times::Part;
 use crate::figures::{Parts, Row, kinds};
+use crate::keywords::keywords;
 use crate::observed::Observed;
 use cluster::World;
 use model::Model;
@@ -23,35 +24,21 @@ pub struct Metric {
     number: usize,
 }
 
-/// The unit of a figure.
-#[derive(
-    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, JsonSchema,
-)]
-#[serde(rename_all = "snake_case")]
-pub enum Unit {
-    /// A share, 0..=1.
-    Ratio,
-    /// Milliseconds.
-    #[serde(rename = "ms")]
-    Milliseconds,
-    /// Per second.
-    #[serde(rename = "per_s")]
-    PerSecond,
-    /// A number, not always whole.
-    Count,
+keywords! {
+    /// The unit of a figure.
+    Unit {
+        /// A share, 0..=1.
+        Ratio = "ratio",
+        /// Milliseconds.
+        Milliseconds = "ms",
+        /// Per second.
+        PerSecond = "per_s",
+        /// A number, not always whole.
+        Count = "count",
+    }
 }
 
 impl Unit {
-    /// The name in tables.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Ratio => "ratio",
-            Self::Milliseconds => "ms",
-            Self::PerSecond => "per_s",
-            Self::Count => "count",
-        }
-    }
-
     /// The possible range of a figure in this unit, to which intervals are cut.
     pub const fn bounds(self) -> (f64, f64) {
         match self {

@@ -35,6 +35,16 @@ pub struct Options {
     pub limits: Limits,
 }
 
+impl Options {
+    /// The defaults, with this seed in the place of that of the model.
+    pub(crate) fn seeded(seed: Option<u64>) -> Self {
+        Self {
+            seed,
+            ..Self::default()
+        }
+    }
+}
+
 /// Runs all replications of a model on the current rayon pool; a single one on this thread.
 ///
 /// The record is the same to the byte for any number of threads, except for `wall_s`. With `warmup: auto`, the

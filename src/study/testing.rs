@@ -1,5 +1,7 @@
 //! What tests share: models as text, and a check against a JSON Schema.
 
+use crate::figures::Kind;
+use crate::observed::Observed;
 use model::{Files, Model};
 use serde_json::Value;
 use std::io;
@@ -84,5 +86,12 @@ fn conforms(value: &Value, schema: &Value, root: &Value, at: &str) {
         items
             .iter()
             .for_each(|item| conforms(item, &schema["items"], root, at));
+    }
+}
+
+impl Kind {
+    /// The figure with this key of the first thing in one replication.
+    pub(crate) fn value(&self, observed: &Observed, key: &str) -> Option<f64> {
+        self.row(key).value(observed, 0)
     }
 }

@@ -30,7 +30,6 @@ use crate::progress::Progress;
 use crate::run::Options;
 use case::{Search, SearchResult, curve_runs};
 use clock::{Duration, Instant};
-use cluster::Limits;
 use model::Model;
 use period::{Period, last_fault};
 use runner::LoadRunner;
@@ -55,8 +54,6 @@ pub struct CapacityPlan {
     pub within: f64,
     /// The number of loads on the curve, in addition to those of the search.
     pub points: u32,
-    /// For each replication.
-    pub limits: Limits,
 }
 
 /// Searches for the capacity on the current rayon pool.
@@ -75,11 +72,7 @@ pub fn capacity(
     let load = Load::of(model, plan.workload.as_deref())?;
     let losses = plan.without.iter().map(|loss| loss.from(model));
     let losses: Vec<Model> = losses.collect::<Result<_, _>>()?;
-    let options = Options {
-        seed: plan.seed,
-        replications: None,
-        limits: plan.limits,
-    };
+    let options = Options::seeded(plan.seed);
     let metrics = Metric::of(model);
     let goals = Goals::lasting(model, &metrics);
     if goals.is_empty() {

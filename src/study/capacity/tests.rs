@@ -20,7 +20,6 @@ fn plan() -> CapacityPlan {
         most: 32,
         within: 0.02,
         points: 10,
-        limits: Limits::default(),
     }
 }
 

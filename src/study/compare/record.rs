@@ -3,6 +3,7 @@
 //! Shares are 0..=1, times milliseconds, rates per second, as in the results of a run.
 
 use super::Correction;
+use crate::keywords::keywords;
 use crate::metrics::{Better, Unit};
 use crate::objectives::Standing;
 use schemars::JsonSchema;
@@ -131,22 +132,22 @@ impl FullAnswers {
     }
 }
 
-/// The verdict on a difference.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Verdict {
-    /// It changed in the desired direction.
-    Better,
-    /// It changed in the other direction.
-    Worse,
-    /// It grew, which is neither good nor bad.
-    More,
-    /// It fell, which is neither good nor bad.
-    Less,
-    /// The difference may be due to chance.
-    Indistinguishable,
-    /// It is the same in every replication.
-    Same,
-    /// There are fewer than two pairs.
-    Unknown,
+keywords! {
+    /// The verdict on a difference.
+    Verdict {
+        /// It changed in the desired direction.
+        Better = "better",
+        /// It changed in the other direction.
+        Worse = "worse",
+        /// It grew, which is neither good nor bad.
+        More = "more",
+        /// It fell, which is neither good nor bad.
+        Less = "less",
+        /// The difference may be due to chance.
+        Indistinguishable = "indistinguishable",
+        /// It is the same in every replication.
+        Same = "same",
+        /// There are fewer than two pairs.
+        Unknown = "unknown",
+    }
 }

@@ -24,7 +24,6 @@ fn plan() -> ComparePlan {
         most: 6,
         metrics: Vec::new(),
         correction: Correction::Holm,
-        limits: cluster::Limits::default(),
     }
 }
 

@@ -4,6 +4,7 @@ use super::Parts;
 use super::table::{Aggregation, Condition, Get, Given, Row};
 use super::times::{Part, Times};
 use crate::counters::Ended;
+use crate::metrics::Better::Less;
 use crate::metrics::{Better, Unit};
 use crate::observed::Observed;
 use policy::Outcome;
@@ -46,9 +47,7 @@ impl<S: 'static> Table<S> {
 
     /// A count that is added up over replications.
     pub(super) fn sum(&mut self, key: &str, better: Better, count: fn(&S) -> u64) -> Declared<'_> {
-        self.row(key, Unit::Count, better, Aggregation::Sum, move |s| {
-            Some(count(s) as f64)
-        })
+        self.sum_if(key, better, move |s| Some(count(s)))
     }
 
     /// The same, if some replications may have no value.
@@ -56,7 +55,7 @@ impl<S: 'static> Table<S> {
         &mut self,
         key: &str,
         better: Better,
-        count: fn(&S) -> Option<u64>,
+        count: impl Fn(&S) -> Option<u64> + Send + Sync + 'static,
     ) -> Declared<'_> {
         self.row(key, Unit::Count, better, Aggregation::Sum, move |s| {
             count(s).map(|n| n as f64)
@@ -72,10 +71,8 @@ impl<S: 'static> Table<S> {
         whole: fn(&S) -> u64,
     ) -> Declared<'_> {
         let whole = self.value(move |s| Some(whole(s) as f64));
-        let row = self.row(key, Unit::Ratio, better, Aggregation::Sum, move |s| {
-            Some(count(s) as f64)
-        });
-        row.0[0].whole = Some(whole);
+        let row = self.sum(key, better, count);
+        (row.0[0].unit, row.0[0].whole) = (Unit::Ratio, Some(whole));
         row
     }
 
@@ -87,17 +84,11 @@ impl<S: 'static> Table<S> {
             let kinds = Outcome::FAILURES.iter();
             Some(kinds.map(|kind| ended(s)[*kind as usize]).sum::<u64>() as f64)
         };
-        self.row(key, Unit::Ratio, Better::Less, Aggregation::Kinds, failed);
+        self.row(key, Unit::Ratio, Less, Aggregation::Kinds, failed);
         for kind in Outcome::FAILURES {
             let key = format!("{key}.{}", kind.name());
             let of_kind = move |s: &S| Some(ended(s)[kind as usize] as f64);
-            self.row(
-                &key,
-                Unit::Ratio,
-                Better::Less,
-                Aggregation::OfKinds,
-                of_kind,
-            );
+            self.row(&key, Unit::Ratio, Less, Aggregation::OfKinds, of_kind);
         }
         for at in first..self.rows.len() {
             self.rows[at].whole = Some(self.value(move |s| Some(all(ended(s)))));
@@ -158,7 +149,7 @@ impl<S: 'static> Table<S> {
         for part in parts.iter().copied() {
             let key = format!("{key}.{}", part.name());
             let value = move |s: &S| Some(part.of(&times(s)?));
-            let row = self.row(&key, Unit::Milliseconds, Better::Less, over, value);
+            let row = self.row(&key, Unit::Milliseconds, Less, over, value);
             row.0[0].part = Some(part);
         }
         Declared(&mut self.rows[first..])

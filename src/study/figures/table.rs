@@ -131,14 +131,6 @@ impl Kind {
     }
 }
 
-#[cfg(test)]
-impl Kind {
-    /// The figure with this key of the first thing in one replication.
-    pub(super) fn value(&self, observed: &Observed, key: &str) -> Option<f64> {
-        self.row(key).value(observed, 0)
-    }
-}
-
 /// Marks a key of an object as required.
 fn require(schema: &mut Json, key: &str) {
     if schema["required"].is_null() {

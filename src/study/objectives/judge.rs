@@ -6,34 +6,22 @@
 //! testing and acceptance sampling", Technometrics 24, 1982). They are missed if one is missed at the level that
 //! all share (Bonferroni).
 
+use crate::keywords::keywords;
 use crate::metrics::{Metric, find_metric};
 use crate::objectives::{Goal, aims};
 use crate::trial::Trial;
 use model::Model;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use stats::{Interval, Summary};
 
-/// Whether something is met.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Verdict {
-    /// Met, with certainty.
-    Met,
-    /// Missed, with certainty.
-    Missed,
-    /// Too close to say.
-    Unclear,
-}
-
-impl Verdict {
-    /// The name in results.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Met => "met",
-            Self::Missed => "missed",
-            Self::Unclear => "unclear",
-        }
+keywords! {
+    /// Whether something is met.
+    Verdict {
+        /// Met, with certainty.
+        Met = "met",
+        /// Missed, with certainty.
+        Missed = "missed",
+        /// Too close to say.
+        Unclear = "unclear",
     }
 }
 

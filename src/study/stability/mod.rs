@@ -22,7 +22,6 @@ use crate::plan::Plan;
 use crate::progress::Progress;
 use crate::search::rounded;
 use clock::{Duration, Instant};
-use cluster::Limits;
 use model::Model;
 
 use runner::{Baseline, TrialRunner};
@@ -53,8 +52,6 @@ pub struct StabilityPlan {
     pub healthy: f64,
     /// The desired width of the boundaries' intervals, as a share of the load; above 0.
     pub within: f64,
-    /// For each replication.
-    pub limits: Limits,
 }
 
 /// Computes the map on the current rayon pool. A setting is a value and the model with that value.

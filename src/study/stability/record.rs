@@ -2,6 +2,7 @@
 //!
 //! Loads are requests per second, times seconds, shares 0..=1.
 
+use crate::keywords::keywords;
 use crate::record::Estimate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -63,26 +64,15 @@ pub struct SettingRecord {
     pub triggers: Vec<TriggerRecord>,
 }
 
-/// The state of a load, according to the effects of all triggers.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum State {
-    /// Served without a trigger, and again after every one.
-    Stable,
-    /// Served without a trigger, but after some triggers not any more, although they are over.
-    Vulnerable,
-    /// Not served even without a trigger.
-    Overloaded,
-}
-
-impl State {
-    /// The name in results.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Stable => "stable",
-            Self::Vulnerable => "vulnerable",
-            Self::Overloaded => "overloaded",
-        }
+keywords! {
+    /// The state of a load, according to the effects of all triggers.
+    State {
+        /// Served without a trigger, and again after every one.
+        Stable = "stable",
+        /// Served without a trigger, but after some triggers not any more, although they are over.
+        Vulnerable = "vulnerable",
+        /// Not served even without a trigger.
+        Overloaded = "overloaded",
     }
 }
 
@@ -132,28 +122,16 @@ pub struct Cell {
     pub longest_s: Option<f64>,
 }
 
-/// The effect of a trigger.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Outcome {
-    /// All replications have recovered.
-    Recovers,
-    /// Some have recovered.
-    Sometimes,
-    /// None has recovered: the failure has outlived its trigger until the end of the run.
-    Metastable,
-    /// The load is not served even without a trigger.
-    Overloaded,
-}
-
-impl Outcome {
-    /// The name in results.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Recovers => "recovers",
-            Self::Sometimes => "sometimes",
-            Self::Metastable => "metastable",
-            Self::Overloaded => "overloaded",
-        }
+keywords! {
+    /// The effect of a trigger.
+    Outcome {
+        /// All replications have recovered.
+        Recovers = "recovers",
+        /// Some have recovered.
+        Sometimes = "sometimes",
+        /// None has recovered: the failure has outlived its trigger until the end of the run.
+        Metastable = "metastable",
+        /// The load is not served even without a trigger.
+        Overloaded = "overloaded",
     }
 }

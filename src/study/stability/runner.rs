@@ -71,14 +71,10 @@ impl<'a> TrialRunner<'a> {
         slowest: Option<Duration>,
         progress: &'a Progress,
     ) -> Self {
-        let (seed, limits, share) = (plan.seed, plan.limits, plan.healthy);
+        let share = plan.healthy;
         Self {
             workload,
-            options: Options {
-                seed,
-                replications: None,
-                limits,
-            },
+            options: Options::seeded(plan.seed),
             health: Health { share, slowest },
             plan,
             progress,

@@ -26,7 +26,6 @@ fn plan(loads: &[f64]) -> StabilityPlan {
         seed: None,
         healthy: 0.9,
         within: 0.03,
-        limits: Limits::default(),
     }
 }
 

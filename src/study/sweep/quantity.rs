@@ -1,28 +1,27 @@
 //! The types of an axis' values: numbers with a unit, booleans, or text. Constraints compare them, and typed
 //! tables store them.
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use crate::keywords::keywords;
 
-/// The type of all values of an axis. Times are converted to milliseconds and rates to per second, as in all
-/// results.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Kind {
-    /// Whole numbers.
-    Integer,
-    /// Numbers.
-    Number,
-    /// Shares, 0..=1; `20%` is 0.2.
-    Ratio,
-    /// Times, in milliseconds.
-    Ms,
-    /// Rates, per second.
-    PerS,
-    /// `true` or `false`.
-    Boolean,
-    /// Any other text, unchanged.
-    Text,
+keywords! {
+    /// The type of all values of an axis. Times are converted to milliseconds and rates to per second, as in all
+    /// results.
+    Kind {
+        /// Whole numbers.
+        Integer = "integer",
+        /// Numbers.
+        Number = "number",
+        /// Shares, 0..=1; `20%` is 0.2.
+        Ratio = "ratio",
+        /// Times, in milliseconds.
+        Ms = "ms",
+        /// Rates, per second.
+        PerS = "per_s",
+        /// `true` or `false`.
+        Boolean = "boolean",
+        /// Any other text, unchanged.
+        Text = "text",
+    }
 }
 
 impl Kind {
@@ -39,19 +38,6 @@ impl Kind {
             .into_iter()
             .find(|kind| values.clone().all(|value| kind.number(value).is_some()))
             .unwrap_or(Self::Text)
-    }
-
-    /// The name in files.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Integer => "integer",
-            Self::Number => "number",
-            Self::Ratio => "ratio",
-            Self::Ms => "ms",
-            Self::PerS => "per_s",
-            Self::Boolean => "boolean",
-            Self::Text => "text",
-        }
     }
 
     /// A value as a number of this type; `None` if it is not one.

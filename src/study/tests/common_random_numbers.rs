@@ -33,7 +33,6 @@ fn pairs_cut_the_variance_of_the_difference_at_least_five_times() {
         most: 10,
         metrics: names.map(|name| format!("shoppers.{name}")).to_vec(),
         correction: Correction::Holm,
-        limits: Default::default(),
     };
     let record = compare(&settings, &plan, &Progress::new()).unwrap();
     let ratios = record.differences.iter().filter_map(|d| d.variance_ratio);

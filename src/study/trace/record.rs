@@ -1,5 +1,6 @@
 //! Traces of single requests: trees of spans, in whole nanoseconds of simulated time.
 
+use crate::keywords::keywords;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -156,46 +157,46 @@ pub struct Event {
     pub what: String,
 }
 
-/// The kind of a span.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Kind {
-    /// A call as its caller sees it, if it has more than one attempt.
-    Call,
-    /// A request that was sent, until its answer arrives or its caller stops waiting.
-    Attempt,
-    /// A request at an instance.
-    Serve,
-    /// The handler of a message.
-    Consume,
-    /// Work for a transaction.
-    Participate,
-    /// A branch of a handler, or the rounds of a `repeat`.
-    Branch,
-    /// A message, in either direction.
-    Network,
-    /// Waits for a worker in an instance's queue.
-    Queue,
-    /// Work.
-    Work,
-    /// A `wait` step.
-    Wait,
-    /// Waits for the worker of its request, which another branch uses.
-    Sibling,
-    /// Waits for a connection of a pool.
-    Connection,
-    /// Waits for what another request looks up.
-    Lookup,
-    /// Waits in a layer of a policy: the back-off of a retry, a limiter, a bulkhead.
-    Rest,
-    /// Waits until a broker has a message.
-    Publish,
-    /// Waits for the outcome of a transaction.
-    Transaction,
-    /// Waits until a group has committed a log entry.
-    Replicate,
-    /// Waits until a group has a leader.
-    Leader,
+keywords! {
+    /// The kind of a span.
+    Kind {
+        /// A call as its caller sees it, if it has more than one attempt.
+        Call = "call",
+        /// A request that was sent, until its answer arrives or its caller stops waiting.
+        Attempt = "attempt",
+        /// A request at an instance.
+        Serve = "serve",
+        /// The handler of a message.
+        Consume = "consume",
+        /// Work for a transaction.
+        Participate = "participate",
+        /// A branch of a handler, or the rounds of a `repeat`.
+        Branch = "branch",
+        /// A message, in either direction.
+        Network = "network",
+        /// Waits for a worker in an instance's queue.
+        Queue = "queue",
+        /// Work.
+        Work = "work",
+        /// A `wait` step.
+        Wait = "wait",
+        /// Waits for the worker of its request, which another branch uses.
+        Sibling = "sibling",
+        /// Waits for a connection of a pool.
+        Connection = "connection",
+        /// Waits for what another request looks up.
+        Lookup = "lookup",
+        /// Waits in a layer of a policy: the back-off of a retry, a limiter, a bulkhead.
+        Rest = "rest",
+        /// Waits until a broker has a message.
+        Publish = "publish",
+        /// Waits for the outcome of a transaction.
+        Transaction = "transaction",
+        /// Waits until a group has committed a log entry.
+        Replicate = "replicate",
+        /// Waits until a group has a leader.
+        Leader = "leader",
+    }
 }
 
 impl Kind {
@@ -205,30 +206,6 @@ impl Kind {
             self,
             Self::Serve | Self::Consume | Self::Participate | Self::Branch
         )
-    }
-
-    /// The name in results.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Call => "call",
-            Self::Attempt => "attempt",
-            Self::Serve => "serve",
-            Self::Consume => "consume",
-            Self::Participate => "participate",
-            Self::Branch => "branch",
-            Self::Network => "network",
-            Self::Queue => "queue",
-            Self::Work => "work",
-            Self::Wait => "wait",
-            Self::Sibling => "sibling",
-            Self::Connection => "connection",
-            Self::Lookup => "lookup",
-            Self::Rest => "rest",
-            Self::Publish => "publish",
-            Self::Transaction => "transaction",
-            Self::Replicate => "replicate",
-            Self::Leader => "leader",
-        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! The parts around the data: title, axes and grid.
 
-use super::labels::{Area, squeeze};
+use super::labels::{Area, squeeze, widest};
 use super::theme::{GRID, HEIGHT, INK, LABEL, MARGIN, SOFT, SUBTITLE, TITLE, WIDTH};
 use crate::chart::plot::Axis;
 use crate::chart::scale::Scale;
@@ -36,8 +36,7 @@ pub(super) fn head(canvas: &mut Canvas, title: &str, words: &str) {
 
 /// The width of the ticks at the left of a frame.
 pub(super) fn ticks_width(ticks: &[(f64, String)], size: f64) -> f64 {
-    let widths = ticks.iter().map(|(_, text)| width(text, size));
-    widths.fold(0.0, f64::max) + TICK + 2.0
+    widest(ticks.iter().map(|(_, text)| text), size) + TICK + 2.0
 }
 
 /// The name of the x axis below its ticks.

@@ -1,7 +1,7 @@
 //! Means with their intervals, each metric on its own scale. The metrics are below each other or, if there is
 //! no room for that, in a table with a row for each setting.
 
-use super::labels::{fit, wrap};
+use super::labels::{fit, widest, wrap};
 use super::theme::{GRID, HEIGHT, INK, LABEL, LINE, MARGIN, SOFT, WIDTH, for_letters};
 use crate::chart::picture::{Column, Interval, Intervals};
 use paint::canvas::{Anchor, Canvas, letters, stroke};
@@ -54,10 +54,10 @@ fn list(canvas: &mut Canvas, intervals: &Intervals, heading: f64) -> String {
             .iter()
             .flat_map(|c| c.cells.iter().enumerate().map(move |cell| (c, cell)))
     };
-    let names = cells().map(|(column, (row, _))| width(&name(column, row), LABEL));
-    let texts = cells().map(|(_, (_, cell))| width(&text(cell), LABEL));
-    let left = MARGIN + names.fold(0.0, f64::max).min(WIDEST_NAME) + 32.0;
-    let right = WIDTH - MARGIN - texts.fold(0.0, f64::max) - 32.0;
+    let names = cells().map(|(column, (row, _))| name(column, row));
+    let texts = cells().map(|(_, (_, cell))| text(cell));
+    let left = MARGIN + widest(names, LABEL).min(WIDEST_NAME) + 32.0;
+    let right = WIDTH - MARGIN - widest(texts, LABEL) - 32.0;
     for (at, column) in shown.iter().enumerate() {
         let top = TOP + at as f64 * (heading + rows * tall + FOOT) + heading;
         if heading > 0.0 {
@@ -91,16 +91,13 @@ fn table(canvas: &mut Canvas, intervals: &Intervals) -> String {
     let room = high - head - FOOT;
     let rows = &intervals.rows[..intervals.rows.len().min((room / LOWEST) as usize)];
     let tall = (room / rows.len().max(1) as f64).min(TALLEST);
-    let names = rows.iter().map(|name| width(name, LABEL));
-    let left = MARGIN + names.fold(0.0, f64::max).min(WIDEST_NAME) + 28.0;
+    let left = MARGIN + widest(rows.iter(), LABEL).min(WIDEST_NAME) + 28.0;
     let wide = (WIDTH - MARGIN - left + GAP) / in_each as f64 - GAP;
     for (at, columns) in columns.chunks(in_each).enumerate() {
         let top = TOP + head + at as f64 * high;
         for (row, name) in rows.iter().enumerate() {
-            let (y, below) = (
-                top + (row as f64 + 0.5) * tall,
-                top + (row as f64 + 1.0) * tall,
-            );
+            let y = top + (row as f64 + 0.5) * tall;
+            let below = top + (row as f64 + 1.0) * tall;
             let size = LABEL.min(tall * 0.8);
             let lines = wrap(name, size, WIDEST_NAME, (tall / size / 1.2) as usize);
             for (line, text) in lines.iter().enumerate() {
@@ -108,10 +105,8 @@ fn table(canvas: &mut Canvas, intervals: &Intervals) -> String {
                 let ink = letters(INK, size, Anchor::Start);
                 canvas.text((MARGIN, y - up * size * 1.2), text, ink);
             }
-            canvas.line(
-                &[(MARGIN, below), (WIDTH - MARGIN, below)],
-                stroke(GRID, 1.0),
-            );
+            let ends = [(MARGIN, below), (WIDTH - MARGIN, below)];
+            canvas.line(&ends, stroke(GRID, 1.0));
         }
         for (at, column) in columns.iter().enumerate() {
             let from = left + at as f64 * (wide + GAP);
@@ -122,13 +117,8 @@ fn table(canvas: &mut Canvas, intervals: &Intervals) -> String {
                 let bold = letters(INK, SMALL, Anchor::Start).bold();
                 canvas.text((from, top - up * SMALL * 1.15), text, bold);
             }
-            grid(
-                canvas,
-                column,
-                span,
-                (top, top + rows.len() as f64 * tall),
-                2.0,
-            );
+            let bottom = top + rows.len() as f64 * tall;
+            grid(canvas, column, span, (top, bottom), 2.0);
             for (row, cell) in column.cells.iter().take(rows.len()).enumerate() {
                 let y = top + (row as f64 + 0.62) * tall;
                 let Some(cell) = cell else {

@@ -7,6 +7,12 @@ const SMALLEST: f64 = 0.78;
 /// Characters between the parts of a name.
 const BETWEEN: [char; 8] = [' ', '-', '_', '.', '/', ':', ',', '>'];
 
+/// The width of the widest text; 0 if there is none.
+pub(crate) fn widest(texts: impl Iterator<Item = impl AsRef<str>>, size: f64) -> f64 {
+    let widths = texts.map(|text| width(text.as_ref(), size));
+    widths.fold(0.0, f64::max)
+}
+
 /// Fits a text into `room`: returns the text and its size, which is smaller than `size` only if necessary.
 pub(crate) fn squeeze(text: &str, size: f64, room: f64) -> (String, f64) {
     let share = room / width(text, size).max(f64::MIN_POSITIVE);

@@ -1,13 +1,12 @@
 //! Values over two axes as coloured cells with the values in them; for a third axis, several maps side by side.
 
-use super::labels::{Area, fit};
+use super::labels::{Area, fit, widest};
 use super::panels::split;
 use super::theme::{HEIGHT, INK, LABEL, LINE, MARGIN, SOFT, WIDTH, ink_on};
 use crate::chart::picture::{Cell, Map, Maps};
 use crate::chart::plot::Axis;
 use paint::canvas::{Anchor, Canvas, letters, stroke};
 use paint::color::{WHITE, viridis};
-use paint::font::width;
 
 /// Text sizes of values; the largest that fits is used.
 const SIZES: [f64; 5] = [22.0, 19.0, 16.0, 14.0, 12.0];
@@ -82,9 +81,9 @@ fn bar(canvas: &mut Canvas, key: &Axis, top: f64, bottom: f64) {
 impl Sizes {
     fn of(maps: &Maps, place: Area) -> Self {
         let label = if maps.maps.len() > 2 { 17.0 } else { LABEL };
-        let names = maps.rows.iter().map(|name| width(name, label));
+
         let most = ((place.right - place.left) * 0.3).min(WIDEST_NAME);
-        let names = names.fold(0.0, f64::max).min(most) + 14.0;
+        let names = widest(maps.rows.iter(), label).min(most) + 14.0;
         let (columns, rows) = (maps.columns.len() as f64, maps.rows.len() as f64);
         let cell = (
             (place.right - place.left - names) / columns,
@@ -92,16 +91,13 @@ impl Sizes {
         );
         let cells = maps.maps.iter().flat_map(|map| &map.cells).flatten();
         let cells: Vec<&Cell> = cells.flatten().collect();
-        let widest = |of: fn(&Cell) -> &str, size: f64| {
-            let widths = cells.iter().map(|cell| width(of(cell), size));
-            widths.fold(0.0, f64::max)
-        };
+        let width = |of: fn(&Cell) -> &str, size| widest(cells.iter().map(|cell| of(cell)), size);
         let room = cell.0 - GAP - 4.0;
         let value = SIZES
             .into_iter()
-            .find(|size| widest(|c| &c.text, *size) <= room && size * 1.15 <= cell.1 - GAP);
+            .find(|size| width(|c| &c.text, *size) <= room && size * 1.15 <= cell.1 - GAP);
         let has_more = value.is_some_and(|size| {
-            let widest = widest(|c| &c.more, size * 0.8);
+            let widest = width(|c| &c.more, size * 0.8);
             widest > 0.0 && widest <= room && size * 2.3 <= cell.1 - GAP
         });
         Self {
@@ -166,8 +162,7 @@ impl Sizes {
     fn columns(&self, canvas: &mut Canvas, maps: &Maps, (left, bottom): (f64, f64)) {
         let wide = self.cell.0;
         let soft = letters(SOFT, self.label, Anchor::Middle);
-        let widths = maps.columns.iter().map(|name| width(name, self.label));
-        let widest = widths.fold(0.0, f64::max).min(160.0);
+        let widest = widest(maps.columns.iter(), self.label).min(160.0);
         let every = ((widest + 10.0) / wide).ceil().max(1.0) as usize;
         for (column, name) in maps.columns.iter().enumerate().step_by(every) {
             let middle = left + (column as f64 + 0.5) * wide;

@@ -2,19 +2,14 @@
 
 /// The sequences of neighbouring points that have a value: `(place, value)`. A missing value ends a sequence.
 pub(crate) fn runs(values: &[f64], place: impl Fn(usize) -> f64) -> Vec<Vec<(f64, f64)>> {
-    let mut runs = Vec::new();
-    let mut run = Vec::new();
-    for (i, &value) in values.iter().enumerate() {
-        if value.is_finite() {
-            run.push((place(i), value));
-        } else if !run.is_empty() {
-            runs.push(std::mem::take(&mut run));
-        }
-    }
-    if !run.is_empty() {
-        runs.push(run);
-    }
-    runs
+    let points = Vec::from_iter(
+        values
+            .iter()
+            .enumerate()
+            .map(|(at, value)| (place(at), *value)),
+    );
+    let runs = points.split(|(_, value)| !value.is_finite());
+    Vec::from_iter(runs.filter(|run| !run.is_empty()).map(<[_]>::to_vec))
 }
 
 /// Thins a sequence to about `most` points: the lowest and highest of each group of neighbours are kept, so

@@ -3,7 +3,7 @@
 
 use super::bands::Bands;
 use super::frame::{FOOT, Frame, HEAD, heading, name_below, x_count};
-use super::labels::Area;
+use super::labels::{Area, widest};
 use super::steps;
 use super::theme::{GRID, HEIGHT, INK, LABEL, MARGIN, SOFT, WIDTH, for_letters};
 use crate::chart::picture::{Group, Strips};
@@ -37,11 +37,9 @@ pub(super) fn draw(canvas: &mut Canvas, strips: &Strips) -> String {
     // If all strips show the same measure, their names are left out.
     let named = all.iter().any(|strip| strip.title != first.title);
     if named {
-        let titles = all.iter().map(|strip| width(&strip.title, SMALL));
-        left += titles.fold(0.0, f64::max) + 12.0;
+        left += widest(all.iter().map(|strip| &strip.title), SMALL) + 12.0;
     }
-    let figures = all.iter().map(|strip| width(&strip.about, SMALL));
-    let right = WIDTH - MARGIN - figures.fold(0.0, f64::max) - 12.0;
+    let right = WIDTH - MARGIN - widest(all.iter().map(|strip| &strip.about), SMALL) - 12.0;
     let shaded = first
         .bands
         .iter()
