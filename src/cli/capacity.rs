@@ -1,9 +1,9 @@
 //! `stormglass capacity`: the highest load at which a model meets its objectives.
 
 use crate::args::{Changes, Output, Threads, input_file};
-use crate::ending::{Ending, after_result};
+use crate::exit::{Exit, after_result};
 use crate::files::Sink;
-use crate::input::{Input, located};
+use crate::input::{Input, with_location};
 use crate::quantities::Share;
 use crate::work;
 use model::Model;
@@ -11,7 +11,7 @@ use report::{capacity_files, capacity_page};
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::capacity::CapacityPlan;
-use study::{Kind, Loss, Progress, to_json};
+use study::{Loss, Progress, ResultKind, to_json};
 
 /// Width of the interval, as a share of the capacity, without `--within`.
 const WITHIN: f64 = 0.02;
@@ -71,16 +71,22 @@ pub(crate) struct CapacityArgs {
     output: Output,
 }
 
-/// Reads the model, searches, prints and keeps the result.
-pub(crate) fn capacity(args: &CapacityArgs) -> Result<Ending, Ending> {
-    let input = Input::read(&args.file).map_err(Ending::BadInput)?;
-    let loaded = input.model(&args.changes.sets).map_err(Ending::BadInput)?;
+/// Reads the model, searches, prints and saves the result.
+pub(crate) fn capacity(args: &CapacityArgs) -> Result<Exit, Exit> {
+    let input = Input::read(&args.file).map_err(Exit::BadInput)?;
+    let loaded = input.model(&args.changes.sets).map_err(Exit::BadInput)?;
     let mut model: Model = loaded.model.clone();
     if args.calm {
         model.faults.clear();
     }
     let name = format!("{}-capacity", model.name);
-    let sink = Sink::open(&args.output, Kind::Capacity, vec![&args.file], name, None)?;
+    let sink = Sink::open(
+        &args.output,
+        ResultKind::Capacity,
+        vec![&args.file],
+        name,
+        None,
+    )?;
     let plan = CapacityPlan {
         workload: args.workload.clone(),
         without: args.without.clone(),
@@ -93,7 +99,7 @@ pub(crate) fn capacity(args: &CapacityArgs) -> Result<Ending, Ending> {
     let progress = Arc::new(Progress::new());
     let search = || {
         let record = study::capacity::capacity(&model, &plan, &progress);
-        record.map_err(|error| located(error, &args.file, &loaded))
+        record.map_err(|error| with_location(error, &args.file, &loaded))
     };
     let mut record = work::run(args.threads.threads, &progress, search)?;
     if !model.faults.is_empty() {

@@ -1,7 +1,7 @@
 //! `stormglass check`: mistakes in model files.
 
 use crate::args::input_file;
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::input::Input;
 use crate::terminal;
 use model::Loaded;
@@ -28,11 +28,11 @@ pub(crate) fn warn_of_effects(loaded: &Loaded) {
     let lines = warnings
         .iter()
         .map(|warning| format!("warning: {}\n", warning.line()));
-    terminal::complain(&lines.collect::<String>());
+    terminal::eprint(&lines.collect::<String>());
 }
 
 /// Reads every file, also after one with mistakes.
-pub(crate) fn check(args: &CheckArgs) -> Result<Ending, Ending> {
+pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Exit> {
     let (width, color) = terminal::error_style();
     let mut mistakes = String::new();
     for file in &args.files {
@@ -59,11 +59,11 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Ending, Ending> {
             .map(|warning| warning.render(width, color) + "\n");
         match args.strict {
             true => mistakes.extend(drawn),
-            false => terminal::complain(&drawn.collect::<String>()),
+            false => terminal::eprint(&drawn.collect::<String>()),
         }
     }
     match mistakes.is_empty() {
-        true => Ok(Ending::Done),
-        false => Err(Ending::BadInput(mistakes)),
+        true => Ok(Exit::Done),
+        false => Err(Exit::BadInput(mistakes)),
     }
 }

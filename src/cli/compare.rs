@@ -1,7 +1,7 @@
 //! `stormglass compare`: several settings under the same random numbers, and what differs.
 
 use crate::args::{Changes, Output, Threads, input_file};
-use crate::ending::{Ending, after_result};
+use crate::exit::{Exit, after_result};
 use crate::files::Sink;
 use crate::input::Input;
 use crate::variant::Variant;
@@ -12,7 +12,7 @@ use report::{compare_files, compare_page};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use study::compare::{ComparePlan, Correction, Precision, Setting};
-use study::{Kind, Progress, to_json};
+use study::{Progress, ResultKind, to_json};
 
 /// Pairs of replications when neither the model nor the command gives a number.
 const PAIRS: u32 = 10;
@@ -90,8 +90,8 @@ impl From<CorrectionArg> for Correction {
     }
 }
 
-/// Reads the models, compares them, prints and keeps the result.
-pub(crate) fn compare(args: &CompareArgs) -> Result<Ending, Ending> {
+/// Reads the models, compares them, prints and saves the result.
+pub(crate) fn compare(args: &CompareArgs) -> Result<Exit, Exit> {
     let mut inputs = Vec::new();
     let mut mistakes = String::new();
     for file in &args.files {
@@ -102,17 +102,17 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<Ending, Ending> {
     }
     match mistakes.is_empty() {
         true => compare_inputs(&inputs, args),
-        false => Err(Ending::BadInput(mistakes)),
+        false => Err(Exit::BadInput(mistakes)),
     }
 }
 
 /// [`compare`] of models that have been read.
-pub(crate) fn compare_inputs(inputs: &[Input], args: &CompareArgs) -> Result<Ending, Ending> {
+pub(crate) fn compare_inputs(inputs: &[Input], args: &CompareArgs) -> Result<Exit, Exit> {
     let settings = settings(inputs, args)?;
     let plan = plan(args, &settings);
     let from = args.files.iter().map(PathBuf::as_path).collect();
     let name = folder_name(&settings);
-    let sink = Sink::open(&args.output, Kind::Comparison, from, name, None)?;
+    let sink = Sink::open(&args.output, ResultKind::Comparison, from, name, None)?;
     let progress = Arc::new(Progress::new());
     let compare = || study::compare::compare(&settings, &plan, &progress);
     let record = work::run(args.threads.threads, &progress, compare)?;
@@ -123,7 +123,7 @@ pub(crate) fn compare_inputs(inputs: &[Input], args: &CompareArgs) -> Result<End
 }
 
 /// The first file, the other files, the variants of the first; all mistakes at once.
-fn settings(inputs: &[Input], args: &CompareArgs) -> Result<Vec<Setting>, Ending> {
+fn settings(inputs: &[Input], args: &CompareArgs) -> Result<Vec<Setting>, Exit> {
     let mut mistakes = String::new();
     let mut settings: Vec<Setting> = Vec::new();
     let mut add = |name: String, input: &Input, sets: Vec<Set>| match input.model(&sets) {
@@ -151,16 +151,16 @@ fn settings(inputs: &[Input], args: &CompareArgs) -> Result<Vec<Setting>, Ending
         add(name, &inputs[0], sets);
     }
     if !mistakes.is_empty() {
-        return Err(Ending::BadInput(mistakes));
+        return Err(Exit::BadInput(mistakes));
     }
     if settings.len() < 2 {
-        return Err(Ending::bad_input(
+        return Err(Exit::bad_input(
             "there is nothing to compare with; add a second model, or a change with `--with PATH=VALUE`",
         ));
     }
     for (i, setting) in settings.iter().enumerate() {
         if settings[..i].iter().any(|other| other.name == setting.name) {
-            return Err(Ending::bad_input(format!(
+            return Err(Exit::bad_input(format!(
                 "two settings are called `{}`; name each file once, and write `--with \"NAME: PATH=VALUE\"` \
                  to name a change",
                 setting.name

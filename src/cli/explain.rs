@@ -1,10 +1,10 @@
 //! `stormglass explain`: why requests of a run failed.
 
 use crate::args::Format;
-use crate::ending::Ending;
+use crate::exit::Exit;
 use std::path::PathBuf;
-use study::Kind;
-use study::folder::{Found, read_result, results};
+use study::ResultKind;
+use study::folder::{SavedResult, read_result, results};
 
 /// Options of `explain`.
 #[derive(clap::Args, Debug)]
@@ -23,24 +23,24 @@ pub(crate) struct ExplainArgs {
 }
 
 /// Reads the run, explains its failures, prints that.
-pub(crate) fn explain(args: &ExplainArgs) -> Result<Ending, Ending> {
+pub(crate) fn explain(args: &ExplainArgs) -> Result<Exit, Exit> {
     let kinds = results(&args.folder);
     if let Some(kind) = kinds.first()
-        && !kinds.contains(&Kind::Run)
+        && !kinds.contains(&ResultKind::Run)
     {
-        return Err(Ending::bad_input(format!(
+        return Err(Exit::bad_input(format!(
             "`{}` has the result of `stormglass {}`, and only that of `stormglass run` can be explained",
             args.folder.display(),
             kind.command()
         )));
     }
-    let Found::Run(run) = read_result(&args.folder, Kind::Run)? else {
-        return Err(Ending::Failed("this is not the result of a run".to_owned()));
+    let SavedResult::Run(run) = read_result(&args.folder, ResultKind::Run)? else {
+        return Err(Exit::Failed("this is not the result of a run".to_owned()));
     };
     let explanation = study::explain::explain(&run.record);
     args.format.print(
         |style| report::text::explanation(&explanation, style),
         || study::to_json(&explanation),
     );
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }

@@ -2,15 +2,15 @@
 //! after the page or the JSON has been printed, so that a full disk costs nothing that was measured.
 
 use crate::args::{Format, Output};
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::terminal;
 use report::{File, Style};
 use std::path::{Path, PathBuf};
-use study::{Contents, Kind, Place, PlannedOutput};
+use study::{Contents, OutDir, PlannedOutput, ResultKind};
 
 /// What a command will write, and where the user wants it.
 pub(crate) struct Destination<'a> {
-    pub(crate) kind: Kind,
+    pub(crate) kind: ResultKind,
     /// The files that the command reads.
     pub(crate) from: Vec<&'a Path>,
     /// The text of the model, where that is written, too.
@@ -26,21 +26,21 @@ impl Destination<'_> {
     ///
     /// # Errors
     /// Nothing can be written there, or only in the place of files that stormglass did not write.
-    pub(crate) fn place(&self) -> Result<Place, Ending> {
-        let place = match self.out {
+    pub(crate) fn out_dir(&self) -> Result<OutDir, Exit> {
+        let out_dir = match self.out {
             Some(file) if file.is_file() => {
                 let file = file.display();
-                return Err(Ending::Failed(format!(
+                return Err(Exit::Failed(format!(
                     "`{file}` is a file; choose a folder with `--out`"
                 )));
             }
-            Some(folder) => Place::named(folder, self.leaving()),
-            None => Place::usual(&self.default_folder(), self.leaving()),
+            Some(folder) => OutDir::named(folder, self.planned()),
+            None => OutDir::default_or_next(&self.default_folder(), self.planned()),
         }?;
-        if let Some(note) = &place.note {
-            terminal::complain(&format!("note: {note}\n"));
+        if let Some(note) = &out_dir.note {
+            terminal::eprint(&format!("note: {note}\n"));
         }
-        Ok(place)
+        Ok(out_dir)
     }
 
     /// The path of the folder, without creating it.
@@ -48,13 +48,13 @@ impl Destination<'_> {
         match self.out {
             Some(folder) => folder.to_owned(),
             None => {
-                let place = Place::found(&self.default_folder(), self.leaving());
-                place.folder().to_owned()
+                let out_dir = OutDir::choose(&self.default_folder(), self.planned());
+                out_dir.folder().to_owned()
             }
         }
     }
 
-    fn leaving(&self) -> PlannedOutput {
+    fn planned(&self) -> PlannedOutput {
         let from = self.from.iter().map(|file| file.display().to_string());
         PlannedOutput {
             kind: self.kind,
@@ -70,10 +70,10 @@ impl Destination<'_> {
 
 /// Where the result of a command goes: to standard output, and into a folder.
 pub(crate) struct Sink {
-    kind: Kind,
+    kind: ResultKind,
     format: Format,
     /// `None` when JSON is printed and there is no `--out`.
-    pub(crate) place: Option<Place>,
+    pub(crate) out_dir: Option<OutDir>,
 }
 
 impl Sink {
@@ -81,14 +81,14 @@ impl Sink {
     /// default folder.
     ///
     /// # Errors
-    /// Those of [`Destination::place`].
+    /// Those of [`Destination::out_dir`].
     pub(crate) fn open(
         output: &Output,
-        kind: Kind,
+        kind: ResultKind,
         from: Vec<&Path>,
         name: String,
         model: Option<&str>,
-    ) -> Result<Self, Ending> {
+    ) -> Result<Self, Exit> {
         let (format, out) = (output.format, output.out.as_deref());
         let destination = Destination {
             kind,
@@ -97,35 +97,35 @@ impl Sink {
             out,
             name,
         };
-        let place = match (out, format) {
+        let out_dir = match (out, format) {
             (None, Format::Json) => None,
-            _ => Some(destination.place()?),
+            _ => Some(destination.out_dir()?),
         };
         Ok(Self {
             kind,
             format,
-            place,
+            out_dir,
         })
     }
 
     /// Prints a result as a page or as JSON, then writes that JSON and its other files.
     ///
     /// # Errors
-    /// Those of [`keep`].
+    /// Those of [`save`].
     pub(crate) fn deliver<R>(
         &self,
         result: &R,
         json: fn(&R) -> String,
         page: fn(&R, &Style) -> String,
         files: fn(&R) -> Result<Vec<File>, report::Error>,
-    ) -> Result<(), Ending> {
+    ) -> Result<(), Exit> {
         self.format
             .print(|style| page(result, style), || json(result));
-        let Some(place) = &self.place else {
+        let Some(out_dir) = &self.out_dir else {
             return Ok(());
         };
         let main = (self.kind.file(), (json(result) + "\n").into());
-        keep(place, self.format, files(result), [main])
+        save(out_dir, self.format, files(result), [main])
     }
 }
 
@@ -133,27 +133,27 @@ impl Sink {
 ///
 /// # Errors
 /// They could not be written, or not into the folder that the user named.
-pub(crate) fn keep<'a>(
-    place: &Place,
+pub(crate) fn save<'a>(
+    out_dir: &OutDir,
     format: Format,
     files: Result<Vec<File>, report::Error>,
     more: impl IntoIterator<Item = (&'static str, Contents<'a>)>,
-) -> Result<(), Ending> {
-    let files = files.map_err(|error| Ending::Failed(error.to_string()))?;
+) -> Result<(), Exit> {
+    let files = files.map_err(|error| Exit::Failed(error.to_string()))?;
     let bytes = |file: File| (file.name, Contents::Bytes(file.bytes));
     let more = more.into_iter().map(|(name, it)| (name.to_owned(), it));
-    let kept = place.keep(files.into_iter().map(bytes).chain(more).collect())?;
-    let folder = kept.folder.display().to_string();
+    let saved = out_dir.save(files.into_iter().map(bytes).chain(more).collect())?;
+    let folder = saved.folder.display().to_string();
     if format == Format::Text {
-        let list = report::text::files(&folder, &kept.names, &terminal::style());
+        let list = report::text::files(&folder, &saved.names, &terminal::style());
         terminal::print(&list);
     }
-    match kept.moved {
-        Some(why) if place.is_named => Err(Ending::Failed(format!(
-            "{why}; the files are in `{folder}`"
-        ))),
+    match saved.moved {
+        Some(why) if out_dir.is_named => {
+            Err(Exit::Failed(format!("{why}; the files are in `{folder}`")))
+        }
         Some(why) => {
-            terminal::complain(&format!("note: {why}\n"));
+            terminal::eprint(&format!("note: {why}\n"));
             Ok(())
         }
         None => Ok(()),

@@ -1,7 +1,7 @@
 //! `stormglass fit`: finds unknown values of a model from measured figures.
 
 use crate::args::{Format, Threads, input_file};
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::input::Input;
 use crate::measured::{Traced, table, traced, usual_unknowns};
 use crate::work;
@@ -52,13 +52,13 @@ pub(crate) struct FitArgs {
 }
 
 /// Finds the values, and prints them with the figures.
-pub(crate) fn fit(args: &FitArgs) -> Result<Ending, Ending> {
-    let input = Input::read(&args.model).map_err(Ending::BadInput)?;
+pub(crate) fn fit(args: &FitArgs) -> Result<Exit, Exit> {
+    let input = Input::read(&args.model).map_err(Exit::BadInput)?;
     let with = |sets: &[Set]| {
         let sets: Vec<Set> = args.sets.iter().chain(sets).cloned().collect();
         input.model(&sets).map(|loaded| loaded.model)
     };
-    let model = with(&[]).map_err(Ending::BadInput)?;
+    let model = with(&[]).map_err(Exit::BadInput)?;
     check(&args.unknowns, &model, &with)?;
     let (fitted, held_back) = figures(args, &model)?;
     let plan = FitPlan {
@@ -75,8 +75,8 @@ pub(crate) fn fit(args: &FitArgs) -> Result<Ending, Ending> {
     let page = |style: &_| format!("{}\n{next}\n", report::fit::page(&fit, style));
     args.format.print(page, || study::to_json(&fit));
     Ok(match fit.stopped {
-        Some(_) => Ending::Interrupted(None),
-        None => Ending::Done,
+        Some(_) => Exit::Interrupted(None),
+        None => Exit::Done,
     })
 }
 
@@ -98,24 +98,24 @@ fn check(
     unknowns: &[Unknown],
     model: &Model,
     with: &dyn Fn(&[Set]) -> Result<Model, String>,
-) -> Result<(), Ending> {
+) -> Result<(), Exit> {
     if unknowns.is_empty() {
         let options = usual_unknowns(model).into_iter().take(MOST_UNKNOWN);
         let options: Vec<String> = options.map(|set| format!("  --unknown {set}\n")).collect();
-        return Err(Ending::bad_input(format!(
+        return Err(Exit::bad_input(format!(
             "name the values to find with `--unknown`, such as\n{}",
             options.concat().trim_end()
         )));
     }
     if unknowns.len() > MOST_UNKNOWN {
-        return Err(Ending::bad_input(format!(
+        return Err(Exit::bad_input(format!(
             "{} unknown values are too many to find; at most {MOST_UNKNOWN} are possible",
             unknowns.len()
         )));
     }
     for unknown in unknowns {
         for end in [&unknown.range.0, &unknown.range.1] {
-            with(&[Set::new(&*unknown.path, &**end)]).map_err(Ending::BadInput)?;
+            with(&[Set::new(&*unknown.path, &**end)]).map_err(Exit::BadInput)?;
         }
     }
     Ok(())
@@ -123,7 +123,7 @@ fn check(
 
 /// The figures to fit, and those that judge the result: of traces the second half of the time, of a table every third
 /// row.
-fn figures(args: &FitArgs, model: &Model) -> Result<(Vec<Target>, Vec<Target>), Ending> {
+fn figures(args: &FitArgs, model: &Model) -> Result<(Vec<Target>, Vec<Target>), Exit> {
     let (mut fitted, mut held_back) = (Vec::new(), Vec::new());
     let mut traces = Vec::new();
     for file in &args.to {
@@ -147,7 +147,7 @@ fn figures(args: &FitArgs, model: &Model) -> Result<(Vec<Target>, Vec<Target>), 
     }
     if fitted.is_empty() {
         let why = "there are too few requests in the traces to estimate their latency: 20 of a kind are needed";
-        return Err(Ending::bad_input(why));
+        return Err(Exit::bad_input(why));
     }
     for (targets, group) in [(&mut fitted, "fitted"), (&mut held_back, "held back")] {
         for target in targets.iter_mut() {

@@ -1,6 +1,6 @@
 //! `stormglass import`: a model of files that people have.
 
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::quantities::Rate;
 use crate::{input, terminal};
 use import::{Imported, Options, Source};
@@ -58,12 +58,12 @@ const MAX_FILES: usize = 10_000;
 const HEAD: usize = 64 * 1024;
 
 /// Reads the files and writes or prints the model; what it lacks goes to standard error.
-pub(crate) fn import(args: &ImportArgs) -> Result<Ending, Ending> {
+pub(crate) fn import(args: &ImportArgs) -> Result<Exit, Exit> {
     let out = args.out.as_deref().filter(|out| out.as_os_str() != "-");
     if let Some(out) = out
         && out.symlink_metadata().is_ok()
     {
-        return Ok(Ending::bad_input(format!(
+        return Ok(Exit::bad_input(format!(
             "`{}` already exists; remove it, or name another file",
             out.display()
         )));
@@ -72,12 +72,12 @@ pub(crate) fn import(args: &ImportArgs) -> Result<Ending, Ending> {
     let rate = args.rate.map(|rate| rate.0);
     let Imported { model, notes, .. } = read(&args.files, name, rate, args.workers)?;
     for note in &notes {
-        terminal::complain(&format!("note: {}: {}\n", note.about, note.text));
+        terminal::eprint(&format!("note: {}: {}\n", note.about, note.text));
     }
     let registry = adapters::registry();
     if let Err(report) = model::read_with(&model, "the imported model", &(), &[], &registry) {
         let why = "the generated model cannot be read; please report this, with the files if you may share them";
-        return Err(Ending::Failed(format!("{why}\n{}", input::draw(&report))));
+        return Err(Exit::Failed(format!("{why}\n{}", input::draw(&report))));
     }
     match out {
         None => terminal::print_data(&model),
@@ -87,7 +87,7 @@ pub(crate) fn import(args: &ImportArgs) -> Result<Ending, Ending> {
             terminal::print(&format!("wrote {}\n\nnext: {next}\n", out.display()));
         }
     }
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }
 
 /// What these files and folders describe.
@@ -96,7 +96,7 @@ pub(crate) fn read(
     name: String,
     rate: Option<f64>,
     workers: Option<u32>,
-) -> Result<Imported, Ending> {
+) -> Result<Imported, Exit> {
     let files = files(named)?;
     let mut contents = Vec::new();
     for (file, _) in &files {
@@ -122,11 +122,11 @@ pub(crate) fn read(
         rate,
         workers,
     };
-    import::import(sources.collect(), &options).map_err(Ending::bad_input)
+    import::import(sources.collect(), &options).map_err(Exit::bad_input)
 }
 
 /// The files that were named, and those in folders that were named, by name; with whether it was found in a folder.
-fn files(named: &[PathBuf]) -> Result<Vec<(PathBuf, bool)>, Ending> {
+fn files(named: &[PathBuf]) -> Result<Vec<(PathBuf, bool)>, Exit> {
     let mut files = Vec::new();
     for path in named {
         if !path.is_dir() {
@@ -138,7 +138,7 @@ fn files(named: &[PathBuf]) -> Result<Vec<(PathBuf, bool)>, Ending> {
         if found.is_empty() {
             let endings = ENDINGS.join(", .");
             let why = format!("no file in `{}` ends with .{endings}", path.display());
-            return Err(Ending::bad_input(why));
+            return Err(Exit::bad_input(why));
         }
         found.sort();
         files.extend(found.into_iter().map(|file| (file, true)));
@@ -148,7 +148,7 @@ fn files(named: &[PathBuf]) -> Result<Vec<(PathBuf, bool)>, Ending> {
 
 /// Adds the files in a folder and in those inside it. Hidden ones are left out, and links to folders, which could
 /// lead in a circle.
-fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Ending> {
+fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Exit> {
     for entry in fs::read_dir(folder).map_err(|error| unreadable(folder, &error))? {
         let entry = entry.map_err(|error| unreadable(folder, &error))?;
         let (path, name) = (entry.path(), entry.file_name());
@@ -163,7 +163,7 @@ fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Ending> {
             found.push(path);
         }
         if found.len() > MAX_FILES {
-            return Err(Ending::bad_input(format!(
+            return Err(Exit::bad_input(format!(
                 "`{}` has more than {MAX_FILES} files that could be read; name the folders that describe the system",
                 folder.display()
             )));
@@ -184,16 +184,16 @@ fn name(file: Option<&Path>) -> String {
     }
 }
 
-fn write(out: &Path, model: &str) -> Result<(), Ending> {
+fn write(out: &Path, model: &str) -> Result<(), Exit> {
     let file = OpenOptions::new().write(true).create_new(true).open(out);
     let written = file.and_then(|mut file| file.write_all(model.as_bytes()));
-    written.map_err(|error| Ending::Failed(format!("cannot write `{}`: {error}", out.display())))
+    written.map_err(|error| Exit::Failed(format!("cannot write `{}`: {error}", out.display())))
 }
 
-fn unreadable(path: &Path, error: &io::Error) -> Ending {
+fn unreadable(path: &Path, error: &io::Error) -> Exit {
     let message = format!("cannot read `{}`: {error}", path.display());
     match error.kind() {
-        ErrorKind::NotFound | ErrorKind::PermissionDenied => Ending::bad_input(message),
-        _ => Ending::Failed(message),
+        ErrorKind::NotFound | ErrorKind::PermissionDenied => Exit::bad_input(message),
+        _ => Exit::Failed(message),
     }
 }

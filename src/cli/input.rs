@@ -1,6 +1,6 @@
 //! Model files, each read once: standard input and pipes cannot be read again.
 
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::terminal;
 use model::{Loaded, Report, Scenario, Set, Template};
 use std::fs;
@@ -48,7 +48,7 @@ impl Input {
 }
 
 /// An error that is about the model, with the place in the file that it is about.
-pub(crate) fn located(error: StudyError, file: &Path, loaded: &Loaded) -> Ending {
+pub(crate) fn with_location(error: StudyError, file: &Path, loaded: &Loaded) -> Exit {
     let key = match &error {
         StudyError::Stopped | StudyError::Output { .. } => return error.into(),
         StudyError::NoRate { workload, .. } => Some(format!("workloads.{workload}")),
@@ -58,8 +58,8 @@ pub(crate) fn located(error: StudyError, file: &Path, loaded: &Loaded) -> Ending
         _ => None,
     };
     match key.and_then(|key| loaded.sources.locate(&key)) {
-        Some(at) => Ending::bad_input(format!("{}:{}:{}: {error}", at.file, at.line, at.column)),
-        None => Ending::bad_input(format!("{}: {error}", file.display())),
+        Some(at) => Exit::bad_input(format!("{}:{}:{}: {error}", at.file, at.line, at.column)),
+        None => Exit::bad_input(format!("{}: {error}", file.display())),
     }
 }
 

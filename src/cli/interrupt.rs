@@ -1,7 +1,7 @@
 //! Ctrl-C and SIGTERM. The first signal stops the study, so that what is finished is shown and kept; the second one
 //! ends the program at once.
 
-use crate::ending::Ending;
+use crate::exit::Exit;
 use std::io::{self, IsTerminal};
 use std::sync::atomic::{AtomicU8, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
@@ -21,7 +21,7 @@ const SAME_S: f64 = 0.3;
 ///
 /// # Errors
 /// The operating system refuses.
-pub(crate) fn stops(progress: &Arc<Progress>) -> Result<(), Ending> {
+pub(crate) fn stop_on_signal(progress: &Arc<Progress>) -> Result<(), Exit> {
     let progress = Arc::clone(progress);
     let stop = move |signal: u8| {
         SIGNAL.store(signal, Relaxed);
@@ -36,7 +36,7 @@ pub(crate) fn stops(progress: &Arc<Progress>) -> Result<(), Ending> {
             eprintln!("\nstopping; finished results will be shown (Ctrl-C again exits at once)");
         }
     };
-    watch(stop).map_err(|error| Ending::Failed(format!("cannot watch for signals: {error}")))
+    watch(stop).map_err(|error| Exit::Failed(format!("cannot watch for signals: {error}")))
 }
 
 /// The exit code: 128 and the number of the signal, as shells have it.

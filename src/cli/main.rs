@@ -5,7 +5,7 @@ mod capacity;
 mod check;
 mod commands;
 mod compare;
-mod ending;
+mod exit;
 mod explain;
 mod files;
 mod fit;
@@ -34,14 +34,14 @@ mod work;
 use clap::Parser;
 use clap::error::{ContextKind, ContextValue};
 use commands::{Args, Command, SchemaOf};
-use ending::Ending;
+use exit::Exit;
 use std::path::Path;
 use std::process::ExitCode;
 use study::shell_line;
 
 fn main() -> ExitCode {
     let args = Args::try_parse().unwrap_or_else(|error| with_hint(error).exit());
-    let ending = match args.command {
+    let exit = match args.command {
         Command::New(args) => new::new(&args),
         Command::Import(args) => import::import(&args),
         Command::Run(args) => run::run(&args),
@@ -60,7 +60,7 @@ fn main() -> ExitCode {
         Command::Completions { shell } => manual::completions(shell),
         Command::Man { out } => manual::man(out.as_deref()),
     };
-    ending.unwrap_or_else(|ending| ending).report()
+    exit.unwrap_or_else(|exit| exit).report()
 }
 
 /// A file in the place of a command was probably meant to be run.
@@ -76,7 +76,7 @@ fn with_hint(mut error: clap::Error) -> clap::Error {
     error
 }
 
-fn schema(of: SchemaOf) -> Result<Ending, Ending> {
+fn schema(of: SchemaOf) -> Result<Exit, Exit> {
     let schema = match of {
         SchemaOf::Model => model::schema(),
         SchemaOf::Experiment => model::experiment_schema(),
@@ -91,5 +91,5 @@ fn schema(of: SchemaOf) -> Result<Ending, Ending> {
         SchemaOf::Manifest => study::sweep::manifest_schema(),
     };
     terminal::print_json(schema.trim_end());
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }

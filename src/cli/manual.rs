@@ -2,7 +2,7 @@
 //! from the declarations of the arguments.
 
 use crate::commands::Args;
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::terminal;
 use clap::CommandFactory;
 use clap_complete::Shell;
@@ -12,26 +12,26 @@ use std::path::Path;
 use study::CommentSyntax;
 
 /// Prints the script for a shell.
-pub(crate) fn completions(shell: Shell) -> Result<Ending, Ending> {
+pub(crate) fn completions(shell: Shell) -> Result<Exit, Exit> {
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut Args::command(), "stormglass", &mut script);
     terminal::print_data(&String::from_utf8_lossy(&script));
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }
 
 /// Prints the page of the program, or writes it and one for each command into a folder.
-pub(crate) fn man(out: Option<&Path>) -> Result<Ending, Ending> {
-    let failed = |error| Ending::Failed(format!("cannot make the manual: {error}"));
+pub(crate) fn man(out: Option<&Path>) -> Result<Exit, Exit> {
+    let failed = |error| Exit::Failed(format!("cannot make the manual: {error}"));
     let pages = pages().map_err(failed)?;
     let Some(folder) = out else {
         let first = pages.first().map_or(&[][..], |(_, page)| page);
         terminal::print_data(&String::from_utf8_lossy(first));
-        return Ok(Ending::Done);
+        return Ok(Exit::Done);
     };
     for path in study::write_signed(folder, &pages, CommentSyntax::Roff)? {
         terminal::print(&format!("wrote {}\n", path.display()));
     }
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }
 
 /// Names and texts; the page of the program itself is the first.

@@ -1,6 +1,6 @@
 //! Measured figures to compare a model with: from traces, or from a table.
 
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::import;
 use model::{Model, Set};
 use std::fs;
@@ -23,11 +23,7 @@ pub(crate) struct Traced {
 }
 
 /// Finds the workloads of the model `file` in traces.
-pub(crate) fn traced(
-    model: &Model,
-    file: &Path,
-    traces: &[PathBuf],
-) -> Result<Vec<Traced>, Ending> {
+pub(crate) fn traced(model: &Model, file: &Path, traces: &[PathBuf]) -> Result<Vec<Traced>, Exit> {
     let mut measured = import::read(traces, String::new(), None, None)?.measured;
     let mut found = Vec::new();
     for workload in &model.workloads {
@@ -44,7 +40,7 @@ pub(crate) fn traced(
     }
     if found.is_empty() {
         let targets: Vec<&str> = measured.iter().map(|measured| &*measured.target).collect();
-        return Err(Ending::bad_input(format!(
+        return Err(Exit::bad_input(format!(
             "no workload of `{}` has a target that the traces show: {}",
             file.display(),
             targets.join(", ")
@@ -123,9 +119,9 @@ fn ranks(count: usize, share: f64) -> (Option<usize>, Option<usize>) {
 
 /// Reads a table of figures with the columns `metric` and `value`, and maybe `spread`, `from` and `to`. `None` if the
 /// file is something else.
-pub(crate) fn table(file: &Path) -> Result<Option<Vec<Target>>, Ending> {
+pub(crate) fn table(file: &Path) -> Result<Option<Vec<Target>>, Exit> {
     let shown = file.display();
-    let refuse = |line: u64, why: String| Ending::bad_input(format!("{shown}:{line}: {why}"));
+    let refuse = |line: u64, why: String| Exit::bad_input(format!("{shown}:{line}: {why}"));
     let is_csv = file
         .extension()
         .is_some_and(|extension| extension.eq_ignore_ascii_case("csv"));
@@ -133,10 +129,9 @@ pub(crate) fn table(file: &Path) -> Result<Option<Vec<Target>>, Ending> {
         return Ok(None);
     }
     let bytes = fs::read(file)
-        .map_err(|error| Ending::bad_input(format!("cannot read `{shown}`: {error}")))?;
-    let text = model::decode(bytes).map_err(|why| Ending::bad_input(format!("{shown}: {why}")))?;
-    let rows =
-        model::csv_rows(&text).map_err(|why| Ending::bad_input(format!("{shown}: {why}")))?;
+        .map_err(|error| Exit::bad_input(format!("cannot read `{shown}`: {error}")))?;
+    let text = model::decode(bytes).map_err(|why| Exit::bad_input(format!("{shown}: {why}")))?;
+    let rows = model::csv_rows(&text).map_err(|why| Exit::bad_input(format!("{shown}: {why}")))?;
     // Spreadsheets have titles above the header.
     let header = rows.iter().enumerate().find_map(|(at, (_, cells))| {
         let column = |name: &str| {
@@ -237,7 +232,7 @@ mod tests {
         fs::write(&file, content).expect("a file");
         let targets = match table(&file) {
             Ok(targets) => targets.expect("a table"),
-            Err(Ending::BadInput(why)) => return Err(why),
+            Err(Exit::BadInput(why)) => return Err(why),
             Err(_) => panic!("another ending"),
         };
         let figure = |target: Target| {
@@ -298,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_figure_is_named_with_its_line() {
+    fn an_invalid_figure_is_reported_with_its_line() {
         for (text, why) in [
             (
                 "metric,value\nu.latency.p50,\n",

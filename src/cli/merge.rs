@@ -1,10 +1,10 @@
 //! `stormglass merge`: combines the shards of a sweep.
 
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::files::Destination;
 use crate::sweep::finish;
 use std::path::{Path, PathBuf};
-use study::Kind;
+use study::ResultKind;
 use study::sweep::CellStore;
 
 /// Options of `merge`.
@@ -25,22 +25,22 @@ pub(crate) struct MergeArgs {
 }
 
 /// Writes what one machine would have written, finished cells included.
-pub(crate) fn merge(args: &MergeArgs) -> Result<Ending, Ending> {
+pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Exit> {
     let merged = study::sweep::merge(&args.folders);
-    let (outline, results) = merged.map_err(Ending::bad_input)?;
+    let (outline, results) = merged.map_err(Exit::bad_input)?;
     let destination = Destination {
-        kind: Kind::Sweep,
+        kind: ResultKind::Sweep,
         from: vec![Path::new(&outline.experiment.file)],
         model: None,
         out: Some(&args.out),
         name: outline.name.clone(),
     };
-    let place = destination.place()?;
+    let out_dir = destination.out_dir()?;
     let store = CellStore::new(&args.out);
     for result in &results {
         if store.get(&result.key).as_ref() != Some(result) {
             store.put(result)?;
         }
     }
-    finish(&outline, results, &place)
+    finish(&outline, results, &out_dir)
 }

@@ -1,9 +1,9 @@
 //! `stormglass new`: a commented model and an experiment to start from, or a large synthetic model.
 
 mod alibaba;
-mod page;
+mod yaml;
 
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::terminal;
 use clap::ValueEnum;
 use std::fs::{self, OpenOptions};
@@ -54,7 +54,7 @@ const FILES: [(&str, &str); 2] = [
 ];
 
 /// Writes the files of a new model.
-pub(crate) fn new(args: &NewArgs) -> Result<Ending, Ending> {
+pub(crate) fn new(args: &NewArgs) -> Result<Exit, Exit> {
     match (args.like, &args.dir) {
         (Some(KnownSystem::Alibaba), dir) => {
             let usual = || PathBuf::from(format!("alibaba-{}", args.services));
@@ -66,7 +66,7 @@ pub(crate) fn new(args: &NewArgs) -> Result<Ending, Ending> {
 }
 
 /// Writes the starter's files, or none when one of them exists.
-fn starter(dir: &Path) -> Result<Ending, Ending> {
+fn starter(dir: &Path) -> Result<Exit, Exit> {
     let [model, experiment] = FILES.map(|(name, _)| dir.join(name));
     for path in [&model, &experiment] {
         if path.symlink_metadata().is_ok() {
@@ -78,22 +78,22 @@ fn starter(dir: &Path) -> Result<Ending, Ending> {
         write(path, text)?;
     }
     to_run(&[("run", &model), ("sweep", &experiment)]);
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }
 
 /// Writes a synthetic model into a new folder.
-fn synthetic(dir: &Path, args: &NewArgs) -> Result<Ending, Ending> {
+fn synthetic(dir: &Path, args: &NewArgs) -> Result<Exit, Exit> {
     if dir.symlink_metadata().is_ok() {
         return Err(exists(dir, ": name a folder that does not exist"));
     }
     fs::create_dir_all(dir).map_err(|error| unwritable(dir, &error))?;
     let model = dir.join("model.yaml");
-    write(&model, &page::model(args.services, args.seed))?;
+    write(&model, &yaml::model(args.services, args.seed))?;
     to_run(&[("run", &model)]);
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }
 
-fn write(path: &Path, text: &str) -> Result<(), Ending> {
+fn write(path: &Path, text: &str) -> Result<(), Exit> {
     let file = OpenOptions::new().write(true).create_new(true).open(path);
     file.and_then(|mut file| file.write_all(text.as_bytes()))
         .map_err(|error| unwritable(path, &error))?;
@@ -112,18 +112,18 @@ fn to_run(files: &[(&str, &Path)]) {
     }
 }
 
-fn exists(path: &Path, advice: &str) -> Ending {
+fn exists(path: &Path, advice: &str) -> Exit {
     let path = path.display();
-    Ending::bad_input(format!(
+    Exit::bad_input(format!(
         "`{path}` already exists; nothing was written{advice}"
     ))
 }
 
-fn unwritable(path: &Path, error: &std::io::Error) -> Ending {
+fn unwritable(path: &Path, error: &std::io::Error) -> Exit {
     let message = format!("cannot write `{}`: {error}", path.display());
     match error.kind() {
         // The path is wrong, not the machine.
-        ErrorKind::NotADirectory | ErrorKind::AlreadyExists => Ending::bad_input(message),
-        _ => Ending::Failed(message),
+        ErrorKind::NotADirectory | ErrorKind::AlreadyExists => Exit::bad_input(message),
+        _ => Exit::Failed(message),
     }
 }

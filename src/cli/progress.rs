@@ -16,7 +16,11 @@ const FIRST_LINE: f64 = 60.0;
 const LONGEST_PAUSE: f64 = 3600.0;
 
 /// Does the work while standard error shows its progress. `done` is what happens to cells, such as `finished`.
-pub(crate) fn watched<T>(progress: &Progress, done: &'static str, work: impl FnOnce() -> T) -> T {
+pub(crate) fn with_progress<T>(
+    progress: &Progress,
+    done: &'static str,
+    work: impl FnOnce() -> T,
+) -> T {
     thread::scope(|scope| {
         let (ended, waiting) = channel::<()>();
         scope.spawn(move || {
@@ -62,7 +66,7 @@ impl Display {
             }
             Self::Log(due) if now >= *due => {
                 *due += due.min(LONGEST_PAUSE);
-                crate::terminal::complain(&format!("stormglass: {}\n", state()));
+                crate::terminal::eprint(&format!("stormglass: {}\n", state()));
             }
             Self::Log(_) => {}
         }
@@ -100,20 +104,20 @@ fn state(progress: &Progress, done: &str, left: Option<f64>) -> String {
     let amount = match progress.cells() {
         (_, 0) => format!(
             "{} of {} simulated",
-            span(progress.simulated().as_secs_f64()),
-            span(progress.total().as_secs_f64())
+            rough_duration(progress.simulated().as_secs_f64()),
+            rough_duration(progress.total().as_secs_f64())
         ),
         (finished, all) => format!("{finished} of {all} cells {done}"),
     };
     let left = match left {
-        Some(left) => format!(", about {} left", span(left.max(1.0))),
+        Some(left) => format!(", about {} left", rough_duration(left.max(1.0))),
         None => String::new(),
     };
     format!("{percent}, {amount}{left}")
 }
 
 /// A time with two digits, in the unit that suits it.
-pub(crate) fn span(seconds: f64) -> String {
+pub(crate) fn rough_duration(seconds: f64) -> String {
     const MINUTE: f64 = 60.0;
     const HOUR: f64 = 60.0 * MINUTE;
     const DAY: f64 = 24.0 * HOUR;
@@ -160,7 +164,7 @@ mod tests {
             (10.0 * 365.25 * 86_400.0, "10 years"),
             (1e30, "more than 1000 years"),
         ] {
-            assert_eq!(span(seconds), said);
+            assert_eq!(rough_duration(seconds), said);
         }
     }
 

@@ -13,7 +13,7 @@ pub(crate) struct Rate(pub(crate) f64);
 
 /// A duration above 0: `500ms`, `10s`, `2m`.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Length(pub(crate) Duration);
+pub(crate) struct PositiveDuration(pub(crate) Duration);
 
 /// A path of the model and several values for it: `policies.pay.retry.attempts=1,2,3`.
 #[derive(Clone, PartialEq, Debug)]
@@ -57,7 +57,7 @@ impl FromStr for Rate {
     }
 }
 
-impl FromStr for Length {
+impl FromStr for PositiveDuration {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -120,10 +120,19 @@ mod tests {
         assert_eq!("0.5".parse(), Ok(Share(0.5)));
         assert_eq!("150/s".parse(), Ok(Rate(150.0)));
         assert_eq!("30/min".parse(), Ok(Rate(0.5)));
-        assert_eq!("1.5s".parse(), Ok(Length(Duration::from_millis(1500))));
-        assert_eq!("2m".parse(), Ok(Length(Duration::from_secs(120))));
-        assert_eq!("10 s".parse(), Ok(Length(Duration::from_secs(10))));
-        assert_eq!(".5s".parse(), Ok(Length(Duration::from_millis(500))));
+        assert_eq!(
+            "1.5s".parse(),
+            Ok(PositiveDuration(Duration::from_millis(1500)))
+        );
+        assert_eq!("2m".parse(), Ok(PositiveDuration(Duration::from_secs(120))));
+        assert_eq!(
+            "10 s".parse(),
+            Ok(PositiveDuration(Duration::from_secs(10)))
+        );
+        assert_eq!(
+            ".5s".parse(),
+            Ok(PositiveDuration(Duration::from_millis(500)))
+        );
         for wrong in ["", "0", "-1", "101%", "x%", "NaN"] {
             assert!(wrong.parse::<Share>().is_err(), "{wrong}");
         }
@@ -131,7 +140,7 @@ mod tests {
             assert!(wrong.parse::<Rate>().is_err(), "{wrong}");
         }
         for wrong in ["", "10", "0s", "s", "1d"] {
-            assert!(wrong.parse::<Length>().is_err(), "{wrong}");
+            assert!(wrong.parse::<PositiveDuration>().is_err(), "{wrong}");
         }
     }
 

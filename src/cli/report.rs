@@ -1,6 +1,6 @@
 //! `stormglass report`: a result as one HTML page.
 
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::terminal;
 use report::About;
 use std::path::{Path, PathBuf};
@@ -30,13 +30,13 @@ pub(crate) struct ReportArgs {
 }
 
 /// Reads the folder, writes the page, prints where it is.
-pub(crate) fn report(args: &ReportArgs) -> Result<Ending, Ending> {
+pub(crate) fn report(args: &ReportArgs) -> Result<Exit, Exit> {
     let found = read(&args.dir)?;
     if let [newest, others @ ..] = &results(&args.dir)[..]
         && !others.is_empty()
     {
         let others: Vec<&str> = others.iter().map(|kind| kind.command()).collect();
-        terminal::complain(&format!(
+        terminal::eprint(&format!(
             "note: the report is of the newest result, from `stormglass {}`; the folder also has one from `{}`\n",
             newest.command(),
             others.join("`, `")
@@ -51,18 +51,18 @@ pub(crate) fn report(args: &ReportArgs) -> Result<Ending, Ending> {
     let page = CommentSyntax::Html.sign(report::html(&found, &about).into());
     study::write_signed(&folder, &[(name, page)], CommentSyntax::Html)?;
     terminal::print(&format!("{}\n", out.display()));
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }
 
 /// The folder of a file and its name in it.
-fn split(out: &Path) -> Result<(PathBuf, String), Ending> {
+fn split(out: &Path) -> Result<(PathBuf, String), Exit> {
     let name = out.file_name().and_then(|name| name.to_str());
     match name {
         Some(name) if !out.is_dir() => {
             let folder = out.parent().filter(|folder| !folder.as_os_str().is_empty());
             Ok((folder.unwrap_or(Path::new(".")).to_owned(), name.to_owned()))
         }
-        _ => Err(Ending::bad_input(format!(
+        _ => Err(Exit::bad_input(format!(
             "`--out {}` is a folder; name a file, such as `{}`",
             out.display(),
             out.join(FILE).display()

@@ -2,9 +2,9 @@
 
 use crate::args::{Changes, Format, Output, Threads, input_file};
 use crate::check::warn_of_effects;
-use crate::ending::{Ending, after_result};
-use crate::files::{Sink, keep};
-use crate::input::{Input, located};
+use crate::exit::{Exit, after_result};
+use crate::files::{Sink, save};
+use crate::input::{Input, with_location};
 use crate::program::program;
 use crate::scenario::{self, Chosen};
 use crate::{compare, terminal, work};
@@ -14,7 +14,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use study::folder::{RunFolder, RunManifest};
 use study::record::RunRecord;
-use study::{Kind, Options, Progress, run_command, shell_line};
+use study::{Options, Progress, ResultKind, run_command, shell_line};
 
 /// Options of `run`.
 #[derive(clap::Args, Debug)]
@@ -93,9 +93,9 @@ impl RunArgs {
     }
 }
 
-/// Reads the model, runs it or what its scenario makes of it, prints and keeps the result.
-pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
-    let input = Input::read(&args.file).map_err(Ending::BadInput)?;
+/// Reads the model, runs it or what its scenario makes of it, prints and saves the result.
+pub(crate) fn run(args: &RunArgs) -> Result<Exit, Exit> {
+    let input = Input::read(&args.file).map_err(Exit::BadInput)?;
     let mut sets = match &args.scenario {
         None => args.sets(),
         Some(name) => match scenario::choose(&input, args, name)? {
@@ -103,11 +103,11 @@ pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
             Chosen::All(args) => return compare::compare_inputs(&[input], &args),
         },
     };
-    let mut loaded = input.model(&sets).map_err(Ending::BadInput)?;
+    let mut loaded = input.model(&sets).map_err(Exit::BadInput)?;
     if let Some(parts) = args.split {
         let parts = study::split(&loaded.model, parts);
-        sets.extend(parts.map_err(|error| located(error, &args.file, &loaded))?);
-        loaded = input.model(&sets).map_err(Ending::BadInput)?;
+        sets.extend(parts.map_err(|error| with_location(error, &args.file, &loaded))?);
+        loaded = input.model(&sets).map_err(Exit::BadInput)?;
     }
     let progress = Arc::new(Progress::new());
     if let Some(event) = args.until {
@@ -120,14 +120,14 @@ pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
     // The syntax tree is larger than the model.
     drop((input, sources));
     let (from, name) = (vec![&*args.file], model.name.clone());
-    let place = Sink::open(&args.output, Kind::Run, from, name, Some(&text))?.place;
+    let out_dir = Sink::open(&args.output, ResultKind::Run, from, name, Some(&text))?.out_dir;
     let simulate = || study::run(&model, &Options::default(), &progress);
     let record = match model.run.replications {
         1 => work::run_here(&progress, simulate),
         _ => work::run(args.threads.threads, &progress, simulate),
     }?;
-    let folder = place.as_ref().map(|place| {
-        let folder = place.folder().display().to_string();
+    let folder = out_dir.as_ref().map(|out_dir| {
+        let folder = out_dir.folder().display().to_string();
         shell_line([&*folder])
     });
     match args.output.format {
@@ -138,17 +138,17 @@ pub(crate) fn run(args: &RunArgs) -> Result<Ending, Ending> {
         )),
         Format::Json => terminal::stream_json(|to| study::write_json(&record, to)),
     }
-    let ending = verdict(args, &sets, &record, progress.is_stopped());
-    if let Some(place) = &place {
+    let exit = verdict(args, &sets, &record, progress.is_stopped());
+    if let Some(out_dir) = &out_dir {
         let run = RunFolder {
             record,
             manifest: RunManifest::new(&args.file, &text, &sets, &model, program()),
             model: text,
         };
         let own = study::folder::run_files(&run);
-        keep(place, args.output.format, report::files(&run.record), own)?;
+        save(out_dir, args.output.format, report::files(&run.record), own)?;
     }
-    Ok(ending)
+    Ok(exit)
 }
 
 /// Runs one replication up to an event, and prints what led there.
@@ -157,15 +157,15 @@ fn replay(
     replication: u32,
     event: u64,
     progress: &Arc<Progress>,
-) -> Result<Ending, Ending> {
-    let replay = || Ok::<_, Ending>(study::replay(model, replication, event, progress));
+) -> Result<Exit, Exit> {
+    let replay = || Ok::<_, Exit>(study::replay(model, replication, event, progress));
     let replay = work::run_here(progress, replay)?;
     let page = report::text::replay(&replay, &terminal::style());
     terminal::print(&page);
     Ok(after_result(0, progress.is_stopped(), true))
 }
 
-fn verdict(args: &RunArgs, sets: &[Set], record: &RunRecord, is_stopped: bool) -> Ending {
+fn verdict(args: &RunArgs, sets: &[Set], record: &RunRecord, is_stopped: bool) -> Exit {
     if let Some(first) = record.violations.first() {
         let options = [
             ("--seed", record.seed),
@@ -173,7 +173,7 @@ fn verdict(args: &RunArgs, sets: &[Set], record: &RunRecord, is_stopped: bool) -
             ("--until", first.event),
         ];
         let command = run_command(&args.file.display().to_string(), sets, &options);
-        return Ending::Failed(format!(
+        return Exit::Failed(format!(
             "{} broken invariants: this is a bug in stormglass; please report it with the model. This shows \
              what led to the first:\n  {command}",
             record.violations.len()
@@ -181,7 +181,7 @@ fn verdict(args: &RunArgs, sets: &[Set], record: &RunRecord, is_stopped: bool) -
     }
     let is_missed = record.slo.iter().any(|objective| !objective.met);
     if !is_stopped && is_missed && args.fail_on == Some(FailOn::Slo) {
-        return Ending::ObjectiveMissed;
+        return Exit::ObjectiveMissed;
     }
     after_result(0, is_stopped, true)
 }

@@ -2,7 +2,7 @@
 
 use crate::args::Changes;
 use crate::compare::{CompareArgs, MOST_PAIRS};
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::input::Input;
 use crate::run::RunArgs;
 use crate::variant::Variant;
@@ -20,33 +20,33 @@ pub(crate) enum Chosen {
 }
 
 /// Finds the scenario of this name. Changes on the command line win over its own.
-pub(crate) fn choose(input: &Input, args: &RunArgs, name: &str) -> Result<Chosen, Ending> {
-    let loaded = input.model(&args.sets()).map_err(Ending::BadInput)?;
-    let scenarios = input.scenarios(&loaded).map_err(Ending::BadInput)?;
+pub(crate) fn choose(input: &Input, args: &RunArgs, name: &str) -> Result<Chosen, Exit> {
+    let loaded = input.model(&args.sets()).map_err(Exit::BadInput)?;
+    let scenarios = input.scenarios(&loaded).map_err(Exit::BadInput)?;
     if name == ALL && !scenarios.is_empty() {
         return compare_all(args, scenarios).map(|args| Chosen::All(Box::new(args)));
     }
     let known: Vec<String> = scenarios.iter().map(|s| format!("`{}`", s.name)).collect();
     match scenarios.into_iter().find(|scenario| scenario.name == name) {
         Some(scenario) => Ok(Chosen::One([scenario.sets, args.sets()].concat())),
-        None if known.is_empty() => Err(Ending::bad_input(format!(
+        None if known.is_empty() => Err(Exit::bad_input(format!(
             "there is no scenario `{name}`: the model has no `scenarios`"
         ))),
-        None => Err(Ending::bad_input(format!(
+        None => Err(Exit::bad_input(format!(
             "there is no scenario `{name}`; there are {} and `{ALL}`",
             known.join(", ")
         ))),
     }
 }
 
-fn compare_all(args: &RunArgs, scenarios: Vec<Scenario>) -> Result<CompareArgs, Ending> {
+fn compare_all(args: &RunArgs, scenarios: Vec<Scenario>) -> Result<CompareArgs, Exit> {
     if args.fail_on.is_some() || args.until.is_some() {
-        return Err(Ending::bad_input(
+        return Err(Exit::bad_input(
             "`--fail-on` and `--until` need one scenario, not `all`",
         ));
     }
     if args.replications == Some(1) {
-        return Err(Ending::bad_input(
+        return Err(Exit::bad_input(
             "`--scenario all` needs `--replications` of at least 2",
         ));
     }

@@ -1,17 +1,17 @@
 //! `stormglass stability`: the load above which a system does not recover from a fault.
 
 use crate::args::{Changes, Output, Threads, input_file};
-use crate::ending::{Ending, after_result};
+use crate::exit::{Exit, after_result};
 use crate::files::Sink;
-use crate::input::{Input, located};
-use crate::quantities::{Length, Rate, Share, Vary};
+use crate::input::{Input, with_location};
+use crate::quantities::{PositiveDuration, Rate, Share, Vary};
 use crate::work;
 use model::{Loaded, Model, Set};
 use report::{stability_files, stability_page};
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::stability::StabilityPlan;
-use study::{Kind, Progress, to_json};
+use study::{Progress, ResultKind, to_json};
 
 /// Options of `stability`.
 #[derive(clap::Args, Debug)]
@@ -43,7 +43,7 @@ pub(crate) struct StabilityArgs {
 
     /// How long the faults last, such as `1s,10s,60s` [default: as in the model].
     #[arg(long, value_name = "DURATION,…", value_delimiter = ',')]
-    trigger: Vec<Length>,
+    trigger: Vec<PositiveDuration>,
 
     /// Repeat everything for each value of a setting.
     #[arg(long, value_name = "PATH=VALUE,…")]
@@ -69,11 +69,17 @@ pub(crate) struct StabilityArgs {
     output: Output,
 }
 
-/// Reads the model, tries the loads, prints and keeps the result.
-pub(crate) fn stability(args: &StabilityArgs) -> Result<Ending, Ending> {
-    let (settings, first) = settings(args).map_err(Ending::BadInput)?;
+/// Reads the model, tries the loads, prints and saves the result.
+pub(crate) fn stability(args: &StabilityArgs) -> Result<Exit, Exit> {
+    let (settings, first) = settings(args).map_err(Exit::BadInput)?;
     let name = format!("{}-stability", first.model.name);
-    let sink = Sink::open(&args.output, Kind::Stability, vec![&args.file], name, None)?;
+    let sink = Sink::open(
+        &args.output,
+        ResultKind::Stability,
+        vec![&args.file],
+        name,
+        None,
+    )?;
     let plan = StabilityPlan {
         workload: args.workload.clone(),
         loads: args.load.iter().map(|load| load.0).collect(),
@@ -88,7 +94,7 @@ pub(crate) fn stability(args: &StabilityArgs) -> Result<Ending, Ending> {
     let progress = Arc::new(Progress::new());
     let search = || {
         let record = study::stability::stability(&settings, &plan, &progress);
-        record.map_err(|error| located(error, &args.file, &first))
+        record.map_err(|error| with_location(error, &args.file, &first))
     };
     let record = work::run(args.threads.threads, &progress, search)?;
     sink.deliver(&record, to_json, stability_page, stability_files)?;

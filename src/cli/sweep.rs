@@ -2,11 +2,11 @@
 //! tables.
 
 use crate::args::{Format, STDIN, Threads, input_file};
-use crate::ending::{Ending, after_result};
-use crate::files::{Destination, keep};
+use crate::exit::{Exit, after_result};
+use crate::files::{Destination, save};
 use crate::input::{check_path, draw};
 use crate::program::program;
-use crate::progress::{span, watched};
+use crate::progress::{rough_duration, with_progress};
 use crate::shard::Shard;
 use crate::{terminal, work};
 use model::Experiment;
@@ -14,7 +14,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use study::sweep::{Cell, CellResult, CellStore, Outline, PlanError, SweepPlan, SweepRecord};
-use study::{Kind, Options, Place, Progress, StudyError, room_for_shard};
+use study::{Options, OutDir, Progress, ResultKind, StudyError, check_shard_folder};
 
 /// The most tasks of a plan for schedulers, without `--shards`.
 const MOST_TASKS: usize = 1000;
@@ -55,13 +55,13 @@ pub(crate) struct SweepArgs {
     shards: Option<u32>,
 }
 
-/// Reads the experiment, runs what is missing, prints and keeps the tables.
-pub(crate) fn sweep(args: &SweepArgs) -> Result<Ending, Ending> {
+/// Reads the experiment, runs what is missing, prints and saves the tables.
+pub(crate) fn sweep(args: &SweepArgs) -> Result<Exit, Exit> {
     let shard = args.shard.map(|shard| shard.resolve()).transpose();
-    let shard = shard.map_err(Ending::bad_input)?;
+    let shard = shard.map_err(Exit::bad_input)?;
     let plan = plan(args)?;
     let destination = Destination {
-        kind: Kind::Sweep,
+        kind: ResultKind::Sweep,
         from: vec![&args.file],
         model: None,
         out: args.out.as_deref(),
@@ -72,47 +72,46 @@ pub(crate) fn sweep(args: &SweepArgs) -> Result<Ending, Ending> {
     }
     match shard {
         Some((shard, of)) => run_shard(args, &plan, &destination.path(), shard, of),
-        None => run_all(args, &plan, &destination.place()?),
+        None => run_all(args, &plan, &destination.out_dir()?),
     }
 }
 
 /// Reads the experiment and checks the model of every cell. That takes a while where there are very many.
-fn plan(args: &SweepArgs) -> Result<SweepPlan, Ending> {
+fn plan(args: &SweepArgs) -> Result<SweepPlan, Exit> {
     let file = &args.file;
-    check_path(file, "vary").map_err(Ending::BadInput)?;
+    check_path(file, "vary").map_err(Exit::BadInput)?;
     let experiment = read_experiment(file)?;
     let registry = adapters::registry();
     let pool = work::pool(args.threads.threads)?;
     let progress = Progress::new();
     let plan = || SweepPlan::new(&experiment, file, &registry, &program(), &progress);
-    watched(&progress, "checked", || pool.install(plan)).map_err(|error| match &error {
-        PlanError::Model { report, .. } => Ending::BadInput(format!("{error}:\n{}", draw(report))),
-        PlanError::Points(_) => Ending::bad_input(format!("{}: {error}", file.display())),
+    with_progress(&progress, "checked", || pool.install(plan)).map_err(|error| match &error {
+        PlanError::Model { report, .. } => Exit::BadInput(format!("{error}:\n{}", draw(report))),
+        PlanError::Points(_) => Exit::bad_input(format!("{}: {error}", file.display())),
     })
 }
 
-fn read_experiment(file: &Path) -> Result<Experiment, Ending> {
+fn read_experiment(file: &Path) -> Result<Experiment, Exit> {
     let experiment = match file == Path::new(STDIN) {
         false => model::load_experiment(file),
         true => {
             let text = io::read_to_string(io::stdin());
-            let text = text.map_err(|error| {
-                Ending::bad_input(format!("cannot read standard input: {error}"))
-            })?;
+            let text = text
+                .map_err(|error| Exit::bad_input(format!("cannot read standard input: {error}")))?;
             // The path of its model is relative to the current folder, not to `/dev`.
             model::read_experiment(&text, "stdin")
         }
     };
-    experiment.map_err(|report| Ending::BadInput(draw(&report)))
+    experiment.map_err(|report| Exit::BadInput(draw(&report)))
 }
 
-fn run_all(args: &SweepArgs, plan: &SweepPlan, place: &Place) -> Result<Ending, Ending> {
-    let swept = run_cells(args, plan, &CellStore::new(place.folder()), |_| true)?;
+fn run_all(args: &SweepArgs, plan: &SweepPlan, out_dir: &OutDir) -> Result<Exit, Exit> {
+    let swept = run_cells(args, plan, &CellStore::new(out_dir.folder()), |_| true)?;
     let pool = work::pool(args.threads.threads)?;
-    let ending = pool.install(|| finish(&swept.outline, swept.finished, place))?;
+    let exit = pool.install(|| finish(&swept.outline, swept.finished, out_dir))?;
     Ok(match swept.outline.stopped {
-        Some(_) => Ending::Interrupted(None),
-        None => ending,
+        Some(_) => Exit::Interrupted(None),
+        None => exit,
     })
 }
 
@@ -124,13 +123,13 @@ fn run_shard(
     folder: &Path,
     shard: u32,
     of: u32,
-) -> Result<Ending, Ending> {
-    room_for_shard(folder, shard, of)?;
+) -> Result<Exit, Exit> {
+    check_shard_folder(folder, shard, of)?;
     let store = CellStore::new(folder);
     let is_wanted = |cell: &Cell| Outline::shard_of(cell.index, of) == shard;
     let swept = run_cells(args, plan, &store, is_wanted)?;
     if swept.outline.stopped.is_some() {
-        return Ok(Ending::Interrupted(swept.outline.stopped));
+        return Ok(Exit::Interrupted(swept.outline.stopped));
     }
     let violations = violations(&swept.finished);
     if violations == 0 {
@@ -151,28 +150,28 @@ fn run_cells(
     plan: &SweepPlan,
     store: &CellStore,
     is_wanted: impl Fn(&Cell) -> bool + Send + Sync,
-) -> Result<study::sweep::SweepResults, Ending> {
+) -> Result<study::sweep::SweepResults, Exit> {
     let progress = Arc::new(Progress::new());
     work::run(args.threads.threads, &progress, || {
         let swept = study::sweep::sweep(plan, is_wanted, store, &Options::default(), &progress);
         swept.map_err(|error| match error {
-            StudyError::Stopped => Ending::Interrupted(Some(
+            StudyError::Stopped => Exit::Interrupted(Some(
                 "stopped before a cell was finished; the same command starts again".to_owned(),
             )),
             StudyError::NoMetric { .. } => {
-                Ending::bad_input(format!("{}: {error}", args.file.display()))
+                Exit::bad_input(format!("{}: {error}", args.file.display()))
             }
             error => error.into(),
         })
     })
 }
 
-/// Prints and keeps the results of all cells.
+/// Prints and saves the results of all cells.
 pub(crate) fn finish(
     outline: &Outline,
     results: Vec<CellResult>,
-    place: &Place,
-) -> Result<Ending, Ending> {
+    out_dir: &OutDir,
+) -> Result<Exit, Exit> {
     let record = SweepRecord::new(outline, results);
     let print = || terminal::print(&report::sweep_page(outline, &record, &terminal::style()));
     let ((), files) = rayon::join(print, || report::sweep_files(outline, &record));
@@ -180,7 +179,7 @@ pub(crate) fn finish(
     let manifest = study::sweep::manifest(outline, &record) + "\n";
     let own = [(name, text), ("manifest.json", manifest)];
     let own = own.map(|(name, text)| (name, text.into()));
-    keep(place, Format::Text, files, own)?;
+    save(out_dir, Format::Text, files, own)?;
     let is_precise = record.imprecise() == 0;
     Ok(after_result(violations(&record.results), false, is_precise))
 }
@@ -189,13 +188,13 @@ fn violations(results: &[CellResult]) -> u64 {
     results.iter().map(|result| result.violations).sum()
 }
 
-fn dry_run(args: &SweepArgs, plan: &SweepPlan, store: &CellStore) -> Result<Ending, Ending> {
+fn dry_run(args: &SweepArgs, plan: &SweepPlan, store: &CellStore) -> Result<Exit, Exit> {
     let outline = &plan.outline;
     if args.format == Format::Json {
         let most = outline.cells.len().min(MOST_TASKS) as u32;
         let shards = args.shards.unwrap_or(most);
         terminal::print_json(&study::sweep::tasks(outline, store, shards));
-        return Ok(Ending::Done);
+        return Ok(Exit::Done);
     }
     let cells = outline.cells.iter();
     let missing: Vec<&Cell> = cells.filter(|c| store.get(&c.key).is_none()).collect();
@@ -209,7 +208,7 @@ fn dry_run(args: &SweepArgs, plan: &SweepPlan, store: &CellStore) -> Result<Endi
         range(runs(plan.replications.min), runs(plan.replications.max)),
         estimate(plan, &missing, threads)
     ));
-    Ok(Ending::Done)
+    Ok(Exit::Done)
 }
 
 /// How long the missing cells take, judged by short runs of a few of them.
@@ -221,7 +220,7 @@ fn estimate(plan: &SweepPlan, missing: &[&Cell], threads: usize) -> String {
         return "no estimate of the time: the trial runs were too slow\n".to_owned();
     };
     let [least, most] =
-        [forecast.least_s, forecast.most_s].map(|s| span((s / threads as f64).max(1.0)));
+        [forecast.least_s, forecast.most_s].map(|s| rough_duration((s / threads as f64).max(1.0)));
     let threads = match threads {
         1 => "1 thread".to_owned(),
         n => format!("{n} threads"),

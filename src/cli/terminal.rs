@@ -34,7 +34,7 @@ pub(crate) fn error_style() -> (usize, bool) {
 /// Writes a page or a message to standard output. A closed pipe (`stormglass … | head`) is no error: the files and the
 /// exit code are still wanted. Other errors are reported [at the end](write_error).
 pub(crate) fn print(text: &str) {
-    write(&harmless(text));
+    write(&sanitized(text));
 }
 
 /// Writes data for programs, unchanged.
@@ -89,8 +89,8 @@ fn escaped(json: &str) -> String {
 }
 
 /// Writes to standard error. An error of that cannot be reported anywhere.
-pub(crate) fn complain(text: &str) {
-    let _ = io::stderr().lock().write_all(harmless(text).as_bytes());
+pub(crate) fn eprint(text: &str) {
+    let _ = io::stderr().lock().write_all(sanitized(text).as_bytes());
 }
 
 /// Why not everything could be written to standard output.
@@ -111,7 +111,7 @@ fn write(text: &str) {
 
 /// Replaces the control characters of a text, except those of new lines and colours: names and texts in a page come
 /// from users' files, and must not command the terminal.
-fn harmless(text: &str) -> Cow<'_, str> {
+fn sanitized(text: &str) -> Cow<'_, str> {
     let is_control = |c: char| c.is_control() && !matches!(c, '\n' | '\t');
     if !text.contains(is_control) {
         return Cow::Borrowed(text);
@@ -175,7 +175,7 @@ mod tests {
     #[test]
     fn only_colours_and_new_lines_reach_the_terminal() {
         let painted = "\u{1b}[1;31mbad\u{1b}[0m\n\tgood";
-        assert_eq!(harmless(painted), painted);
+        assert_eq!(sanitized(painted), painted);
         for (text, shown) in [
             // The title of the window, a cleared screen, hidden letters, a line written over.
             ("a\u{1b}]0;x\u{7}b", "a\u{fffd}]0;x\u{fffd}b"),
@@ -184,7 +184,7 @@ mod tests {
             ("met\rno", "met\u{fffd}no"),
             ("\u{9b}2J\u{1b}", "\u{fffd}2J\u{fffd}"),
         ] {
-            assert_eq!(harmless(text), shown);
+            assert_eq!(sanitized(text), shown);
         }
     }
 }

@@ -1,15 +1,15 @@
 //! `stormglass trace`: single requests of one replication, step by step.
 
 use crate::args::{Changes, Output, input_file};
-use crate::ending::{Ending, after_result};
-use crate::files::{Sink, keep};
-use crate::input::{Input, located};
+use crate::exit::{Exit, after_result};
+use crate::files::{Sink, save};
+use crate::input::{Input, with_location};
 use crate::work;
 use model::Set;
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::trace::TraceOptions;
-use study::{Kind, Progress};
+use study::{Progress, ResultKind};
 
 /// Options of `trace`.
 #[derive(clap::Args, Debug)]
@@ -48,15 +48,21 @@ pub(crate) struct TraceArgs {
     output: Output,
 }
 
-/// Reads the model, follows the requests, prints and keeps their traces.
-pub(crate) fn trace(args: &TraceArgs) -> Result<Ending, Ending> {
-    let input = Input::read(&args.file).map_err(Ending::BadInput)?;
+/// Reads the model, follows the requests, prints and saves their traces.
+pub(crate) fn trace(args: &TraceArgs) -> Result<Exit, Exit> {
+    let input = Input::read(&args.file).map_err(Exit::BadInput)?;
     let seed = args.changes.seed;
     let seed = seed.map(|n| Set::new("run.seed", n.to_string()));
     let sets: Vec<Set> = args.changes.sets.iter().cloned().chain(seed).collect();
-    let loaded = input.model(&sets).map_err(Ending::BadInput)?;
+    let loaded = input.model(&sets).map_err(Exit::BadInput)?;
     let name = format!("{}-trace", loaded.model.name);
-    let sink = Sink::open(&args.output, Kind::Traces, vec![&args.file], name, None)?;
+    let sink = Sink::open(
+        &args.output,
+        ResultKind::Traces,
+        vec![&args.file],
+        name,
+        None,
+    )?;
     let options = TraceOptions {
         slowest: args.slowest,
         failed: args.failed,
@@ -66,7 +72,7 @@ pub(crate) fn trace(args: &TraceArgs) -> Result<Ending, Ending> {
     let progress = Arc::new(Progress::new());
     let follow = || {
         let traces = study::trace::trace(&loaded.model, &options, &progress);
-        traces.map_err(|error| located(error, &args.file, &loaded))
+        traces.map_err(|error| with_location(error, &args.file, &loaded))
     };
     let traces = work::run(Some(1), &progress, follow)?;
     let format = args.output.format;
@@ -74,8 +80,8 @@ pub(crate) fn trace(args: &TraceArgs) -> Result<Ending, Ending> {
         |style| report::trace_page(&traces, style),
         || study::to_json(&traces),
     );
-    if let Some(place) = &sink.place {
-        keep(place, format, Ok(report::trace_files(&traces)), [])?;
+    if let Some(out_dir) = &sink.out_dir {
+        save(out_dir, format, Ok(report::trace_files(&traces)), [])?;
     }
     Ok(after_result(0, progress.is_stopped(), true))
 }

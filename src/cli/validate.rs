@@ -1,6 +1,6 @@
 //! `stormglass validate`: simulated figures beside what theory, real servers or a user's own traces say.
 
-use crate::ending::Ending;
+use crate::exit::Exit;
 use crate::input::Input;
 use crate::measured::{Quantile, Traced, traced};
 use crate::quantities::split_outside_brackets;
@@ -9,7 +9,7 @@ use model::{Model, Set};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use study::record::RunRecord;
-use study::validation::{Comparison, KnownAnswer};
+use study::validation::{CheckedFigure, KnownAnswer};
 use study::{Options, Progress, StudyError};
 
 /// The models of the suite, by name.
@@ -93,7 +93,7 @@ enum Page {
 }
 
 /// Compares, shows, and fails when a figure is out.
-pub(crate) fn validate(args: &ValidateArgs) -> Result<Ending, Ending> {
+pub(crate) fn validate(args: &ValidateArgs) -> Result<Exit, Exit> {
     let progress = Arc::new(Progress::new());
     let (comparisons, undecided) = match &args.model {
         Some(model) => own(model, &args.against, &progress)?,
@@ -111,12 +111,12 @@ pub(crate) fn validate(args: &ValidateArgs) -> Result<Ending, Ending> {
         }
     }
     if progress.is_stopped() {
-        return Ok(Ending::Interrupted(None));
+        return Ok(Exit::Interrupted(None));
     }
     let out = comparisons.iter().filter(|c| !c.agrees()).count();
     match out {
-        0 => Ok(Ending::Done),
-        out => Err(Ending::Failed(format!(
+        0 => Ok(Exit::Done),
+        out => Err(Exit::Failed(format!(
             "{out} of {} figures are outside their tolerance",
             comparisons.len()
         ))),
@@ -157,7 +157,7 @@ fn cases() -> Vec<Case> {
 }
 
 /// Each model is run once with each of its changes.
-fn suite(progress: &Arc<Progress>) -> Result<Vec<Comparison>, Ending> {
+fn suite(progress: &Arc<Progress>) -> Result<Vec<CheckedFigure>, Exit> {
     let cases = cases();
     let runs = cases.chunk_by(|a, b| a.model == b.model && a.changes == b.changes);
     let runs: Vec<(Model, &[Case])> = runs
@@ -177,12 +177,12 @@ fn suite(progress: &Arc<Progress>) -> Result<Vec<Comparison>, Ending> {
             let record = record?;
             for Case { known, .. } in *cases {
                 let comparison = known.clone().beside(&record);
-                let missing = || Ending::Failed(format!("no metric `{}`", known.metric));
+                let missing = || Exit::Failed(format!("no metric `{}`", known.metric));
                 comparisons.push(comparison.ok_or_else(missing)?);
             }
         }
         match comparisons.is_empty() {
-            true => Err(Ending::from(StudyError::Stopped)),
+            true => Err(Exit::from(StudyError::Stopped)),
             false => Ok(comparisons),
         }
     })
@@ -208,10 +208,10 @@ fn own(
     file: &Path,
     against: &[PathBuf],
     progress: &Arc<Progress>,
-) -> Result<(Vec<Comparison>, String), Ending> {
+) -> Result<(Vec<CheckedFigure>, String), Exit> {
     let loaded = Input::read(file)
         .and_then(|input| input.model(&[]))
-        .map_err(Ending::BadInput)?;
+        .map_err(Exit::BadInput)?;
     let mut model = loaded.model;
     let traced = traced(&model, file, against)?;
     let run = |model: &Model| {
@@ -240,7 +240,7 @@ fn own(
 }
 
 /// A measured quantile beside the simulated one, with the interval on the side of the latter; or why no verdict is possible.
-fn judged(quantile: Quantile, record: &RunRecord) -> Result<Option<Comparison>, String> {
+fn judged(quantile: Quantile, record: &RunRecord) -> Result<Option<CheckedFigure>, String> {
     let Quantile {
         mut known,
         low,
@@ -255,7 +255,7 @@ fn judged(quantile: Quantile, record: &RunRecord) -> Result<Option<Comparison>, 
     };
     let (what, source) = (known.what.clone(), known.source.clone());
     let comparison = known.beside(record);
-    let agrees = comparison.as_ref().is_some_and(Comparison::agrees);
+    let agrees = comparison.as_ref().is_some_and(CheckedFigure::agrees);
     if above && high.is_none() && !agrees {
         let simulated = simulated.unwrap_or_default();
         return Err(format!(

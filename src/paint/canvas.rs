@@ -69,7 +69,7 @@ impl Stroke {
 }
 
 /// Text in the regular weight.
-pub fn letters(color: Rgb, size: f64, anchor: Anchor) -> TextStyle {
+pub fn text_style(color: Rgb, size: f64, anchor: Anchor) -> TextStyle {
     TextStyle {
         color,
         size,
@@ -132,18 +132,18 @@ impl Canvas {
     }
 
     /// Writes a line of text.
-    pub fn text(&mut self, at: (f64, f64), text: &str, letters: TextStyle) {
-        let size = letters.size * FINENESS;
-        let before = match letters.anchor {
+    pub fn text(&mut self, at: (f64, f64), text: &str, text_style: TextStyle) {
+        let size = text_style.size * FINENESS;
+        let before = match text_style.anchor {
             Anchor::Start => 0.0,
             Anchor::Middle => 0.5,
             Anchor::End => 1.0,
         };
-        let left = at.0 * FINENESS - before * font::advance(text, size, letters.bold);
+        let left = at.0 * FINENESS - before * font::advance(text, size, text_style.bold);
         // The middle of a text is half of the height of a small letter above its baseline.
         let baseline = at.1 * FINENESS + size / 4.0;
-        let outline = font::write(text, (left, baseline), size, letters.bold);
-        self.fill(outline, letters.color, 1.0);
+        let outline = font::write(text, (left, baseline), size, text_style.bold);
+        self.fill(outline, text_style.color, 1.0);
     }
 
     fn fill(&mut self, outline: Outline, color: Rgb, alpha: f64) {

@@ -3,7 +3,7 @@
 mod page;
 
 pub use page::capacity_page;
-pub(crate) use page::{answer, goal_words, imprecision, runs};
+pub(crate) use page::{answer, imprecision, objective_text, runs};
 
 use crate::chart::Chart;
 use crate::columns::{Cells, DataTable};
@@ -44,22 +44,26 @@ fn tables(record: &Capacity) -> Result<Vec<File>, Error> {
 }
 
 /// The usual figures of the workload, then the others that have an objective.
-fn figures(record: &Capacity, one: &LoadRecord) -> Vec<(String, Unit, Estimate)> {
+fn figures(record: &Capacity, point: &LoadRecord) -> Vec<(String, Unit, Estimate)> {
     let own = |what: &str| format!("{}.{what}", record.workload);
     let mut figures = vec![
-        (own("throughput"), Unit::PerSecond, one.throughput),
-        (own("availability"), Unit::Ratio, one.availability),
-        (own("latency.mean"), Unit::Milliseconds, one.latency_ms.mean),
-        (own("latency.p50"), Unit::Milliseconds, one.latency_ms.p50),
-        (own("latency.p99"), Unit::Milliseconds, one.latency_ms.p99),
+        (own("throughput"), Unit::PerSecond, point.throughput),
+        (own("availability"), Unit::Ratio, point.availability),
+        (
+            own("latency.mean"),
+            Unit::Milliseconds,
+            point.latency_ms.mean,
+        ),
+        (own("latency.p50"), Unit::Milliseconds, point.latency_ms.p50),
+        (own("latency.p99"), Unit::Milliseconds, point.latency_ms.p99),
     ];
-    if one.degraded.mean > Some(0.0) {
-        figures.insert(2, (own("degraded"), Unit::Ratio, one.degraded));
+    if point.degraded.mean > Some(0.0) {
+        figures.insert(2, (own("degraded"), Unit::Ratio, point.degraded));
     }
-    for (goal, measured) in record.objectives.iter().zip(&one.objectives) {
-        let metric = goal.metric();
+    for (objective, measured) in record.objectives.iter().zip(&point.objectives) {
+        let metric = objective.metric();
         if figures.iter().all(|(known, ..)| *known != metric) {
-            figures.push((metric, goal.unit, measured.value));
+            figures.push((metric, objective.unit, measured.value));
         }
     }
     figures

@@ -7,7 +7,6 @@ mod anatomy;
 pub(crate) mod availability;
 mod capacity;
 mod cascade;
-pub(crate) mod cast;
 mod differences;
 pub(crate) mod failures;
 mod graph;
@@ -23,6 +22,7 @@ mod stability;
 mod sweep;
 pub(crate) mod tail;
 mod traffic;
+pub(crate) mod workloads;
 
 use crate::{Error, File};
 pub(crate) use picture::Picture;

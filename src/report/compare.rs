@@ -1,7 +1,7 @@
 //! A comparison as files: verdicts in words, their figures, tables and a chart.
 
 mod page;
-pub(crate) mod words;
+pub(crate) mod sentences;
 
 pub use page::compare_page;
 pub(crate) use page::{by_importance, changes, differences, method, open_objectives, warnings};
@@ -41,8 +41,8 @@ fn replications(record: &Comparison) -> Result<File, Error> {
 fn difference_table(record: &Comparison) -> Result<File, Error> {
     let setting = |name: &str| record.settings.iter().find(|setting| setting.name == name);
     let objectives = |setting: Option<&SettingRecord>| {
-        let standing = setting.and_then(|setting| setting.objectives.as_ref());
-        standing.map_or("", |standing| standing.verdict.name())
+        let compliance = setting.and_then(|setting| setting.objectives.as_ref());
+        compliance.map_or("", |compliance| compliance.verdict.name())
     };
     DataTable::of(&record.differences)
         .text("setting", |d| &d.setting)

@@ -3,7 +3,7 @@
 //! `summary.csv`, `queues.csv` and `transactions.csv` have a row for each figure:
 //! `scope,name,metric,mean,low,high,unit,method`. Counts are sums over replications and have no interval;
 //! `method` says how an interval was computed: from `replications`, or within one by `batch_means`.
-//! `groups.csv` and `deployments.csv` have a row for each thing, and a column for each figure.
+//! `groups.csv` and `deployments.csv` have a row for each component, and a column for each figure.
 
 mod timeseries;
 
@@ -11,10 +11,10 @@ pub use timeseries::timeseries;
 
 use crate::csv_writer::CsvWriter;
 use crate::{Error, File, interval};
-use study::figures::{Kind, Row, kind};
+use study::figures::{ComponentKind, Row, kind};
 use study::record::{Estimate, RunRecord, Value};
 
-/// Tables with a row for each figure, and the kinds of things that they contain.
+/// Tables with a row for each figure, and the kinds of components that they contain.
 const BY_FIGURE: [(&str, &[&str]); 3] = [
     (
         "summary.csv",
@@ -31,10 +31,11 @@ const BY_FIGURE: [(&str, &[&str]); 3] = [
     ("queues.csv", &["queues"]),
     ("transactions.csv", &["transactions"]),
 ];
-/// Tables with a row for each thing.
-const BY_THING: [(&str, &str); 2] = [("groups.csv", "groups"), ("deployments.csv", "deployments")];
+/// Tables with a row for each component.
+const BY_COMPONENT: [(&str, &str); 2] =
+    [("groups.csv", "groups"), ("deployments.csv", "deployments")];
 
-/// All tables of the figures of a run. All but `summary.csv` exist only if the model has such things.
+/// All tables of the figures of a run. All but `summary.csv` exist only if the model has such components.
 ///
 /// # Errors
 /// When a table cannot be formed, which is a defect of this crate.
@@ -47,9 +48,9 @@ pub fn figures(record: &RunRecord) -> Result<Vec<File>, Error> {
             files.push(File::new(name, bytes));
         }
     }
-    for (name, key) in BY_THING {
+    for (name, key) in BY_COMPONENT {
         if !record.of(kind(key)).is_empty() {
-            files.push(File::new(name, by_thing(record, kind(key))?));
+            files.push(File::new(name, by_component(record, kind(key))?));
         }
     }
     Ok(files)
@@ -69,7 +70,16 @@ fn by_figure(record: &RunRecord, keys: &[&str]) -> Result<Vec<u8>, Error> {
                     true => "",
                     false => interval::method(record),
                 };
-                let row = [kind.one, &name, metric, &mean, &low, &high, unit, method];
+                let row = [
+                    kind.singular,
+                    &name,
+                    metric,
+                    &mean,
+                    &low,
+                    &high,
+                    unit,
+                    method,
+                ];
                 writer.write_record(row)
             };
             let count = |n: u64| Estimate {
@@ -108,7 +118,7 @@ fn by_figure(record: &RunRecord, keys: &[&str]) -> Result<Vec<u8>, Error> {
     writer.finish()
 }
 
-fn by_thing(record: &RunRecord, kind: &Kind) -> Result<Vec<u8>, Error> {
+fn by_component(record: &RunRecord, kind: &ComponentKind) -> Result<Vec<u8>, Error> {
     let mut writer = CsvWriter::new();
     // The key of a deployment consists of several columns.
     let named = kind.key != "deployments";

@@ -106,7 +106,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_was_meant_can_be_read_back(cell in "['=+@a5 ,\"\n\t-]{0,6}") {
+        fn escaped_formulas_can_be_restored(cell in "['=+@a5 ,\"\n\t-]{0,6}") {
             let row = written(&["first", &cell]);
             let is_safe = !row[1].starts_with(FORMULA) || row[1].parse::<f64>().is_ok();
             prop_assert!(is_safe, "{:?}", row[1]);

@@ -172,14 +172,14 @@ pub(crate) fn checkout() -> RunRecord {
         ("shoppers", 200.0, 41.0, 236.0),
     ];
     let objective =
-        |objective: &str, workload: &str, target, value, met, confidence: &str| Objective {
+        |objective: &str, workload: &str, target, value, met, confidence: &str| ObjectiveRecord {
             objective: objective.into(),
             workload: workload.into(),
             target,
             value: Some(value),
             met,
             confidence: confidence.to_owned().into(),
-            ..Objective::default()
+            ..ObjectiveRecord::default()
         };
     let mut record = RunRecord {
         model: "checkout".into(),

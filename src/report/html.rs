@@ -11,18 +11,18 @@ mod picture;
 mod plot;
 mod run;
 mod script;
-mod sheet;
 mod shell;
 mod source;
 mod stability;
 mod sweep;
+mod table;
 mod topology;
 
-use crate::chart::plot::show;
+use crate::chart::plot::value_format;
 use crate::units::count;
 use maud::{Markup, html as markup};
 use shell::Section;
-use study::folder::Found;
+use study::folder::SavedResult;
 use study::objectives::Verdict;
 
 /// What a report contains beyond the records.
@@ -35,13 +35,13 @@ pub struct About {
 }
 
 /// The report about the content of a folder.
-pub fn html(found: &Found, about: &About) -> String {
+pub fn html(found: &SavedResult, about: &About) -> String {
     match found {
-        Found::Run(run) => run::report(run, about),
-        Found::Sweep(sweep) => sweep::report(sweep, about),
-        Found::Comparison(record) => compare::report(record, about),
-        Found::Capacity(record) => capacity::report(record, about),
-        Found::Stability(record) => stability::report(record, about),
+        SavedResult::Run(run) => run::report(run, about),
+        SavedResult::Sweep(sweep) => sweep::report(sweep, about),
+        SavedResult::Comparison(record) => compare::report(record, about),
+        SavedResult::Capacity(record) => capacity::report(record, about),
+        SavedResult::Stability(record) => stability::report(record, about),
     }
 }
 
@@ -70,8 +70,8 @@ fn command(text: &str) -> Markup {
 
 /// Whether objectives are met.
 fn verdict_mark(verdict: Option<Verdict>) -> Markup {
-    let (word, ink) = crate::style::verdict_mark(verdict);
-    markup! { span.(ink.class()) { (word) } }
+    let (word, tone) = crate::style::verdict_mark(verdict);
+    markup! { span.(tone.class()) { (word) } }
 }
 
 /// The number of broken invariants, if there are any, and warnings.

@@ -3,6 +3,7 @@
 //! Everything here turns a record of `study` into text or bytes. It neither reads nor writes files and does not
 //! print, and the same record gives the same bytes.
 
+mod availability;
 mod capacity;
 pub mod chart;
 mod columns;
@@ -16,7 +17,6 @@ mod html;
 mod interval;
 mod page;
 mod parquet_table;
-mod share;
 mod shorten;
 mod sparkline;
 mod stability;

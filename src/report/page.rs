@@ -1,7 +1,7 @@
 //! A page for the terminal that is being written: lines and wrapped paragraphs in a [`Style`].
 
 use crate::shorten::clean;
-use crate::style::{Ink, Style};
+use crate::style::{Style, Tone};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 pub(crate) struct Page {
@@ -19,8 +19,8 @@ impl Page {
     }
 
     /// Adds a line as it is.
-    pub(crate) fn line(&mut self, ink: Ink, indent: usize, text: &str) {
-        self.text += &format!("{:indent$}{}\n", "", self.style.paint(ink, text));
+    pub(crate) fn line(&mut self, tone: Tone, indent: usize, text: &str) {
+        self.text += &format!("{:indent$}{}\n", "", self.style.paint(tone, text));
     }
 
     pub(crate) fn blank(&mut self) {
@@ -29,20 +29,20 @@ impl Page {
 
     /// The lines of a text, if this many columns of the page are taken.
     pub(crate) fn wrapped(&self, taken: usize, text: &str) -> Vec<String> {
-        wrap(&self.style.letters(text), self.style.columns() - taken)
+        wrap(&self.style.printable(text), self.style.columns() - taken)
     }
 
     /// Adds a wrapped text.
-    pub(crate) fn paragraph(&mut self, ink: Ink, indent: usize, text: &str) {
+    pub(crate) fn paragraph(&mut self, tone: Tone, indent: usize, text: &str) {
         for line in self.wrapped(indent, text) {
-            self.line(ink, indent, &line);
+            self.line(tone, indent, &line);
         }
     }
 
     /// Adds a wrapped text with a hanging indent.
-    pub(crate) fn item(&mut self, ink: Ink, indent: usize, text: &str) {
+    pub(crate) fn item(&mut self, tone: Tone, indent: usize, text: &str) {
         for (at, line) in self.wrapped(indent + 2, text).iter().enumerate() {
-            self.line(ink, indent + 2 * at.min(1), line);
+            self.line(tone, indent + 2 * at.min(1), line);
         }
     }
 
@@ -50,11 +50,11 @@ impl Page {
         if !self.text.is_empty() {
             self.blank();
         }
-        self.paragraph(Ink::Heading, 0, text);
+        self.paragraph(Tone::Heading, 0, text);
     }
 
     pub(crate) fn warning(&mut self, text: &str) {
-        self.item(Ink::Warning, 0, &format!("! {text}"));
+        self.item(Tone::Warning, 0, &format!("! {text}"));
     }
 
     /// Adds warnings as a block of their own.
@@ -70,7 +70,11 @@ impl Page {
     /// Says how many of all things are not shown, if any.
     pub(crate) fn more(&mut self, all: usize, shown: usize, what: &str) {
         if all > shown {
-            self.item(Ink::Faint, 2, &format!("… and {} more {what}", all - shown));
+            self.item(
+                Tone::Faint,
+                2,
+                &format!("… and {} more {what}", all - shown),
+            );
         }
     }
 }

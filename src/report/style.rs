@@ -27,7 +27,7 @@ impl Default for Style {
 
 /// The colours of a page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Ink {
+pub(crate) enum Tone {
     Plain,
     Good,
     Bad,
@@ -36,7 +36,7 @@ pub(crate) enum Ink {
     Faint,
 }
 
-impl Ink {
+impl Tone {
     /// The class of the same colour in HTML.
     pub(crate) fn class(self) -> &'static str {
         match self {
@@ -48,12 +48,12 @@ impl Ink {
 }
 
 /// Whether objectives are met, as every page shows it.
-pub(crate) fn verdict_mark(verdict: Option<Verdict>) -> (&'static str, Ink) {
+pub(crate) fn verdict_mark(verdict: Option<Verdict>) -> (&'static str, Tone) {
     match verdict {
-        Some(Verdict::Met) => ("✓ met", Ink::Good),
-        Some(Verdict::Missed) => ("✗ missed", Ink::Bad),
-        Some(Verdict::Unclear) => ("· unclear", Ink::Plain),
-        None => (NOTHING, Ink::Faint),
+        Some(Verdict::Met) => ("✓ met", Tone::Good),
+        Some(Verdict::Missed) => ("✗ missed", Tone::Bad),
+        Some(Verdict::Unclear) => ("· unclear", Tone::Plain),
+        None => (NOTHING, Tone::Faint),
     }
 }
 
@@ -64,21 +64,21 @@ impl Style {
     }
 
     /// The text in this colour; unchanged if colours are off.
-    pub(crate) fn paint(&self, ink: Ink, text: &str) -> String {
-        let code = match ink {
-            Ink::Plain => return text.to_owned(),
+    pub(crate) fn paint(&self, tone: Tone, text: &str) -> String {
+        let code = match tone {
+            Tone::Plain => return text.to_owned(),
             _ if !self.color || text.is_empty() => return text.to_owned(),
-            Ink::Good => "1;32",
-            Ink::Bad => "1;31",
-            Ink::Warning => "33",
-            Ink::Heading => "1",
-            Ink::Faint => "2",
+            Tone::Good => "1;32",
+            Tone::Bad => "1;31",
+            Tone::Warning => "33",
+            Tone::Heading => "1",
+            Tone::Faint => "2",
         };
         format!("\u{1b}[{code}m{text}\u{1b}[0m")
     }
 
     /// A text of the program, in characters that the terminal supports.
-    pub(crate) fn letters(&self, text: &str) -> String {
+    pub(crate) fn printable(&self, text: &str) -> String {
         if self.unicode {
             return text.to_owned();
         }

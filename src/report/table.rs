@@ -3,7 +3,7 @@
 
 use crate::page::Page;
 use crate::shorten::{clean, distinct, shorten};
-use crate::style::{Ink, Style};
+use crate::style::{Style, Tone};
 use crate::units::NOTHING;
 use unicode_width::UnicodeWidthStr;
 
@@ -31,17 +31,17 @@ struct Grid {
 }
 
 #[derive(Clone)]
-pub(crate) struct Cell(String, Ink);
+pub(crate) struct Cell(String, Tone);
 
-impl<T: Into<String>> From<(T, Ink)> for Cell {
-    fn from((text, ink): (T, Ink)) -> Self {
-        Self(text.into(), ink)
+impl<T: Into<String>> From<(T, Tone)> for Cell {
+    fn from((text, tone): (T, Tone)) -> Self {
+        Self(text.into(), tone)
     }
 }
 
 impl From<String> for Cell {
     fn from(text: String) -> Self {
-        Self(text, Ink::Plain)
+        Self(text, Tone::Plain)
     }
 }
 
@@ -133,13 +133,13 @@ impl Grid {
         let headings = self.columns.iter().map(|(heading, _)| heading.lines());
         for below in (0..headings.clone().map(Iterator::count).max().unwrap_or(0)).rev() {
             let parts = headings.clone().map(|lines| lines.rev().nth(below));
-            let cells = parts.map(|part| (part.unwrap_or_default(), Ink::Faint).into());
+            let cells = parts.map(|part| (part.unwrap_or_default(), Tone::Faint).into());
             line(&widths, cells, page);
         }
         for (row, name) in self.names(widths[0], &page.style).into_iter().enumerate() {
             let figures = self.columns[1..].iter().map(|(_, all)| all[row].clone());
             line(&widths, [name].into_iter().chain(figures), page);
-            page.paragraph(Ink::Faint, INDENT + 2, &self.notes[row]);
+            page.paragraph(Tone::Faint, INDENT + 2, &self.notes[row]);
         }
     }
 
@@ -147,33 +147,33 @@ impl Grid {
     fn paragraphs(&self, page: &mut Page) {
         let style = page.style;
         let room = style.columns() - INDENT - 2;
-        for (row, Cell(name, ink)) in self.names(room + 2, &style).iter().enumerate() {
-            page.line(*ink, INDENT, name);
+        for (row, Cell(name, tone)) in self.names(room + 2, &style).iter().enumerate() {
+            page.line(*tone, INDENT, name);
             let (mut parts, mut used) = (Vec::new(), 0);
             for (heading, cells) in &self.columns[1..] {
                 // The figure gets up to half of the line, or more if the heading is short.
-                let heading = style.letters(&heading.replace('\n', ""));
+                let heading = style.printable(&heading.replace('\n', ""));
                 let most = room.saturating_sub(heading.width() + 1).max(room / 2);
-                let figure = shorten(&style.letters(&cells[row].0), most, &style);
+                let figure = shorten(&style.printable(&cells[row].0), most, &style);
                 let heading = shorten(&heading, room - 1 - figure.width(), &style);
                 let width = heading.width() + 1 + figure.width();
                 if used > 0 && used + width > room {
-                    page.line(Ink::Plain, INDENT + 2, &parts.join(GAP));
+                    page.line(Tone::Plain, INDENT + 2, &parts.join(GAP));
                     (parts, used) = (Vec::new(), 0);
                 }
-                let heading = style.paint(Ink::Faint, &heading);
+                let heading = style.paint(Tone::Faint, &heading);
                 parts.push(format!("{heading} {}", style.paint(cells[row].1, &figure)));
                 used += width + GAP.len();
             }
-            page.line(Ink::Plain, INDENT + 2, &parts.join(GAP));
-            page.paragraph(Ink::Faint, INDENT + 2, &self.notes[row]);
+            page.line(Tone::Plain, INDENT + 2, &parts.join(GAP));
+            page.paragraph(Tone::Faint, INDENT + 2, &self.notes[row]);
         }
     }
 
     /// The names of all rows, with at most this width.
     fn names(&self, width: usize, style: &Style) -> Vec<Cell> {
         let (_, cells) = &self.columns[0];
-        let names: Vec<_> = cells.iter().map(|cell| style.letters(&cell.0)).collect();
+        let names: Vec<_> = cells.iter().map(|cell| style.printable(&cell.0)).collect();
         let names = distinct(&names, width, style).into_iter().zip(cells);
         names.map(|(name, cell)| Cell(name, cell.1)).collect()
     }
@@ -181,7 +181,7 @@ impl Grid {
     fn widths(&self, style: &Style) -> Vec<usize> {
         let widths = self.columns.iter().map(|(heading, cells)| {
             let texts = cells.iter().map(|cell| &*cell.0).chain(heading.lines());
-            let widths = texts.map(|text| clean(&style.letters(text)).width());
+            let widths = texts.map(|text| clean(&style.printable(text)).width());
             widths.max().unwrap_or(0)
         });
         widths.collect()
@@ -195,15 +195,15 @@ fn figures(widths: &[usize]) -> usize {
 
 fn line(widths: &[usize], cells: impl Iterator<Item = Cell>, page: &mut Page) {
     let (mut text, style) = (String::new(), page.style);
-    for (column, Cell(cell, ink)) in cells.enumerate() {
-        let cell = shorten(&style.letters(&cell), widths[column], &style);
+    for (column, Cell(cell, tone)) in cells.enumerate() {
+        let cell = shorten(&style.printable(&cell), widths[column], &style);
         let padding = " ".repeat(widths[column].saturating_sub(cell.width()));
         text += &match column {
-            0 => format!("{}{padding}", style.paint(ink, &cell)),
-            _ => format!("{GAP}{padding}{}", style.paint(ink, &cell)),
+            0 => format!("{}{padding}", style.paint(tone, &cell)),
+            _ => format!("{GAP}{padding}{}", style.paint(tone, &cell)),
         };
     }
-    page.line(Ink::Plain, INDENT, text.trim_end());
+    page.line(Tone::Plain, INDENT, text.trim_end());
 }
 
 #[cfg(test)]
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn figures_stand_right_and_names_left() {
+    fn figures_are_aligned_right_and_names_left() {
         let out = table(
             &["service", "n"],
             &[&["a", "1"], &["bb", "1,000"]],

@@ -7,13 +7,13 @@ mod deployments;
 mod exhausted;
 pub(crate) mod explain;
 pub(crate) mod orders;
-mod overtime;
 mod replay;
+mod timeline;
 pub(crate) mod verdict;
 mod workloads;
 
 use crate::page::Page;
-use crate::style::{Ink, Style};
+use crate::style::{Style, Tone};
 use crate::units::{count, plural, seconds};
 use study::record::{RunRecord, Violation};
 
@@ -36,7 +36,7 @@ pub fn page_in(record: &RunRecord, folder: Option<&str>, style: &Style) -> Strin
         warnings(record, page);
         explain::write(record, folder, page);
         workloads::write(record, page);
-        overtime::write(record, page);
+        timeline::write(record, page);
         components::services(&record.services, page);
         exhausted::write(record, page);
         components::stores(&record.stores, page);
@@ -74,10 +74,10 @@ pub fn files(folder: &str, names: &[String], style: &Style) -> String {
         .collect();
     Page::write(style, |page| {
         page.blank();
-        page.line(Ink::Heading, 0, "Files");
+        page.line(Tone::Heading, 0, "Files");
         // A path must stay usable for copying: it is neither wrapped nor shortened.
-        page.line(Ink::Plain, 2, folder);
-        page.paragraph(Ink::Faint, 4, &shown.join(" "));
+        page.line(Tone::Plain, 2, folder);
+        page.paragraph(Tone::Faint, 4, &shown.join(" "));
     })
 }
 
@@ -89,7 +89,7 @@ fn warnings(record: &RunRecord, page: &mut Page) {
     }
     let broken = &record.violations;
     for one in broken.iter().take(MOST_VIOLATIONS) {
-        page.item(Ink::Bad, 0, &violation(one));
+        page.item(Tone::Bad, 0, &violation(one));
     }
     page.more(broken.len(), MOST_VIOLATIONS, "broken invariants");
     record.warnings.iter().for_each(|text| page.warning(text));
@@ -128,7 +128,7 @@ fn facts(record: &RunRecord, page: &mut Page) {
         seconds(record.wall_s),
         record.fingerprint,
     );
-    page.paragraph(Ink::Plain, 2, &text);
+    page.paragraph(Tone::Plain, 2, &text);
     let text = match &record.within_run {
         _ if record.replications > 1 => {
             "± is half of the 95 % interval over replications; an objective is unclear when the \
@@ -143,7 +143,7 @@ fn facts(record: &RunRecord, page: &mut Page) {
         ),
         None => return,
     };
-    page.paragraph(Ink::Faint, 2, &text);
+    page.paragraph(Tone::Faint, 2, &text);
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ mod lanes;
 mod otlp;
 mod page;
 mod rows;
-mod words;
+mod summary;
 
 use crate::File;
 pub use page::trace_page;

@@ -303,7 +303,7 @@ pub(crate) fn clock(s: f64) -> String {
 }
 
 /// What an objective is about: `availability`, `p99.9`, `delay p99`.
-pub(crate) fn objective(key: &str) -> String {
+pub(crate) fn objective_name(key: &str) -> String {
     let name = key.replace("latency.", "").replace("delay.", "delay ");
     name.replace('_', ".")
 }
@@ -416,7 +416,7 @@ mod tests {
     proptest::proptest! {
         /// Every text can be read back, and is on the same side as the figure itself.
         #[test]
-        fn what_is_shown_is_never_on_the_other_side(value in 0.0..1.0f64, objective in 0.0..1.0f64) {
+        fn rounding_never_crosses_an_objective(value in 0.0..1.0f64, objective in 0.0..1.0f64) {
             let shown = figure(value, Unit::Ratio, Some(objective));
             let read: f64 = shown.trim_end_matches(" %").parse().unwrap();
             let apart = value - objective;

@@ -1,19 +1,19 @@
 //! Simulated figures beside known ones: a page for the terminal, and one for the documentation.
 
 use crate::page::Page;
-use crate::style::{Ink, Style};
+use crate::style::{Style, Tone};
 use crate::table::Table;
 use crate::units::{NOTHING, figure};
-use study::validation::{Comparison, median_error};
+use study::validation::{CheckedFigure, median_error};
 
 /// A table for each group, and the number of figures that agree.
-pub fn page(comparisons: &[Comparison], style: &Style) -> String {
-    let mark = |c: &Comparison| match c.agrees() {
-        true => ("✓", Ink::Good),
-        false => ("✗", Ink::Bad),
+pub fn page(comparisons: &[CheckedFigure], style: &Style) -> String {
+    let mark = |c: &CheckedFigure| match c.agrees() {
+        true => ("✓", Tone::Good),
+        false => ("✗", Tone::Bad),
     };
     Page::write(style, |page| {
-        page.line(Ink::Plain, 0, &headline(comparisons));
+        page.line(Tone::Plain, 0, &headline(comparisons));
         for group in groups(comparisons) {
             Table::of(group)
                 .column("figure", |c| c.known.what.clone())
@@ -28,7 +28,7 @@ pub fn page(comparisons: &[Comparison], style: &Style) -> String {
 }
 
 /// The same as Markdown, with the sources.
-pub fn markdown(comparisons: &[Comparison]) -> String {
+pub fn markdown(comparisons: &[CheckedFigure]) -> String {
     let mut text = format!("{}\n", headline(comparisons));
     for group in groups(comparisons) {
         text += &format!("\n## {}\n", title(&group[0].known.group));
@@ -59,7 +59,7 @@ pub fn markdown(comparisons: &[Comparison]) -> String {
 }
 
 /// The number of figures that agree, and the errors.
-fn headline(comparisons: &[Comparison]) -> String {
+fn headline(comparisons: &[CheckedFigure]) -> String {
     let agree = comparisons.iter().filter(|c| c.agrees()).count();
     let median = median_error(comparisons).map_or(NOTHING.into(), |error| percent(error, false));
     format!(
@@ -68,7 +68,7 @@ fn headline(comparisons: &[Comparison]) -> String {
     )
 }
 
-fn groups(comparisons: &[Comparison]) -> impl Iterator<Item = &[Comparison]> {
+fn groups(comparisons: &[CheckedFigure]) -> impl Iterator<Item = &[CheckedFigure]> {
     comparisons.chunk_by(|a, b| a.known.group == b.known.group)
 }
 
@@ -84,7 +84,7 @@ fn title(group: &str) -> &str {
 }
 
 /// The expected and the simulated value with their intervals, and the error.
-fn cells(comparison: &Comparison) -> [String; 3] {
+fn cells(comparison: &CheckedFigure) -> [String; 3] {
     let known = &comparison.known;
     let shown = |value: f64| figure(value, comparison.unit, None);
     let with = |value: f64, half: f64| match half > 0.0 {

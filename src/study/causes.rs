@@ -102,12 +102,12 @@ impl CauseRecorder {
 }
 
 /// By window, workload and end.
-type Counts = BTreeMap<(u32, EdgeId, RequestEnd), Occurrences>;
+type ChainCounts = BTreeMap<(u32, EdgeId, RequestEnd), Occurrences>;
 
 /// Counts by chain.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct PooledCauses {
-    chains: BTreeMap<Vec<Link>, Counts>,
+    chains: BTreeMap<Vec<Link>, ChainCounts>,
 }
 
 impl PooledCauses {
@@ -124,22 +124,22 @@ impl PooledCauses {
 impl Combined<'_> {
     pub(crate) fn causes(&self) -> Causes {
         let pooled = &self.pooled.causes;
-        let total = |counts: &Counts| -> u64 { counts.values().map(|n| n.count).sum() };
+        let total = |counts: &ChainCounts| -> u64 { counts.values().map(|n| n.count).sum() };
         let mut order: Vec<_> = pooled.chains.iter().collect();
         // The sort is stable: equal counts stay in the order of their links.
         order.sort_by_key(|(_, counts)| core::cmp::Reverse(total(counts)));
-        let told_apart = order.len().min(MOST_CHAINS);
+        let listed = order.len().min(MOST_CHAINS);
 
-        let mut chains: Vec<Vec<Cause>> = order[..told_apart]
+        let mut chains: Vec<Vec<Cause>> = order[..listed]
             .iter()
             .map(|(links, _)| links.iter().map(|link| self.parts.cause(*link)).collect())
             .collect();
-        if told_apart < order.len() {
+        if listed < order.len() {
             chains.push(Vec::new());
         }
         let mut counts: BTreeMap<(u32, EdgeId, RequestEnd, u32), Occurrences> = BTreeMap::new();
         for (chain, (_, of)) in order.into_iter().enumerate() {
-            let chain = chain.min(told_apart) as u32;
+            let chain = chain.min(listed) as u32;
             for (&(window, edge, end), n) in of {
                 let of = counts.entry((window, edge, end, chain));
                 of.or_insert(Occurrences::NEVER).add(*n);
@@ -148,13 +148,13 @@ impl Combined<'_> {
         let workload = |w: usize| self.parts.model.workloads[w].name.clone();
         let counts = counts
             .into_iter()
-            .map(|((window, edge, end, chain), heard)| CauseCount {
+            .map(|((window, edge, end, chain), occurrences)| CauseCount {
                 window,
                 workload: workload(edge),
                 outcome: end.name().to_owned(),
                 chain,
-                count: heard.count,
-                first_s: heard.first.as_secs_f64(),
+                count: occurrences.count,
+                first_s: occurrences.first.as_secs_f64(),
             });
         let (degraded, counts): (Vec<_>, Vec<_>) =
             counts.partition(|row| row.outcome == Outcome::Degraded.name());
@@ -201,8 +201,8 @@ impl Combined<'_> {
             // A later push that restores the previous configuration ends the effect of this one.
             let mut later = pushes.clone().filter(|later| later.at > push.at);
             let taken_back = later.find(|later| later.config < push.config);
-            let told = format!("config version {}", push.config);
-            match events.iter_mut().find(|event| event.label == told) {
+            let label_of_push = format!("config version {}", push.config);
+            match events.iter_mut().find(|event| event.label == label_of_push) {
                 Some(event) => event.label = due.label,
                 None => events.push(FaultSpan {
                     label: due.label,

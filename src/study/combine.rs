@@ -3,7 +3,7 @@
 //! Replications are added in their order, whichever thread ran them, so that floating-point sums have the same
 //! bytes.
 
-use crate::figures::{Aggregation, Kind, Parts, Row};
+use crate::figures::{Aggregation, ComponentKind, ModelParts, Row};
 use crate::observed::{Observed, Pooled};
 use crate::record::{Entry, Estimate, Value};
 use clock::Duration;
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 /// All replications of a model, in order.
 pub(crate) struct Combined<'a> {
-    pub(crate) parts: &'a Parts<'a>,
+    pub(crate) parts: &'a ModelParts<'a>,
     pub(crate) replications: &'a [Observed],
     pub(crate) pooled: Pooled,
     /// All replications as if they were one.
@@ -22,22 +22,28 @@ pub(crate) struct Combined<'a> {
 }
 
 impl Combined<'_> {
-    /// The figures of all things of a kind with their names, in the order of the model.
-    pub(crate) fn entries(&self, kind: &'static Kind) -> impl Iterator<Item = (String, Entry)> {
+    /// The figures of all components of a kind with their names, in the order of the model.
+    pub(crate) fn entries(
+        &self,
+        kind: &'static ComponentKind,
+    ) -> impl Iterator<Item = (String, Entry)> {
         let subjects = kind.subjects(self.parts);
         subjects.map(move |(number, name)| (name, self.entry(kind, number)))
     }
 
-    fn entry(&self, kind: &'static Kind, number: usize) -> Entry {
-        let rows = kind.rows.iter().filter(|row| row.is_of(self.parts, number));
+    fn entry(&self, kind: &'static ComponentKind, number: usize) -> Entry {
+        let rows = kind
+            .rows
+            .iter()
+            .filter(|row| row.applies_to(self.parts, number));
         let figures = rows.filter_map(|row| {
-            let value = match row.over {
-                Aggregation::Given(_, given) => given(self.parts, number),
+            let value = match row.aggregation {
+                Aggregation::Setting(_, setting) => setting(self.parts, number),
                 Aggregation::Sum => self.sum(row, number).map(Value::Count),
                 Aggregation::Mean => Some(Value::Estimate(self.mean(row, number))),
-                Aggregation::All => Some(Value::Number(row.value(&self.all, number))),
+                Aggregation::Pooled => Some(Value::Number(row.value(&self.all, number))),
                 Aggregation::Kinds => Some(Value::Kinds(self.kinds(kind, row, number))),
-                Aggregation::OfKinds => None,
+                Aggregation::OneKind => None,
             };
             let is_empty = matches!(value, Some(Value::Estimate(Estimate { mean: None, .. })));
             let value = value.filter(|_| !is_empty || row.measured.is_none())?;
@@ -49,19 +55,19 @@ impl Combined<'_> {
     /// `None` if no replication has a value.
     fn sum(&self, row: &Row, number: usize) -> Option<u64> {
         let counts = self.replications.iter();
-        let counts = counts.filter_map(|one| row.value(one, number));
+        let counts = counts.filter_map(|observed| row.value(observed, number));
         counts.map(|n| n as u64).reduce(|sum, n| sum + n)
     }
 
     fn mean(&self, row: &Row, number: usize) -> Estimate {
         let values = self.replications.iter();
-        let values = values.filter_map(|one| row.value(one, number));
+        let values = values.filter_map(|observed| row.value(observed, number));
         let observed: Summary = values.map(|value| value / row.divisor()).collect();
         Estimate::of(&observed, row.unit)
     }
 
     /// Only kinds that occurred.
-    fn kinds(&self, kind: &Kind, all: &Row, number: usize) -> BTreeMap<String, u64> {
+    fn kinds(&self, kind: &ComponentKind, all: &Row, number: usize) -> BTreeMap<String, u64> {
         let kinds = kind.rows.iter().filter_map(|row| {
             let name = row.key.strip_prefix(&all.key)?.strip_prefix('.')?;
             let count = self.sum(row, number).filter(|n| *n > 0)?;
@@ -87,13 +93,16 @@ mod tests {
         assert!((found.mean.unwrap() - 0.5).abs() < 1e-12);
         assert!((found.low.unwrap() - 0.251586).abs() < 1e-6);
         assert!((found.high.unwrap() - 0.748414).abs() < 1e-6);
-        let alone = of(&[0.9], Unit::Ratio);
-        assert_eq!((alone.mean, alone.low, alone.high), (Some(0.9), None, None));
+        let single = of(&[0.9], Unit::Ratio);
+        assert_eq!(
+            (single.mean, single.low, single.high),
+            (Some(0.9), None, None)
+        );
         assert_eq!(of(&[], Unit::Ratio), Estimate::default());
     }
 
     #[test]
-    fn no_interval_leaves_what_is_possible() {
+    fn intervals_stay_in_the_range_of_their_unit() {
         // Mean 0.75, half-width 12.7062 × 0.25 > 3.
         let found = of(&[0.5, 1.0], Unit::Ratio);
         assert_eq!((found.low, found.high), (Some(0.0), Some(1.0)));

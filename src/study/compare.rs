@@ -15,13 +15,13 @@ pub use record::{Comparison, Difference, FullAnswers, SettingRecord, Verdict};
 
 use crate::StudyError;
 use crate::metrics::Metric;
-use crate::objectives::Standing;
+use crate::objectives::Compliance;
 use crate::progress::Progress;
+use crate::replicator::{ReplicationResult, Replicator, violations};
 use crate::run::{Options, fingerprint};
-use crate::trial::{Trial, Trials, violations};
 use judge::judge;
 use model::{Model, Warmup};
-use pairing::{goals, pairings, values};
+use pairing::{pairings, to_refine, values};
 use rayon::prelude::*;
 use stats::next_look;
 
@@ -74,28 +74,28 @@ pub fn compare(
     // Wrong names are reported before anything is simulated.
     let names: Vec<_> = settings.iter().map(|s| Metric::of(&s.model)).collect();
     let (pairings, missing) = pairings(settings, &names, plan)?;
-    let goals = goals(&names[0], &pairings, plan.precision.as_ref())?;
+    let to_refine = to_refine(&names[0], &pairings, plan.precision.as_ref())?;
 
-    let trials = ready(settings, &options, progress)?;
-    let mut done: Vec<Vec<Trial>> = vec![Vec::new(); settings.len()];
-    let mut goal = plan.replications.max(2);
+    let replicators = prepare(settings, &options, progress)?;
+    let mut done: Vec<Vec<ReplicationResult>> = vec![Vec::new(); settings.len()];
+    let mut count = plan.replications.max(2);
     let most = plan
         .precision
         .as_ref()
-        .map_or(goal, |_| plan.most.max(goal));
+        .map_or(count, |_| plan.most.max(count));
     for setting in settings {
         let once = setting.model.run.duration;
         progress.foresee(once.saturating_mul(most.into()));
     }
     let mut stopped = None;
     let (differences, precise) = loop {
-        let whole = run_up_to(goal, settings, &trials, &mut done, progress);
+        let result = run_up_to(count, settings, &replicators, &mut done, progress);
         let differences = judge(&pairings, &done, plan.correction);
-        match whole {
+        match result {
             Err(StudyError::Stopped) if !done[0].is_empty() => {
                 let finished = done[0].len();
                 stopped = Some(format!(
-                    "stopped by the user after {finished} of {goal} replications of each setting"
+                    "stopped by the user after {finished} of {count} replications of each setting"
                 ));
                 break (differences, plan.precision.as_ref().map(|_| false));
             }
@@ -104,25 +104,25 @@ pub fn compare(
         let Some(precision) = &plan.precision else {
             break (differences, None);
         };
-        let next = goals
+        let next = to_refine
             .iter()
             .filter_map(|i| {
                 let found = &differences[*i];
                 let half = found.half_width?;
                 let target = precision.target(found.unit, found.baseline.unwrap_or_default());
-                next_look(half, target, goal)
+                next_look(half, target, count)
             })
             .max();
         match next {
             None => break (differences, Some(true)),
-            Some(_) if goal >= plan.most => break (differences, Some(false)),
-            Some(next) => goal = next.min(plan.most),
+            Some(_) if count >= plan.most => break (differences, Some(false)),
+            Some(next) => count = next.min(plan.most),
         }
     };
 
-    let mut warnings = about_spans_and_seeds(settings, &trials, plan.seed, seed);
-    for ((setting, trials), done) in settings.iter().zip(&trials).zip(&done) {
-        let own = trials.warnings(done).into_iter();
+    let mut warnings = span_and_seed_warnings(settings, &replicators, plan.seed, seed);
+    for ((setting, replicator), done) in settings.iter().zip(&replicators).zip(&done) {
+        let own = replicator.warnings(done).into_iter();
         warnings.extend(own.map(|what| format!("{}: {what}", setting.name)));
     }
     Ok(Comparison {
@@ -133,8 +133,8 @@ pub fn compare(
         correction: plan.correction,
         family: differences.iter().filter(|d| d.p.is_some()).count() as u32,
         precise,
-        settings: (settings.iter().zip(&trials).zip(&done))
-            .map(|((setting, trials), done)| recorded(setting, trials, done))
+        settings: (settings.iter().zip(&replicators).zip(&done))
+            .map(|((setting, replicator), done)| recorded(setting, replicator, done))
             .collect(),
         differences,
         missing,
@@ -146,76 +146,77 @@ pub fn compare(
 
 /// Prepares the models. If the warm-up is found automatically, all use the longest one, so that pairs are
 /// measured over the same time.
-fn ready<'a>(
+fn prepare<'a>(
     settings: &'a [Setting],
     options: &'a Options,
     progress: &'a Progress,
-) -> Result<Vec<Trials<'a>>, StudyError> {
-    let found: Result<Vec<Trials<'a>>, StudyError> = settings
+) -> Result<Vec<Replicator<'a>>, StudyError> {
+    let found: Result<Vec<Replicator<'a>>, StudyError> = settings
         .par_iter()
-        .map(|setting| Trials::new(&setting.model, options, progress))
+        .map(|setting| Replicator::new(&setting.model, options, progress))
         .collect();
     let mut found = found?;
     let both = settings.iter().zip(&mut found);
     let automatic = both.filter(|(setting, _)| setting.model.run.warmup == Warmup::Auto);
-    let automatic: Vec<_> = automatic.map(|(_, trials)| trials).collect();
-    let longest = automatic.iter().map(|trials| trials.warmup()).max();
-    for trials in automatic {
-        trials.cut_warmup(longest.unwrap_or_default());
+    let automatic: Vec<_> = automatic.map(|(_, replicator)| replicator).collect();
+    let longest = automatic.iter().map(|replicator| replicator.warmup()).max();
+    for replicator in automatic {
+        replicator.set_warmup(longest.unwrap_or_default());
     }
     Ok(found)
 }
 
-/// Runs the missing replications of every setting, up to `goal`. After a stop it keeps those that all settings have
+/// Runs the missing replications of every setting, up to `count`. After a stop it keeps those that all settings have
 /// finished, up to the first gap.
 fn run_up_to(
-    goal: u32,
+    count: u32,
     settings: &[Setting],
-    trials: &[Trials<'_>],
-    done: &mut [Vec<Trial>],
+    replicators: &[Replicator<'_>],
+    done: &mut [Vec<ReplicationResult>],
     progress: &Progress,
 ) -> Result<(), StudyError> {
     let first = done[0].len() as u32;
     for setting in settings {
         let once = setting.model.run.duration;
-        progress.expect_foreseen(once.saturating_mul((goal - first).into()));
+        progress.expect_foreseen(once.saturating_mul((count - first).into()));
     }
-    let jobs: Vec<(usize, u32)> = (first..goal)
+    let jobs: Vec<(usize, u32)> = (first..count)
         .flat_map(|replication| (0..settings.len()).map(move |setting| (setting, replication)))
         .collect();
-    let results: Vec<Result<Trial, StudyError>> = jobs
+    let results: Vec<Result<ReplicationResult, StudyError>> = jobs
         .par_iter()
-        .map(|(setting, replication)| trials[*setting].run(*replication))
+        .map(|(setting, replication)| replicators[*setting].run(*replication))
         .collect();
     let mut results = results.into_iter();
-    for _ in first..goal {
-        let pair: Result<Vec<Trial>, StudyError> = results.by_ref().take(settings.len()).collect();
-        for (done, trial) in done.iter_mut().zip(pair?) {
-            done.push(trial);
+    for _ in first..count {
+        let pair: Result<Vec<ReplicationResult>, StudyError> =
+            results.by_ref().take(settings.len()).collect();
+        for (done, run) in done.iter_mut().zip(pair?) {
+            done.push(run);
         }
     }
     Ok(())
 }
 
-fn about_spans_and_seeds(
+fn span_and_seed_warnings(
     settings: &[Setting],
-    trials: &[Trials<'_>],
+    replicators: &[Replicator<'_>],
     asked: Option<u64>,
     seed: u64,
 ) -> Vec<String> {
     let mut warnings = Vec::new();
     let (first, rest) = (&settings[0], &settings[1..]);
-    for (setting, own) in rest.iter().zip(&trials[1..]) {
+    for (setting, own) in rest.iter().zip(&replicators[1..]) {
         if setting.model.run.duration != first.model.run.duration {
             warnings.push(format!(
                 "{} runs for {} and {} for {}: different time spans affect the comparison",
                 first.name, first.model.run.duration, setting.name, setting.model.run.duration
             ));
-        } else if own.warmup() != trials[0].warmup() {
+        } else if own.warmup() != replicators[0].warmup() {
             warnings.push(format!(
                 "{} cuts off {} as its warm-up and {} {}: different time spans affect the comparison",
                 first.name,
-                trials[0].warmup(),
+                replicators[0].warmup(),
                 setting.name,
                 own.warmup()
             ));
@@ -230,17 +231,21 @@ fn about_spans_and_seeds(
     warnings
 }
 
-fn recorded(setting: &Setting, trials: &Trials<'_>, done: &[Trial]) -> SettingRecord {
+fn recorded(
+    setting: &Setting,
+    replicator: &Replicator<'_>,
+    done: &[ReplicationResult],
+) -> SettingRecord {
     SettingRecord {
         name: setting.name.clone(),
         model: setting.model.name.clone(),
         file: setting.file.clone(),
         set: setting.sets.clone(),
         simulated_s: setting.model.run.duration.as_secs_f64(),
-        warmup_s: trials.warmup().as_secs_f64(),
+        warmup_s: replicator.warmup().as_secs_f64(),
         events: done.iter().map(|t| t.events).sum(),
         fingerprint: fingerprint(done.iter().map(|t| t.fingerprint)),
-        objectives: Standing::of(&setting.model, trials, done),
+        objectives: Compliance::of(&setting.model, replicator, done),
     }
 }
 

@@ -4,7 +4,7 @@
 //! together. A single window may be chance.
 
 use crate::combine::Combined;
-use crate::figures::bulkhead::Places;
+use crate::figures::bulkhead::Slots;
 use crate::figures::service::ServiceTotals;
 use crate::record::{Exhausted, Resource};
 use model::{Scheduling, Service};
@@ -134,15 +134,15 @@ impl Combined<'_> {
     fn of_pools(&self) -> impl Iterator<Item = Usage> {
         let model = self.parts.model;
         let windows = &self.pooled.windows;
-        let pools = model.pools().zip(Places::of_pools(model));
+        let pools = model.pools().zip(Slots::of_pools(model));
         pools
             .zip(&windows.pools)
-            .map(|(((service, pool), places), held)| {
+            .map(|(((service, pool), slots), held)| {
                 let rows = held.iter().zip(&windows.covered).enumerate();
                 let shares = rows.map(|(at, (held, covered))| {
                     let seconds = *covered as f64 / 1e9;
                     let totals = |s: usize| windows.services[s][at];
-                    let share = places.share(*held, seconds, totals);
+                    let share = slots.share(*held, seconds, totals);
                     (share.unwrap_or(0.0) * seconds, seconds)
                 });
                 Usage {

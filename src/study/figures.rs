@@ -1,6 +1,6 @@
 //! Every figure of a run, declared once.
 //!
-//! Each file below has one kind of thing that is measured, such as message queues: what is counted of it, and
+//! Each file below has one kind of component that is measured, such as message queues: what is counted of it, and
 //! a row for each figure. The record of a run, its JSON and JSON Schema, the tables of files and pages, the metrics of
 //! experiments and the reference in `docs/results.md` are made from these rows.
 
@@ -22,15 +22,15 @@ pub(crate) mod transaction;
 pub(crate) mod workload;
 
 use builder::{Table, named};
-pub(crate) use parts::Parts;
+pub(crate) use parts::ModelParts;
 pub(crate) use table::Aggregation;
-pub use table::{Kind, Row};
+pub use table::{ComponentKind, Row};
 
 use std::sync::LazyLock;
 
 /// All kinds, in the order of metrics.
-pub fn kinds() -> &'static [Kind] {
-    static KINDS: LazyLock<Vec<Kind>> = LazyLock::new(|| {
+pub fn kinds() -> &'static [ComponentKind] {
+    static KINDS: LazyLock<Vec<ComponentKind>> = LazyLock::new(|| {
         vec![
             workload::kind(),
             service::kind(),
@@ -52,7 +52,7 @@ pub fn kinds() -> &'static [Kind] {
 ///
 /// # Panics
 /// When there is none.
-pub fn kind(key: &str) -> &'static Kind {
+pub fn kind(key: &str) -> &'static ComponentKind {
     let found = kinds().iter().find(|kind| kind.key == key);
     found.unwrap_or_else(|| panic!("no kind of figures is called `{key}`"))
 }
@@ -65,7 +65,7 @@ mod tests {
     use std::fs;
 
     /// The figures of a kind, as docs/results.md has them.
-    fn reference(kind: &Kind) -> String {
+    fn reference(kind: &ComponentKind) -> String {
         let mut table = "| key | |\n| --- | --- |\n".to_owned();
         let group = |row: &Row| row.key.rsplit_once('.').map(|(group, _)| group.to_owned());
         let rows = kind.rows.iter().filter(|row| row.is_recorded());

@@ -14,9 +14,9 @@ pub use unknown::Unknown;
 use crate::StudyError;
 use crate::metrics::{Metric, Unit, require_metric};
 use crate::progress::Progress;
+use crate::replicator::{Replicator, summary};
 use crate::run::Options;
-use crate::trial::{Trials, summary};
-use crate::validation::{Comparison, KnownAnswer};
+use crate::validation::{CheckedFigure, KnownAnswer};
 use clock::Duration;
 use model::{Model, Set};
 use schemars::JsonSchema;
@@ -80,7 +80,7 @@ pub struct Fit {
     /// The values, in the order of the plan.
     pub found: Vec<FittedValue>,
     /// The figures of the best model beside the measured ones: those that were fitted, then those held back.
-    pub comparisons: Vec<Comparison>,
+    pub comparisons: Vec<CheckedFigure>,
     /// The number of models that were tried.
     pub tried: usize,
 }
@@ -153,10 +153,10 @@ fn measure(
             return Ok(None);
         };
         let options = Options::default();
-        let trials = Trials::new(&model, &options, progress)?;
-        let metrics = trials.metrics();
+        let replicator = Replicator::new(&model, &options, progress)?;
+        let metrics = replicator.metrics();
         progress.expect_foreseen(model.run.duration.saturating_mul(replications.into()));
-        let done = (0..replications).map(|replication| trials.run(replication));
+        let done = (0..replications).map(|replication| replicator.run(replication));
         let done = done.collect::<Result<Vec<_>, _>>()?;
         for target in part {
             let at = require_metric(metrics, &target.known.metric)?;
@@ -171,9 +171,9 @@ fn measure(
     Ok(Some(figures))
 }
 
-fn comparisons(targets: &[Target], figures: &[Figure]) -> Vec<Comparison> {
+fn comparisons(targets: &[Target], figures: &[Figure]) -> Vec<CheckedFigure> {
     let pairs = targets.iter().zip(figures);
-    let comparison = |(target, figure): (&Target, &Figure)| Comparison {
+    let comparison = |(target, figure): (&Target, &Figure)| CheckedFigure {
         known: target.known.clone(),
         simulated: figure.mean,
         half: figure.half,

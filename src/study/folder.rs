@@ -7,10 +7,10 @@
 use crate::StudyError;
 use crate::capacity::Capacity;
 use crate::compare::Comparison;
-use crate::contents::Contents;
-use crate::exchange::FolderLock;
 use crate::hash::sha256;
-use crate::owned_files::Kind;
+use crate::output::atomic_swap::FolderLock;
+use crate::output::contents::Contents;
+use crate::output::ownership::ResultKind;
 use crate::record::{Causes, RunRecord, Series, Topology};
 use crate::shell::run_command;
 use crate::stability::Stability;
@@ -26,7 +26,7 @@ use std::{fs, io};
 
 /// The result in a folder.
 #[derive(Clone, Debug)]
-pub enum Found {
+pub enum SavedResult {
     /// From `stormglass run`.
     Run(Box<RunFolder>),
     /// From `stormglass sweep` or `merge`.
@@ -146,10 +146,12 @@ pub fn sweep_file(outline: &Outline) -> (&'static str, String) {
 }
 
 /// The results in a folder that can be read, the newest first.
-pub fn results(folder: &Path) -> Vec<Kind> {
+pub fn results(folder: &Path) -> Vec<ResultKind> {
     let time =
-        |kind: &Kind| fs::metadata(folder.join(kind.file())).and_then(|meta| meta.modified());
-    let kinds = Kind::ALL.into_iter().filter(|kind| *kind != Kind::Traces);
+        |kind: &ResultKind| fs::metadata(folder.join(kind.file())).and_then(|meta| meta.modified());
+    let kinds = ResultKind::ALL
+        .into_iter()
+        .filter(|kind| *kind != ResultKind::Traces);
     let mut there: Vec<_> = kinds
         .filter_map(|kind| Some((time(&kind).ok()?, kind)))
         .collect();
@@ -163,9 +165,9 @@ pub fn results(folder: &Path) -> Vec<Kind> {
 ///
 /// [`StudyError::Folder`] says what is missing or broken, and which command creates it.
 #[inline]
-pub fn read(folder: &Path) -> Result<Found, StudyError> {
-    steadily(folder, || match results(folder).first() {
-        Some(newest) => found(folder, *newest),
+pub fn read(folder: &Path) -> Result<SavedResult, StudyError> {
+    consistently(folder, || match results(folder).first() {
+        Some(newest) => read_kind(folder, *newest),
         None => Err(unknown(folder)),
     })
 }
@@ -175,32 +177,35 @@ pub fn read(folder: &Path) -> Result<Found, StudyError> {
 /// # Errors
 ///
 /// [`StudyError::Folder`] says what is missing or broken, and which command creates it.
-pub fn read_result(folder: &Path, kind: Kind) -> Result<Found, StudyError> {
-    steadily(folder, || match results(folder).contains(&kind) {
-        true => found(folder, kind),
+pub fn read_result(folder: &Path, kind: ResultKind) -> Result<SavedResult, StudyError> {
+    consistently(folder, || match results(folder).contains(&kind) {
+        true => read_kind(folder, kind),
         false => Err(unknown(folder)),
     })
 }
 
-fn found(folder: &Path, kind: Kind) -> Result<Found, StudyError> {
+fn read_kind(folder: &Path, kind: ResultKind) -> Result<SavedResult, StudyError> {
     let reader = Reader { folder, kind };
     Ok(match kind {
-        Kind::Run => Found::Run(Box::new(reader.run()?)),
-        Kind::Sweep => Found::Sweep(Box::new(reader.sweep()?)),
-        Kind::Comparison => Found::Comparison(reader.json(kind.file())?),
-        Kind::Capacity => Found::Capacity(reader.json(kind.file())?),
-        Kind::Stability => Found::Stability(reader.json(kind.file())?),
-        Kind::Traces => return Err(unknown(folder)),
+        ResultKind::Run => SavedResult::Run(Box::new(reader.run()?)),
+        ResultKind::Sweep => SavedResult::Sweep(Box::new(reader.sweep()?)),
+        ResultKind::Comparison => SavedResult::Comparison(reader.json(kind.file())?),
+        ResultKind::Capacity => SavedResult::Capacity(reader.json(kind.file())?),
+        ResultKind::Stability => SavedResult::Stability(reader.json(kind.file())?),
+        ResultKind::Traces => return Err(unknown(folder)),
     })
 }
 
-/// Reads files of one run only: waits while another process replaces them, completes the exchange of a killed
+/// Reads files of one run only: waits while another process replaces them, completes the swap of a killed
 /// process, and reads again if the folder has changed in the meantime.
-fn steadily<T>(folder: &Path, read: impl Fn() -> Result<T, StudyError>) -> Result<T, StudyError> {
+fn consistently<T>(
+    folder: &Path,
+    read: impl Fn() -> Result<T, StudyError>,
+) -> Result<T, StudyError> {
     const TRIES: u32 = 5;
     let changed = || fs::metadata(folder).and_then(|meta| meta.modified()).ok();
     for _ in 1..TRIES {
-        if FolderLock::is_wanted(folder)
+        if FolderLock::is_in_use(folder)
             && let Err(error) = FolderLock::take(folder)
             && FolderLock::is_half_done(folder)
         {
@@ -222,7 +227,7 @@ fn steadily<T>(folder: &Path, read: impl Fn() -> Result<T, StudyError>) -> Resul
 /// Reads the files of one result.
 struct Reader<'a> {
     folder: &'a Path,
-    kind: Kind,
+    kind: ResultKind,
 }
 
 impl Reader<'_> {
@@ -280,7 +285,7 @@ impl Reader<'_> {
 }
 
 fn unknown(folder: &Path) -> StudyError {
-    let why = if folder.join(Kind::Traces.file()).is_file() {
+    let why = if folder.join(ResultKind::Traces.file()).is_file() {
         "it contains only request traces; open them with Perfetto or Jaeger"
     } else if folder.is_dir() {
         "it contains no result.json, sweep.json, comparison.json, capacity.json or stability.json"
@@ -343,11 +348,11 @@ faults:
     }
 
     #[test]
-    fn a_run_comes_back_as_it_was() {
+    fn a_saved_run_is_read_back_unchanged() {
         let run = a_run();
         let dir = tempfile::tempdir().unwrap();
         write_files(dir.path(), &run_files(&run)).unwrap();
-        let Found::Run(back) = read(dir.path()).unwrap() else {
+        let SavedResult::Run(back) = read(dir.path()).unwrap() else {
             panic!("it is a run");
         };
         // Values that were not measured are NaN, which does not equal itself.
@@ -386,7 +391,7 @@ faults:
     }
 
     #[test]
-    fn what_is_not_there_is_named_with_what_makes_it() {
+    fn a_missing_file_is_named_with_the_command_that_writes_it() {
         let dir = tempfile::tempdir().unwrap();
         let error = |folder: &Path| read(folder).unwrap_err().to_string();
         let nothing = error(&dir.path().join("nowhere"));

@@ -11,18 +11,18 @@ use std::str::FromStr;
 /// A loss: `node:a-1`, `zone:a`, or several at the same time, joined by commas.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Loss {
-    parts: Vec<(Kind, String)>,
+    parts: Vec<(PlaceKind, String)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Kind {
+enum PlaceKind {
     Instance,
     Node,
     Zone,
     Service,
 }
 
-impl Kind {
+impl PlaceKind {
     const ALL: [Self; 4] = [Self::Instance, Self::Node, Self::Zone, Self::Service];
 
     const fn name(self) -> &'static str {
@@ -75,7 +75,7 @@ impl Loss {
     /// # Errors
     /// [`StudyError::NoSuch`] for a place that the model does not have.
     pub(crate) fn places(&self, model: &Model) -> Result<Vec<Place>, StudyError> {
-        let place = |(kind, name): &(Kind, String)| {
+        let place = |(kind, name): &(PlaceKind, String)| {
             let places = kind.places(model);
             let found = places.iter().find(|(known, _)| known == name);
             found.map(|(_, place)| *place).ok_or_else(|| {
@@ -115,7 +115,7 @@ impl FromStr for Loss {
     fn from_str(text: &str) -> Result<Self, String> {
         let part = |part: &str| {
             let (kind, name) = part.trim().split_once(':')?;
-            let kind = Kind::ALL.into_iter().find(|k| k.name() == kind)?;
+            let kind = PlaceKind::ALL.into_iter().find(|k| k.name() == kind)?;
             (!name.is_empty()).then(|| (kind, name.to_owned()))
         };
         let parts: Option<Vec<_>> = text.split(',').map(part).collect();
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_loss_is_a_crash_of_a_place_that_is_there() {
+    fn a_loss_is_a_crash_of_an_existing_place() {
         let model = testing::model(
             "zones: {a: {nodes: 2}, b: {nodes: 1}}\n\
              services: {pay: {instances: 3, endpoints: {e: []}}}\n\

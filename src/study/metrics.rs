@@ -1,8 +1,8 @@
 //! The figures of a model by name, such as `shoppers.latency.p99`, for sweeps and comparisons.
 
 use crate::StudyError;
-use crate::figures::times::Part;
-use crate::figures::{Parts, Row, kinds};
+use crate::figures::times::Statistic;
+use crate::figures::{ModelParts, Row, kinds};
 use crate::keywords::keywords;
 use crate::observed::Observed;
 use cluster::World;
@@ -20,7 +20,7 @@ pub struct Metric {
     /// Whether more of it is better, worse, or neither.
     pub better: Better,
     row: &'static Row,
-    /// The position of the measured thing among its kind.
+    /// The position of the measured component among its kind.
     number: usize,
 }
 
@@ -63,16 +63,19 @@ pub enum Better {
 impl Metric {
     /// The metrics of a model, without simulating it.
     pub(crate) fn of(model: &Model) -> Vec<Self> {
-        Self::all(&Parts::of(model, &World::new(model, model.run.seed, 0)))
+        Self::all(&ModelParts::of(
+            model,
+            &World::new(model, model.run.seed, 0),
+        ))
     }
 
     /// All figures of a model, kind by kind.
-    pub(crate) fn all(parts: &Parts<'_>) -> Vec<Self> {
+    pub(crate) fn all(parts: &ModelParts<'_>) -> Vec<Self> {
         let mut all = Vec::new();
         for kind in kinds() {
             for (number, name) in kind.subjects(parts) {
                 let rows = kind.rows.iter().filter(|row| row.is_metric());
-                let rows = rows.filter(|row| row.is_of(parts, number));
+                let rows = rows.filter(|row| row.applies_to(parts, number));
                 all.extend(rows.map(|row| Self {
                     name: kind.metric(&name, row),
                     unit: row.unit,
@@ -93,14 +96,14 @@ impl Metric {
     /// The value in a part of a replication; `None` if nothing was measured, and always for figures that parts
     /// do not have, such as a maximum.
     pub(crate) fn in_section(&self, section: &Observed) -> Option<f64> {
-        let row = Some(self.row).filter(|row| row.is_of_parts());
+        let row = Some(self.row).filter(|row| row.is_in_sections());
         row?.metric(section, self.number)
     }
 
     /// Whether a part of a replication has enough data for the figure: five answers above a quantile. With
     /// fewer, von Neumann's test of far quantiles sees mostly noise (docs/statistics.md).
     pub(crate) fn fills(&self, section: &Observed) -> bool {
-        let Some(Part::Quantile(quantile)) = self.row.part else {
+        let Some(Statistic::Quantile(quantile)) = self.row.statistic else {
             return true;
         };
         let above = 1.0 - quantile.probability();
@@ -120,7 +123,7 @@ pub(crate) fn require_metric(metrics: &[Metric], word: &str) -> Result<usize, St
     find_metric(metrics, word).ok_or_else(|| StudyError::no_metric(word, metrics))
 }
 
-/// Whether the metric with this name belongs to a workload; all others begin with the kind of thing.
+/// Whether the metric with this name belongs to a workload; all others begin with the kind of component.
 pub fn is_of_workload(name: &str) -> bool {
     let first = name.split('.').next();
     kinds().iter().all(|kind| first != Some(kind.key))

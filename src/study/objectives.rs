@@ -3,16 +3,16 @@
 //! An objective is judged by the metric of the same name. A share that is promised over a period is judged by
 //! how much of the period's error budget the run used.
 
+mod compliance;
 mod judge;
-mod standing;
 
+pub use compliance::{Compliance, ObjectiveVerdict};
 pub use judge::Verdict;
-pub(crate) use judge::{Criterion, Goals, Judgement};
-pub use standing::{GoalStanding, Standing};
+pub(crate) use judge::{Criterion, Judgement, Objectives};
 
 use crate::combine::Combined;
 use crate::metrics::Unit;
-use crate::record::{Budget, Estimate, MetricRecord, Objective};
+use crate::record::{Budget, Estimate, MetricRecord, ObjectiveRecord};
 use model::{Model, QuantileLimits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 
 /// An objective of a workload or a message queue.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Goal {
+pub struct Objective {
     /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue.
     pub objective: String,
     /// The workload that it applies to, or `queues.NAME` for a message queue.
@@ -34,7 +34,7 @@ pub struct Goal {
     pub period_s: Option<f64>,
 }
 
-impl Goal {
+impl Objective {
     /// Its metric, such as `shoppers.latency.p99`.
     pub fn metric(&self) -> String {
         format!("{}.{}", self.workload, self.objective)
@@ -71,38 +71,42 @@ impl Goal {
     }
 
     /// The share of bad requests at this value.
-    fn spoilt(&self, value: f64) -> f64 {
+    fn bad_share(&self, value: f64) -> f64 {
         if self.is_least() { 1.0 - value } else { value }
     }
 }
 
 /// All objectives of a model: those of its workloads in their order, then those of its queues.
-pub(crate) fn aims(model: &Model) -> Vec<Goal> {
-    let mut aims = Vec::new();
+pub(crate) fn objectives_of(model: &Model) -> Vec<Objective> {
+    let mut objectives = Vec::new();
     let period_s = model.slo.period.map(|period| period.as_secs_f64());
     for (number, workload) in model.workloads.iter().enumerate() {
         let name = &workload.name;
         let slo = model.slo.of_workload(number);
-        let share = |objective: &str, target| Goal {
+        let share = |objective: &str, target| Objective {
             objective: objective.to_owned(),
             workload: name.clone(),
             target,
             unit: Unit::Ratio,
             period_s,
         };
-        aims.extend(slo.availability.map(|t| share("availability", t)));
-        aims.extend(slo.degraded.map(|t| share("degraded", t)));
-        aims.extend(times(name, "latency", &slo.latency));
+        objectives.extend(slo.availability.map(|t| share("availability", t)));
+        objectives.extend(slo.degraded.map(|t| share("degraded", t)));
+        objectives.extend(times(name, "latency", &slo.latency));
     }
     for (queue, limits) in &model.slo.queues {
         let name = format!("queues.{}", model.queues[*queue].name);
-        aims.extend(times(&name, "delay", limits));
+        objectives.extend(times(&name, "delay", limits));
     }
-    aims
+    objectives
 }
 
-fn times<'a>(of: &'a str, what: &'a str, limits: &'a QuantileLimits) -> impl Iterator<Item = Goal> {
-    limits.iter().map(move |(quantile, limit)| Goal {
+fn times<'a>(
+    of: &'a str,
+    what: &'a str,
+    limits: &'a QuantileLimits,
+) -> impl Iterator<Item = Objective> {
+    limits.iter().map(move |(quantile, limit)| Objective {
         objective: format!("{what}.{}", quantile.name()),
         workload: of.to_owned(),
         target: limit.as_millis_f64(),
@@ -112,21 +116,34 @@ fn times<'a>(of: &'a str, what: &'a str, limits: &'a QuantileLimits) -> impl Ite
 }
 
 impl Combined<'_> {
-    pub(crate) fn objectives(&self, metrics: &BTreeMap<String, MetricRecord>) -> Vec<Objective> {
-        let aims = aims(self.parts.model).into_iter();
-        aims.map(|aim| {
-            let measured = metrics
-                .get(&aim.metric())
-                .map_or_else(Estimate::default, MetricRecord::estimate);
-            let degraded = (aim.objective == "availability")
-                .then(|| metrics.get(&format!("{}.degraded", aim.workload))?.mean)
-                .flatten();
-            Objective {
-                degraded: degraded.filter(|share| *share > 0.0),
-                ..judge(&aim, measured, self.seconds(), self.ended(&aim.workload))
-            }
-        })
-        .collect()
+    pub(crate) fn objectives(
+        &self,
+        metrics: &BTreeMap<String, MetricRecord>,
+    ) -> Vec<ObjectiveRecord> {
+        let objectives = objectives_of(self.parts.model).into_iter();
+        objectives
+            .map(|objective| {
+                let measured = metrics
+                    .get(&objective.metric())
+                    .map_or_else(Estimate::default, MetricRecord::estimate);
+                let degraded = (objective.objective == "availability")
+                    .then(|| {
+                        metrics
+                            .get(&format!("{}.degraded", objective.workload))?
+                            .mean
+                    })
+                    .flatten();
+                ObjectiveRecord {
+                    degraded: degraded.filter(|share| *share > 0.0),
+                    ..judge(
+                        &objective,
+                        measured,
+                        self.seconds(),
+                        self.ended(&objective.workload),
+                    )
+                }
+            })
+            .collect()
     }
 
     /// The mean number of measured seconds of a replication.
@@ -150,34 +167,34 @@ impl Combined<'_> {
 }
 
 /// Judges what replications of this many seconds have measured, in which this many requests ended.
-fn judge(aim: &Goal, measured: Estimate, seconds: f64, ended: f64) -> Objective {
-    let period = aim.period_s.map(|period| period.max(seconds));
-    let allowed = aim.spoilt(aim.target);
-    let in_run = Goal {
-        target: aim.limit(seconds),
-        ..aim.clone()
+fn judge(objective: &Objective, measured: Estimate, seconds: f64, ended: f64) -> ObjectiveRecord {
+    let period = objective.period_s.map(|period| period.max(seconds));
+    let allowed = objective.bad_share(objective.target);
+    let in_run = Objective {
+        target: objective.limit(seconds),
+        ..objective.clone()
     };
     let good = |value: f64| in_run.is_met_by(value);
     let budget = |(period_s, value): (f64, f64)| {
-        let spoilt = aim.spoilt(value);
+        let bad_share = objective.bad_share(value);
         let allowed_s = allowed * period_s;
-        let used_s = spoilt * seconds;
+        let used_s = bad_share * seconds;
         Budget {
             period_s,
             allowed_s,
             used_s,
             allowed_requests: allowed_s * ended / seconds,
-            used_requests: spoilt * ended,
+            used_requests: bad_share * ended,
             used: (allowed_s > 0.0).then(|| used_s / allowed_s),
         }
     };
     let ends = measured.low.zip(measured.high);
-    Objective {
-        objective: aim.objective.clone(),
-        workload: aim.workload.clone(),
-        target: aim.target,
+    ObjectiveRecord {
+        objective: objective.objective.clone(),
+        workload: objective.workload.clone(),
+        target: objective.target,
         value: measured.mean,
-        met: (measured.mean.or(aim.unmeasured())).is_some_and(good),
+        met: (measured.mean.or(objective.unmeasured())).is_some_and(good),
         confidence: match ends.map(|(low, high)| (good(low), good(high))) {
             None => "unknown",
             Some((true, true)) => "yes",
@@ -194,10 +211,10 @@ fn judge(aim: &Goal, measured: Estimate, seconds: f64, ended: f64) -> Objective 
 mod tests {
     use super::*;
 
-    use crate::{Options, Progress, Trials, run, testing};
+    use crate::{Options, Progress, Replicator, run, testing};
 
-    fn availability(period_s: Option<f64>) -> Goal {
-        Goal {
+    fn availability(period_s: Option<f64>) -> Objective {
+        Objective {
             objective: "availability".into(),
             workload: "w".into(),
             target: 0.99,
@@ -230,11 +247,11 @@ mod tests {
         ] {
             assert_eq!(confidence(value), (met, sure.to_owned()));
         }
-        let alone = Estimate {
+        let single = Estimate {
             mean: Some(1.0),
             ..Estimate::default()
         };
-        assert_eq!(confidence(alone), (true, "unknown".into()));
+        assert_eq!(confidence(single), (true, "unknown".into()));
         assert_eq!(confidence(Estimate::default()), (false, "unknown".into()));
     }
 
@@ -330,9 +347,9 @@ workloads: {users: {target: shop.buy, arrivals: {poisson: {rate: 10/s}}}}
         let (options, progress) = (Options::default(), Progress::new());
         let record = run(&model, &options, &progress).unwrap();
         assert_eq!((record.slo[0].value, record.slo[0].met), (None, true));
-        let trials = Trials::new(&model, &options, &progress).unwrap();
-        let done = [0, 1].map(|replication| trials.run(replication).unwrap());
-        let standing = Standing::of(&model, &trials, &done).unwrap();
-        assert_eq!(standing.verdict, Verdict::Met);
+        let replicator = Replicator::new(&model, &options, &progress).unwrap();
+        let done = [0, 1].map(|replication| replicator.run(replication).unwrap());
+        let compliance = Compliance::of(&model, &replicator, &done).unwrap();
+        assert_eq!(compliance.verdict, Verdict::Met);
     }
 }

@@ -1,15 +1,15 @@
 //! What was observed in one replication: the source of all figures.
 
 use crate::causes::PooledCauses;
-use crate::figures::Parts;
-use crate::figures::bulkhead::{Bulkhead, Places};
+use crate::figures::ModelParts;
+use crate::figures::bulkhead::{Bulkhead, Slots};
 use crate::figures::call::Call;
 use crate::figures::deployment::Deployment;
 use crate::figures::discovery::Discovery;
 use crate::figures::group::{Group, GroupTimes};
 use crate::figures::order::Orders;
 use crate::figures::queue::Queue;
-use crate::figures::service::{Capacity, Service};
+use crate::figures::service::{Service, ServiceSize};
 use crate::figures::store::{Store, StoreReads};
 use crate::figures::times::Times;
 use crate::figures::transaction::Transaction;
@@ -81,12 +81,12 @@ pub(crate) struct Observed {
 
 impl Observed {
     /// Separates what is added over replications from what is kept for each.
-    pub(crate) fn split(measured: Measured, parts: &Parts<'_>) -> (Pooled, Self) {
+    pub(crate) fn split(measured: Measured, parts: &ModelParts<'_>) -> (Pooled, Self) {
         let seconds = measured.time.as_secs_f64();
         let services = measured.services.into_iter().enumerate();
         let services = services.map(|(s, (totals, extremes))| Service {
             seconds,
-            capacity: Capacity::of(parts.model, s),
+            capacity: ServiceSize::of(parts.model, s),
             totals,
             extremes: Some(extremes),
         });
@@ -106,8 +106,8 @@ impl Observed {
                 counts: *counts,
                 bulkhead: pool.map(|pool| bulkhead.of(pool, seconds, |s| services[s].totals)),
             });
-        let pools = measured.pools.iter().zip(Places::of_pools(parts.model));
-        let pools = pools.map(|(pool, places)| pool.of(places, seconds, |s| services[s].totals));
+        let pools = measured.pools.iter().zip(Slots::of_pools(parts.model));
+        let pools = pools.map(|(pool, slots)| pool.of(slots, seconds, |s| services[s].totals));
         let pools: Vec<Bulkhead> = pools.collect();
         let calls: Vec<Call> = calls.collect();
         let (groups, group_times) = measured.groups.into_iter().unzip();
@@ -169,10 +169,12 @@ impl Observed {
 
     /// All replications as if they were one, for figures that are computed for all of them together.
     pub(crate) fn all(replications: &[Self], pooled: &Pooled) -> Self {
-        let edges = replications.first().map_or(0, |one| one.calls.len());
+        let edges = replications
+            .first()
+            .map_or(0, |observed| observed.calls.len());
         let mut calls = vec![Call::default(); edges];
-        for one in replications {
-            let both = calls.iter_mut().zip(&one.calls);
+        for observed in replications {
+            let both = calls.iter_mut().zip(&observed.calls);
             both.for_each(|(sum, call)| sum.counts.add(&call.counts));
         }
         Self {

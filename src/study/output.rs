@@ -1,7 +1,14 @@
-//! Writes files into the output folder; no other code does.
+//! Writes files into the output folder; no code outside of this module does.
 //!
 //! A file appears as a whole or not at all: it is written under another name and then renamed. So a reader
 //! never sees half a table, and a killed run leaves none.
+
+pub(crate) mod atomic_swap;
+pub(crate) mod checksums;
+pub(crate) mod contents;
+pub(crate) mod out_dir;
+pub(crate) mod ownership;
+pub(crate) mod signature;
 
 use crate::StudyError;
 use std::fs;
@@ -86,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn an_error_names_the_path_and_the_way_out() {
+    fn an_error_names_the_path_and_a_fix() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("taken");
         fs::write(&file, "").unwrap();

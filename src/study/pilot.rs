@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn what_never_settles_is_said() {
+    fn a_series_that_never_settles_gives_a_warning() {
         let warmup = found(1_000, |i| i * 1_000);
         assert_eq!(warmup.length, Duration::from_nanos(500_000_000));
         assert!(warmup.warnings[0].contains("`shoppers` had not settled"));

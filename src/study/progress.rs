@@ -203,7 +203,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_rest_takes_as_long_as_the_last_part_did() {
+    fn the_time_left_follows_the_recent_speed() {
         let mut pace = Pace::default();
         let total = Duration::from_secs(1000);
         assert_eq!(pace.left(total), None);
@@ -227,7 +227,7 @@ mod tests {
 
     /// Ten years of a busy system: the estimate is never much too short.
     #[test]
-    fn what_does_not_move_has_no_end_in_sight() {
+    fn no_progress_gives_no_estimate() {
         let mut pace = Pace::default();
         let total = Duration::from_secs(1000);
         for second in 0..10_000 {
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn the_fraction_is_of_what_is_expected() {
+    fn the_fraction_is_of_the_expected_time() {
         let progress = Progress::new();
         assert_eq!(progress.fraction(), 0.0);
         progress.expect(Duration::from_secs(8));
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_foreseen_and_is_not_needed_is_forgotten() {
+    fn an_unused_estimate_is_dropped() {
         let progress = Progress::new();
         progress.expect(Duration::from_secs(2));
         progress.foresee(Duration::from_secs(18));

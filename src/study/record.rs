@@ -12,14 +12,14 @@ mod usage;
 
 pub use causes::{Cause, CauseCount, CauseKind, Causes, DueKind, DueTo};
 pub use entry::{Entry, Value};
-pub use objectives::{Budget, Objective};
+pub use objectives::{Budget, ObjectiveRecord};
 pub use series::{
     EdgeSeries, FaultSpan, QueueSeries, Series, ServiceSeries, UNANSWERED, WorkloadSeries,
 };
 pub use topology::{Link, LinkKind, Node, NodeKind, Topology};
 pub use usage::{Exhausted, Resource};
 
-use crate::figures::Kind;
+use crate::figures::ComponentKind;
 use crate::metrics::Unit;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -120,7 +120,7 @@ pub struct RunRecord {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
     /// One entry per objective and workload.
-    pub slo: Vec<Objective>,
+    pub slo: Vec<ObjectiveRecord>,
     /// The figures of workloads, by name.
     pub workloads: BTreeMap<String, Entry>,
     /// The figures of services, by name.
@@ -177,8 +177,8 @@ pub struct RunRecord {
 }
 
 impl RunRecord {
-    /// The things of a kind by their names, and their figures.
-    pub fn of(&self, kind: &Kind) -> Vec<(String, &Entry)> {
+    /// The components of a kind by their names, and their figures.
+    pub fn of(&self, kind: &ComponentKind) -> Vec<(String, &Entry)> {
         let by_name = match kind.key {
             "workloads" => &self.workloads,
             "services" => &self.services,

@@ -24,8 +24,8 @@ use crate::figures::service::{Extremes, ServiceTotals};
 use crate::figures::store::StoreReads;
 use crate::figures::times::Times;
 use crate::figures::transaction::{Transaction, TransactionRecorder};
-use crate::plan::Plan;
 use crate::progress::Progress;
+use crate::schedule::Schedule;
 use crate::sections::{Sectioned, Sections};
 use crate::unanswered::{Unanswered, unanswered};
 use crate::windows::{Windows, busiest, window_at};
@@ -39,7 +39,7 @@ use stats::Histogram;
 
 /// Counts the events of one replication.
 pub(crate) struct Recorder<'a> {
-    plan: Plan,
+    schedule: Schedule,
     progress: &'a Progress,
     /// By edge.
     calls: Vec<CallMarks>,
@@ -117,7 +117,12 @@ pub(crate) struct Measured {
 
 impl<'a> Recorder<'a> {
     /// For a world of this model.
-    pub(crate) fn of(model: &Model, world: &World, plan: Plan, progress: &'a Progress) -> Self {
+    pub(crate) fn of(
+        model: &Model,
+        world: &World,
+        schedule: Schedule,
+        progress: &'a Progress,
+    ) -> Self {
         let breakers: Vec<bool> = world.edges().iter().map(|edge| edge.has_breaker).collect();
         let (services, pools) = (model.services.len(), model.pools().count());
         let sizes = [model.workloads.len(), services, world.transactions().len()];
@@ -132,7 +137,7 @@ impl<'a> Recorder<'a> {
             queues: queues.collect(),
             stores: vec![StoreReads::default(); model.stores.len()],
             deployments: vec![Deployment::default(); changes(model).len()],
-            ..Self::new(plan, sizes, &breakers, progress)
+            ..Self::new(schedule, sizes, &breakers, progress)
         };
         recorder.windows.pools = vec![Vec::new(); pools];
         recorder.windows.queues = vec![Vec::new(); model.queues.len()];
@@ -142,7 +147,7 @@ impl<'a> Recorder<'a> {
     /// For a world with this many workloads, services and transaction steps. `edges` says for each edge whether
     /// it has circuit breakers.
     fn new(
-        plan: Plan,
+        schedule: Schedule,
         [workloads, services, transactions]: [usize; 3],
         edges: &[bool],
         progress: &'a Progress,
@@ -168,14 +173,20 @@ impl<'a> Recorder<'a> {
             stores: Vec::new(),
             deployments: Vec::new(),
             faults: FaultLog::default(),
-            windows: Windows::new(plan.windows(), workloads, services, edges.len(), breakers),
+            windows: Windows::new(
+                schedule.windows(),
+                workloads,
+                services,
+                edges.len(),
+                breakers,
+            ),
             causes: None,
             sections: None,
             window_start: Instant::ZERO,
-            warm: plan.warmup_end == Instant::ZERO,
+            warm: schedule.warmup_end == Instant::ZERO,
             before_end: None,
-            checks: Checks::new(plan.window),
-            plan,
+            checks: Checks::new(schedule.window),
+            schedule,
         }
     }
 
@@ -187,7 +198,7 @@ impl<'a> Recorder<'a> {
 
     /// Divides the replication into sections, for an interval within it.
     pub(crate) fn in_sections(mut self) -> Self {
-        self.sections = Sections::of(&self.plan, self.latencies.len());
+        self.sections = Sections::of(&self.schedule, self.latencies.len());
         self
     }
 
@@ -198,13 +209,13 @@ impl<'a> Recorder<'a> {
         queue: usize,
         published: impl Iterator<Item = Instant>,
     ) {
-        self.queues[queue].left(now, self.plan.warmup_end, published);
+        self.queues[queue].left(now, self.schedule.warmup_end, published);
     }
 
     /// The run has ended with unanswered requests of workloads, which were issued at these times.
     pub(crate) fn left_waiting(&mut self, requests: impl Iterator<Item = (usize, Instant)>) {
         for (workload, issued) in requests {
-            if issued >= self.plan.warmup_end {
+            if issued >= self.schedule.warmup_end {
                 self.waiting[workload].push(issued);
             }
         }
@@ -213,7 +224,7 @@ impl<'a> Recorder<'a> {
     /// The run has ended with requests in the queues of services, which arrived at these times.
     pub(crate) fn left_queued(&mut self, requests: Vec<(usize, Instant)>) {
         for (service, arrived) in requests {
-            if arrived >= self.plan.warmup_end {
+            if arrived >= self.schedule.warmup_end {
                 self.queued[service].push(arrived);
             }
         }
@@ -236,7 +247,7 @@ impl<'a> Recorder<'a> {
         }
         // The rest of a run that ended early counts as done.
         self.progress
-            .advance(self.plan.end.since(self.checks.reported()));
+            .advance(self.schedule.end.since(self.checks.reported()));
         let unanswered = self.count_unanswered(end, counters);
         let services = self.finish_services(end, counters);
         let warm = self.warm;
@@ -255,14 +266,14 @@ impl<'a> Recorder<'a> {
         };
         let bulkheads = self.bulkheads.iter().zip(&counters.bulkheads).map(measured);
         let pools = self.pools.iter().zip(&counters.pools).map(measured);
-        let seconds = end.since(self.plan.warmup_end).as_secs_f64();
+        let seconds = end.since(self.schedule.warmup_end).as_secs_f64();
         let discovery = self.discovery.iter();
         let discovery = discovery.map(|service| service.finish(end, seconds));
         let queues = self.queues.iter().map(|queue| queue.finish(end, seconds));
         let groups = self.groups.into_iter();
         Measured {
             groups: groups.map(|(_, group)| group.finish(end, warm)).collect(),
-            time: end.since(self.plan.warmup_end),
+            time: end.since(self.schedule.warmup_end),
             edges: edges.collect(),
             bulkheads: bulkheads.collect(),
             pools: pools.collect(),
@@ -289,9 +300,9 @@ impl<'a> Recorder<'a> {
         end: Instant,
         counters: &mut Counters,
     ) -> Vec<(ServiceTotals, Extremes)> {
-        let Plan {
+        let Schedule {
             warmup_end, window, ..
-        } = self.plan;
+        } = self.schedule;
         let first = warmup_end.as_nanos().div_ceil(window.as_nanos()) as usize;
         let seconds = end.since(warmup_end).as_secs_f64();
         let services = counters.services.iter_mut().enumerate();
@@ -322,11 +333,11 @@ impl<'a> Recorder<'a> {
 
     /// By workload. The latency of such a request is the time that it has waited.
     fn count_unanswered(&mut self, end: Instant, counters: &Counters) -> Vec<Unanswered> {
-        let seconds = end.since(self.plan.warmup_end).as_secs_f64();
+        let seconds = end.since(self.schedule.warmup_end).as_secs_f64();
         let waiting = std::mem::take(&mut self.waiting).into_iter();
         let requests = counters.calls.iter().zip(&self.calls);
         let measured = self.latencies.iter_mut().zip(&mut self.windows.workloads);
-        let window = self.plan.window;
+        let window = self.schedule.window;
         let workloads = waiting.zip(requests).zip(measured);
         let counts = workloads.map(|((issued, (calls, marks)), (latencies, rows))| {
             let waited = issued.into_iter().map(|issued| end.since(issued)).collect();

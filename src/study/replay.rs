@@ -2,7 +2,7 @@
 //!
 //! A violation is reported with its seed, replication and event, from which the same state can be reproduced.
 
-use crate::figures::Parts;
+use crate::figures::ModelParts;
 use crate::progress::{Progress, Ticker};
 use crate::record::Violation;
 use clock::{Duration, Instant};
@@ -47,7 +47,7 @@ pub fn replay(model: &Model, replication: u32, until: u64, progress: &Progress) 
     let mut world = World::new(model, model.run.seed, replication);
     progress.expect(model.run.duration);
     let mut last = RecentFacts {
-        parts: Parts::of(model, &world),
+        parts: ModelParts::of(model, &world),
         facts: VecDeque::new(),
         ticker: Ticker::every(LOOK, progress),
     };
@@ -72,7 +72,7 @@ pub fn replay(model: &Model, replication: u32, until: u64, progress: &Progress) 
 
 /// Keeps the last facts.
 struct RecentFacts<'a> {
-    parts: Parts<'a>,
+    parts: ModelParts<'a>,
     facts: VecDeque<(f64, String)>,
     ticker: Ticker<'a>,
 }
@@ -192,7 +192,7 @@ faults: [{at: 4500ms, for: 1s, slow: {service: s, factor: 2}}]
 ";
 
     #[test]
-    fn a_replay_stops_behind_the_event_and_tells_what_led_there() {
+    fn a_replay_stops_after_the_event_and_lists_the_last_facts() {
         let model = model(MODEL);
         // Eight arrivals and answers, then the fault.
         let replay = replay(&model, 0, 9, &Progress::new());

@@ -8,10 +8,10 @@ use crate::combine::Combined;
 use crate::figures::kind;
 use crate::metrics::Metric;
 use crate::observed::{Observed, Pooled};
-use crate::plan::Plan;
 use crate::progress::Progress;
 use crate::record::{Estimate, MetricRecord, RunRecord};
-use crate::simulation::{Replication, Study};
+use crate::schedule::Schedule;
+use crate::simulator::{Simulated, Simulator};
 use crate::stopwatch::Stopwatch;
 use crate::topology::topology;
 use crate::within_run::{warnings as too_short, within_run};
@@ -57,22 +57,22 @@ impl Options {
 /// [`StudyError::Stopped`] if it was stopped before the first replication began.
 pub fn run(model: &Model, options: &Options, progress: &Progress) -> Result<RunRecord, StudyError> {
     let watch = Stopwatch::start();
-    let mut study = Study::new(model, options, progress);
+    let mut simulator = Simulator::new(model, options, progress);
     let replications = options
         .replications
         .unwrap_or(model.run.replications)
         .max(1);
-    study.causes = true;
+    simulator.causes = true;
     if replications == 1 {
-        study.be_alone();
+        simulator.expect_single();
     }
     let duration = model.run.duration;
     progress.expect_foreseen(duration.saturating_mul(replications.into()));
 
-    let warmup = study.warmup()?;
-    let plan = Plan::of(model, warmup.length);
+    let warmup = simulator.warmup()?;
+    let schedule = Schedule::of(model, warmup.length);
     let pooled = Mutex::new(Pooled::default());
-    let replicate = |number| study.replicate(number, &plan, &pooled);
+    let replicate = |number| simulator.replicate(number, &schedule, &pooled);
     let all: Vec<_> = match replications {
         1 => replicate(0).into_iter().collect(),
         _ => (0..replications)
@@ -81,7 +81,9 @@ pub fn run(model: &Model, options: &Options, progress: &Progress) -> Result<RunR
             .collect(),
     };
 
-    let (finished, cut): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| one.cut.is_none());
+    let (finished, cut): (Vec<_>, Vec<_>) = all
+        .into_iter()
+        .partition(|simulated| simulated.cut.is_none());
     let mut pooled = pooled
         .into_inner()
         .expect("a panic in a replication has ended the run");
@@ -92,8 +94,8 @@ pub fn run(model: &Model, options: &Options, progress: &Progress) -> Result<RunR
         kept.push(partial);
     }
     Ok(record(
-        &study,
-        &plan,
+        &simulator,
+        &schedule,
         warmup.warnings,
         kept,
         pooled,
@@ -106,7 +108,7 @@ fn estimates(metrics: Vec<Metric>, replications: &[Observed]) -> BTreeMap<String
     let estimate_of = |metric: Metric| {
         let observed: Summary = replications
             .iter()
-            .filter_map(|one| metric.value(one))
+            .filter_map(|simulated| metric.value(simulated))
             .collect();
         let estimate = Estimate::of(&observed, metric.unit);
         (metric.name, MetricRecord::new(estimate, metric.unit))
@@ -131,15 +133,17 @@ fn shown_time(s: f64) -> String {
 }
 
 /// Why the run was stopped early: a limit, or the user.
-fn stopped(kept: &[Replication], asked: u32) -> Option<String> {
-    let limit = kept.iter().find_map(|one| match &one.ended.reason {
-        Reason::Limit(what) => Some((one.number, what)),
-        _ => None,
-    });
+fn stopped(kept: &[Simulated], asked: u32) -> Option<String> {
+    let limit = kept
+        .iter()
+        .find_map(|simulated| match &simulated.ended.reason {
+            Reason::Limit(what) => Some((simulated.number, what)),
+            _ => None,
+        });
     let interrupted = match kept {
-        [one] if one.ended.reason == Reason::Stopped => Some(format!(
+        [simulated] if simulated.ended.reason == Reason::Stopped => Some(format!(
             "stopped by the user after {} of its first replication",
-            shown_time(one.ended.at.as_secs_f64())
+            shown_time(simulated.ended.at.as_secs_f64())
         )),
         _ if kept.len() < asked as usize => Some(format!(
             "stopped by the user after {} of {asked} replications",
@@ -168,51 +172,51 @@ fn chain(before: u64, next: u64) -> u64 {
 }
 
 fn record(
-    study: &Study<'_>,
-    plan: &Plan,
+    simulator: &Simulator<'_>,
+    schedule: &Schedule,
     mut warnings: Vec<String>,
-    kept: Vec<Replication>,
+    kept: Vec<Simulated>,
     pooled: Pooled,
     asked: u32,
     watch: Stopwatch,
 ) -> RunRecord {
     let stopped = stopped(&kept, asked);
-    let fingerprint = fingerprint(kept.iter().map(|one| one.ended.fingerprint));
+    let fingerprint = fingerprint(kept.iter().map(|simulated| simulated.ended.fingerprint));
     let (mut events, mut reached) = (0, Instant::ZERO);
     let (mut replications, mut violations) = (Vec::new(), Vec::new());
-    for one in kept {
-        events += one.ended.events;
-        reached = reached.max(one.ended.at);
+    for simulated in kept {
+        events += simulated.ended.events;
+        reached = reached.max(simulated.ended.at);
 
-        replications.push(one.observed);
-        violations.extend(one.violations);
+        replications.push(simulated.observed);
+        violations.extend(simulated.violations);
     }
-    let parts = study.parts();
+    let parts = simulator.parts();
     let mut combined = Combined {
         parts,
         replications: &replications,
         all: Observed::all(&replications, &pooled),
         pooled,
-        window: plan.window,
-        warmup: plan.warmup_end.since(Instant::ZERO),
+        window: schedule.window,
+        warmup: schedule.warmup_end.since(Instant::ZERO),
     };
     let (exhausted, series, causes) = (combined.exhausted(), combined.series(), combined.causes());
     // With many services the windows are most of the memory, which the figures can use again.
     combined.pooled = Pooled::default();
     let metrics = Metric::all(parts);
     let within_run = match &*replications {
-        [one] if study.alone => within_run(&metrics, one),
+        [simulated] if simulator.single => within_run(&metrics, simulated),
         _ => None,
     };
     let metrics = estimates(metrics, &replications);
-    if study.alone && stopped.is_none() {
-        warnings.extend(too_short(study.model, within_run.as_ref(), &metrics));
+    if simulator.single && stopped.is_none() {
+        warnings.extend(too_short(simulator.model, within_run.as_ref(), &metrics));
     }
     let by_name = |key| combined.entries(kind(key)).collect();
     let in_order = |key| combined.entries(kind(key)).map(|(_, entry)| entry);
     RunRecord {
-        model: study.model.name.clone(),
-        seed: study.seed,
+        model: simulator.model.name.clone(),
+        seed: simulator.seed,
         replications: replications.len() as u32,
         simulated_s: reached.as_secs_f64(),
         warmup_s: combined.warmup.as_secs_f64(),
@@ -237,7 +241,7 @@ fn record(
         queues: by_name("queues"),
         violations,
         series,
-        topology: topology(study.model),
+        topology: topology(simulator.model),
         causes,
         wall_s: watch.seconds(),
     }

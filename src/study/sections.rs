@@ -6,7 +6,7 @@
 use crate::figures::call::CallCounts;
 use crate::figures::service::ServiceTotals;
 use crate::figures::times::Times;
-use crate::plan::Plan;
+use crate::schedule::Schedule;
 use clock::{Duration, Instant};
 use stats::{BATCHES, FINER, Histogram};
 
@@ -71,10 +71,10 @@ impl Cut {
     /// Divides the whole windows after the warm-up. The remainder is cut off at the start, as in
     /// [`stats::batch_means`]. `None` if there are fewer than two windows for each section: for a run of 96
     /// windows or more, only if nearly all of it is warm-up.
-    fn of(plan: &Plan) -> Option<Self> {
-        let window = plan.window.as_nanos();
-        let first = plan.warmup_end.as_nanos().div_ceil(window);
-        let windows = (plan.end.as_nanos() / window).saturating_sub(first) as usize;
+    fn of(schedule: &Schedule) -> Option<Self> {
+        let window = schedule.window.as_nanos();
+        let first = schedule.warmup_end.as_nanos().div_ceil(window);
+        let windows = (schedule.end.as_nanos() / window).saturating_sub(first) as usize;
         if windows < 2 * BATCHES {
             return None;
         }
@@ -89,7 +89,7 @@ impl Cut {
             per_fine,
             per_coarse,
             sections,
-            window: plan.window,
+            window: schedule.window,
         })
     }
 
@@ -99,9 +99,9 @@ impl Cut {
 }
 
 impl Sections {
-    /// `None` if the plan has no room for them.
-    pub(crate) fn of(plan: &Plan, workloads: usize) -> Option<Self> {
-        let cut = Cut::of(plan)?;
+    /// `None` if the schedule has no room for them.
+    pub(crate) fn of(schedule: &Schedule, workloads: usize) -> Option<Self> {
+        let cut = Cut::of(schedule)?;
         let open = || Open {
             since: Totals::default(),
             latencies: vec![Histogram::default(); workloads],
@@ -188,18 +188,18 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn plan(seconds: u64, warmup_ms: u64) -> Plan {
-        Plan::new(
+    fn schedule(seconds: u64, warmup_ms: u64) -> Schedule {
+        Schedule::new(
             Duration::from_secs(seconds),
             Duration::from_nanos(warmup_ms * 1_000_000),
         )
     }
 
-    /// Runs the windows of a plan; in the i-th, i calls are made and one of i ns succeeds.
-    fn heard(plan: &Plan) -> Option<Sectioned> {
-        let mut sections = Sections::of(plan, 1)?;
+    /// Runs the windows of a schedule; in the i-th, i calls are made and one of i ns succeeds.
+    fn heard(schedule: &Schedule) -> Option<Sectioned> {
+        let mut sections = Sections::of(schedule, 1)?;
         let mut edge = CallCounts::default();
-        for i in 1..=plan.windows() as u64 {
+        for i in 1..=schedule.windows() as u64 {
             edge.calls += i;
             let mut histogram = Histogram::default();
             histogram.record(i);
@@ -207,7 +207,7 @@ mod tests {
                 edges: vec![edge],
                 services: vec![],
             };
-            let end = Instant::from_nanos(i * plan.window.as_nanos()).min(plan.end);
+            let end = Instant::from_nanos(i * schedule.window.as_nanos()).min(schedule.end);
             sections.pass(end, totals, [&histogram].into_iter());
         }
         sections.finish()
@@ -216,7 +216,7 @@ mod tests {
     #[test]
     fn sections_by_hand() {
         // 120 windows of 500 ms, 20 of them warm-up: 100 fine ones, five of which make a section.
-        let found = heard(&plan(60, 10_000)).unwrap();
+        let found = heard(&schedule(60, 10_000)).unwrap();
         assert_eq!((found.coarse.len(), found.finer.len()), (20, 100));
         assert_eq!((found.seconds, found.finer[0].seconds), (2.5, 0.5));
         let first = &found.coarse[0];
@@ -227,17 +227,17 @@ mod tests {
     }
 
     #[test]
-    fn without_room_there_are_none() {
-        assert!(heard(&plan(60, 40_000)).is_some());
-        assert_eq!(heard(&plan(60, 40_001)), None);
+    fn a_short_run_has_no_sections() {
+        assert!(heard(&schedule(60, 40_000)).is_some());
+        assert_eq!(heard(&schedule(60, 40_001)), None);
     }
 
     #[test]
     fn a_run_that_is_cut_short_has_none() {
-        let plan = plan(60, 0);
-        let mut sections = Sections::of(&plan, 0).unwrap();
+        let schedule = schedule(60, 0);
+        let mut sections = Sections::of(&schedule, 0).unwrap();
         for i in 1..100 {
-            let end = Instant::from_nanos(i * plan.window.as_nanos());
+            let end = Instant::from_nanos(i * schedule.window.as_nanos());
             sections.pass(end, Totals::default, std::iter::empty());
         }
         assert_eq!(sections.finish(), None);
@@ -245,27 +245,27 @@ mod tests {
 
     proptest! {
         #[test]
-        fn they_are_alike_and_end_with_the_last_whole_window(seconds in 1..5000u64, share in 0..600u64) {
-            let plan = plan(seconds, seconds * share);
-            let Some(found) = heard(&plan) else {
-                let length = plan.end.as_nanos() - plan.warmup_end.as_nanos();
-                prop_assert!(length < (2 * BATCHES as u64 + 1) * plan.window.as_nanos());
+        fn sections_are_equal_and_end_with_the_last_whole_window(seconds in 1..5000u64, share in 0..600u64) {
+            let schedule = schedule(seconds, seconds * share);
+            let Some(found) = heard(&schedule) else {
+                let length = schedule.end.as_nanos() - schedule.warmup_end.as_nanos();
+                prop_assert!(length < (2 * BATCHES as u64 + 1) * schedule.window.as_nanos());
                 return Ok(());
             };
             let (coarse, finer) = (found.coarse.len(), found.finer.len());
             prop_assert!((BATCHES..2 * BATCHES).contains(&coarse), "{coarse}");
             prop_assert!(finer % coarse == 0 && finer >= 2 * coarse, "{finer}");
-            let last = plan.end.as_nanos() / plan.window.as_nanos();
+            let last = schedule.end.as_nanos() / schedule.window.as_nanos();
             let calls = |sections: &[Section]| sections.iter().map(|s| s.edges[0].calls).sum::<u64>();
             let all = calls(&found.coarse);
             prop_assert_eq!(all, calls(&found.finer));
             // Windows first..=last have first + … + last calls.
-            let windows = (found.seconds / plan.window.as_secs_f64()).round() as u64 * coarse as u64;
+            let windows = (found.seconds / schedule.window.as_secs_f64()).round() as u64 * coarse as u64;
             let first = last + 1 - windows;
             prop_assert_eq!(all, (first + last) * windows / 2);
-            let begin = (first - 1) * plan.window.as_nanos();
-            prop_assert!(begin >= plan.warmup_end.as_nanos());
-            let cut_off = (begin - plan.warmup_end.as_nanos()) as f64 / 1e9;
+            let begin = (first - 1) * schedule.window.as_nanos();
+            prop_assert!(begin >= schedule.warmup_end.as_nanos());
+            let cut_off = (begin - schedule.warmup_end.as_nanos()) as f64 / 1e9;
             prop_assert!(cut_off < 2.0 * found.seconds, "{cut_off}");
         }
     }

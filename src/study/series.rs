@@ -4,7 +4,7 @@ use crate::combine::Combined;
 use crate::counters::{Ended, succeeded};
 use crate::figures::deployment;
 use crate::figures::queue::QueueTotals;
-use crate::figures::service::{Capacity, Places, ServiceTotals};
+use crate::figures::service::{ServiceSize, ServiceTotals, WorkerCount};
 use crate::figures::times::millis;
 use crate::record::{
     EdgeSeries, FaultSpan, Keyword, QueueSeries, Series, ServiceSeries, UNANSWERED, WorkloadSeries,
@@ -29,7 +29,7 @@ impl Combined<'_> {
             (workload.name.clone(), series)
         });
         let services = model.services.iter().enumerate().map(|(s, service)| {
-            let capacity = Capacity::of(model, s);
+            let capacity = ServiceSize::of(model, s);
             let series = service_series(&windows.services[s], &seconds, capacity.busy());
             (service.name.clone(), series)
         });
@@ -139,10 +139,10 @@ fn workload_series(rows: &[WorkloadWindow], seconds: &[f64], all: &Histogram) ->
     }
 }
 
-fn service_series(rows: &[ServiceTotals], seconds: &[f64], places: Places) -> ServiceSeries {
+fn service_series(rows: &[ServiceTotals], seconds: &[f64], workers: WorkerCount) -> ServiceSeries {
     let share_of_workers = |time: fn(&ServiceTotals) -> u128| -> Vec<f64> {
         let shares = rows.iter().zip(seconds);
-        let shares = shares.map(|(row, s)| places.share(time(row), row, *s));
+        let shares = shares.map(|(row, s)| workers.share(time(row), row, *s));
         shares.map(|share| share.unwrap_or(0.0)).collect()
     };
     ServiceSeries {
@@ -152,9 +152,9 @@ fn service_series(rows: &[ServiceTotals], seconds: &[f64], places: Places) -> Se
         queue_length: per_second(rows, seconds, |row| row.queue as f64 / 1e9),
         utilization: share_of_workers(|row| row.busy),
         wasted: share_of_workers(|row| row.wasted),
-        instances: match places {
-            Places::All(_) => Vec::new(),
-            Places::Each(_) => per_second(rows, seconds, |row| row.instances as f64 / 1e9),
+        instances: match workers {
+            WorkerCount::All(_) => Vec::new(),
+            WorkerCount::Each(_) => per_second(rows, seconds, |row| row.instances as f64 / 1e9),
         },
     }
 }
@@ -226,7 +226,7 @@ mod tests {
             busy: 3_000_000_000,
             ..ServiceTotals::default()
         }];
-        let series = service_series(&rows, &[2.0], Places::All(3.0));
+        let series = service_series(&rows, &[2.0], WorkerCount::All(3.0));
         assert_eq!(
             (series.arrivals[0], series.completed[0], series.refused[0]),
             (2.0, 1.0, 0.5)
@@ -239,7 +239,7 @@ mod tests {
             instances: 3_000_000_000,
             ..ServiceTotals::default()
         }];
-        let series = service_series(&rows, &[2.0], Places::Each(3.0));
+        let series = service_series(&rows, &[2.0], WorkerCount::Each(3.0));
         assert_eq!(
             (series.instances[0], series.utilization[0]),
             (1.5, 1.0 / 3.0)

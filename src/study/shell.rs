@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn detours_are_left_out_where_they_lead_nowhere_else() {
+    fn paths_are_normalised_unless_a_link_changes_them() {
         let dir = tempfile::tempdir().unwrap();
         fs::create_dir(dir.path().join("experiments")).unwrap();
         fs::write(dir.path().join("m.yaml"), "").unwrap();
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shell_reads_back_what_was_meant() {
+    fn quoted_words_survive_a_shell() {
         let line = shell_line(["stormglass", "--set", "a.b={c: [1, 2]}", "it's", ""]);
         assert_eq!(line, r"stormglass --set 'a.b={c: [1, 2]}' 'it'\''s' ''");
         let line = shell_line(["a\u{1b}[31m'\\\n$(id)", "\u{9b}"]);

@@ -1,6 +1,6 @@
 //! What tests share: models as text, and a check against a JSON Schema.
 
-use crate::figures::Kind;
+use crate::figures::ComponentKind;
 use crate::observed::Observed;
 use model::{Files, Model};
 use serde_json::Value;
@@ -89,8 +89,8 @@ fn conforms(value: &Value, schema: &Value, root: &Value, at: &str) {
     }
 }
 
-impl Kind {
-    /// The figure with this key of the first thing in one replication.
+impl ComponentKind {
+    /// The figure with this key of the first component in one replication.
     pub(crate) fn value(&self, observed: &Observed, key: &str) -> Option<f64> {
         self.row(key).value(observed, 0)
     }

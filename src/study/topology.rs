@@ -195,7 +195,7 @@ workloads: {users: {target: db.get, arrivals: {poisson: {rate: 5/s}}}}
     }
 
     #[test]
-    fn all_parts_and_what_joins_them() {
+    fn every_node_and_link_is_listed() {
         let record = run(
             &testing::model(
                 "

@@ -15,12 +15,12 @@ use crate::StudyError;
 use crate::load::find_workload;
 use crate::progress::{Progress, Ticker};
 use crate::run::Options;
-use crate::simulation::Study;
+use crate::simulator::Simulator;
 use clock::{Duration, Instant};
 use cluster::{Counters, Ended, Limits, Observer, Reason, SpanFact, Tick, World};
 use follow::Tracer;
 use model::Model;
-use pick::{Pick, Request};
+use pick::{Picker, Request};
 use record::Traces;
 
 /// Which requests to follow.
@@ -56,11 +56,11 @@ pub fn trace(
 ) -> Result<Traces, StudyError> {
     let only = options.workload.as_deref();
     let only = only.map(|name| find_workload(model, name)).transpose()?;
-    let warmup = Study::new(model, &Options::default(), progress)
+    let warmup = Simulator::new(model, &Options::default(), progress)
         .warmup()?
         .length;
     let mut first = RequestEnds {
-        pick: Pick::new(options.slowest, options.failed),
+        pick: Picker::new(options.slowest, options.failed),
         workloads: model.workloads.len(),
         only,
         from: Instant::ZERO + warmup,
@@ -133,7 +133,7 @@ struct Listener<'a> {
 
 /// Records the ends of requests.
 struct RequestEnds {
-    pick: Pick,
+    pick: Picker,
     /// The number of workloads, whose edges come first.
     workloads: usize,
     only: Option<usize>,

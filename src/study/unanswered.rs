@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn requests_on_their_way_are_no_failures() {
+    fn requests_in_flight_are_no_failures() {
         // 100 a second that take 100 ms: ten are on their way.
         let answered = answers((0..5_990).map(|_| 100));
         let waited = (0..10).map(|n| ms(10 * n)).collect();

@@ -26,7 +26,7 @@ pub struct KnownAnswer {
 
 /// A known value, and the simulated one.
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
-pub struct Comparison {
+pub struct CheckedFigure {
     /// The correct value.
     #[serde(flatten)]
     pub known: KnownAnswer,
@@ -40,9 +40,9 @@ pub struct Comparison {
 
 impl KnownAnswer {
     /// Compares it with the figure of a run; `None` if the run has no such metric.
-    pub fn beside(self, record: &RunRecord) -> Option<Comparison> {
+    pub fn beside(self, record: &RunRecord) -> Option<CheckedFigure> {
         let metric = record.metrics.get(&self.metric)?;
-        Some(Comparison {
+        Some(CheckedFigure {
             simulated: metric.mean,
             half: metric.estimate().half_width(),
             unit: metric.unit.unwrap_or(Unit::Count),
@@ -51,7 +51,7 @@ impl KnownAnswer {
     }
 }
 
-impl Comparison {
+impl CheckedFigure {
     /// The relative error of the simulated value.
     pub fn error(&self) -> Option<f64> {
         let simulated = self.simulated?;
@@ -67,7 +67,7 @@ impl Comparison {
 }
 
 /// The median of the absolute errors.
-pub fn median_error(comparisons: &[Comparison]) -> Option<f64> {
+pub fn median_error(comparisons: &[CheckedFigure]) -> Option<f64> {
     let mut errors: Vec<f64> = comparisons
         .iter()
         .filter_map(|c| c.error().map(f64::abs))
@@ -81,8 +81,8 @@ pub fn median_error(comparisons: &[Comparison]) -> Option<f64> {
 mod tests {
     use super::*;
 
-    fn comparison(expected: f64, spread: f64, simulated: Option<f64>) -> Comparison {
-        Comparison {
+    fn comparison(expected: f64, spread: f64, simulated: Option<f64>) -> CheckedFigure {
+        CheckedFigure {
             known: KnownAnswer {
                 group: "server".into(),
                 what: "a figure".into(),

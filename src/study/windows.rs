@@ -58,7 +58,7 @@ counters! {
         ended: Ended,
         /// Calls in progress × nanoseconds.
         in_flight: u128,
-        /// Places taken in the bulkheads of its callers × nanoseconds.
+        /// Slots taken in the bulkheads of its callers × nanoseconds.
         bulkheads: u128,
     }
 }

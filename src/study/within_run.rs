@@ -2,8 +2,8 @@
 
 use crate::metrics::Metric;
 use crate::observed::Observed;
-use crate::plan::Plan;
 use crate::record::{MetricRecord, WithinEstimate, WithinRunRecord};
+use crate::schedule::Schedule;
 use crate::sections::Section;
 use model::{Fault, Model, Occurrence, Source, Workload};
 use std::collections::BTreeMap;
@@ -98,7 +98,7 @@ pub(crate) fn warnings(
         let estimate = within.and_then(|w| w.metrics.get(&name));
         estimate.is_some_and(|estimate| estimate.reliable)
     };
-    if within.is_none() && Plan::is_coarse(model) {
+    if within.is_none() && Schedule::is_coarse(model) {
         let services = model.services.len();
         return vec![format!(
             "a model of {services} services has too few windows for intervals within one run: use `--replications`"

@@ -2,17 +2,17 @@
 
 use crate::Style;
 
-use crate::compare::words::Amount;
+use crate::compare::sentences::Amount;
 use crate::page::Page;
-use crate::style::{Ink, verdict_mark};
+use crate::style::{Tone, verdict_mark};
 use crate::table::Table;
 use crate::units::{
-    availability, bound, load, load_between, load_so_far, milliseconds, objective, percent,
+    availability, bound, load, load_between, load_so_far, milliseconds, objective_name, percent,
     seconds, three_digits,
 };
 use study::Unit;
 use study::capacity::{Bottleneck, Capacity, Case, Outcome, Resource};
-use study::objectives::{Goal, Verdict};
+use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
 
 /// Loads above this multiple of the capacity are only in the files.
@@ -33,20 +33,20 @@ pub fn capacity_page(record: &Capacity, style: &Style) -> String {
         let title = format!("Capacity of {} for {}", record.model, record.workload);
         for case in &record.cases {
             match case.without.as_str() {
-                "" => page.item(Ink::Heading, 0, &title),
+                "" => page.item(Tone::Heading, 0, &title),
                 lost => page.heading(&format!("Without {lost}")),
             }
-            let ((ink, headline), details) = answer(record, case);
-            let sign = match ink {
+            let ((tone, headline), details) = answer(record, case);
+            let sign = match tone {
                 _ if case.outcome == Outcome::Unfinished => "·",
-                Ink::Good => "✓",
-                Ink::Bad => "✗",
+                Tone::Good => "✓",
+                Tone::Bad => "✗",
                 _ => "!",
             };
-            page.item(ink, 2, &format!("{sign} {headline}"));
+            page.item(tone, 2, &format!("{sign} {headline}"));
             details
                 .iter()
-                .for_each(|text| page.item(Ink::Plain, 4, text));
+                .for_each(|text| page.item(Tone::Plain, 4, text));
         }
         let warnings = &record.warnings;
         page.warnings(&record.stopped);
@@ -65,8 +65,8 @@ pub fn capacity_page(record: &Capacity, style: &Style) -> String {
 }
 
 /// The capacity in words, and what explains it.
-pub(crate) fn answer(record: &Capacity, case: &Case) -> ((Ink, String), Vec<String>) {
-    let limits = listed(record, &case.limits).map(|goals| format!("limited by: {goals}"));
+pub(crate) fn answer(record: &Capacity, case: &Case) -> ((Tone, String), Vec<String>) {
+    let limits = listed(record, &case.limits).map(|objectives| format!("limited by: {objectives}"));
     let found = case.low.filter(|_| case.outcome == Outcome::Found);
     let degraded = found.and_then(|low| {
         let (share, load) = (degraded_at(case, low)?, load(low));
@@ -74,7 +74,7 @@ pub(crate) fn answer(record: &Capacity, case: &Case) -> ((Ink, String), Vec<Stri
     });
     let busiest = case.bottleneck.as_ref().filter(|_| case.lost.is_empty());
     let lost = quoted(&case.lost).map(|names| format!("no instance of {names} is left"));
-    let unaware = quoted(case.unaware.iter().filter(|one| !case.lost.contains(one))).map(|names| {
+    let unaware = quoted(case.unaware.iter().filter(|name| !case.lost.contains(name))).map(|names| {
         format!("callers send to instances of {names} that are down until `discovery` or `outlier_ejection` removes them")
     });
     let left = case.left.map(|span| {
@@ -94,31 +94,31 @@ pub(crate) fn answer(record: &Capacity, case: &Case) -> ((Ink, String), Vec<Stri
     (headline(record, case), details.flatten().collect())
 }
 
-fn headline(record: &Capacity, case: &Case) -> (Ink, String) {
+fn headline(record: &Capacity, case: &Case) -> (Tone, String) {
     let lowest = case.loads.first();
     match (case.outcome, case.capacity, case.low, case.high) {
         (Outcome::Found, Some(capacity), Some(low), Some(high)) => {
-            (Ink::Good, load_between(capacity, low, high))
+            (Tone::Good, load_between(capacity, low, high))
         }
-        (Outcome::Unfinished, _, low, high) => (Ink::Warning, load_so_far(low, high)),
+        (Outcome::Unfinished, _, low, high) => (Tone::Warning, load_so_far(low, high)),
         (Outcome::Above, _, Some(low), _) => {
             let (top, times) = (load(low), three_digits(low / record.own_load));
             let text =
                 format!("above {top}: nothing limits the load up to {times} times the model's own");
             let but = |share| format!("{text}, but {share} of the answers there are degraded");
             let degraded = degraded_at(case, low).map(but);
-            degraded.map_or((Ink::Good, text), |text| (Ink::Warning, text))
+            degraded.map_or((Tone::Good, text), |text| (Tone::Warning, text))
         }
-        _ if lowest.is_some_and(|one| one.verdict == Verdict::Unclear) => {
+        _ if lowest.is_some_and(|point| point.verdict == Verdict::Unclear) => {
             let text = "not known: even at low loads, the runs are too few or too short to tell whether the objectives \
                         are met (`--max-replications`, `--set run.duration=…`)";
-            (Ink::Warning, text.to_owned())
+            (Tone::Warning, text.to_owned())
         }
         (.., high) => {
-            let least = lowest.map(|one| one.load).or(high).map(load);
+            let least = lowest.map(|point| point.load).or(high).map(load);
             let least = least.map_or_else(String::new, |least| format!(", not even {least}"));
             let text = format!("none: no tested load clearly meets the objectives{least}");
-            (Ink::Bad, text)
+            (Tone::Bad, text)
         }
     }
 }
@@ -129,8 +129,13 @@ fn quoted<'a>(services: impl IntoIterator<Item = &'a String>) -> Option<String> 
 }
 
 /// The first of some objectives in words, and the number of the others.
-fn listed<'a>(record: &Capacity, goals: impl IntoIterator<Item = &'a Goal>) -> Option<String> {
-    let mut words = goals.into_iter().map(|goal| goal_words(record, goal));
+fn listed<'a>(
+    record: &Capacity,
+    objectives: impl IntoIterator<Item = &'a Objective>,
+) -> Option<String> {
+    let mut words = objectives
+        .into_iter()
+        .map(|objective| objective_text(record, objective));
     let named = Vec::from_iter(words.by_ref().take(MOST_NAMED)).join(", ");
     match words.count() {
         0 => (!named.is_empty()).then_some(named),
@@ -140,37 +145,37 @@ fn listed<'a>(record: &Capacity, goals: impl IntoIterator<Item = &'a Goal>) -> O
 
 /// The share of degraded answers at a load; `None` if it is negligible.
 fn degraded_at(case: &Case, load: f64) -> Option<String> {
-    let one = case.loads.iter().find(|one| one.load == load)?;
-    let share = one.degraded.mean.filter(|share| *share >= LEAST_DEGRADED);
+    let point = case.loads.iter().find(|point| point.load == load)?;
+    let share = point.degraded.mean.filter(|share| *share >= LEAST_DEGRADED);
     share.map(percent)
 }
 
 /// Which service reaches its limit at the capacity, and which of its resources is used up.
-fn bottleneck(one: &Bottleneck) -> String {
-    let what = match one.resource {
+fn bottleneck(bottleneck: &Bottleneck) -> String {
+    let what = match bottleneck.resource {
         Resource::Workers => "workers",
         Resource::Cores => "cores",
         Resource::Connections => "connections",
     };
-    let busy = percent(one.busy);
-    if let Some(call) = &one.call {
+    let busy = percent(bottleneck.busy);
+    if let Some(call) = &bottleneck.call {
         return format!("the connections of `{call}` are the bottleneck: {busy} are in use");
     }
-    let text = match one.waiting {
-        waiting if waiting >= 1.0 && one.busy < 0.5 => format!(
+    let text = match bottleneck.waiting {
+        waiting if waiting >= 1.0 && bottleneck.busy < 0.5 => format!(
             "`{}` runs out of {what}: {busy} compute, the others wait for answers",
-            one.service
+            bottleneck.service
         ),
-        _ if one.busy >= FULL || one.is_full => format!(
+        _ if bottleneck.busy >= FULL || bottleneck.is_full => format!(
             "`{}` is the bottleneck: {busy} of its {what} are busy",
-            one.service
+            bottleneck.service
         ),
         _ => format!(
             "no service is saturated: `{}` is the busiest, with {busy} of its {what}",
-            one.service
+            bottleneck.service
         ),
     };
-    match one.is_full {
+    match bottleneck.is_full {
         true => format!("{text}, and its queue is full"),
         false => text,
     }
@@ -178,38 +183,46 @@ fn bottleneck(one: &Bottleneck) -> String {
 
 fn curve(record: &Capacity, case: &Case, page: &mut Page) {
     let far = case.capacity.map_or(f64::INFINITY, |load| load * FARTHEST);
-    let mut table = Table::of(case.loads.iter().filter(|one| one.load <= far))
-        .column("load", |one| load(one.load))
-        .column("p50", |one| latency(one.latency_ms.p50))
-        .column("p99", |one| latency(one.latency_ms.p99))
-        .column("available", |one| one.availability.mean.map(availability));
-    if case.loads.iter().any(|one| one.degraded.mean > Some(0.0)) {
-        table = table.column("degraded", |one| one.degraded.mean.map(percent));
+    let mut table = Table::of(case.loads.iter().filter(|point| point.load <= far))
+        .column("load", |point| load(point.load))
+        .column("p50", |point| latency(point.latency_ms.p50))
+        .column("p99", |point| latency(point.latency_ms.p99))
+        .column("available", |point| {
+            point.availability.mean.map(availability)
+        });
+    if case
+        .loads
+        .iter()
+        .any(|point| point.degraded.mean > Some(0.0))
+    {
+        table = table.column("degraded", |point| point.degraded.mean.map(percent));
     }
     // What limits the load is a column, whatever it is.
     let usual = ["latency.p50", "latency.p99", "availability", "degraded"];
-    let is_own = |goal: &Goal| goal.workload == record.workload;
+    let is_own = |objective: &Objective| objective.workload == record.workload;
     let limits: Vec<_> = (record.objectives.iter().enumerate())
-        .filter(|(_, goal)| case.limits.contains(goal))
-        .filter(|(_, goal)| !(is_own(goal) && usual.contains(&&*goal.objective)))
-        .map(|(at, goal)| (at, measured(record, goal), goal.unit))
+        .filter(|(_, objective)| case.limits.contains(objective))
+        .filter(|(_, objective)| !(is_own(objective) && usual.contains(&&*objective.objective)))
+        .map(|(at, objective)| (at, measured(record, objective), objective.unit))
         .collect();
     let mut optional = vec!["runs", "p50", "available", "degraded"];
     for (at, heading, unit) in limits.iter().take(MOST_COLUMNS) {
         optional.push(heading);
-        table = table.column(heading, |one| match (one.objectives.get(*at)?, unit) {
+        table = table.column(heading, |point| match (point.objectives.get(*at)?, unit) {
             (found, Unit::Ratio) => found.value.mean.map(percent),
             (found, _) => latency(found.value),
         });
     }
     table
-        .column("objectives", |one| verdict_mark(Some(one.verdict)))
-        .column("runs", |one| (one.replications.to_string(), Ink::Faint))
-        .notes(|one| {
-            let missed = (record.objectives.iter().zip(&one.objectives))
-                .filter(|(goal, found)| !is_own(goal) && found.verdict == Verdict::Missed)
-                .map(|(goal, _)| goal);
-            one.cut.clone().or(listed(record, missed))
+        .column("objectives", |point| verdict_mark(Some(point.verdict)))
+        .column("runs", |point| {
+            (point.replications.to_string(), Tone::Faint)
+        })
+        .notes(|point| {
+            let missed = (record.objectives.iter().zip(&point.objectives))
+                .filter(|(objective, found)| !is_own(objective) && found.verdict == Verdict::Missed)
+                .map(|(objective, _)| objective);
+            point.cut.clone().or(listed(record, missed))
         })
         .narrowed(&optional, &page.style)
         .write(page);
@@ -224,17 +237,26 @@ fn latency(value: Estimate) -> Option<String> {
 }
 
 /// `p99 ≤ 150 ms`, `robots: availability ≥ 99.9 % over 30 days`.
-pub(crate) fn goal_words(record: &Capacity, goal: &Goal) -> String {
-    let bound = bound(goal.is_least(), goal.target, goal.unit, goal.period_s);
-    format!("{} {bound}", measured(record, goal))
+pub(crate) fn objective_text(record: &Capacity, objective: &Objective) -> String {
+    let bound = bound(
+        objective.is_least(),
+        objective.target,
+        objective.unit,
+        objective.period_s,
+    );
+    format!("{} {bound}", measured(record, objective))
 }
 
 /// `p99`, `robots: availability`.
-fn measured(record: &Capacity, goal: &Goal) -> String {
-    let is_own = |goal: &Goal| goal.workload == record.workload;
+fn measured(record: &Capacity, objective: &Objective) -> String {
+    let is_own = |objective: &Objective| objective.workload == record.workload;
     match record.objectives.iter().all(is_own) {
-        true => objective(&goal.objective),
-        false => format!("{}: {}", goal.workload, objective(&goal.objective)),
+        true => objective_name(&objective.objective),
+        false => format!(
+            "{}: {}",
+            objective.workload,
+            objective_name(&objective.objective)
+        ),
     }
 }
 
@@ -244,20 +266,20 @@ fn method(record: &Capacity, page: &mut Page) {
     let text = format!(
         "{runs} replications of {time} simulated time, all loads with the same random numbers · seed {seed}"
     );
-    page.item(Ink::Plain, 2, &text);
+    page.item(Tone::Plain, 2, &text);
     let text = format!(
         "with {} confidence, the objectives are met at the lower end of each capacity's interval and missed at the \
          upper end; ± are 95 % intervals of single figures",
         percent(record.confidence)
     );
-    page.item(Ink::Faint, 2, &text);
-    page.item(Ink::Faint, 2, &imprecision(record).unwrap_or_default());
+    page.item(Tone::Faint, 2, &text);
+    page.item(Tone::Faint, 2, &imprecision(record).unwrap_or_default());
 }
 
 /// The number of replications of all loads.
 pub(crate) fn runs(record: &Capacity) -> u64 {
     let loads = record.cases.iter().flat_map(|case| &case.loads);
-    loads.map(|one| u64::from(one.replications)).sum()
+    loads.map(|point| u64::from(point.replications)).sum()
 }
 
 pub(crate) fn imprecision(record: &Capacity) -> Option<String> {

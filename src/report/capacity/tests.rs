@@ -2,9 +2,9 @@ use super::{capacity_files, capacity_page};
 use crate::Style;
 use study::Unit;
 use study::capacity::{
-    Bottleneck, Capacity, Case, GoalRecord, Latencies, LoadRecord, Outcome, Resource, Span,
+    Bottleneck, Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome, Resource,
 };
-use study::objectives::{Goal, Verdict};
+use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
 use unicode_width::UnicodeWidthStr;
 
@@ -41,7 +41,7 @@ fn at(load: f64) -> LoadRecord {
             p50: estimate(mean * 2f64.ln(), mean / 50.0),
             p99: estimate(p99, p99 / 20.0),
         },
-        objectives: vec![GoalRecord {
+        objectives: vec![ObjectiveAtLoad {
             value: estimate(p99, p99 / 20.0),
             verdict,
         }],
@@ -52,7 +52,7 @@ fn case(without: &str, scale: f64) -> Case {
     let loads = [
         10.0, 20.0, 30.0, 40.0, 50.0, 60.0, 68.2, 69.3, 70.1, 80.0, 90.0, 140.0,
     ];
-    let span = |value: f64| Span {
+    let span = |value: f64| Bounded {
         value,
         low: value * 0.98,
         high: value * 1.02,
@@ -63,7 +63,7 @@ fn case(without: &str, scale: f64) -> Case {
         capacity: Some(69.3 * scale),
         low: Some(68.2 * scale),
         high: Some(70.1 * scale),
-        limits: vec![goal()],
+        limits: vec![objective()],
         headroom: Some(span(2.31 * scale)),
         left: (!without.is_empty()).then(|| span(scale)),
         bottleneck: Some(Bottleneck {
@@ -87,8 +87,8 @@ fn case(without: &str, scale: f64) -> Case {
     }
 }
 
-fn goal() -> Goal {
-    Goal {
+fn objective() -> Objective {
+    Objective {
         objective: "latency.p99".into(),
         workload: "users".into(),
         target: 150.0,
@@ -108,7 +108,7 @@ pub(crate) fn record() -> Capacity {
         within: 0.02,
         precise: false,
         confidence: 0.95,
-        objectives: vec![goal()],
+        objectives: vec![objective()],
         cases: vec![case("", 1.0), case("node:a-1", 0.5)],
         warnings: vec!["at 10/s: the warm-up could not be told".into()],
         violations: 0,
@@ -137,7 +137,7 @@ fn the_page_says_what_was_found() {
 #[test]
 fn of_many_limits_only_the_first_are_named() {
     let mut record = record();
-    record.cases[0].limits = vec![goal(); 7];
+    record.cases[0].limits = vec![objective(); 7];
     let page = capacity_page(&record, &Style::default()).replace("\n      ", " ");
     let named = ["p99 ≤ 150 ms"; 4].join(", ");
     assert!(page.contains(&format!("by: {named} and 3 more")), "{page}");
@@ -171,10 +171,10 @@ fn degraded_answers_stand_beside_the_capacity() {
 fn the_table_shows_what_limits_the_load() {
     let mut record = record();
     record.cases.truncate(1);
-    let delay = Goal {
+    let delay = Objective {
         objective: "delay.p99".into(),
         workload: "queues.jobs".into(),
-        ..goal()
+        ..objective()
     };
     record.objectives = vec![delay.clone()];
     record.cases[0].limits = vec![delay];
@@ -296,7 +296,10 @@ fn charts_mark_the_load_of_today() {
         title: None,
         manifest: None,
     };
-    let page = crate::html(&study::folder::Found::Capacity(Box::new(record())), &about);
+    let page = crate::html(
+        &study::folder::SavedResult::Capacity(Box::new(record())),
+        &about,
+    );
     let marks = page.matches("<span data-x=\"30\"").count();
     assert_eq!(marks, 2, "latency and availability");
     assert!(page.contains(">today 30/s</span>"));

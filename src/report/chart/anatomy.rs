@@ -4,7 +4,7 @@
 use super::graph::{Graph, Part};
 use super::over_time::{self, per_window};
 use super::picture::{Body, Group, Picture, Strips};
-use super::plot::{Axis, Curve, Kind, Measure, Plot, highest, mean, measure};
+use super::plot::{Axis, Curve, CurveKind, Measure, Plot, highest, mean, measure};
 use study::record::{RunRecord, Series, ServiceSeries};
 
 /// A service is full if at least this share of its workers is busy over a whole window.
@@ -26,7 +26,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let strips = groups.iter().flat_map(|group| &group.strips);
     let wasted = strips
         .flat_map(|strip| &strip.curves)
-        .any(|c| c.ink == measure::WASTED.ink);
+        .any(|c| c.color == measure::WASTED.color);
     let dark = match wasted {
         true => " · dark: work for callers that had given up",
         false => "",
@@ -106,7 +106,7 @@ fn of_service(
     if busy >= 0.01 {
         let mut plot = strip(measure::BUSY, &service.utilization, busy.max(1.0));
         if highest(&service.wasted) >= 0.01 {
-            let wasted = Curve::of(measure::WASTED, Kind::Area, service.wasted.clone());
+            let wasted = Curve::of(measure::WASTED, CurveKind::Area, service.wasted.clone());
             plot.curves.push(wasted);
         }
         strips.push(plot);
@@ -148,11 +148,11 @@ fn failures(series: &Series, failing: &[f64], most: f64) -> Option<Plot> {
 /// A figure over time, with its mean and its peak: the mean alone hides short peaks, the peak does not show how
 /// long it lasted.
 fn strip(series: &Series, what: Measure, values: &[f64], most: f64) -> Plot {
-    let [mean, peak] = [mean(values), highest(values)].map(|value| what.show.text(value));
-    let curves = vec![Curve::of(what, Kind::Area, values.to_vec())];
+    let [mean, peak] = [mean(values), highest(values)].map(|value| what.format.text(value));
+    let curves = vec![Curve::of(what, CurveKind::Area, values.to_vec())];
     let y = Axis {
         fixed: true,
-        ..Axis::linear(what.show, 0.0, most)
+        ..Axis::linear(what.format, 0.0, most)
     };
     Plot {
         about: format!("mean {mean}, at most {peak}"),

@@ -1,46 +1,46 @@
 //! Availability over time: the share of requests that succeeded, of those that ended in a window.
 
-use super::cast::{Actor, cast, of_whom, remark};
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Curve, Kind, Plot, Rule, measure, values};
+use super::plot::{Axis, Curve, CurveKind, Plot, Rule, measure, values};
 use super::traffic;
-use crate::share;
+use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
+use crate::availability;
 use study::record::RunRecord;
 
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
-    let actors = cast(record);
-    let plots = vec![plot(record, &actors), traffic::strip(record, &actors)];
+    let workloads = colored_workloads(record);
+    let plots = vec![plot(record, &workloads), traffic::strip(record, &workloads)];
     over_time::column("availability", record, plots)
 }
 
 /// One curve for each of these workloads, with their objectives.
-pub(crate) fn plot(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
-    let curves = actors.iter().map(|actor| {
-        let shares = share::availability(actor.series);
-        let kind = match actor.named {
-            true => Kind::Strong,
-            false => Kind::Line,
+pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
+    let curves = workloads.iter().map(|colored| {
+        let shares = availability::by_window(colored.series);
+        let kind = match colored.named {
+            true => CurveKind::Strong,
+            false => CurveKind::Line,
         };
-        match actors {
+        match workloads {
             [_] => Curve::of(measure::AVAILABILITY, kind, shares),
-            _ => Curve::new(actor.name, actor.ink, kind, shares),
+            _ => Curve::new(colored.name, colored.color, kind, shares),
         }
     });
     let curves: Vec<Curve> = curves.collect();
-    let rules = objectives(record, actors);
+    let rules = objectives(record, workloads);
     let y = Axis::of_availability(values(&curves).chain(rules.iter().map(|rule| rule.y)));
-    let title = format!("Availability {}", of_whom(actors));
+    let title = format!("Availability {}", title_suffix(workloads));
     Plot {
-        about: per_window("succeeded ÷ ended", record) + &remark(actors),
+        about: per_window("succeeded ÷ ended", record) + &remark(workloads),
         rules,
         ..over_time::plot(&record.series, title, y, curves)
     }
 }
 
 /// The objectives of the workloads; equal targets are drawn once.
-fn objectives(record: &RunRecord, actors: &[Actor<'_>]) -> Vec<Rule> {
-    let of_them = |name: &str| actors.iter().any(|actor| actor.name == name);
+fn objectives(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Vec<Rule> {
+    let of_them = |name: &str| workloads.iter().any(|colored| colored.name == name);
     let mut targets: Vec<f64> = record
         .slo
         .iter()

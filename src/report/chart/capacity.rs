@@ -3,10 +3,10 @@
 
 use super::picture::{Body, Picture};
 use super::plot::{
-    Axis, Band, Curve, Ink, Kind, Measure, Plot, Rule, Shade, ValueFormat, measure, values,
+    Axis, Band, Color, Curve, CurveKind, Measure, Plot, Rule, Shade, ValueFormat, measure, values,
 };
 use crate::units;
-use study::capacity::{Capacity, Case, LoadRecord, Outcome, Span};
+use study::capacity::{Bounded, Capacity, Case, LoadRecord, Outcome};
 use study::record::Estimate;
 
 /// Loads above this multiple of the capacity are left out.
@@ -41,13 +41,15 @@ fn of_latency(record: &Capacity) -> Plot {
     let mut curves = Vec::new();
     let mut knees = Vec::new();
     let alone = record.cases.len() == 1;
-    for (case, ink) in colored(record) {
-        let ink = if alone { measure::P99.ink } else { ink };
-        let p99 = curve(record, case, (measure::P99, ink), |one| one.latency_ms.p99);
+    for (case, color) in colored(record) {
+        let color = if alone { measure::P99.color } else { color };
+        let p99 = curve(record, case, (measure::P99, color), |point| {
+            point.latency_ms.p99
+        });
         knees.extend(case.knee.and_then(|knee| cross(&p99, knee)));
         if alone {
-            let look = (measure::P50, measure::P50.ink);
-            curves.push(curve(record, case, look, |one| one.latency_ms.p50));
+            let look = (measure::P50, measure::P50.color);
+            curves.push(curve(record, case, look, |point| point.latency_ms.p50));
         }
         curves.push(p99);
     }
@@ -60,15 +62,15 @@ fn of_latency(record: &Capacity) -> Plot {
 fn of_availability(record: &Capacity) -> Plot {
     let what = measure::AVAILABILITY;
     let mut curves: Vec<Curve> = colored(record)
-        .map(|(case, ink)| curve(record, case, (what, ink), |one| one.availability))
+        .map(|(case, color)| curve(record, case, (what, color), |point| point.availability))
         .collect();
-    let is_degraded = |one: &LoadRecord| one.degraded.mean.is_some_and(|share| share > 0.0);
+    let is_degraded = |point: &LoadRecord| point.degraded.mean.is_some_and(|share| share > 0.0);
     if let [case] = &record.cases[..]
         && case.loads.iter().any(is_degraded)
     {
-        let look = (measure::IN_FULL, measure::IN_FULL.ink);
-        curves.push(curve(record, case, look, |one| Estimate {
-            mean: (one.availability.mean.zip(one.degraded.mean)).map(|(all, part)| all - part),
+        let look = (measure::IN_FULL, measure::IN_FULL.color);
+        curves.push(curve(record, case, look, |point| Estimate {
+            mean: (point.availability.mean.zip(point.degraded.mean)).map(|(all, part)| all - part),
             ..Estimate::default()
         }));
     }
@@ -79,15 +81,16 @@ fn of_availability(record: &Capacity) -> Plot {
 
 /// The objectives of the workload whose names begin like this.
 fn rules(record: &Capacity, prefix: &str) -> Vec<Rule> {
-    let goals = record.objectives.iter();
-    let own = goals.filter(|g| g.workload == record.workload && g.objective.starts_with(prefix));
+    let objectives = record.objectives.iter();
+    let own =
+        objectives.filter(|g| g.workload == record.workload && g.objective.starts_with(prefix));
     own.map(|g| Rule::of(&g.objective, g.target)).collect()
 }
 
 /// Each case has its colour in both charts.
-fn colored(record: &Capacity) -> impl Iterator<Item = (&Case, Ink)> {
+fn colored(record: &Capacity) -> impl Iterator<Item = (&Case, Color)> {
     let cases = record.cases.iter().enumerate();
-    cases.map(|(at, case)| (case, Ink::own(at)))
+    cases.map(|(at, case)| (case, Color::own(at)))
 }
 
 /// `full system`, `without node:a-1`.
@@ -101,24 +104,28 @@ fn name(case: &Case) -> String {
 fn curve(
     record: &Capacity,
     case: &Case,
-    (what, ink): (Measure, Ink),
+    (what, color): (Measure, Color),
     of: impl Fn(&LoadRecord) -> Estimate,
 ) -> Curve {
     // Above its own capacity a curve is very steep, and crosses the labels of the others.
     let far = case.capacity.map_or(farthest(record), |load| load * SHOWN);
-    let shown: Vec<&LoadRecord> = case.loads.iter().filter(|one| one.load <= far).collect();
-    let estimates = Vec::from_iter(shown.iter().map(|one| of(one)));
+    let shown: Vec<&LoadRecord> = case
+        .loads
+        .iter()
+        .filter(|point| point.load <= far)
+        .collect();
+    let estimates = Vec::from_iter(shown.iter().map(|point| of(point)));
     let name = match record.cases.len() {
         1 => what.name.to_owned(),
         _ => name(case),
     };
-    let loads = shown.iter().map(|one| one.load).collect();
-    Curve::of_estimates(name, ink, Kind::Strong, &estimates).at(loads)
+    let loads = shown.iter().map(|point| point.load).collect();
+    Curve::of_estimates(name, color, CurveKind::Strong, &estimates).at(loads)
 }
 
 /// A mark on the curve where latency begins to rise faster than throughput; `None` if the curve does not reach
 /// that load.
-fn cross(line: &Curve, knee: Span) -> Option<Curve> {
+fn cross(line: &Curve, knee: Bounded) -> Option<Curve> {
     let places = line.x.as_ref()?;
     let after = places.iter().position(|load| *load >= knee.value)?;
     let before = after.saturating_sub(1);
@@ -129,7 +136,7 @@ fn cross(line: &Curve, knee: Span) -> Option<Curve> {
     };
     let value = line.y[before] + share * (line.y[after] - line.y[before]);
     let name = format!("knee at {}", units::load(knee.value));
-    let cross = Curve::new(name, line.ink, Kind::Cross, vec![value]);
+    let cross = Curve::new(name, line.color, CurveKind::Cross, vec![value]);
     value.is_finite().then(|| cross.at(vec![knee.value]))
 }
 
@@ -145,21 +152,21 @@ fn farthest(record: &Capacity) -> f64 {
 
 /// A plot with today's load and each capacity marked.
 fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<Rule>) -> Plot {
-    let line = |label: String, load: f64, ink| Band {
+    let line = |label: String, load: f64, color| Band {
         label,
         from: load,
         to: load,
-        what: Shade::Line(ink),
+        what: Shade::Line(color),
     };
     let today = format!("today {}", units::load(record.own_load));
-    let mut bands = vec![line(today, record.own_load, Ink::Black)];
-    for (case, ink) in colored(record) {
+    let mut bands = vec![line(today, record.own_load, Color::Black)];
+    for (case, color) in colored(record) {
         if let (Some(low), Some(high), Outcome::Found) = (case.low, case.high, case.outcome) {
             bands.push(Band {
                 label: String::new(),
                 from: low,
                 to: high,
-                what: Shade::Interval(ink),
+                what: Shade::Interval(color),
             });
         }
         bands.extend(case.capacity.map(|capacity| {
@@ -167,7 +174,7 @@ fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<R
                 1 => "capacity".to_owned(),
                 _ => name(case),
             };
-            line(format!("{name} {}", units::load(capacity)), capacity, ink)
+            line(format!("{name} {}", units::load(capacity)), capacity, color)
         }));
     }
     let loads = curves.iter().flat_map(|curve| curve.x.iter().flatten());

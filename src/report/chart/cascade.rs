@@ -4,7 +4,7 @@
 use super::graph::{Graph, crossings};
 use super::over_time::{self, per_window, total};
 use super::picture::{Body, Group, Picture, Strips};
-use super::plot::{Axis, Band, Curve, Kind, Plot, Shade, highest, measure};
+use super::plot::{Axis, Band, Curve, CurveKind, Plot, Shade, highest, measure};
 use crate::units::seconds;
 use study::record::{RunRecord, Series};
 
@@ -71,10 +71,10 @@ impl Row<'_> {
             what: Shade::Failing,
         });
         let what = measure::CALLS_FAILING;
-        let curve = Curve::of(what, Kind::Area, self.failing.to_vec());
+        let curve = Curve::of(what, CurveKind::Area, self.failing.to_vec());
         let y = Axis {
             fixed: true,
-            ..Axis::linear(what.show, 0.0, 1.0)
+            ..Axis::linear(what.format, 0.0, 1.0)
         };
         let mut plot = over_time::plot(series, what.name, y, vec![curve]);
         plot.bands.extend(spans);
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn who_failed_later_than_its_caller_has_no_arrow() {
+    fn a_callee_that_failed_after_its_caller_has_no_arrow() {
         let mut record = checkout();
         let late = record
             .series

@@ -2,10 +2,10 @@
 //! percentage points cannot share one.
 
 use super::picture::{Body, Column, Interval, Intervals, Picture};
-use super::plot::{Axis, Ink, measure};
+use super::plot::{Axis, Color, measure};
 use super::scale::{decimals, multiples, round_step};
 use crate::chart::plot::axis::extent;
-use crate::compare::words::{Amount, is_doubtful, metric, scale, several};
+use crate::compare::sentences::{Amount, is_doubtful, metric, scale, several};
 use study::Unit;
 use study::compare::{Comparison, Difference, Verdict};
 
@@ -66,12 +66,12 @@ fn interval(record: &Comparison, d: &Difference) -> Option<Interval> {
         low: d.low.unwrap_or(mean),
         high: d.high.unwrap_or(mean),
         text: Amount::of(d.unit, mean, d.half_width).signed(),
-        ink: match d.verdict {
-            Verdict::Better | Verdict::Worse if is_doubtful(record, d) => Ink::Grey,
-            Verdict::Better => measure::SUCCEEDED.ink,
-            Verdict::Worse => measure::FAILED.ink,
-            Verdict::More | Verdict::Less => Ink::Blue,
-            Verdict::Indistinguishable | Verdict::Same | Verdict::Unknown => Ink::Grey,
+        color: match d.verdict {
+            Verdict::Better | Verdict::Worse if is_doubtful(record, d) => Color::Grey,
+            Verdict::Better => measure::SUCCEEDED.color,
+            Verdict::Worse => measure::FAILED.color,
+            Verdict::More | Verdict::Less => Color::Blue,
+            Verdict::Indistinguishable | Verdict::Same | Verdict::Unknown => Color::Grey,
         },
         is_hollow: matches!(d.verdict, Verdict::Indistinguishable | Verdict::Same),
     })

@@ -1,32 +1,34 @@
 //! What failed, and why: failures a second by kind, stacked, above the attempts per call, which show the load
 //! that retries add.
 
-use super::cast::{Actor, cast, of_whom};
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Curve, Ink, Kind, Plot, ValueFormat, add, highest, measure, stacked};
+use super::plot::{
+    Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, highest, measure, stacked,
+};
+use super::workloads::{ColoredWorkload, colored_workloads, title_suffix};
 use super::{retries, traffic};
 use std::collections::BTreeMap;
 use study::record::{RunRecord, WorkloadSeries};
 
 /// `None` if nothing failed.
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
-    let actors = cast(record);
-    let mut plots = vec![plot(record, &actors)?];
+    let workloads = colored_workloads(record);
+    let mut plots = vec![plot(record, &workloads)?];
     plots.extend(retries::plot(record));
-    plots.push(traffic::strip(record, &actors));
+    plots.push(traffic::strip(record, &workloads));
     over_time::column("failures", record, plots)
 }
 
 /// Failures of these workloads by kind, the most frequent at the bottom; `None` if nothing failed.
-pub(crate) fn plot(record: &RunRecord, actors: &[Actor<'_>]) -> Option<Plot> {
-    let curves = by_kind(actors.iter().map(|actor| actor.series));
+pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Option<Plot> {
+    let curves = by_kind(workloads.iter().map(|colored| colored.series));
     if curves.is_empty() {
         return None;
     }
     let y = Axis::from_zero(ValueFormat::Rate, stacked(&curves).into_iter());
     let y = y.named("failures per second");
-    let title = format!("Failures {}", of_whom(actors));
+    let title = format!("Failures {}", title_suffix(workloads));
     Some(Plot {
         about: per_window("by kind, with each kind's share of the total,", record),
         ..over_time::plot(&record.series, title, y, curves)
@@ -47,12 +49,12 @@ fn by_kind<'a>(workloads: impl Iterator<Item = &'a WorkloadSeries>) -> Vec<Curve
         .collect();
     kinds.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
     let curves = kinds.into_iter().map(|(share, kind, rates)| {
-        let ink = measure::failure(kind).map_or(Ink::Grey, |known| known.ink);
+        let color = measure::failure(kind).map_or(Color::Grey, |known| known.color);
         let name = match share {
             share if share < 0.01 => format!("{kind} < 1 %"),
             share => format!("{kind} {:.0} %", share * 100.0),
         };
-        Curve::new(name, ink, Kind::Stack, rates)
+        Curve::new(name, color, CurveKind::Stack, rates)
     });
     curves.collect()
 }

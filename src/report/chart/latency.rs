@@ -1,10 +1,10 @@
 //! Latency over time.
 
-use super::cast::{Actor, cast, of_whom, remark};
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Curve, Kind, Measure, Plot, Rule, measure, values};
+use super::plot::{Axis, Curve, CurveKind, Measure, Plot, Rule, measure, values};
 use super::traffic;
+use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
 use study::record::{RunRecord, WorkloadSeries};
 
 /// With more workloads than this, medians are left out: they would cover the tails.
@@ -13,31 +13,31 @@ const MOST_MEDIANS: usize = 3;
 const FEW: u32 = 4;
 
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
-    let actors = cast(record);
-    let plots = vec![plot(record, &actors), traffic::strip(record, &actors)];
+    let workloads = colored_workloads(record);
+    let plots = vec![plot(record, &workloads), traffic::strip(record, &workloads)];
     over_time::column("latency", record, plots)
 }
 
 /// All percentiles if there is one workload, the median and p99 of a few, p99 of many; with their objectives.
-pub(crate) fn plot(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
-    let curves: Vec<Curve> = match actors {
+pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
+    let curves: Vec<Curve> = match workloads {
         [alone] => percentiles(record, alone.series),
-        _ => (actors.iter())
-            .flat_map(|actor| of_several(record, actor, actors.len()))
+        _ => (workloads.iter())
+            .flat_map(|colored| of_several(record, colored, workloads.len()))
             .collect(),
     };
-    let what = match actors.len() {
+    let what = match workloads.len() {
         1 => "successes",
         n if n <= MOST_MEDIANS => "p99 (strong) and p50 (faint) of successes",
         _ => "p99 of successes",
     };
-    let mut about = per_window(what, record) + &remark(actors);
-    if curves.iter().any(|curve| curve.ribbon.is_some()) {
+    let mut about = per_window(what, record) + &remark(workloads);
+    if curves.iter().any(|curve| curve.interval.is_some()) {
         about.push_str(" · ribbon: 95 % interval of p99");
     }
-    let rules = objectives(record, actors);
+    let rules = objectives(record, workloads);
     let y = Axis::of_latencies(values(&curves).chain(rules.iter().map(|rule| rule.y)));
-    let title = format!("Latency {}", of_whom(actors));
+    let title = format!("Latency {}", title_suffix(workloads));
     Plot {
         about,
         rules,
@@ -46,8 +46,8 @@ pub(crate) fn plot(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
 }
 
 fn percentiles(record: &RunRecord, series: &WorkloadSeries) -> Vec<Curve> {
-    let line = |what: Measure, y: &[f64]| Curve::of(what, Kind::Line, y.to_vec());
-    let p99 = Curve::of(measure::P99, Kind::Strong, series.p99_ms.clone());
+    let line = |what: Measure, y: &[f64]| Curve::of(what, CurveKind::Line, y.to_vec());
+    let p99 = Curve::of(measure::P99, CurveKind::Strong, series.p99_ms.clone());
     vec![
         line(measure::P50, &series.p50_ms),
         line(measure::P90, &series.p90_ms),
@@ -57,20 +57,20 @@ fn percentiles(record: &RunRecord, series: &WorkloadSeries) -> Vec<Curve> {
     ]
 }
 
-fn of_several(record: &RunRecord, actor: &Actor<'_>, count: usize) -> Vec<Curve> {
+fn of_several(record: &RunRecord, colored: &ColoredWorkload<'_>, count: usize) -> Vec<Curve> {
     let line = |what: Measure, kind, y: &[f64]| {
-        let name = format!("{} {}", actor.name, what.name);
-        Curve::new(name, actor.ink, kind, y.to_vec())
+        let name = format!("{} {}", colored.name, what.name);
+        Curve::new(name, colored.color, kind, y.to_vec())
     };
-    let kind = match actor.named {
-        true => Kind::Strong,
-        false => Kind::Line,
+    let kind = match colored.named {
+        true => CurveKind::Strong,
+        false => CurveKind::Line,
     };
-    let p99 = line(measure::P99, kind, &actor.series.p99_ms);
+    let p99 = line(measure::P99, kind, &colored.series.p99_ms);
     match count <= MOST_MEDIANS {
         true => vec![
-            line(measure::P50, Kind::Faint, &actor.series.p50_ms),
-            with_interval(p99, record, actor.series),
+            line(measure::P50, CurveKind::Faint, &colored.series.p50_ms),
+            with_interval(p99, record, colored.series),
         ],
         false => vec![p99],
     }
@@ -89,14 +89,14 @@ fn with_interval(curve: Curve, record: &RunRecord, series: &WorkloadSeries) -> C
 
 /// The objectives, equal targets once: for every percentile if there is one workload, otherwise only for p99,
 /// which is drawn.
-fn objectives(record: &RunRecord, actors: &[Actor<'_>]) -> Vec<Rule> {
+fn objectives(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Vec<Rule> {
     let mut rules: Vec<Rule> = Vec::new();
     for objective in &record.slo {
         let Some(what) = objective.objective.strip_prefix("latency.") else {
             continue;
         };
-        let drawn = actors.len() == 1 || what == "p99";
-        let of_them = actors.iter().any(|a| a.name == objective.workload);
+        let drawn = workloads.len() == 1 || what == "p99";
+        let of_them = workloads.iter().any(|a| a.name == objective.workload);
         let target = objective.target;
         if !drawn || !of_them || !target.is_finite() || target <= 0.0 {
             continue;

@@ -1,7 +1,7 @@
 //! What a chart shows, independent of how it is painted: a title, a line of explanation, and a body of one of a
 //! few forms. Both painters get the same `Picture`, so that names, colours, units and order agree.
 
-use super::plot::{Axis, Ink, Plot};
+use super::plot::{Axis, Color, Plot};
 use paint::color::Rgb;
 
 /// A chart.
@@ -119,7 +119,7 @@ pub(crate) struct Interval {
     pub(crate) low: f64,
     pub(crate) high: f64,
     pub(crate) text: String,
-    pub(crate) ink: Ink,
+    pub(crate) color: Color,
     /// Whether the mark is hollow: the difference may be chance.
     pub(crate) is_hollow: bool,
 }

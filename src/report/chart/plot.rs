@@ -5,18 +5,18 @@ use study::Unit;
 use study::record::Estimate;
 
 pub(crate) mod axis;
-mod ink;
+mod color;
 pub(crate) mod measure;
-pub(crate) mod show;
+pub(crate) mod value_format;
 
 pub(crate) use axis::Axis;
-pub(crate) use ink::Ink;
+pub(crate) use color::Color;
 pub(crate) use measure::Measure;
-pub(crate) use show::ValueFormat;
+pub(crate) use value_format::ValueFormat;
 
 /// How a curve looks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Kind {
+pub(crate) enum CurveKind {
     Line,
     /// The curve to look at.
     Strong,
@@ -37,19 +37,19 @@ pub(crate) enum Kind {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Curve {
     pub(crate) name: String,
-    pub(crate) ink: Ink,
-    pub(crate) kind: Kind,
+    pub(crate) color: Color,
+    pub(crate) kind: CurveKind,
     /// The x values; `None`: the middle of each window.
     pub(crate) x: Option<Vec<f64>>,
     /// The y values; NaN if nothing was measured.
     pub(crate) y: Vec<f64>,
     /// The intervals of the values.
-    pub(crate) ribbon: Option<Ribbon>,
+    pub(crate) interval: Option<IntervalBand>,
 }
 
 /// An interval around each value.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Ribbon {
+pub(crate) struct IntervalBand {
     pub(crate) low: Vec<f64>,
     pub(crate) high: Vec<f64>,
 }
@@ -76,22 +76,22 @@ pub(crate) enum Shade {
     /// More calls failed than usual.
     Failing,
     /// The interval of a figure whose mark has this colour.
-    Interval(Ink),
+    Interval(Color),
     /// A vertical line at its beginning.
-    Line(Ink),
+    Line(Color),
 }
 
 impl Shade {
     /// Its colour, and how opaque it is.
-    pub(crate) fn look(self) -> (Ink, f64) {
+    pub(crate) fn look(self) -> (Color, f64) {
         match self {
-            Self::Fault => (Ink::Ochre, 0.16),
-            Self::Warmup => (Ink::Grey, 0.13),
-            Self::Leaderless => (Ink::Pink, 0.16),
-            Self::Standstill => (Ink::Vermilion, 0.27),
-            Self::Failing => (Ink::Vermilion, 0.22),
-            Self::Interval(ink) => (ink, 0.2),
-            Self::Line(ink) => (ink, 1.0),
+            Self::Fault => (Color::Ochre, 0.16),
+            Self::Warmup => (Color::Grey, 0.13),
+            Self::Leaderless => (Color::Pink, 0.16),
+            Self::Standstill => (Color::Vermilion, 0.27),
+            Self::Failing => (Color::Vermilion, 0.22),
+            Self::Interval(color) => (color, 0.2),
+            Self::Line(color) => (color, 1.0),
         }
     }
 }
@@ -126,7 +126,7 @@ impl Rule {
             "availability" => units::bound(true, target, Unit::Ratio, None),
             quantile => {
                 let bound = units::bound(false, target, Unit::Milliseconds, None);
-                format!("{} {bound}", units::objective(quantile))
+                format!("{} {bound}", units::objective_name(quantile))
             }
         };
         Self {
@@ -157,34 +157,35 @@ pub(crate) struct Plot {
 
 impl Curve {
     /// A curve with values in the middle of windows; `at` sets other places.
-    pub(crate) fn new(name: impl Into<String>, ink: Ink, kind: Kind, y: Vec<f64>) -> Self {
+    pub(crate) fn new(name: impl Into<String>, color: Color, kind: CurveKind, y: Vec<f64>) -> Self {
         Self {
             name: name.into(),
-            ink,
+            color,
             kind,
             x: None,
             y,
-            ribbon: None,
+            interval: None,
         }
     }
 
     /// A curve with the name and colour of a measure, which are the same in every chart.
-    pub(crate) fn of(measure: Measure, kind: Kind, y: Vec<f64>) -> Self {
-        Self::new(measure.name, measure.ink, kind, y)
+    pub(crate) fn of(measure: Measure, kind: CurveKind, y: Vec<f64>) -> Self {
+        Self::new(measure.name, measure.color, kind, y)
     }
 
     /// The means of some estimates, with their intervals.
     pub(crate) fn of_estimates(
         name: impl Into<String>,
-        ink: Ink,
-        kind: Kind,
+        color: Color,
+        kind: CurveKind,
         estimates: &[Estimate],
     ) -> Self {
         let column = |end: fn(&Estimate) -> Option<f64>| -> Vec<f64> {
             let values = estimates.iter().map(|e| end(e).or(e.mean));
             values.map(|value| value.unwrap_or(f64::NAN)).collect()
         };
-        Self::new(name, ink, kind, column(|e| e.mean)).within(column(|e| e.low), column(|e| e.high))
+        Self::new(name, color, kind, column(|e| e.mean))
+            .within(column(|e| e.low), column(|e| e.high))
     }
 
     /// Sets the x values.
@@ -196,7 +197,7 @@ impl Curve {
     pub(crate) fn within(self, low: Vec<f64>, high: Vec<f64>) -> Self {
         let known = low.iter().zip(&high).any(|(low, high)| low < high);
         Self {
-            ribbon: known.then_some(Ribbon { low, high }),
+            interval: known.then_some(IntervalBand { low, high }),
             ..self
         }
     }
@@ -279,7 +280,7 @@ pub(crate) fn on_top(floor: Option<&[f64]>, values: &[f64]) -> Vec<f64> {
 
 /// The upper edge of the whole stack.
 pub(crate) fn stacked(curves: &[Curve]) -> Vec<f64> {
-    let stack = curves.iter().filter(|curve| curve.kind == Kind::Stack);
+    let stack = curves.iter().filter(|curve| curve.kind == CurveKind::Stack);
     stack.fold(Vec::new(), |floor, curve| on_top(Some(&floor), &curve.y))
 }
 
@@ -288,9 +289,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_stacked_lies_on_what_was_before() {
-        let stack = |y: [f64; 2]| Curve::new("a", Ink::Blue, Kind::Stack, y.to_vec());
-        let line = Curve::new("b", Ink::Blue, Kind::Line, vec![9.0, 9.0]);
+    fn stacked_curves_add_up() {
+        let stack = |y: [f64; 2]| Curve::new("a", Color::Blue, CurveKind::Stack, y.to_vec());
+        let line = Curve::new("b", Color::Blue, CurveKind::Line, vec![9.0, 9.0]);
         let curves = [stack([1.0, 2.0]), line, stack([3.0, f64::NAN])];
         assert_eq!(stacked(&curves), [4.0, 2.0]);
     }

@@ -3,7 +3,7 @@
 
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Band, Curve, Ink, Kind, Plot, Shade, ValueFormat, highest, values};
+use super::plot::{Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, highest, values};
 use crate::units::{seconds, three_digits};
 use study::record::{QueueSeries, RunRecord, Series};
 
@@ -94,7 +94,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     }];
     plots.extend(oldest(series));
     let picture = over_time::column("queues", record, plots)?;
-    let title = match of_note(series).first() {
+    let title = match peak_backlogs(series).first() {
         Some((name, peak_backlog)) => format!("{name}: {}", peak_backlog.words()),
         None => "Messages in queues".to_owned(),
     };
@@ -102,40 +102,41 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
 }
 
 /// Queues that had a backlog, the largest first.
-pub(crate) fn of_note(series: &Series) -> Vec<(&str, PeakBacklog)> {
+pub(crate) fn peak_backlogs(series: &Series) -> Vec<(&str, PeakBacklog)> {
     let queues = series.queues.iter();
-    let mut stories: Vec<(&str, PeakBacklog)> = queues
+    let mut backlogs: Vec<(&str, PeakBacklog)> = queues
         .filter_map(|(name, queue)| Some((name.as_str(), PeakBacklog::of(queue, series.window_s)?)))
         .collect();
-    stories.sort_by(|a, b| b.1.peak.total_cmp(&a.1.peak).then(a.0.cmp(b.0)));
-    stories
+    backlogs.sort_by(|a, b| b.1.peak.total_cmp(&a.1.peak).then(a.0.cmp(b.0)));
+    backlogs
 }
 
 /// Each queue with its colour. If there are more queues than colours, the largest get one, and are drawn on
 /// top.
-fn colored(series: &Series) -> Vec<(&str, &QueueSeries, Ink)> {
+fn colored(series: &Series) -> Vec<(&str, &QueueSeries, Color)> {
     let mut all: Vec<(&String, &QueueSeries)> = series.queues.iter().collect();
     all.sort_by(|a, b| highest(&b.1.depth).total_cmp(&highest(&a.1.depth)));
     let mut chosen: Vec<&String> = all
         .iter()
-        .take(Ink::OWN.len())
+        .take(Color::OWN.len())
         .map(|queue| queue.0)
         .collect();
     chosen.sort();
-    let ink = |name| Ink::among(&chosen, name);
+    let color = |name| Color::among(&chosen, name);
     let all = all.into_iter().rev();
-    all.map(|(name, queue)| (name.as_str(), queue, ink(name)))
+    all.map(|(name, queue)| (name.as_str(), queue, color(name)))
         .collect()
 }
 
 /// The number of messages in each queue.
 fn backlog(series: &Series) -> Plot {
     let kind = match series.queues.len() {
-        1 => Kind::Area,
-        _ => Kind::Line,
+        1 => CurveKind::Area,
+        _ => CurveKind::Line,
     };
     let curves = colored(series).into_iter();
-    let curves = curves.map(|(name, queue, ink)| Curve::new(name, ink, kind, queue.depth.clone()));
+    let curves =
+        curves.map(|(name, queue, color)| Curve::new(name, color, kind, queue.depth.clone()));
     let curves: Vec<Curve> = curves.collect();
     let y = Axis::from_zero(ValueFormat::Count, values(&curves)).named("messages waiting");
     with_standstills(series, over_time::plot(series, "Backlog", y, curves))
@@ -145,8 +146,9 @@ fn backlog(series: &Series) -> Plot {
 fn oldest(series: &Series) -> Option<Plot> {
     let known = colored(series).into_iter();
     let known = known.filter(|(_, queue, _)| !queue.oldest_s.is_empty());
-    let curves =
-        known.map(|(name, queue, ink)| Curve::new(name, ink, Kind::Line, queue.oldest_s.clone()));
+    let curves = known.map(|(name, queue, color)| {
+        Curve::new(name, color, CurveKind::Line, queue.oldest_s.clone())
+    });
     let curves: Vec<Curve> = curves.collect();
     if curves.is_empty() {
         return None;
@@ -166,8 +168,8 @@ fn with_standstills(series: &Series, mut plot: Plot) -> Plot {
 
 /// The spans in which a queue had no acknowledgement, as bands.
 fn still(series: &Series) -> Vec<Band> {
-    let stories = of_note(series).into_iter();
-    let bands = stories.filter_map(|(name, peak_backlog)| {
+    let backlogs = peak_backlogs(series).into_iter();
+    let bands = backlogs.filter_map(|(name, peak_backlog)| {
         let (from, to) = peak_backlog.still?;
         Some(Band {
             label: format!("{name}: none acknowledged for {}", seconds(to - from)),
@@ -226,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn the_coming_and_going_of_messages_is_no_backlog() {
+    fn normal_traffic_is_no_backlog() {
         let queue = QueueSeries {
             depth: vec![18.0, 25.0, 21.0, 30.0],
             acknowledged: vec![9.0; 4],

@@ -1,7 +1,7 @@
 //! The number of attempts per call: above 1, retries and hedges add load.
 
 use super::over_time;
-use super::plot::{Axis, Curve, Ink, Kind, Plot, ValueFormat, values};
+use super::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, values};
 use study::record::{EdgeSeries, RunRecord};
 
 /// Windows with fewer calls than this are left out: their attempts per call are mostly chance.
@@ -23,14 +23,14 @@ pub(super) fn plot(record: &RunRecord) -> Option<Plot> {
     repeated.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
     let curves = repeated
         .into_iter()
-        .zip(Ink::OWN)
-        .map(|((_, name, edge), ink)| {
+        .zip(Color::OWN)
+        .map(|((_, name, edge), color)| {
             let windows = edge.attempts.iter().zip(&edge.calls);
             let each = windows.map(|(attempts, calls)| match *calls >= least {
                 true => attempts / calls,
                 false => f64::NAN,
             });
-            Curve::new(name.as_str(), ink, Kind::Line, each.collect())
+            Curve::new(name.as_str(), color, CurveKind::Line, each.collect())
         });
     let curves: Vec<Curve> = curves.collect();
     if curves.is_empty() {

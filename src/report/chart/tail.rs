@@ -1,21 +1,21 @@
 //! The tail of the latency, in two charts of the same values with logarithmic axes, on which the slowest
 //! thousandth has as much room as the fastest nine tenths. A bend in the curve usually has a cause of its own.
 
-use super::cast::{Actor, cast, of_whom, remark};
 use super::over_time;
 use super::picture::Picture;
 use super::plot::axis::plottable;
-use super::plot::{Axis, Curve, Ink, Kind, Plot, Rule, ValueFormat, values};
+use super::plot::{Axis, Color, Curve, CurveKind, Plot, Rule, ValueFormat, values};
+use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
 use crate::units::three_digits;
-use study::record::{Objective, RunRecord};
+use study::record::{ObjectiveRecord, RunRecord};
 
 /// Smaller shares are not drawn.
 const LEAST: f64 = 1e-5;
 
 /// The share of answers that were slower than a latency.
 pub(super) fn ccdf(record: &RunRecord) -> Option<Picture> {
-    let actors = cast(record);
-    let curves = curves(record, &actors, |latency, share| (latency, share));
+    let workloads = colored_workloads(record);
+    let curves = curves(record, &workloads, |latency, share| (latency, share));
     let x = Axis::of_latencies(places(&curves));
     let decades = decades(values(&curves));
     let marks = (0..=decades).map(|decade| {
@@ -30,22 +30,32 @@ pub(super) fn ccdf(record: &RunRecord) -> Option<Picture> {
     let y = Axis::log(ValueFormat::Share, 10f64.powi(-decades), 1.0)
         .named("share of answers that were slower, log scale")
         .marked(marks.collect());
-    let (what, remark) = (counted(record), remark(&actors));
+    let (what, remark) = (counted(record), remark(&workloads));
     let about = format!("share of {what} slower than a latency, after the warm-up{remark}");
-    let plot = Plot::new(format!("Latency tail {}", of_whom(&actors)), x, y, curves).about(about);
+    let plot = Plot::new(
+        format!("Latency tail {}", title_suffix(&workloads)),
+        x,
+        y,
+        curves,
+    )
+    .about(about);
     over_time::column("ccdf", record, vec![plot])
 }
 
 /// Latency by percentile, in the form that is usual for HDR histograms.
 pub(super) fn percentiles(record: &RunRecord) -> Option<Picture> {
-    let actors = cast(record);
-    over_time::column("percentiles", record, vec![by_percentile(record, &actors)])
+    let workloads = colored_workloads(record);
+    over_time::column(
+        "percentiles",
+        record,
+        vec![by_percentile(record, &workloads)],
+    )
 }
 
 /// Latency by percentile, where each further nine takes the same space: the x value is 1 for all answers, 10
 /// for the slowest tenth, 100 for the slowest hundredth.
-pub(crate) fn by_percentile(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
-    let curves = curves(record, actors, |latency, share| (1.0 / share, latency));
+pub(crate) fn by_percentile(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
+    let curves = curves(record, workloads, |latency, share| (1.0 / share, latency));
     let decades = decades(places(&curves).map(|rank| 1.0 / rank));
     let ranks = std::iter::once(2.0).chain((1..=decades).map(|nines| 10f64.powi(nines)));
     let marks = ranks.map(|rank| (rank, ValueFormat::Quantile.text(rank)));
@@ -53,8 +63,8 @@ pub(crate) fn by_percentile(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
         .named("percentile, log scale")
         .marked(marks.collect());
     let y = Axis::of_latencies(values(&curves));
-    let title = format!("Latency by percentile {}", of_whom(actors));
-    let (what, remark) = (counted(record), remark(actors));
+    let title = format!("Latency by percentile {}", title_suffix(workloads));
+    let (what, remark) = (counted(record), remark(workloads));
     Plot::new(title, x, y, curves).about(format!("of all {what} after the warm-up{remark}"))
 }
 
@@ -83,32 +93,32 @@ fn decades(shares: impl Iterator<Item = f64>) -> i32 {
 /// slower answers to a point.
 fn curves(
     record: &RunRecord,
-    actors: &[Actor<'_>],
+    workloads: &[ColoredWorkload<'_>],
     place: impl Fn(f64, f64) -> (f64, f64),
 ) -> Vec<Curve> {
-    let curve = |name: &str, ink, kind, points: Vec<(f64, f64)>| {
+    let curve = |name: &str, color, kind, points: Vec<(f64, f64)>| {
         let points = points
             .into_iter()
             .map(|(latency, share)| place(latency, share));
         let (x, y) = points.unzip();
-        Curve::new(name, ink, kind, y).at(x)
+        Curve::new(name, color, kind, y).at(x)
     };
-    let lines = actors.iter();
-    let lines = lines.map(|a| curve(a.name, a.ink, Kind::Line, tail(&a.series.ccdf)));
-    let of_them = |o: &&Objective| actors.iter().any(|actor| actor.name == o.workload);
+    let lines = workloads.iter();
+    let lines = lines.map(|a| curve(a.name, a.color, CurveKind::Line, tail(&a.series.ccdf)));
+    let of_them = |o: &&ObjectiveRecord| workloads.iter().any(|colored| colored.name == o.workload);
     let objectives = record.slo.iter().filter(of_them).filter_map(objective);
     let mut curves: Vec<Curve> = lines.collect();
     for (name, latency, share) in objectives {
         if !curves.iter().any(|known| known.name == name) {
             let point = vec![(latency, share)];
-            curves.push(curve(&name, Ink::Black, Kind::Cross, point));
+            curves.push(curve(&name, Color::Black, CurveKind::Cross, point));
         }
     }
     curves
 }
 
 /// What an objective allows: the latency, and the share of answers that may be slower.
-fn objective(objective: &Objective) -> Option<(String, f64, f64)> {
+fn objective(objective: &ObjectiveRecord) -> Option<(String, f64, f64)> {
     let quantile = objective.objective.strip_prefix("latency.p")?;
     let percent: f64 = quantile.replace('_', ".").parse().ok()?;
     let target = objective.target;
@@ -150,11 +160,11 @@ mod tests {
     #[test]
     fn an_objective_is_a_cross_on_both_charts() {
         let record = checkout();
-        let plot = by_percentile(&record, &cast(&record));
+        let plot = by_percentile(&record, &colored_workloads(&record));
         let cross = plot.curves.last().unwrap();
         assert_eq!(
             (cross.kind, cross.name.as_str()),
-            (Kind::Cross, "objective p99 ≤ 400 ms")
+            (CurveKind::Cross, "objective p99 ≤ 400 ms")
         );
         assert_eq!(cross.x.as_ref().unwrap()[0].round(), 100.0);
         assert_eq!(cross.y, [400.0]);

@@ -89,7 +89,7 @@ fn a_single_window_and_a_gap_are_drawn() {
 }
 
 #[test]
-fn names_and_figures_from_elsewhere_do_no_harm() {
+fn hostile_names_and_figures_are_drawn_safely() {
     let mut record = checkout();
     record.model = "<b>&\u{1b}[31m\0\u{202e}".into();
     let series = record.series.workloads.remove("admins").unwrap();

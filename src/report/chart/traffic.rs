@@ -1,18 +1,18 @@
 //! The load over time: requests issued per second. Charts of what users got show it as a strip below them, as a
 //! peak of the load often explains their shape.
 
-use super::cast::Actor;
 use super::over_time;
-use super::plot::{Axis, Curve, Kind, Plot, ValueFormat, measure, values};
+use super::plot::{Axis, Curve, CurveKind, Plot, ValueFormat, measure, values};
+use super::workloads::ColoredWorkload;
 use study::record::RunRecord;
 
 /// One curve for each of these workloads.
-pub(super) fn strip(record: &RunRecord, actors: &[Actor<'_>]) -> Plot {
-    let curves = actors.iter().map(|actor| {
-        let issued = actor.series.issued.clone();
-        match actors {
-            [_] => Curve::of(measure::ISSUED, Kind::Line, issued),
-            _ => Curve::new(actor.name, actor.ink, Kind::Line, issued),
+pub(super) fn strip(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
+    let curves = workloads.iter().map(|colored| {
+        let issued = colored.series.issued.clone();
+        match workloads {
+            [_] => Curve::of(measure::ISSUED, CurveKind::Line, issued),
+            _ => Curve::new(colored.name, colored.color, CurveKind::Line, issued),
         }
     });
     let curves: Vec<Curve> = curves.collect();

@@ -1,13 +1,13 @@
 //! The page of a comparison: the changes of each setting, the verdicts, then the figures.
 
-use super::words::{is_doubtful, metric, p_value, several, signed, verdict};
+use super::sentences::{is_doubtful, metric, p_value, several, signed, verdict};
 use crate::Style;
 use crate::page::Page;
-use crate::style::{Ink, verdict_mark};
+use crate::style::{Tone, verdict_mark};
 use crate::table::Table;
 use crate::units::{NOTHING, bound, figure, plural, three_digits};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
-use study::objectives::{GoalStanding, Verdict as Standing};
+use study::objectives::{self, ObjectiveVerdict};
 
 /// With more settings than this, the page has their verdicts only; the figures are in the files.
 const MOST_TABLES: usize = 6;
@@ -20,11 +20,11 @@ pub fn compare_page(record: &Comparison, style: &Style) -> String {
             page.heading(&format!("{} against {}", setting.name, first.name));
             let changes = changes(setting, first);
             for change in changes.iter().filter(|change| **change != setting.name) {
-                page.item(Ink::Faint, 2, change);
+                page.item(Tone::Faint, 2, change);
             }
             for d in by_importance(record, setting) {
-                let ((sign, ink), words) = (sign(record, d), verdict(record, d, several(record)));
-                page.item(ink, 2, &format!("{sign} {words}"));
+                let ((sign, tone), words) = (sign(record, d), verdict(record, d, several(record)));
+                page.item(tone, 2, &format!("{sign} {words}"));
             }
         }
         page.warnings(&record.stopped);
@@ -42,9 +42,9 @@ pub fn compare_page(record: &Comparison, style: &Style) -> String {
         );
         let text =
             format!("{runs} of each, in pairs with the same arrivals and demands · seed {seed}");
-        page.item(Ink::Plain, 2, &text);
+        page.item(Tone::Plain, 2, &text);
         for text in method(record) {
-            page.item(Ink::Faint, 2, &text);
+            page.item(Tone::Faint, 2, &text);
         }
     })
 }
@@ -74,14 +74,14 @@ pub(crate) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> V
     sorted
 }
 
-fn sign(record: &Comparison, d: &Difference) -> (&'static str, Ink) {
+fn sign(record: &Comparison, d: &Difference) -> (&'static str, Tone) {
     match d.verdict {
-        Verdict::Better | Verdict::Worse if is_doubtful(record, d) => ("!", Ink::Warning),
-        Verdict::Better => ("✓", Ink::Good),
-        Verdict::Worse => ("✗", Ink::Bad),
-        Verdict::More | Verdict::Less => ("→", Ink::Plain),
-        Verdict::Indistinguishable | Verdict::Same => ("·", Ink::Plain),
-        Verdict::Unknown => ("!", Ink::Warning),
+        Verdict::Better | Verdict::Worse if is_doubtful(record, d) => ("!", Tone::Warning),
+        Verdict::Better => ("✓", Tone::Good),
+        Verdict::Worse => ("✗", Tone::Bad),
+        Verdict::More | Verdict::Less => ("→", Tone::Plain),
+        Verdict::Indistinguishable | Verdict::Same => ("·", Tone::Plain),
+        Verdict::Unknown => ("!", Tone::Warning),
     }
 }
 
@@ -108,16 +108,26 @@ fn objectives(record: &Comparison, page: &mut Page) {
 /// The objectives that a setting does not certainly meet, each with its value.
 pub(crate) fn open_objectives(setting: &SettingRecord) -> String {
     let all = setting.objectives.iter().flat_map(|of| &of.objectives);
-    let open = all.filter(|one| one.verdict != Standing::Met);
+    let open = all.filter(|one| one.verdict != objectives::Verdict::Met);
     Vec::from_iter(open.map(wanted)).join(", ")
 }
 
 /// `p99 450 ms, wanted ≤ 400 ms`.
-fn wanted(one: &GoalStanding) -> String {
-    let (goal, value) = (&one.goal, one.value.mean);
-    let value = value.map_or(NOTHING.into(), |v| figure(v, goal.unit, Some(goal.target)));
-    let bound = bound(goal.is_least(), goal.target, goal.unit, goal.period_s);
-    format!("{} {value}, wanted {bound}", metric(&goal.metric(), true))
+fn wanted(one: &ObjectiveVerdict) -> String {
+    let (objective, value) = (&one.objective, one.value.mean);
+    let value = value.map_or(NOTHING.into(), |v| {
+        figure(v, objective.unit, Some(objective.target))
+    });
+    let bound = bound(
+        objective.is_least(),
+        objective.target,
+        objective.unit,
+        objective.period_s,
+    );
+    format!(
+        "{} {value}, wanted {bound}",
+        metric(&objective.metric(), true)
+    )
 }
 
 /// The widest table that fits; the files have all columns.
@@ -141,8 +151,12 @@ fn figures(record: &Comparison, setting: &SettingRecord, page: &mut Page) {
 
 /// The value with enough digits to see on which side of an objective it is.
 fn value(d: &Difference, value: f64, setting: &SettingRecord) -> String {
-    let standing = setting.objectives.as_ref();
-    figure(value, d.unit, standing.and_then(|of| of.target(&d.metric)))
+    let compliance = setting.objectives.as_ref();
+    figure(
+        value,
+        d.unit,
+        compliance.and_then(|of| of.target(&d.metric)),
+    )
 }
 
 /// How certain the figures are.

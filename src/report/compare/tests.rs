@@ -1,4 +1,4 @@
-use super::words::{Amount, metric, sentence};
+use super::sentences::{Amount, metric, sentence};
 use super::{compare_files, compare_page};
 use crate::Style;
 use study::compare::{Comparison, Correction, Difference, FullAnswers, SettingRecord, Verdict};
@@ -187,7 +187,7 @@ fn the_page_begins_with_the_verdict_and_keeps_its_width() {
             ..Style::default()
         };
         let page = compare_page(&record, &style);
-        let first = style.letters("✗ loses 0.31 ± 0.04 points of availability");
+        let first = style.printable("✗ loses 0.31 ± 0.04 points of availability");
         let start = format!("B against shop\n  policies.charge.retry.attempts=1\n  {first}\n");
         assert!(page.starts_with(&start), "{page}");
         for line in page.lines() {

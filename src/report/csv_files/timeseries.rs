@@ -1,4 +1,4 @@
-//! `timeseries.csv`: a row for each window and thing.
+//! `timeseries.csv`: a row for each window and component.
 //!
 //! `time_s,scope,name,rate,goodput,degraded,failed_KIND…,p50_ms,p90_ms,p95_ms,p99_ms,p99_9_ms,queue_length,
 //! utilization,breakers_open`, and `instances` where a service is autoscaled. `time_s` is the start of the window,
@@ -16,7 +16,7 @@ use study::record::{RunRecord, Series};
 /// when they occur.
 const KINDS: [&str; 5] = ["timeout", "rejected", "unavailable", "error", "aborted"];
 
-/// A thing's values by column, then by window. A column that it does not have is empty.
+/// A component's values by column, then by window. A column that it does not have is empty.
 #[derive(Default)]
 struct Columns<'a> {
     /// `rate`, `goodput`, `degraded`.
@@ -50,7 +50,7 @@ pub fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
 
     let zeros = vec![0.0; windows(series)];
     let mut rows = Vec::new();
-    for (scope, name, mut of) in things(series, &kinds, &zeros) {
+    for (scope, name, mut of) in components(series, &kinds, &zeros) {
         of.failed.resize(kinds.len(), &[]);
         let last = [of.queue_length, of.utilization, of.breakers_open];
         let mut columns = [&of.rates[..], &of.failed, &of.quantiles, &last].concat();
@@ -77,7 +77,7 @@ pub fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
 }
 
 /// Scope, name and values of everything that has a row in each window.
-fn things<'a>(
+fn components<'a>(
     series: &'a Series,
     kinds: &[&str],
     zeros: &'a [f64],
@@ -86,7 +86,7 @@ fn things<'a>(
         let rates_of = |kind: &&str| if *kind == "rejected" { rates } else { &[] };
         kinds.iter().map(rates_of).collect()
     };
-    let mut things = Vec::new();
+    let mut components = Vec::new();
     for (name, w) in &series.workloads {
         let failed = |kind: &&str| w.failed.get(*kind).map_or(zeros, Vec::as_slice);
         let columns = Columns {
@@ -95,7 +95,7 @@ fn things<'a>(
             quantiles: [&w.p50_ms, &w.p90_ms, &w.p95_ms, &w.p99_ms, &w.p99_9_ms],
             ..Columns::default()
         };
-        things.push(("workload", name.as_str(), columns));
+        components.push(("workload", name.as_str(), columns));
     }
     for (name, s) in &series.services {
         let columns = Columns {
@@ -106,7 +106,7 @@ fn things<'a>(
             instances: &s.instances,
             ..Columns::default()
         };
-        things.push(("service", name, columns));
+        components.push(("service", name, columns));
     }
     for (name, q) in &series.queues {
         let columns = Columns {
@@ -115,16 +115,16 @@ fn things<'a>(
             queue_length: &q.depth,
             ..Columns::default()
         };
-        things.push(("queue", name, columns));
+        components.push(("queue", name, columns));
     }
     for (name, open) in &series.breakers {
         let columns = Columns {
             breakers_open: open,
             ..Columns::default()
         };
-        things.push(("call", name, columns));
+        components.push(("call", name, columns));
     }
-    things
+    components
 }
 
 fn kinds(series: &Series) -> Vec<&str> {

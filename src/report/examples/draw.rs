@@ -10,7 +10,7 @@
 use std::path::PathBuf;
 use std::time::Instant;
 use stormglass_report::chart::{self, Chart};
-use study::folder::{Found, read};
+use study::folder::{SavedResult, read};
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let folder = std::env::args_os().nth(1).map(PathBuf::from);
@@ -18,11 +18,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let found = read(&folder)?;
     let start = Instant::now();
     let charts: Vec<Chart> = match &found {
-        Found::Run(run) => chart::all(&run.record)?,
-        Found::Sweep(sweep) => chart::sweep(&sweep.outline, &sweep.record)?,
-        Found::Comparison(record) => vec![chart::differences(record)?],
-        Found::Capacity(record) => chart::capacity(record)?,
-        Found::Stability(record) => vec![chart::stability(record)?],
+        SavedResult::Run(run) => chart::all(&run.record)?,
+        SavedResult::Sweep(sweep) => chart::sweep(&sweep.outline, &sweep.record)?,
+        SavedResult::Comparison(record) => vec![chart::differences(record)?],
+        SavedResult::Capacity(record) => chart::capacity(record)?,
+        SavedResult::Stability(record) => vec![chart::stability(record)?],
     };
     println!("{} charts in {:.2?}", charts.len(), start.elapsed());
     for chart in charts {

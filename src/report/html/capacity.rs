@@ -2,11 +2,11 @@
 //! against load.
 
 use super::plot::Plots;
-use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::ValueFormat::{Milliseconds, Rate, Share};
+use super::table::{Cell, HtmlTable};
+use super::value_format::ValueFormat::{Milliseconds, Rate, Share};
 use super::{About, notes, picture, verdict_mark};
-use crate::capacity::{answer, goal_words, imprecision, runs};
+use crate::capacity::{answer, imprecision, objective_text, runs};
 use crate::chart;
 use crate::units::{count, load, seconds};
 use maud::{Markup, html};
@@ -48,47 +48,48 @@ fn facts(record: &Capacity) -> Markup {
         span { b { (count(runs(record))) } " replications of " b { (seconds(record.simulated_s)) } }
         span { "seed " b { (record.seed) } }
         span { "own load " b { (load(record.own_load)) } }
-        span { "objectives " b { (record.objectives.iter().map(|goal| goal_words(record, goal)).collect::<Vec<_>>().join(", ")) } }
+        span { "objectives " b { (record.objectives.iter().map(|objective| objective_text(record, objective)).collect::<Vec<_>>().join(", ")) } }
     } }
 }
 
 fn verdict(record: &Capacity, case: &Case) -> Markup {
-    let ((ink, headline), details) = answer(record, case);
-    html! { div.verdict.(ink.class()) {
+    let ((tone, headline), details) = answer(record, case);
+    html! { div.verdict.(tone.class()) {
         strong { (name(case)) ": " (headline) }
         ul { @for text in details { li { (text) } } }
     } }
 }
 
 fn table(record: &Capacity, case: &Case, at: usize) -> Markup {
-    let figure = |show, value, what: &str| {
-        let mut goals = record.objectives.iter();
-        let own = goals.find(|goal| goal.workload == record.workload && goal.objective == what);
-        Cell::estimate(show, &value, own.map(|goal| goal.target))
+    let figure = |format, value, what: &str| {
+        let mut objectives = record.objectives.iter();
+        let own = objectives
+            .find(|objective| objective.workload == record.workload && objective.objective == what);
+        Cell::estimate(format, &value, own.map(|objective| objective.target))
     };
     let latency = |value, what| figure(Milliseconds, value, &format!("latency.{what}"));
-    let mut sheet = Sheet::of(&case.loads)
-        .figures("load", "", |one| Cell::written(load, one.load))
-        .figures("throughput", "succeeded per second", |one| {
-            figure(Rate, one.throughput, "throughput")
+    let mut table = HtmlTable::of(&case.loads)
+        .figures("load", "", |point| Cell::written(load, point.load))
+        .figures("throughput", "succeeded per second", |point| {
+            figure(Rate, point.throughput, "throughput")
         })
-        .figures("availability", "succeeded ÷ ended", |one| {
-            figure(Share, one.availability, "availability")
+        .figures("availability", "succeeded ÷ ended", |point| {
+            figure(Share, point.availability, "availability")
         })
-        .figures("degraded", "share of degraded answers", |one| {
-            figure(Share, one.degraded, "degraded")
+        .figures("degraded", "share of degraded answers", |point| {
+            figure(Share, point.degraded, "degraded")
         })
         .figures("mean", "latency", |of| latency(of.latency_ms.mean, "mean"))
-        .figures("p50", "", |one| latency(one.latency_ms.p50, "p50"))
-        .figures("p99", "", |one| latency(one.latency_ms.p99, "p99"));
-    for (at, goal) in record.objectives.iter().enumerate() {
-        sheet = sheet.words(&goal_words(record, goal), |one| {
-            verdict_mark(one.objectives.get(at).map(|found| found.verdict))
+        .figures("p50", "", |point| latency(point.latency_ms.p50, "p50"))
+        .figures("p99", "", |point| latency(point.latency_ms.p99, "p99"));
+    for (at, objective) in record.objectives.iter().enumerate() {
+        table = table.words(&objective_text(record, objective), |point| {
+            verdict_mark(point.objectives.get(at).map(|found| found.verdict))
         });
     }
-    sheet
-        .words("objectives", |one| verdict_mark(Some(one.verdict)))
-        .figures("runs", "", |one| Cell::count(one.replications.into()))
-        .words("note", |one| one.cut.as_deref().unwrap_or_default())
+    table
+        .words("objectives", |point| verdict_mark(Some(point.verdict)))
+        .figures("runs", "", |point| Cell::count(point.replications.into()))
+        .words("note", |point| point.cut.as_deref().unwrap_or_default())
         .draw(&format!("loads-{at}"))
 }

@@ -2,12 +2,12 @@
 //! in relation to zero.
 
 use super::plot::Plots;
-use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::ValueFormat;
+use super::table::{Cell, HtmlTable};
+use super::value_format::ValueFormat;
 use super::{About, capital, notes, picture, verdict_mark};
 use crate::chart;
-use crate::compare::words::{self, is_doubtful, metric, p_value, several, signed};
+use crate::compare::sentences::{self, is_doubtful, metric, p_value, several, signed};
 use crate::compare::{by_importance, changes, differences, method, open_objectives, warnings};
 use crate::units::{count, seconds};
 use maud::{Markup, html};
@@ -66,7 +66,7 @@ fn verdict(record: &Comparison, setting: &SettingRecord) -> Markup {
             strong { (setting.name) " against " (first.name) ": " (words) }
             @let changes = changes(setting, first);
             @if !changes.is_empty() { p.soft { code { (changes.join("; ")) } } }
-            ul { @for d in all { li { (mark(record, d)) (words::verdict(record, d, several(record))) } } }
+            ul { @for d in all { li { (mark(record, d)) (sentences::verdict(record, d, several(record))) } } }
         }
     }
 }
@@ -86,13 +86,13 @@ fn mark(record: &Comparison, d: &Difference) -> Markup {
 }
 
 fn settings(record: &Comparison) -> Markup {
-    Sheet::of(&record.settings)
+    HtmlTable::of(&record.settings)
         .words("setting", |s| &s.name)
         .words("model", |s| &s.model)
         .words("file", |s| &s.file)
         .words("changes", |s| s.set.join("; "))
         .words("objectives", |s| {
-            verdict_mark(s.objectives.as_ref().map(|standing| standing.verdict))
+            verdict_mark(s.objectives.as_ref().map(|compliance| compliance.verdict))
         })
         .words("open objectives", open_objectives)
         .figures("duration", "", |s| Cell::written(seconds, s.simulated_s))
@@ -104,7 +104,7 @@ fn settings(record: &Comparison) -> Markup {
 
 fn table(record: &Comparison, setting: &SettingRecord, at: usize) -> Markup {
     let (first, own) = (&record.settings[0].name, &setting.name);
-    Sheet::of(differences(record, setting))
+    HtmlTable::of(differences(record, setting))
         .words("metric", |d| metric(&d.metric, several(record)))
         .figures(first, "mean", |d| Cell::number(d.unit.into(), d.baseline))
         .figures(own, "mean", |d| Cell::number(d.unit.into(), d.value))

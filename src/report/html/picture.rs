@@ -87,11 +87,11 @@ fn table(maps: &Maps, map: &Map) -> Markup {
 
 fn paint(cell: &Cell) -> String {
     let Rgb(red, green, blue) = cell.color;
-    let ink = match BLACK.contrast(cell.color) > WHITE.contrast(cell.color) {
+    let color = match BLACK.contrast(cell.color) > WHITE.contrast(cell.color) {
         true => "#000",
         false => "#fff",
     };
-    format!("background:#{red:02x}{green:02x}{blue:02x};color:{ink}")
+    format!("background:#{red:02x}{green:02x}{blue:02x};color:{color}")
 }
 
 fn intervals(all: &Intervals) -> Markup {
@@ -115,7 +115,7 @@ fn interval(column: &Column, cell: &Interval) -> Markup {
     let x = |value: f64| (column.axis.share(value) * 1000.0).round();
     let (low, mean, high) = (x(cell.low), x(cell.mean), x(cell.high));
     html! {
-        svg.(cell.ink.class()) viewBox="0 0 1000 24" preserveAspectRatio="none" role="img" {
+        svg.(cell.color.class()) viewBox="0 0 1000 24" preserveAspectRatio="none" role="img" {
             title { (cell.text) }
             @if column.axis.low < 0.0 { line.zero x1=(x(0.0)) x2=(x(0.0)) y1="0" y2="24" {} }
             line.span x1=(low) x2=(high) y1="12" y2="12" {}

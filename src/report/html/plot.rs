@@ -8,7 +8,7 @@ mod data;
 mod trace;
 
 use super::script::json;
-use crate::chart::plot::{Band, Kind, Plot, Shade, named};
+use crate::chart::plot::{Band, CurveKind, Plot, Shade, named};
 use crate::chart::slide::labels::free_row;
 use data::Data;
 use maud::{Markup, html};
@@ -65,7 +65,7 @@ impl Plots {
     pub(super) fn strip(&mut self, plot: &Plot, is_first: bool, is_last: bool) -> Markup {
         let number = self.data.len();
         self.data.push(json(&Data::of(plot)));
-        let range = || format!("0 to {}", plot.y.show.text(plot.y.high));
+        let range = || format!("0 to {}", plot.y.format.text(plot.y.high));
         html! {
             figure.lane data-plot=(number) tabindex="0" role="group" aria-label=(plot.title) {
                 figcaption {
@@ -91,11 +91,11 @@ fn below(plot: &Plot) -> Markup {
 
 /// A button for each curve that hides it.
 fn keys(plot: &Plot) -> Markup {
-    let block = |kind| matches!(kind, Kind::Area | Kind::Stack);
-    let point = |kind| matches!(kind, Kind::Dots | Kind::Cross);
+    let block = |kind| matches!(kind, CurveKind::Area | CurveKind::Stack);
+    let point = |kind| matches!(kind, CurveKind::Dots | CurveKind::Cross);
     html! { @for curve in &plot.curves {
-        button.key.(curve.ink.class()) type="button" aria-pressed="true" title="show or hide" {
-            i.dash[curve.kind == Kind::Dash].block[block(curve.kind)].point[point(curve.kind)] {}
+        button.key.(curve.color.class()) type="button" aria-pressed="true" title="show or hide" {
+            i.dash[curve.kind == CurveKind::Dash].block[block(curve.kind)].point[point(curve.kind)] {}
             span { (curve.name) } b {}
         }
     } }
@@ -139,9 +139,9 @@ fn shade(plot: &Plot, band: &Band) -> Markup {
     let to = plot.x.share(band.to).clamp(0.0, 1.0) * WIDE;
     // Very short spans must be visible, too.
     let width = (to - from).max(4.0).round();
-    let (ink, strength) = band.what.look();
+    let (color, strength) = band.what.look();
     let is_line = matches!(band.what, Shade::Line(_));
-    html! { rect.(ink.class()).line[is_line] opacity=(strength) x=(from.round()) y="0" width=(width) height=(HIGH) {} }
+    html! { rect.(color.class()).line[is_line] opacity=(strength) x=(from.round()) y="0" width=(width) height=(HIGH) {} }
 }
 
 /// The labels of bands: the start of the band, its name, the start of the name, and its row above the plot, or
@@ -151,7 +151,7 @@ fn labels(plot: &Plot) -> Vec<(f64, String, f64, Option<usize>)> {
     let visible = plot
         .bands
         .iter()
-        .filter(|band| plot.x.over(0.0, 1.0).meets(band.from, band.to));
+        .filter(|band| plot.x.onto(0.0, 1.0).meets(band.from, band.to));
     let named = named(visible.collect()).into_iter().rev();
     let labels = named
         .filter(|(_, label)| !label.is_empty())
@@ -178,7 +178,7 @@ fn up(plot: &Plot, value: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chart::plot::{Axis, Curve, Ink, ValueFormat};
+    use crate::chart::plot::{Axis, Color, Curve, ValueFormat};
 
     pub(super) fn plot(curves: Vec<Curve>) -> Plot {
         Plot {
@@ -198,7 +198,12 @@ mod tests {
     #[test]
     fn names_are_escaped_in_the_chart_and_in_its_data() {
         let name = "</script><b onclick=\"x\">";
-        let mut plot = plot(vec![Curve::new(name, Ink::Blue, Kind::Line, vec![1.0])]);
+        let mut plot = plot(vec![Curve::new(
+            name,
+            Color::Blue,
+            CurveKind::Line,
+            vec![1.0],
+        )]);
         plot.title = name.into();
         plot.bands = vec![Band {
             label: name.into(),

@@ -40,8 +40,8 @@ pub(super) fn report(run: &RunFolder, about: &About) -> String {
     let why = (why.is_some() || spread.is_some())
         .then(|| html! { @for part in [why, spread].into_iter().flatten() { (part) } });
     add("why", "Why did it fail?", why);
-    let (places, links) = graph::of(record);
-    let topology = (!places.is_empty()).then(|| topology::draw(&places, &links));
+    let (boxes, links) = graph::of(record);
+    let topology = (!boxes.is_empty()).then(|| topology::draw(&boxes, &links));
     add("topology", "Topology", topology);
     if over_time::windows(&record.series) > 0 {
         let help = "All charts share one time axis. Drag over a chart to zoom, double-click to zoom out, click a name \

@@ -1,7 +1,7 @@
 //! The frame of every report: one file that loads nothing, and whose policy forbids it to.
 
 use super::plot::Plots;
-use crate::chart::plot::Ink;
+use crate::chart::plot::Color;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 const STYLE: &str = include_str!("assets/style.css");
@@ -41,7 +41,7 @@ pub(crate) fn page(title: &str, head: &Markup, sections: &[Section], plots: &Plo
                 meta name="generator" content=(concat!("stormglass ", env!("CARGO_PKG_VERSION")));
                 title { (title) }
                 link rel="icon" href="data:,";
-                style { (PreEscaped(STYLE)) (PreEscaped(Ink::style_sheet())) }
+                style { (PreEscaped(STYLE)) (PreEscaped(Color::style_sheet())) }
             }
             body {
                 header.top { h1 { (title) } (head) }

@@ -1,9 +1,9 @@
 //! The report of a stability: the load from which a failure persists after its trigger is over.
 
 use super::plot::Plots;
-use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::ValueFormat::{Seconds, Share};
+use super::table::{Cell, HtmlTable};
+use super::value_format::ValueFormat::{Seconds, Share};
 use super::{About, capital, notes, picture};
 use crate::chart;
 use crate::stability::{answer, cells, health, named};
@@ -46,21 +46,21 @@ fn facts(record: &Stability) -> Markup {
 }
 
 fn verdict(record: &Stability, setting: &SettingRecord) -> Markup {
-    let [(_, hidden), (_, capacity), (ink, own_load)] = answer(record, setting);
+    let [(_, hidden), (_, capacity), (tone, own_load)] = answer(record, setting);
     let name = named(record, setting);
-    html! { div.verdict.(ink.class()) {
+    html! { div.verdict.(tone.class()) {
         strong { (name.as_ref().unwrap_or(&own_load)) }
         ul { li { (hidden) } li { (capacity) } @if name.is_some() { li { (own_load) } } }
     } }
 }
 
 fn table(record: &Stability) -> Markup {
-    let mut sheet = Sheet::of(cells(record));
+    let mut table = HtmlTable::of(cells(record));
     if record.vary.is_some() {
-        sheet = sheet.words("setting", |(setting, ..)| &setting.setting);
+        table = table.words("setting", |(setting, ..)| &setting.setting);
     }
     let purpose = |searched| if searched { "the boundary" } else { "the map" };
-    sheet
+    table
         .figures("trigger", "", |(_, t, _)| Cell::written(seconds, t.lasts_s))
         .figures("load", "", |(.., c)| Cell::written(load, c.load))
         .words("outcome", |(.., c)| c.outcome.name())

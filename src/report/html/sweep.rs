@@ -2,10 +2,10 @@
 //! reproduces it.
 
 use super::plot::Plots;
-use super::sheet::{Cell, Sheet};
 use super::shell::{Section, page};
-use super::show::ValueFormat;
 use super::source::copied;
+use super::table::{Cell, HtmlTable};
+use super::value_format::ValueFormat;
 use super::{About, notes, picture, verdict_mark};
 use crate::chart;
 use crate::sweep::{by_interest, warnings};
@@ -13,7 +13,7 @@ use crate::units::count;
 use maud::{Markup, html};
 use study::folder::SweepFolder;
 use study::objectives::Verdict;
-use study::sweep::{Kind, Outline, SweepRecord};
+use study::sweep::{Outline, SweepRecord, ValueType};
 
 /// If there are more figures than this, the others are only in the tables.
 const MOST: usize = 12;
@@ -67,9 +67,9 @@ fn facts(outline: &Outline, record: &SweepRecord) -> Markup {
 
 /// How many cells meet the objectives of the model; nothing if it has none.
 fn objectives(outline: &Outline, record: &SweepRecord) -> Markup {
-    let standings = record.results.iter().filter_map(|r| r.standing.as_ref());
-    let standings: Vec<Verdict> = standings.map(|standing| standing.verdict).collect();
-    let count = |wanted: Verdict| standings.iter().filter(|one| **one == wanted).count();
+    let verdicts = record.results.iter().filter_map(|r| r.compliance.as_ref());
+    let verdicts: Vec<Verdict> = verdicts.map(|compliance| compliance.verdict).collect();
+    let count = |wanted: Verdict| verdicts.iter().filter(|one| **one == wanted).count();
     let [met, missed, unclear] = [Verdict::Met, Verdict::Missed, Verdict::Unclear].map(count);
     let class = match (met, missed) {
         (_, 0) if unclear == 0 => "good",
@@ -77,7 +77,7 @@ fn objectives(outline: &Outline, record: &SweepRecord) -> Markup {
         _ => "",
     };
     html! {
-        @if !standings.is_empty() {
+        @if !verdicts.is_empty() {
             div.verdict.(class) {
                 strong { (met) " of " (outline.cells.len()) " cells meet the objectives" }
                 " · " (missed) " miss them"
@@ -106,15 +106,15 @@ fn ranges(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
                 @let means: Vec<(f64, usize)> = means.collect();
                 @let least = means.iter().min_by(|a, b| a.0.total_cmp(&b.0));
                 @let most = means.iter().max_by(|a, b| a.0.total_cmp(&b.0));
-                @let show = ValueFormat::from(record.figures[*at].unit);
+                @let format = ValueFormat::from(record.figures[*at].unit);
                 li {
                     b { (record.figures[*at].name) } " "
                     @match (least, most) {
                         (Some(least), Some(most)) if least.0 < most.0 => {
-                            "from " b { (show.text(least.0)) } span.soft { " (" (settings(least.1)) ")" }
-                            " to " b { (show.text(most.0)) } span.soft { " (" (settings(most.1)) ")" }
+                            "from " b { (format.text(least.0)) } span.soft { " (" (settings(least.1)) ")" }
+                            " to " b { (format.text(most.0)) } span.soft { " (" (settings(most.1)) ")" }
                         },
-                        (Some(least), _) => { b { (show.text(least.0)) } " in every cell" },
+                        (Some(least), _) => { b { (format.text(least.0)) } " in every cell" },
                         _ => "was not measured",
                     }
                 }
@@ -151,7 +151,7 @@ fn distinct(outline: &Outline, axis: usize) -> Vec<&str> {
         }
     }
     let kind = outline.axes[axis].kind;
-    if !matches!(kind, Kind::Text | Kind::Boolean) {
+    if !matches!(kind, ValueType::Text | ValueType::Boolean) {
         let number = |label: &str| kind.number(label).unwrap_or(f64::NAN);
         values.sort_by(|a, b| number(a).total_cmp(&number(b)));
     }
@@ -161,35 +161,35 @@ fn distinct(outline: &Outline, axis: usize) -> Vec<&str> {
 fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
     let (cells, results) = (&outline.cells, &record.results);
     let number = |cell: usize| Cell::count(cells[cell].index as u64);
-    let mut sheet = Sheet::of(0..results.len()).figures("cell", "", number);
+    let mut table = HtmlTable::of(0..results.len()).figures("cell", "", number);
     for (at, axis) in outline.axes.iter().enumerate() {
-        let help = (!matches!(axis.kind, Kind::Text | Kind::Boolean)).then_some("");
-        sheet = sheet.column(&axis.path, help, &|cell| {
+        let help = (!matches!(axis.kind, ValueType::Text | ValueType::Boolean)).then_some("");
+        table = table.column(&axis.path, help, &|cell| {
             let label = &cells[cell].labels[at];
             Cell::labelled(label, axis.kind.number(label))
         });
     }
     let runs = |cell: usize| results[cell].values.len();
-    sheet = sheet.figures("runs", "replications", |cell| {
+    table = table.figures("runs", "replications", |cell| {
         Cell::count(runs(cell) as u64).bad_if(results[cell].precise == Some(false))
     });
 
-    if results.iter().any(|result| result.standing.is_some()) {
-        sheet = sheet.words("objectives", |cell| verdict_mark(record.verdict(cell)));
+    if results.iter().any(|result| result.compliance.is_some()) {
+        table = table.words("objectives", |cell| verdict_mark(record.verdict(cell)));
     }
     for &at in chosen {
-        sheet = sheet.figures(&record.figures[at].name, "", |cell| {
+        table = table.figures(&record.figures[at].name, "", |cell| {
             let value = record.estimate(cell, at);
             Cell::estimate(record.figures[at].unit.into(), &value, None)
         });
     }
     let command = |cell: usize| copied(&outline.run_command(&cells[cell], runs(cell)));
-    sheet = sheet.words("run", command);
+    table = table.words("run", command);
     let more = record.figures.len() - chosen.len();
     html! {
         p.about { "± is half of the 95 % interval over the replications of a cell. The last column copies the command \
                    that reproduces the cell." }
-        (sheet.draw("sheet"))
+        (table.draw("sheet"))
         @if more > 0 { p.about { "… and " (count(more as u64)) " more figures of each cell in sweep.csv." } }
     }
 }

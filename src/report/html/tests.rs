@@ -7,7 +7,7 @@ use crate::{chart, fixture};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 use study::Unit;
-use study::folder::{Found, RunFolder, RunManifest};
+use study::folder::{RunFolder, RunManifest, SavedResult};
 use study::record::{MetricRecord, Node, QueueSeries, RunRecord, Series};
 use study::sweep::{Program, Source};
 
@@ -70,7 +70,7 @@ fn report(record: RunRecord, text: &str) -> String {
         title: None,
         manifest: Some(text.to_owned()),
     };
-    html(&Found::Run(Box::new(run)), &about)
+    html(&SavedResult::Run(Box::new(run)), &about)
 }
 
 /// The beginnings and ends of all elements, in order.
@@ -110,13 +110,13 @@ fn slides_and_pages_agree_on_titles_names_and_colours() {
         assert!(slide.svg.contains(&title), "{title}");
         assert!(page.contains(&picture.title), "{}", picture.title);
         for curve in plots(picture).into_iter().flat_map(|plot| &plot.curves) {
-            let color = curve.ink.rgb();
+            let color = curve.color.rgb();
             let hex = format!("#{:02x}{:02x}{:02x}", color.0, color.1, color.2);
             assert!(slide.svg.contains(&hex), "{}: {}", slide.name, curve.name);
             let key = format!("<span>{}</span>", curve.name.replace('>', "&gt;"));
             let key = page.split("class=\"key ").find(|part| part.contains(&key));
             let key = key.unwrap_or_else(|| panic!("{} is not on the page", curve.name));
-            assert!(page.contains(&curve.ink.class()) && key.contains("</button>"));
+            assert!(page.contains(&curve.color.class()) && key.contains("</button>"));
         }
     }
 }
@@ -128,7 +128,7 @@ fn a_run_that_measured_nothing_has_a_report() {
 }
 
 #[test]
-fn a_crowd_of_workloads_has_a_report() {
+fn many_workloads_have_a_report() {
     let page = report(fixture::crowded(12), "");
     assert!(page.contains("number-11"));
 }
@@ -154,7 +154,7 @@ fn backlog() -> QueueSeries {
 }
 
 #[test]
-fn consumers_that_were_dead_strike_the_eye() {
+fn stopped_consumers_are_highlighted() {
     let mut record = fixture::checkout();
     record.series.queues = BTreeMap::from([("orders".into(), backlog())]);
     let page = report(record.clone(), "");

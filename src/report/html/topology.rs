@@ -42,11 +42,11 @@ const STEPS: [(f64, &str, &str); 5] = [
     (0.1, "e4", "10 % and more"),
 ];
 /// From this share on, an edge has a label with the share that failed.
-const SAID: f64 = 0.01;
+const LABELLED: f64 = 0.01;
 
 /// A box.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Place {
+pub(crate) struct NodeBox {
     pub(crate) name: String,
     pub(crate) kind: NodeKind,
     /// A few words below the name.
@@ -74,12 +74,12 @@ pub(crate) struct Link {
 }
 
 /// The drawing and what its colours mean.
-pub(crate) fn draw(places: &[Place], links: &[Link]) -> Markup {
+pub(crate) fn draw(boxes: &[NodeBox], links: &[Link]) -> Markup {
     let arrows = merged(links);
     let ends: Vec<(usize, usize)> = arrows.iter().map(|arrow| (arrow.from, arrow.to)).collect();
-    let wide = box_width(places, &ends);
-    let spacing = spacing(places, &ends);
-    let drawn = layout(places.len(), &ends, spacing);
+    let wide = box_width(boxes, &ends);
+    let spacing = spacing(boxes, &ends);
+    let drawn = layout(boxes.len(), &ends, spacing);
     let most = arrows.iter().map(|arrow| arrow.ended).max().unwrap_or(0);
     let width = (drawn.layers.max(1) - 1) as f64 * spacing.layer + wide + 2.0 * MARGIN;
     let height = drawn.height + HEIGHT + 2.0 * MARGIN + 12.0;
@@ -92,15 +92,15 @@ pub(crate) fn draw(places: &[Place], links: &[Link]) -> Markup {
     // The edges with most failures are drawn on top, and get their labels first.
     let mut above: Vec<usize> = (0..arrows.len()).collect();
     above.sort_by(|a, b| arrows[*a].share().total_cmp(&arrows[*b].share()));
-    let mut said = vec![false; arrows.len()];
+    let mut labelled = vec![false; arrows.len()];
     let mut taken: Vec<(f64, f64)> = Vec::new();
     let failing = above.iter().rev();
-    for at in failing.filter(|at| arrows[**at].share() >= SAID) {
+    for at in failing.filter(|at| arrows[**at].share() >= LABELLED) {
         let (x, y) = shapes[*at].middle;
         let free = |other: &(f64, f64)| (other.0 - x).abs() > 38.0 || (other.1 - y).abs() > 11.0;
         if taken.iter().all(free) {
             taken.push((x, y));
-            said[*at] = true;
+            labelled[*at] = true;
         }
     }
     let size = format!(
@@ -111,11 +111,11 @@ pub(crate) fn draw(places: &[Place], links: &[Link]) -> Markup {
     html! {
         div.topology {
             svg viewBox=(format!("0 0 {width:.0} {height:.0}")) style=(size) role="img"
-                aria-label=(format!("{} nodes and {} edges", places.len(), arrows.len())) {
+                aria-label=(format!("{} nodes and {} edges", boxes.len(), arrows.len())) {
                 @for at in &above {
-                    (edge(&arrows[*at], &shapes[*at], places, most, said[*at], arrows.len() > CROWDED))
+                    (edge(&arrows[*at], &shapes[*at], boxes, most, labelled[*at], arrows.len() > CROWDED))
                 }
-                @for (number, (place, at)) in places.iter().zip(&drawn.nodes).enumerate() { (node(number, place, corner(*at), wide)) }
+                @for (number, (node_box, at)) in boxes.iter().zip(&drawn.nodes).enumerate() { (node(number, node_box, corner(*at), wide)) }
             }
         }
         (legend(&arrows))
@@ -123,10 +123,11 @@ pub(crate) fn draw(places: &[Place], links: &[Link]) -> Markup {
 }
 
 /// The width of boxes, so that every name and note fits, up to the largest width.
-fn box_width(places: &[Place], ends: &[(usize, usize)]) -> f64 {
-    let words = |place: &Place| letters(&place.name, NAME).max(letters(&place.note, NOTE));
-    let widest = places.iter().map(words).fold(0.0, f64::max);
-    let most = match places.len() {
+fn box_width(boxes: &[NodeBox], ends: &[(usize, usize)]) -> f64 {
+    let words =
+        |node_box: &NodeBox| letters(&node_box.name, NAME).max(letters(&node_box.note, NOTE));
+    let widest = boxes.iter().map(words).fold(0.0, f64::max);
+    let most = match boxes.len() {
         0 => WIDTHS.1,
         few if few <= FEW => {
             // The number of layers does not depend on the distances.
@@ -135,7 +136,7 @@ fn box_width(places: &[Place], ends: &[(usize, usize)]) -> f64 {
                 node: 1.0,
                 edge: 1.0,
             };
-            let layers = layout(places.len(), ends, any).layers.max(1) as f64;
+            let layers = layout(boxes.len(), ends, any).layers.max(1) as f64;
             (PAGE / layers - GAP).clamp(WIDTHS.1, 2.0 * WIDTHS.1)
         }
         _ => WIDTHS.1,
@@ -143,11 +144,11 @@ fn box_width(places: &[Place], ends: &[(usize, usize)]) -> f64 {
     (widest + 2.0 * AIR).clamp(WIDTHS.0, most).ceil()
 }
 
-fn spacing(places: &[Place], ends: &[(usize, usize)]) -> Spacing {
-    let crowded = places.len() > CROWDED || ends.len() > CROWDED;
+fn spacing(boxes: &[NodeBox], ends: &[(usize, usize)]) -> Spacing {
+    let crowded = boxes.len() > CROWDED || ends.len() > CROWDED;
     let gap = if crowded { NARROW } else { GAP };
     Spacing {
-        layer: box_width(places, ends) + gap,
+        layer: box_width(boxes, ends) + gap,
         node: HEIGHT + 14.0,
         edge: if crowded { 9.0 } else { 15.0 },
     }
@@ -209,14 +210,14 @@ fn corner((x, y): (f64, f64)) -> (f64, f64) {
     (x + MARGIN, y + MARGIN + 8.0)
 }
 
-fn node(number: usize, place: &Place, (x, y): (f64, f64), wide: f64) -> Markup {
-    let round = match place.kind {
+fn node(number: usize, node_box: &NodeBox, (x, y): (f64, f64), wide: f64) -> Markup {
+    let round = match node_box.kind {
         NodeKind::Workload => HEIGHT / 2.0,
         NodeKind::Service => 5.0,
         NodeKind::Queue | NodeKind::Store => 0.0,
     };
-    let busy = place.busy.unwrap_or(0.0).clamp(0.0, 1.0);
-    let shape = match place.kind {
+    let busy = node_box.busy.unwrap_or(0.0).clamp(0.0, 1.0);
+    let shape = match node_box.kind {
         // A cylinder on its side, and an upright one.
         NodeKind::Queue => Some(format!(
             "M{a} {y}H{b}a8 20 0 0 1 0 {HEIGHT}H{a}a8 20 0 0 1 0 -{HEIGHT}M{b} {y}a8 20 0 0 0 0 {HEIGHT}",
@@ -231,11 +232,16 @@ fn node(number: usize, place: &Place, (x, y): (f64, f64), wide: f64) -> Markup {
         )),
         _ => None,
     };
-    let stands = match place.zones.as_slice() {
+    let zone_names = match node_box.zones.as_slice() {
         [] => String::new(),
         names => zones(names),
     };
-    let more = [place.name.as_str(), &place.note, &place.detail, &stands];
+    let more = [
+        node_box.name.as_str(),
+        &node_box.note,
+        &node_box.detail,
+        &zone_names,
+    ];
 
     html! {
         g.node data-node=(number) tabindex="0" role="button" {
@@ -248,11 +254,11 @@ fn node(number: usize, place: &Place, (x, y): (f64, f64), wide: f64) -> Markup {
                         width=(((wide - 2.0) * busy * 10.0).round() / 10.0) height=(HEIGHT - 2.0) {}
                 }
             }
-            text x=(x + wide / 2.0) y=(y + 17.0) text-anchor="middle" { (fit(&place.name, NAME, wide - 2.0 * AIR)) }
-            @if !stands.is_empty() {
-                text.zones x=(x + 3.0) y=(y - 3.0) { (fit(&stands, NOTE, wide - 6.0)) }
+            text x=(x + wide / 2.0) y=(y + 17.0) text-anchor="middle" { (fit(&node_box.name, NAME, wide - 2.0 * AIR)) }
+            @if !zone_names.is_empty() {
+                text.zones x=(x + 3.0) y=(y - 3.0) { (fit(&zone_names, NOTE, wide - 6.0)) }
             }
-            text.small x=(x + wide / 2.0) y=(y + 32.0) text-anchor="middle" { (fit(&place.note, NOTE, wide - 2.0 * AIR)) }
+            text.small x=(x + wide / 2.0) y=(y + 32.0) text-anchor="middle" { (fit(&node_box.note, NOTE, wide - 2.0 * AIR)) }
         }
     }
 }
@@ -268,9 +274,9 @@ fn zones(names: &[String]) -> String {
 fn edge(
     arrow: &Arrow<'_>,
     shape: &Shape,
-    places: &[Place],
+    boxes: &[NodeBox],
     most: u64,
-    said: bool,
+    labelled: bool,
     crowded: bool,
 ) -> Markup {
     let class = arrow.class();
@@ -278,7 +284,7 @@ fn edge(
         (0, _) | (_, 0) => 1.2,
         (most, n) => 1.2 + 2.6 * (n as f64).ln_1p() / (most as f64).ln_1p(),
     };
-    let (from, to) = (&places[arrow.from].name, &places[arrow.to].name);
+    let (from, to) = (&boxes[arrow.from].name, &boxes[arrow.to].name);
     let mut words = format!("{from} → {to}\n{}", arrow.labels.join(", "));
     if arrow.ended > 0 {
         let (ended, failed) = (count(arrow.ended), count(arrow.failed));
@@ -292,7 +298,7 @@ fn edge(
             title { (words) }
             path.edge.(class).aside[!arrow.is_call] d=(shape.line) stroke-width=(format!("{width:.1}")) {}
             path.tip.(class) d=(shape.tip) {}
-            @if said {
+            @if labelled {
                 text.share x=(shape.middle.0) y=(shape.middle.1 - 4.0) text-anchor="middle" { (percent(arrow.share())) }
             }
         }
@@ -320,8 +326,8 @@ fn legend(arrows: &[Arrow<'_>]) -> Markup {
 mod tests {
     use super::*;
 
-    fn place(name: &str) -> Place {
-        Place {
+    fn node_box(name: &str) -> NodeBox {
+        NodeBox {
             name: name.into(),
             kind: NodeKind::Service,
             note: "40 % busy".into(),
@@ -355,21 +361,21 @@ mod tests {
 
     #[test]
     fn a_service_says_in_which_zones_it_stands() {
-        let text = draw(&[place("pay")], &[]).into_string();
+        let text = draw(&[node_box("pay")], &[]).into_string();
         assert!(text.contains(">zones a b</text>"), "{text}");
     }
 
     #[test]
     fn hostile_names_stay_names() {
         let name = "\"><script>alert(1)</script>";
-        let text = draw(&[place(name), place("b")], &[link(0, 1, 1, 1)]).into_string();
+        let text = draw(&[node_box(name), node_box("b")], &[link(0, 1, 1, 1)]).into_string();
         assert!(!text.contains("<script"), "{text}");
         assert!(text.contains("<title>&quot;&gt;&lt;script"), "{text}");
     }
 
     #[test]
     fn a_name_is_whole_where_a_box_has_room() {
-        let page = |name: &str| draw(&[place(name)], &[]).into_string();
+        let page = |name: &str| draw(&[node_box(name)], &[]).into_string();
         assert!(page("ts-consign-price-service").contains(">ts-consign-price-service</text>"));
         let long = "customers-of-the-region-number-one-who-come-by-mobile-phone";
         assert!(

@@ -2,7 +2,7 @@
 
 use crate::Style;
 use crate::page::Page;
-use crate::style::Ink;
+use crate::style::Tone;
 use crate::table::Table;
 use crate::units::{
     NOTHING, load, load_between, load_so_far, milliseconds, percent, plural, seconds,
@@ -16,14 +16,18 @@ const LEAST_DEGRADED: f64 = 0.01;
 pub fn stability_page(record: &Stability, style: &Style) -> String {
     Page::write(style, |page| {
         let title = format!("Stability of {} under {}", record.model, record.workload);
-        page.item(Ink::Heading, 0, &title);
+        page.item(Tone::Heading, 0, &title);
         let (trigger, time) = (record.trigger.join(" and "), seconds(record.begins_s));
-        page.item(Ink::Plain, 2, &format!("trigger: {trigger} at {time}"));
+        page.item(Tone::Plain, 2, &format!("trigger: {trigger} at {time}"));
         for setting in &record.settings {
             page.blank();
-            page.item(Ink::Heading, 2, &named(record, setting).unwrap_or_default());
-            for (ink, text) in answer(record, setting) {
-                page.item(ink, 2, &text);
+            page.item(
+                Tone::Heading,
+                2,
+                &named(record, setting).unwrap_or_default(),
+            );
+            for (tone, text) in answer(record, setting) {
+                page.item(tone, 2, &text);
             }
         }
         page.warnings(&record.stopped);
@@ -44,26 +48,26 @@ pub(crate) fn named(record: &Stability, setting: &SettingRecord) -> Option<Strin
 }
 
 /// The boundaries in words, and then what they mean for the model's own load.
-pub(crate) fn answer(record: &Stability, setting: &SettingRecord) -> [(Ink, String); 3] {
+pub(crate) fn answer(record: &Stability, setting: &SettingRecord) -> [(Tone, String); 3] {
     let own = record.own_load;
     let is_open = |boundary: Boundary| record.stopped.is_some() && boundary.value.is_none();
     let below = |boundary: Boundary| boundary.low.is_some_and(|low| own <= low);
     let above = |boundary: Boundary| boundary.high.is_some_and(|high| own >= high);
-    let (text, ink) = if below(setting.hidden_capacity) {
-        ("stable", Ink::Good)
+    let (text, tone) = if below(setting.hidden_capacity) {
+        ("stable", Tone::Good)
     } else if above(setting.capacity) {
-        ("overloaded", Ink::Bad)
+        ("overloaded", Tone::Bad)
     } else if above(setting.hidden_capacity) && below(setting.capacity) {
-        ("vulnerable", Ink::Warning)
+        ("vulnerable", Tone::Warning)
     } else if is_open(setting.hidden_capacity) || is_open(setting.capacity) {
-        ("not judged yet", Ink::Warning)
+        ("not judged yet", Tone::Warning)
     } else {
-        ("at a boundary", Ink::Warning)
+        ("at a boundary", Tone::Warning)
     };
     let unfinished = |boundary: Boundary| load_so_far(boundary.low, boundary.high);
     let hidden = match is_open(setting.hidden_capacity) {
         true => (
-            Ink::Warning,
+            Tone::Warning,
             format!("hidden capacity {}", unfinished(setting.hidden_capacity)),
         ),
         false => found(setting),
@@ -74,23 +78,26 @@ pub(crate) fn answer(record: &Stability, setting: &SettingRecord) -> [(Ink, Stri
     };
     [
         hidden,
-        (Ink::Plain, format!("capacity without a trigger {capacity}")),
         (
-            ink,
+            Tone::Plain,
+            format!("capacity without a trigger {capacity}"),
+        ),
+        (
+            tone,
             format!("the model's own load of {} is {text}", load(own)),
         ),
     ]
 }
 
 /// The load up to which the system recovers, and how good its answers are then.
-fn found(setting: &SettingRecord) -> (Ink, String) {
+fn found(setting: &SettingRecord) -> (Tone, String) {
     let (boundary, low) = (words(setting.hidden_capacity), setting.hidden_capacity.low);
     let text = format!(
         "hidden capacity {boundary}: below it, the system recovers from every tested trigger"
     );
     let but = |share| format!("{text}, but up to {share} of the answers are degraded then");
     let degraded = degraded(setting, |load| Some(load) <= low).map(but);
-    degraded.map_or((Ink::Good, text), |text| (Ink::Warning, text))
+    degraded.map_or((Tone::Good, text), |text| (Tone::Warning, text))
 }
 
 /// The highest share of degraded answers at some loads; `None` if it is negligible.
@@ -125,33 +132,33 @@ fn map(record: &Stability, setting: &SettingRecord, page: &mut Page) {
     let (shown, table) = table.widened(&setting.triggers, &page.style, |table, trigger| {
         table.column(&format!("after {}", seconds(trigger.lasts_s)), |at| {
             let mut cells = trigger.cells.iter().filter(|cell| !cell.searched);
-            cells.nth(at).map_or((NOTHING.into(), Ink::Plain), outcome)
+            cells.nth(at).map_or((NOTHING.into(), Tone::Plain), outcome)
         })
     });
     table.write(page);
     page.more(setting.triggers.len(), shown, "triggers in stability.csv");
 }
 
-fn shown(state: State) -> (String, Ink) {
-    let ink = match state {
-        State::Stable => Ink::Good,
-        State::Vulnerable => Ink::Warning,
-        State::Overloaded => Ink::Bad,
+fn shown(state: State) -> (String, Tone) {
+    let tone = match state {
+        State::Stable => Tone::Good,
+        State::Vulnerable => Tone::Warning,
+        State::Overloaded => Tone::Bad,
     };
-    (state.name().to_owned(), ink)
+    (state.name().to_owned(), tone)
 }
 
 /// The outcome of a trigger.
-pub(crate) fn outcome(cell: &Cell) -> (String, Ink) {
+pub(crate) fn outcome(cell: &Cell) -> (String, Tone) {
     let time = cell.time_to_recover_s.mean.map(seconds);
     match cell.outcome {
-        Outcome::Recovers => (time.unwrap_or(NOTHING.into()), Ink::Good),
+        Outcome::Recovers => (time.unwrap_or(NOTHING.into()), Tone::Good),
         Outcome::Sometimes => {
             let (n, all) = (cell.recovered, cell.replications);
-            (format!("{n} of {all} recover"), Ink::Warning)
+            (format!("{n} of {all} recover"), Tone::Warning)
         }
-        Outcome::Metastable => ("never".to_owned(), Ink::Bad),
-        Outcome::Overloaded => (NOTHING.to_owned(), Ink::Faint),
+        Outcome::Metastable => ("never".to_owned(), Tone::Bad),
+        Outcome::Overloaded => (NOTHING.to_owned(), Tone::Faint),
     }
 }
 
@@ -160,15 +167,15 @@ fn method(record: &Stability, page: &mut Page) {
     let runs = plural(record.replications.into(), "replication");
     let (time, seed) = (seconds(record.simulated_s), record.seed);
     let text = format!("{runs} of {time} for each cell · seed {seed}");
-    page.item(Ink::Plain, 2, &text);
-    page.item(Ink::Faint, 2, &health(record));
+    page.item(Tone::Plain, 2, &text);
+    page.item(Tone::Faint, 2, &health(record));
     if record.settings.iter().any(|s| !s.triggers.is_empty()) {
         // The bound of Clopper and Pearson if all n runs recovered: 1 - 0.05^(1/n).
         let most = percent(1.0 - 0.05f64.powf(1.0 / f64::from(record.replications.max(1))));
         let text = format!(
             "where all replications recovered, the probability of not recovering is at most {most} (95 % confidence)"
         );
-        page.item(Ink::Faint, 2, &text);
+        page.item(Tone::Faint, 2, &text);
     }
 }
 

@@ -14,10 +14,10 @@ const USUAL: [&str; 4] = [
 /// The indices of all figures: first those with an objective, then the usual ones, then the others. The second value is
 /// the number of those before the others.
 pub(crate) fn by_interest(record: &SweepRecord) -> (Vec<usize>, usize) {
-    let standing = record.results.iter().find_map(|r| r.standing.as_ref());
+    let compliance = record.results.iter().find_map(|r| r.compliance.as_ref());
     let rank = |at: &usize| {
         let name = &record.figures[*at].name;
-        if standing.is_some_and(|standing| standing.target(name).is_some()) {
+        if compliance.is_some_and(|compliance| compliance.target(name).is_some()) {
             return 0;
         }
         let usual = USUAL.iter().position(|end| name.ends_with(end));

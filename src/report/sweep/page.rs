@@ -7,7 +7,7 @@ use super::names::endings;
 use crate::Style;
 use crate::page::Page;
 use crate::shorten::distinct;
-use crate::style::{Ink, verdict_mark};
+use crate::style::{Tone, verdict_mark};
 use crate::table::Table;
 use crate::units::{NOTHING, figure, figure_within, plural};
 use std::collections::BTreeSet;
@@ -29,17 +29,17 @@ const LETTERS: [usize; 4] = [24, 16, 10, 6];
 pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> String {
     Page::write(style, |page| {
         let cells = plural(record.results.len() as u64, "cell");
-        page.paragraph(Ink::Plain, 0, &format!("{}: {cells}", outline.name));
+        page.paragraph(Tone::Plain, 0, &format!("{}: {cells}", outline.name));
         tables(outline, record, page);
         let any = |is: fn(&CellResult) -> bool| record.results.iter().any(is);
         if any(|result| result.within.iter().flatten().flatten().next().is_some()) {
             let note = "± within the one replication of a cell, from batch means";
-            page.item(Ink::Faint, 0, note);
+            page.item(Tone::Faint, 0, note);
         }
-        if any(|result| result.standing.as_ref().is_some_and(|of| !of.sure)) {
+        if any(|result| result.compliance.as_ref().is_some_and(|of| !of.sure)) {
             let note =
                 "objectives without an interval are judged by the value of a single replication";
-            page.item(Ink::Faint, 0, note);
+            page.item(Tone::Faint, 0, note);
         }
         for text in warnings(outline, record, MOST_WARNINGS) {
             page.warning(&text);
@@ -101,7 +101,7 @@ fn tables(outline: &Outline, record: &SweepRecord, page: &mut Page) {
         table.write(page);
     }
     if shown < order.len() {
-        page.item(Ink::Faint, 2, &left_out(outline, record, &order[shown..]));
+        page.item(Tone::Faint, 2, &left_out(outline, record, &order[shown..]));
     }
 }
 
@@ -135,7 +135,7 @@ fn paragraphs(table: Table<usize>, record: &SweepRecord, order: &[usize]) -> (us
 }
 
 fn cell_numbers(outline: &Outline) -> Table<usize> {
-    let number = |cell: usize| (outline.cells[cell].index.to_string(), Ink::Faint);
+    let number = |cell: usize| (outline.cells[cell].index.to_string(), Tone::Faint);
     Table::of(0..outline.cells.len()).column("cell", number)
 }
 
@@ -150,7 +150,7 @@ fn settings(outline: &Outline, record: &SweepRecord, most: usize, style: &Style)
     table = table.column("runs", |cell| {
         let is_wide = record.results[cell].precise == Some(false);
         let runs = record.results[cell].values.len().to_string();
-        (runs, if is_wide { Ink::Bad } else { Ink::Plain })
+        (runs, if is_wide { Tone::Bad } else { Tone::Plain })
     });
 
     match (0..record.results.len()).find_map(|cell| record.verdict(cell)) {
@@ -210,8 +210,8 @@ fn shown(record: &SweepRecord, cell: usize, at: usize) -> String {
         return NOTHING.to_owned();
     };
     let metric = &record.figures[at];
-    let standing = result.standing.as_ref();
-    let target = standing.and_then(|standing| standing.target(&metric.name));
+    let compliance = result.compliance.as_ref();
+    let target = compliance.and_then(|compliance| compliance.target(&metric.name));
     match estimate.half_width() {
         Some(half) => figure_within(mean, half, metric.unit, target),
         None => figure(mean, metric.unit, target),

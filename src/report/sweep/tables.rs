@@ -3,7 +3,7 @@
 use crate::chart::Chart;
 use crate::columns::{Cells, DataTable, Values};
 use crate::{Error, File, chart};
-use study::sweep::{Kind, Method, Outline, SweepRecord};
+use study::sweep::{Method, Outline, SweepRecord, ValueType};
 
 /// The tables of a sweep whose cells are complete, as CSV and Parquet; and
 /// its charts. They are made on the current rayon pool.
@@ -42,13 +42,13 @@ fn settings<T: Copy + Sync>(outline: &Outline, rows: Vec<(usize, T)>) -> DataTab
     table
 }
 
-fn typed(kind: Kind, labels: Vec<&str>) -> Cells<'_> {
+fn typed(kind: ValueType, labels: Vec<&str>) -> Cells<'_> {
     let texts = labels.iter();
     let values = match kind {
-        Kind::Text => return Cells::Text(labels),
-        Kind::Boolean => Values::Boolean(texts.map(|text| *text == "true").collect()),
+        ValueType::Text => return Cells::Text(labels),
+        ValueType::Boolean => Values::Boolean(texts.map(|text| *text == "true").collect()),
         // The values of an integer axis are all integers.
-        Kind::Integer => Values::Integer(texts.filter_map(|text| text.parse().ok()).collect()),
+        ValueType::Integer => Values::Integer(texts.filter_map(|text| text.parse().ok()).collect()),
         kind => {
             // The rows of a cell follow each other: their label is read once.
             let numbers = |rows: &[&str]| vec![kind.number(rows[0]); rows.len()];

@@ -1,27 +1,27 @@
 //! Columns and notes of the page's tables: figures selected by their keys, each written in its unit.
 
-use crate::style::Ink;
+use crate::style::Tone;
 use crate::table::Table;
 use crate::units::{NOTHING, count, figure, seconds};
 use std::cmp::Reverse;
-use study::figures::{Kind, kind};
+use study::figures::{ComponentKind, kind};
 use study::record::{Entry, Value};
 
-/// The name of a thing, and its figures.
+/// The name of a component, and its figures.
 pub(super) type Named<'a> = (&'a String, &'a Entry);
 
 /// Counts that are highlighted unless they are 0.
-const ALARMING: [(&str, Ink); 7] = [
-    ("failed", Ink::Bad),
-    ("refused", Ink::Bad),
-    ("bulkhead.refused", Ink::Bad),
-    ("false_alarms", Ink::Bad),
-    ("false_positives", Ink::Bad),
-    ("stale_reads", Ink::Warning),
-    ("depth.end", Ink::Warning),
+const ALARMING: [(&str, Tone); 7] = [
+    ("failed", Tone::Bad),
+    ("refused", Tone::Bad),
+    ("bulkhead.refused", Tone::Bad),
+    ("false_alarms", Tone::Bad),
+    ("false_positives", Tone::Bad),
+    ("stale_reads", Tone::Warning),
+    ("depth.end", Tone::Warning),
 ];
 
-/// A table of things of one kind. `columns` has the heading and the key of each figure.
+/// A table of components of one kind. `columns` has the heading and the key of each figure.
 pub(super) fn table<'a>(
     (key, names): (&str, &str),
     rows: impl IntoIterator<Item = Named<'a>>,
@@ -34,7 +34,7 @@ pub(super) fn table<'a>(
     table
 }
 
-fn cell(kind: &Kind, entry: &Entry, key: &str) -> (String, Ink) {
+fn cell(kind: &ComponentKind, entry: &Entry, key: &str) -> (String, Tone) {
     let (text, size) = match (entry.get(key), entry.mean(key)) {
         (Some(Value::Count(n)), _) => (count(*n), *n),
         (Some(Value::Kinds(_)), _) => (count(entry.failed()), entry.failed()),
@@ -44,7 +44,7 @@ fn cell(kind: &Kind, entry: &Entry, key: &str) -> (String, Ink) {
         (_, None) => (NOTHING.into(), 0),
     };
     let alarm = ALARMING.iter().find(|(own, _)| *own == key && size > 0);
-    (text, alarm.map_or(Ink::Plain, |(_, ink)| *ink))
+    (text, alarm.map_or(Tone::Plain, |(_, tone)| *tone))
 }
 
 /// `redelivered: 12` for each count that is not 0.

@@ -3,7 +3,7 @@
 
 use super::columns::{counts, table};
 use crate::page::Page;
-use crate::style::Ink;
+use crate::style::Tone;
 use crate::units::{NOTHING, clock, count, seconds};
 use study::record::Entry;
 
@@ -24,7 +24,7 @@ pub(super) fn write(deployments: &[Entry], page: &mut Page) {
         ("undone", "undone_writes"),
         ("good writes lost", "lost_writes"),
     ];
-    let failed = |n| (count(n), if n > 0 { Ink::Bad } else { Ink::Plain });
+    let failed = |n| (count(n), if n > 0 { Tone::Bad } else { Tone::Plain });
     table(kind, rows.clone(), &[])
         .column("began", |(_, d)| d.mean("began_s").map(clock))
         .column("everywhere", |(_, d)| rollout(d))
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn what_never_got_everywhere_says_so() {
+    fn an_incomplete_rollout_says_never() {
         let page = page([
             ("service", Value::Word("web".into())),
             ("version", 2.into()),

@@ -1,7 +1,7 @@
 //! Resources that were used up, one line for each below the services: workers, cores, connections, queues.
 
 use crate::page::Page;
-use crate::style::Ink;
+use crate::style::Tone;
 use crate::units::{percent, seconds};
 use study::record::{Exhausted, Resource, RunRecord};
 
@@ -13,7 +13,7 @@ const LEAST_TIME: f64 = 0.01;
 pub(super) fn write(record: &RunRecord, page: &mut Page) {
     let long = record.exhausted.iter().filter(|e| e.time >= LEAST_TIME);
     for exhausted in long.take(MOST) {
-        page.item(Ink::Warning, 2, &format!("! {}", words(exhausted, record)));
+        page.item(Tone::Warning, 2, &format!("! {}", words(exhausted, record)));
     }
 }
 

@@ -2,9 +2,9 @@
 //! [`study::explain`] finds the explanation.
 
 use crate::page::Page;
-use crate::style::{Ink, Style};
+use crate::style::{Style, Tone};
 use crate::units::{clock, count, percent, seconds};
-use study::explain::{Burst, DegradedAnswers, End, Explanation, Peak, Root, Rung, explain};
+use study::explain::{Burst, DegradedAnswers, End, Explanation, PathStep, Peak, Root, explain};
 use study::record::RunRecord;
 use unicode_width::UnicodeWidthStr;
 
@@ -27,32 +27,32 @@ pub fn explanation(it: &Explanation, style: &Style) -> String {
         n => format!("{n} bursts of failures"),
     };
     Page::write(style, |page| {
-        page.line(Ink::Heading, 0, &format!("{}: {bursts}", it.model));
+        page.line(Tone::Heading, 0, &format!("{}: {bursts}", it.model));
         it.bursts.iter().for_each(|one| burst(one, page));
         page.blank();
-        for (ink, text) in remarks(it) {
-            page.paragraph(ink, 2, &text);
+        for (tone, text) in remarks(it) {
+            page.paragraph(tone, 2, &text);
         }
     })
 }
 
 /// What follows the bursts: other failures, degraded answers, and how counts were combined.
-pub(crate) fn remarks(it: &Explanation) -> Vec<(Ink, String)> {
+pub(crate) fn remarks(it: &Explanation) -> Vec<(Tone, String)> {
     let when = it.bursts.first().map_or("", |_| " at other times");
     let (failed, all) = (it.background.failed, it.background.requests);
     let mut remarks = Vec::new();
     if all > 0 && failed == 0 {
         let text = format!("None of {} requests failed{when}.", count(all));
-        remarks.push((Ink::Faint, text));
+        remarks.push((Tone::Faint, text));
     } else if all > 0 {
         let (share, causes) = (percent(ratio(failed, all)), causes(&it.background.roots));
         let text = format!("{}{when} ({share}): {causes}", failures(failed, all));
-        remarks.push((Ink::Plain, text));
+        remarks.push((Tone::Plain, text));
     }
-    remarks.extend(it.degraded.iter().map(|it| (Ink::Plain, degraded(it))));
+    remarks.extend(it.degraded.iter().map(|it| (Tone::Plain, degraded(it))));
     if let n @ 2.. = it.replications {
         let text = format!("Counts are sums over {n} replications; onsets are the earliest.");
-        remarks.push((Ink::Faint, text));
+        remarks.push((Tone::Faint, text));
     }
     remarks
 }
@@ -80,10 +80,10 @@ pub(super) fn write(record: &RunRecord, folder: Option<&str>, page: &mut Page) {
         let time = span(burst.from_s, burst.to_s);
         let causes = blamed(&burst.roots, burst.failed);
         let failures = failures(burst.failed, burst.requests);
-        page.paragraph(Ink::Plain, 2, &format!("{time} {causes}: {failures}"));
+        page.paragraph(Tone::Plain, 2, &format!("{time} {causes}: {failures}"));
     }
     if let Some(answers) = &it.degraded {
-        page.paragraph(Ink::Plain, 2, &degraded(answers));
+        page.paragraph(Tone::Plain, 2, &degraded(answers));
     }
     let more = match it.bursts.len() {
         0 => return,
@@ -93,72 +93,77 @@ pub(super) fn write(record: &RunRecord, folder: Option<&str>, page: &mut Page) {
     let command = format!("stormglass explain {}", folder.unwrap_or("DIR"));
     if command.matches(' ').count() == 2 {
         let text = format!("{more}{command} shows how this reached the users");
-        return page.paragraph(Ink::Faint, 2, &text);
+        return page.paragraph(Tone::Faint, 2, &text);
     }
     // The command must not be wrapped within a name that contains spaces, as users copy it.
     let text = format!("{more}to see how this reached the users, run");
-    page.paragraph(Ink::Faint, 2, &text);
-    page.line(Ink::Faint, 2, &command);
+    page.paragraph(Tone::Faint, 2, &text);
+    page.line(Tone::Faint, 2, &command);
 }
 
 fn burst(burst: &Burst, page: &mut Page) {
     page.heading(&title(burst));
     for (at, root) in burst.roots.iter().take(MOST_ROOTS).enumerate() {
-        let (name, ink) = [("cause", Ink::Bad), ("also", Ink::Plain)][at.min(1)];
-        entry(name, &origin(root, burst.failed), ink, page);
+        let (name, tone) = [("cause", Tone::Bad), ("also", Tone::Plain)][at.min(1)];
+        entry(name, &origin(root, burst.failed), tone, page);
     }
     if let Some(after) = burst.root_to_user_s {
-        entry("onset", &onset(after), Ink::Plain, page);
+        entry("onset", &onset(after), Tone::Plain, page);
     }
     if let Some(root) = burst.roots.first() {
-        entry("path", &root.label, Ink::Plain, page);
-        burst.ladder.iter().for_each(|one| step(one, page));
+        entry("path", &root.label, Tone::Plain, page);
+        burst.path.iter().for_each(|one| step(one, page));
     }
-    let affected = burst.blast.iter().map(|hit| {
+    let affected = burst.impact.iter().map(|hit| {
         let (worst, since) = (percent(hit.worst), clock(hit.from_s));
         format!("{} {worst} ({since})", hit.name)
     });
     let affected = Vec::from_iter(affected).join(", ");
-    entry("affected", &affected, Ink::Plain, page);
-    entry("peak", &worst(&burst.peak), Ink::Plain, page);
-    entry("end", &ended(&burst.end), Ink::Plain, page);
+    entry("affected", &affected, Tone::Plain, page);
+    entry("peak", &worst(&burst.peak), Tone::Plain, page);
+    entry("end", &ended(&burst.end), Tone::Plain, page);
     let several = burst.workloads.len() > 1;
     let (chains, rest) = burst.chains.split_at(MOST_CHAINS.min(burst.chains.len()));
     for (at, chain) in chains.iter().enumerate() {
         let workload = if several { &chain.workload } else { "" };
         let text = format!("{} × {workload} {}", count(chain.failed), chain.words);
-        entry(if at == 0 { "chains" } else { "" }, &text, Ink::Plain, page);
+        entry(
+            if at == 0 { "chains" } else { "" },
+            &text,
+            Tone::Plain,
+            page,
+        );
     }
     if let rest @ 1.. = rest.iter().map(|chain| chain.failed).sum::<u64>() {
         let text = format!("{} for other reasons: --format json lists all", count(rest));
-        entry("", &text, Ink::Faint, page);
+        entry("", &text, Tone::Faint, page);
     }
 }
 
 /// A step on the path from the cause to the user, with its count at the right.
-fn step(step: &Rung, page: &mut Page) {
-    let (arrow, number) = (page.style.letters("→ "), count(step.failed));
+fn step(step: &PathStep, page: &mut Page) {
+    let (arrow, number) = (page.style.printable("→ "), count(step.failed));
     let indent = 2 + INDENT + arrow.width();
     let taken = indent + 2 + number.width();
     for (at, line) in page.wrapped(taken, &step.words).iter().enumerate() {
         let gap = " ".repeat((page.style.columns() + 2).saturating_sub(taken + line.width()));
         let first = format!("{arrow}{line}{gap}{number}");
         match at {
-            0 => page.line(Ink::Plain, 2 + INDENT, &first),
-            _ => page.line(Ink::Plain, indent, line),
+            0 => page.line(Tone::Plain, 2 + INDENT, &first),
+            _ => page.line(Tone::Plain, indent, line),
         }
     }
     for line in page.wrapped(taken, step.note.as_deref().unwrap_or_default()) {
-        page.line(Ink::Faint, indent, &line);
+        page.line(Tone::Faint, indent, &line);
     }
 }
 
 /// A name at the left, and text beside it; nothing if the text is empty.
-fn entry(name: &str, text: &str, ink: Ink, page: &mut Page) {
+fn entry(name: &str, text: &str, tone: Tone, page: &mut Page) {
     for (at, line) in page.wrapped(INDENT + 2, text).iter().enumerate() {
         let name = if at == 0 { name } else { "" };
-        let name = page.style.paint(Ink::Faint, &format!("{name:INDENT$}"));
-        page.line(Ink::Plain, 2, &(name + &page.style.paint(ink, line)));
+        let name = page.style.paint(Tone::Faint, &format!("{name:INDENT$}"));
+        page.line(Tone::Plain, 2, &(name + &page.style.paint(tone, line)));
     }
 }
 

@@ -1,35 +1,39 @@
 //! The page's table of orders: the states in which they ended, the best first.
 
 use crate::page::Page;
-use crate::style::Ink;
+use crate::style::Tone;
 use crate::table::Table;
 use crate::units::{count, percent};
 use study::record::Entry;
 
 /// The states in which orders end, the best first.
-const STATES: [(&str, Ink, &str); 9] = [
-    ("confirmed", Ink::Plain, "complete, and reported as done"),
+const STATES: [(&str, Tone, &str); 9] = [
+    ("confirmed", Tone::Plain, "complete, and reported as done"),
     (
         "unacknowledged",
-        Ink::Warning,
+        Tone::Warning,
         "complete, but reported as failed",
     ),
-    ("duplicated", Ink::Bad, "a step was applied twice"),
-    ("corrupt", Ink::Bad, "a step wrote wrong data"),
-    ("lost", Ink::Bad, "incomplete, but reported as done"),
-    ("stuck", Ink::Bad, "left half done"),
+    ("duplicated", Tone::Bad, "a step was applied twice"),
+    ("corrupt", Tone::Bad, "a step wrote wrong data"),
+    ("lost", Tone::Bad, "incomplete, but reported as done"),
+    ("stuck", Tone::Bad, "left half done"),
     (
         "compensated",
-        Ink::Plain,
+        Tone::Plain,
         "rolled back, and reported as failed",
     ),
-    ("refused", Ink::Plain, "not started, and reported as failed"),
-    ("open", Ink::Plain, "still in progress at the end"),
+    (
+        "refused",
+        Tone::Plain,
+        "not started, and reported as failed",
+    ),
+    ("open", Tone::Plain, "still in progress at the end"),
 ];
 
 /// What went wrong with orders, in a line for the verdict: `3,059 of 90,261 orders are wrong: 3,059 corrupt`.
 pub(crate) fn wrong(orders: &Entry) -> Option<String> {
-    let bad = STATES.iter().filter(|(_, ink, _)| *ink == Ink::Bad);
+    let bad = STATES.iter().filter(|(_, tone, _)| *tone == Tone::Bad);
     let bad = bad.map(|(state, ..)| (*state, orders.count(state)));
     let bad: Vec<(&str, u64)> = bad.filter(|(_, n)| *n > 0).collect();
     let all: u64 = bad.iter().map(|(_, n)| n).sum();
@@ -49,8 +53,8 @@ pub(super) fn write(orders: Option<&Entry>, page: &mut Page) {
     let share = |state| percent(orders.count(state) as f64 / orders.count("placed") as f64);
     Table::of(STATES.iter().filter(|(state, ..)| orders.count(state) > 0))
         .column(orders.word("workload"), |(state, ..)| state.to_string())
-        .column("orders", |(state, ink, _)| {
-            (count(orders.count(state)), *ink)
+        .column("orders", |(state, tone, _)| {
+            (count(orders.count(state)), *tone)
         })
         .column("share", |(state, ..)| share(state))
         .column("", |(.., meaning)| meaning.to_string())

@@ -2,7 +2,7 @@
 
 use super::violation;
 use crate::page::Page;
-use crate::style::{Ink, Style};
+use crate::style::{Style, Tone};
 use crate::units::count;
 use study::Replay;
 
@@ -17,23 +17,23 @@ pub fn replay(replay: &Replay, style: &Style) -> String {
         replay.at_s,
     );
     Page::write(style, |page| {
-        page.item(Ink::Heading, 0, &title);
+        page.item(Tone::Heading, 0, &title);
         if replay.ended_before {
             page.warning("the run ended before the requested event");
         }
         page.heading("What happened last");
         if replay.facts.is_empty() {
-            page.line(Ink::Plain, 2, "nothing");
+            page.line(Tone::Plain, 2, "nothing");
         }
         for (at, what) in &replay.facts {
-            page.item(Ink::Plain, 0, &format!("{at:.9} s {what}"));
+            page.item(Tone::Plain, 0, &format!("{at:.9} s {what}"));
         }
         page.heading("Invariants");
         for found in &replay.violations {
-            page.item(Ink::Bad, 0, &violation(found));
+            page.item(Tone::Bad, 0, &violation(found));
         }
         if replay.violations.is_empty() {
-            page.line(Ink::Plain, 2, "none was broken so far");
+            page.line(Tone::Plain, 2, "none was broken so far");
         }
     })
 }

@@ -79,7 +79,7 @@ fn no_line_is_wider_than_the_terminal() {
 }
 
 #[test]
-fn plain_letters_are_plain() {
+fn the_page_is_ascii_without_unicode() {
     let style = Style {
         unicode: false,
         ..Style::default()
@@ -106,7 +106,7 @@ fn color_changes_no_letter() {
 }
 
 #[test]
-fn what_went_wrong_is_said() {
+fn stops_and_violations_are_shown() {
     let mut record = checkout();
     record.stopped = Some("interrupted".into());
     record.violations.push(Violation {
@@ -242,7 +242,7 @@ fn degraded_answers_and_budgets_stand_in_the_verdict() {
 }
 
 #[test]
-fn what_there_was_no_more_of_stands_below_the_services() {
+fn exhausted_resources_are_listed_below_the_services() {
     let mut record = checkout();
     let order = record.services.get_mut("order").unwrap();
     order.set("workers_held", within(0.98, 0.0));

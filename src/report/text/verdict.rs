@@ -3,28 +3,29 @@
 use super::orders;
 use crate::page::Page;
 use crate::shorten::distinct;
-use crate::style::{Ink, verdict_mark};
+use crate::style::{Tone, verdict_mark};
 use crate::units::{self, figure, percent, seconds, three_digits};
 use study::Unit;
 use study::objectives::Verdict;
-use study::record::{Budget, Objective, RunRecord};
+use study::record::{Budget, ObjectiveRecord, RunRecord};
 use unicode_width::UnicodeWidthStr;
 
 /// If more objectives than this were met, the others are only counted.
 const MOST_MET: usize = 8;
 
 pub(super) fn write(record: &RunRecord, page: &mut Page) {
-    let (idle, judged): (Vec<&Objective>, Vec<&Objective>) =
+    let (idle, judged): (Vec<&ObjectiveRecord>, Vec<&ObjectiveRecord>) =
         record.slo.iter().partition(|o| is_without_data(record, o));
-    let (met, missed): (Vec<&Objective>, Vec<&Objective>) = judged.into_iter().partition(|o| o.met);
-    let (words, ink) = headline(record);
-    let sign = match ink {
-        Ink::Good => "✓",
-        Ink::Bad => "✗",
+    let (met, missed): (Vec<&ObjectiveRecord>, Vec<&ObjectiveRecord>) =
+        judged.into_iter().partition(|o| o.met);
+    let (words, tone) = headline(record);
+    let sign = match tone {
+        Tone::Good => "✓",
+        Tone::Bad => "✗",
         _ => "·",
     };
     let headline = format!("{sign} {}: {words}{}", record.model, caveat(record));
-    page.paragraph(ink, 0, &headline);
+    page.paragraph(tone, 0, &headline);
 
     let shown = [&missed, &met[..met.len().min(MOST_MET)]].concat();
     let names: Vec<String> = shown.iter().map(|o| o.workload.clone()).collect();
@@ -36,70 +37,70 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
         let mut names: Vec<&str> = idle.iter().map(|o| &*o.workload).collect();
         names.dedup();
         let text = format!("· no requests to judge: {}", names.join(", "));
-        page.item(Ink::Plain, 2, &text);
+        page.item(Tone::Plain, 2, &text);
     }
     degraded(record, page);
     if let Some(text) = record.orders.as_ref().and_then(orders::wrong) {
-        page.item(Ink::Warning, 2, &format!("! {text}"));
+        page.item(Tone::Warning, 2, &format!("! {text}"));
     }
     page.more(met.len(), MOST_MET, "met");
 }
 
 /// `2 of 3 objectives missed`.
-pub(crate) fn headline(record: &RunRecord) -> (String, Ink) {
+pub(crate) fn headline(record: &RunRecord) -> (String, Tone) {
     let idle = record
         .slo
         .iter()
         .filter(|o| is_without_data(record, o))
         .count();
     let missed = record.slo.iter().filter(|o| !o.met).count() - idle;
-    let (words, ink) = match (missed, record.slo.len()) {
-        (_, 0) => ("no objective was set".to_owned(), Ink::Heading),
-        (0, all) if all == idle => ("no objective could be judged".to_owned(), Ink::Heading),
-        (0, 1) => ("the objective is met".to_owned(), Ink::Good),
+    let (words, tone) = match (missed, record.slo.len()) {
+        (_, 0) => ("no objective was set".to_owned(), Tone::Heading),
+        (0, all) if all == idle => ("no objective could be judged".to_owned(), Tone::Heading),
+        (0, 1) => ("the objective is met".to_owned(), Tone::Good),
         (0, all) if idle > 0 => (
             format!("{} of {all} objectives are met", all - idle),
-            Ink::Good,
+            Tone::Good,
         ),
-        (0, all) => (format!("all {all} objectives are met"), Ink::Good),
-        (1, 1) => ("the objective is missed".to_owned(), Ink::Bad),
-        (n, all) if n == all => (format!("all {all} objectives are missed"), Ink::Bad),
-        (n, all) => (format!("{n} of {all} objectives missed"), Ink::Bad),
+        (0, all) => (format!("all {all} objectives are met"), Tone::Good),
+        (1, 1) => ("the objective is missed".to_owned(), Tone::Bad),
+        (n, all) if n == all => (format!("all {all} objectives are missed"), Tone::Bad),
+        (n, all) => (format!("{n} of {all} objectives missed"), Tone::Bad),
     };
     match idle {
-        0 => (words, ink),
-        n if n == record.slo.len() => (words, ink),
-        n => (format!("{words}, {n} without data"), ink),
+        0 => (words, tone),
+        n if n == record.slo.len() => (words, tone),
+        n => (format!("{words}, {n} without data"), tone),
     }
 }
 
 /// Whether an objective is about a workload without requests.
-pub(crate) fn is_without_data(record: &RunRecord, objective: &Objective) -> bool {
+pub(crate) fn is_without_data(record: &RunRecord, objective: &ObjectiveRecord) -> bool {
     let workload = record.workloads.get(&objective.workload);
     objective.value.is_none() && workload.is_some_and(|workload| workload.count("issued") == 0)
 }
 
-fn line(objective: &Objective, workload: &str, page: &mut Page) {
-    let (mark, ink) = mark(objective);
+fn line(objective: &ObjectiveRecord, workload: &str, page: &mut Page) {
+    let (mark, tone) = mark(objective);
     let doubt = match &*objective.confidence {
         "unclear" => ", unclear",
         _ => "",
     };
     let [name, measured, target] = [name, measured, target].map(|words| words(objective));
     let text = format!("{workload} {name} {measured} (target {target}{doubt})");
-    let mark = page.style.letters(&format!("{mark:9}"));
+    let mark = page.style.printable(&format!("{mark:9}"));
     for (at, line) in page.wrapped(2 + mark.width(), &text).iter().enumerate() {
         match at {
-            0 => page.line(Ink::Plain, 2, &(page.style.paint(ink, &mark) + line)),
-            _ => page.line(Ink::Plain, 4, line),
+            0 => page.line(Tone::Plain, 2, &(page.style.paint(tone, &mark) + line)),
+            _ => page.line(Tone::Plain, 4, line),
         }
     }
     if let Some(budget) = &objective.budget {
-        page.paragraph(Ink::Faint, 4, &spent(budget));
+        page.paragraph(Tone::Faint, 4, &spent(budget));
     }
 }
 
-pub(crate) fn mark(objective: &Objective) -> (&'static str, Ink) {
+pub(crate) fn mark(objective: &ObjectiveRecord) -> (&'static str, Tone) {
     verdict_mark(Some(match objective.met {
         true => Verdict::Met,
         false => Verdict::Missed,
@@ -116,13 +117,13 @@ pub(crate) fn caveat(record: &RunRecord) -> &'static str {
 }
 
 /// `availability`, `p99`, `delay p99`.
-pub(crate) fn name(objective: &Objective) -> String {
-    units::objective(&objective.objective)
+pub(crate) fn name(objective: &ObjectiveRecord) -> String {
+    units::objective_name(&objective.objective)
 }
 
 /// The measured value, with enough digits to distinguish it from the target. An availability is followed by the
 /// share of degraded answers: `100 %, of which 8.1 % degraded`.
-pub(crate) fn measured(objective: &Objective) -> String {
+pub(crate) fn measured(objective: &ObjectiveRecord) -> String {
     let Some(value) = objective.value else {
         return "nothing measured".to_owned();
     };
@@ -134,7 +135,7 @@ pub(crate) fn measured(objective: &Objective) -> String {
 }
 
 /// `≥ 99.9 %`, `≥ 99.9 % over 30 days`, `≤ 400 ms`.
-pub(crate) fn target(of: &Objective) -> String {
+pub(crate) fn target(of: &ObjectiveRecord) -> String {
     let period = of.budget.as_ref().map(|budget| budget.period_s);
     units::bound(of.is_least(), of.target, of.unit(), period)
 }
@@ -157,7 +158,7 @@ pub(crate) fn spent(budget: &Budget) -> String {
 /// Workloads with degraded answers, unless an objective above mentions them.
 fn degraded(record: &RunRecord, page: &mut Page) {
     for (name, workload) in &record.workloads {
-        let told = |o: &Objective| o.workload == *name && o.unit() == Unit::Ratio;
+        let told = |o: &ObjectiveRecord| o.workload == *name && o.unit() == Unit::Ratio;
         let degraded = workload.count("degraded");
         if degraded == 0 || record.slo.iter().any(told) {
             continue;
@@ -165,6 +166,6 @@ fn degraded(record: &RunRecord, page: &mut Page) {
         let ended = workload.count("succeeded") + workload.failed();
         let share = degraded as f64 / ended as f64;
         let text = format!("! {name}: {} of the answers are degraded", percent(share));
-        page.item(Ink::Warning, 2, &text);
+        page.item(Tone::Warning, 2, &text);
     }
 }

@@ -53,8 +53,8 @@ fn measured(record: &RunRecord, workload: &str, key: &str, unit: Unit) -> [Strin
     let estimate = with_interval(record, &format!("{workload}.{name}"), &estimate);
     let mut objectives = record.slo.iter();
     let objective = objectives.find(|o| o.workload == workload && o.objective == name);
-    let show = |mean| figure(mean, unit, objective.map(|o| o.target));
-    let mean = estimate.mean.map_or(NOTHING.into(), show);
+    let format = |mean| figure(mean, unit, objective.map(|o| o.target));
+    let mean = estimate.mean.map_or(NOTHING.into(), format);
     [mean, interval(&estimate, unit).unwrap_or_default()]
 }
 

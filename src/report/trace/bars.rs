@@ -57,13 +57,13 @@ impl Axis {
 
     /// A note at the end of the axis for a row that begins later: by how much.
     fn later(&self, from: u64) -> String {
-        let text = format!("+{}", super::words::ms(from - self.to));
+        let text = format!("+{}", super::summary::ms(from - self.to));
         format!("{text:>width$}", width = self.columns)
     }
 
     /// The labels of the axis: its beginning, its end, and as many between as fit.
     pub(super) fn labels(&self) -> String {
-        let text = |column: usize| super::words::ms(self.at(column) - self.from);
+        let text = |column: usize| super::summary::ms(self.at(column) - self.from);
         let mut line = "0".to_owned();
         let last = text(self.columns);
         for quarter in 1..4 {
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_short_is_seen_and_what_lies_beyond_is_said() {
+    fn short_and_late_spans_are_visible() {
         let work = [(133, 134, Shade::Work)];
         assert_eq!(drawn((133, 134), &work), "   █");
         assert_eq!(drawn((200, 200), &[]), "         ─");
@@ -158,14 +158,14 @@ mod tests {
     }
 
     #[test]
-    fn work_for_who_no_longer_waits_is_told_apart() {
+    fn wasted_work_has_its_own_shade() {
         let work = [(110, 180, Shade::Work)];
         let bar = AXIS.bar((100, 140, 180), &work, &Style::default());
         assert_eq!(bar, "─███▚▚▚▚");
     }
 
     #[test]
-    fn letters_are_plain_where_they_must_be() {
+    fn bars_are_ascii_without_unicode() {
         let plain = Style {
             unicode: false,
             ..Style::default()

@@ -6,7 +6,7 @@ use super::lanes::{Lane, lanes};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
-use study::trace::record::{Kind, Span, Trace, Traces};
+use study::trace::record::{Span, SpanKind, Trace, Traces};
 
 /// The bytes of the file.
 pub(super) fn json(traces: &Traces) -> Vec<u8> {
@@ -28,7 +28,10 @@ pub(super) fn json(traces: &Traces) -> Vec<u8> {
                 args: args(trace, index),
                 ..Event::default()
             });
-            let caused = matches!(span.kind, Kind::Serve | Kind::Consume | Kind::Participate);
+            let caused = matches!(
+                span.kind,
+                SpanKind::Serve | SpanKind::Consume | SpanKind::Participate
+            );
             let Some(from) = span.parent.filter(|_| caused) else {
                 continue;
             };
@@ -128,12 +131,12 @@ fn names(threads: &BTreeMap<Lane<'_>, (u32, u32)>) -> Vec<Event> {
 /// The label of a span.
 fn label(span: &Span) -> String {
     match span.kind {
-        Kind::Attempt if span.hedge => format!("{} (hedge)", span.name),
-        Kind::Attempt => match span.attempt {
+        SpanKind::Attempt if span.hedge => format!("{} (hedge)", span.name),
+        SpanKind::Attempt => match span.attempt {
             Some(attempt) if attempt > 0 => format!("{} (retry {attempt})", span.name),
             _ => span.name.clone(),
         },
-        Kind::Publish => format!("publish {}", span.name),
+        SpanKind::Publish => format!("publish {}", span.name),
         _ => span.name.clone(),
     }
 }

@@ -7,7 +7,7 @@
 
 use serde::Serialize;
 use std::collections::BTreeMap;
-use study::trace::record::{Kind, Span, Trace, Traces};
+use study::trace::record::{Span, SpanKind, Trace, Traces};
 
 /// The bytes of the file.
 pub(super) fn json(traces: &Traces) -> Vec<u8> {
@@ -92,12 +92,12 @@ fn span_json<'a>(traces: &'a Traces, trace: &'a Trace, index: usize) -> SpanJson
 }
 
 /// The number of a `SpanKind`.
-fn kind(kind: Kind) -> u8 {
+fn kind(kind: SpanKind) -> u8 {
     match kind {
-        Kind::Serve | Kind::Participate => 2,
-        Kind::Attempt => 3,
-        Kind::Publish => 4,
-        Kind::Consume => 5,
+        SpanKind::Serve | SpanKind::Participate => 2,
+        SpanKind::Attempt => 3,
+        SpanKind::Publish => 4,
+        SpanKind::Consume => 5,
         _ => 1,
     }
 }
@@ -109,7 +109,7 @@ const ERROR: u8 = 2;
 fn attributes(span: &Span, link: Option<&Span>) -> Attributes {
     let mut attributes = Attributes::default();
     attributes.text("stormglass.kind", span.kind.name());
-    if span.kind == Kind::Attempt {
+    if span.kind == SpanKind::Attempt {
         let service = span
             .name
             .rsplit_once('.')

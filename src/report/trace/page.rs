@@ -3,10 +3,10 @@
 
 use super::bars::{Axis, letter};
 use super::rows::{Row, Shade, folded, rows};
-use super::words::{chosen_from, headline, ms, where_it_went};
+use super::summary::{chosen_from, headline, ms, where_it_went};
 use crate::page::Page;
 use crate::shorten::shorten;
-use crate::style::{Ink, Style};
+use crate::style::{Style, Tone};
 use crate::units::count;
 use study::trace::record::{Chosen, Trace, Traces};
 use unicode_width::UnicodeWidthStr;
@@ -27,16 +27,16 @@ fn write(traces: &Traces, page: &mut Page) {
         "{} · seed {}, replication {} · fingerprint {}",
         traces.model, traces.seed, traces.replication, traces.fingerprint
     );
-    page.paragraph(Ink::Heading, 0, &title);
+    page.paragraph(Tone::Heading, 0, &title);
     if let Some(stopped) = &traces.stopped {
-        page.paragraph(Ink::Warning, 0, &format!("! {stopped}"));
+        page.paragraph(Tone::Warning, 0, &format!("! {stopped}"));
     }
     for line in chosen_from(traces) {
-        page.paragraph(Ink::Plain, INDENT, &line);
+        page.paragraph(Tone::Plain, INDENT, &line);
     }
     if traces.traces.is_empty() {
         let none = "there is no request to show: none ended after warm-up, or none was requested";
-        page.paragraph(Ink::Warning, INDENT, none);
+        page.paragraph(Tone::Warning, INDENT, none);
         return;
     }
     let (mut slowest, mut failed) = (0, 0);
@@ -47,13 +47,13 @@ fn write(traces: &Traces, page: &mut Page) {
         };
         *rank += 1;
         page.blank();
-        page.paragraph(Ink::Heading, 0, &headline(trace, *rank));
-        page.paragraph(Ink::Plain, INDENT, &where_it_went(trace));
+        page.paragraph(Tone::Heading, 0, &headline(trace, *rank));
+        page.paragraph(Tone::Plain, INDENT, &where_it_went(trace));
         waterfall(trace, page);
     }
     page.blank();
     for line in legend(traces, &page.style) {
-        page.line(Ink::Faint, INDENT, &line);
+        page.line(Tone::Faint, INDENT, &line);
     }
 }
 
@@ -64,46 +64,47 @@ fn waterfall(trace: &Trace, page: &mut Page) {
     let room = style.columns() - INDENT;
     let labels = most(&|row| 2 * row.depth + row.label.width()).unwrap_or(0);
     let labels = labels.min(room * LABEL_SHARE / 100);
-    let times = most(&|row| style.letters(&ms(row.to - row.from)).width()).unwrap_or(0);
+    let times = most(&|row| style.printable(&ms(row.to - row.from)).width()).unwrap_or(0);
     let ends = most(&|row| row.end.as_ref().map_or(0, |end| end.width() + 1)).unwrap_or(0);
     let ends = ends.min(room * 20 / 100);
     let axis = axis(trace, &rows, room - labels - 1 - times - ends - 1);
     let blank = " ".repeat(INDENT + labels + 1 + times + ends + 1);
-    let marks = format!("{blank}{}", style.letters(&axis.labels()));
-    page.line(Ink::Faint, 0, marks.trim_end());
+    let marks = format!("{blank}{}", style.printable(&axis.labels()));
+    page.line(Tone::Faint, 0, marks.trim_end());
     for &index in &shown {
         let row = &rows[index];
         let label = format!("{}{}", "  ".repeat(row.depth), row.label);
         let label = shorten(&label, labels, style);
-        let time = style.letters(&ms(row.to - row.from));
+        let time = style.printable(&ms(row.to - row.from));
         let end = shorten(
             row.end.as_deref().unwrap_or(""),
             ends.saturating_sub(1),
             style,
         );
-        let ink = if row.failed { Ink::Bad } else { Ink::Plain };
+        let tone = if row.failed { Tone::Bad } else { Tone::Plain };
         let bar = axis.bar((row.from, row.to, row.until), &row.shades, style);
         let mut line = " ".repeat(INDENT) + &label;
         line.push_str(&" ".repeat(labels - label.width() + 1 + times - time.width()));
         line.push_str(&time);
         if ends > 0 {
             line.push(' ');
-            line.push_str(&style.paint(ink, &end));
+            line.push_str(&style.paint(tone, &end));
             line.push_str(&" ".repeat(ends - 1 - end.width()));
         }
         line.push(' ');
-        line.push_str(&style.letters(&bar));
-        page.line(Ink::Plain, 0, line.trim_end());
+        line.push_str(&style.printable(&bar));
+        page.line(Tone::Plain, 0, line.trim_end());
         if let Some((_, number)) = hidden.iter().find(|(behind, _)| *behind == index) {
             // The note is indented like the first of the hidden rows, which follows this one.
             let depth = "  ".repeat(rows[index + 1].depth);
-            let text = style.letters(&format!("{depth}… {} more, shorter", count(*number as u64)));
-            page.line(Ink::Faint, INDENT, &text);
+            let text =
+                style.printable(&format!("{depth}… {} more, shorter", count(*number as u64)));
+            page.line(Tone::Faint, INDENT, &text);
         }
     }
     if trace.dropped > 0 {
         let dropped = format!("… and {} spans that did not fit", count(trace.dropped));
-        page.paragraph(Ink::Faint, INDENT, &dropped);
+        page.paragraph(Tone::Faint, INDENT, &dropped);
     }
 }
 

@@ -1,7 +1,7 @@
 //! The rows of a waterfall. A request at an instance shares a row with the attempt that led there; the shades
 //! of its bar show what it does. A call has its own row only if it made several attempts.
 
-use study::trace::record::{Kind, Span, Trace};
+use study::trace::record::{Span, SpanKind, Trace};
 
 /// What a part of a row's bar shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -76,40 +76,40 @@ pub(super) fn rows(trace: &Trace) -> Vec<Row> {
 }
 
 /// The shade that a span gets in the bar of its parent row; `None` if it has its own row.
-fn shade(kind: Kind) -> Option<Shade> {
+fn shade(kind: SpanKind) -> Option<Shade> {
     match kind {
-        Kind::Work => Some(Shade::Work),
-        Kind::Queue => Some(Shade::Queue),
-        Kind::Wait
-        | Kind::Sibling
-        | Kind::Connection
-        | Kind::Lookup
-        | Kind::Publish
-        | Kind::Transaction
-        | Kind::Replicate
-        | Kind::Leader => Some(Shade::Wait),
-        Kind::Network => Some(Shade::Network),
-        Kind::Rest => Some(Shade::Rest),
-        Kind::Call
-        | Kind::Attempt
-        | Kind::Serve
-        | Kind::Consume
-        | Kind::Participate
-        | Kind::Branch => None,
+        SpanKind::Work => Some(Shade::Work),
+        SpanKind::Queue => Some(Shade::Queue),
+        SpanKind::Wait
+        | SpanKind::Sibling
+        | SpanKind::Connection
+        | SpanKind::Lookup
+        | SpanKind::Publish
+        | SpanKind::Transaction
+        | SpanKind::Replicate
+        | SpanKind::Leader => Some(Shade::Wait),
+        SpanKind::Network => Some(Shade::Network),
+        SpanKind::Rest => Some(Shade::Rest),
+        SpanKind::Call
+        | SpanKind::Attempt
+        | SpanKind::Serve
+        | SpanKind::Consume
+        | SpanKind::Participate
+        | SpanKind::Branch => None,
     }
 }
 
 fn joins_its_parent(span: &Span, below: &[usize]) -> bool {
     match span.kind {
-        Kind::Serve => true,
-        Kind::Branch => below.len() < 2,
+        SpanKind::Serve => true,
+        SpanKind::Branch => below.len() < 2,
         _ => false,
     }
 }
 
 /// Adds a request at an instance to the row of its attempt, whose bar is extended to the end of the request.
 fn join(row: &mut Row, span: &Span) {
-    if span.kind != Kind::Serve {
+    if span.kind != SpanKind::Serve {
         return;
     }
     row.until = row.until.max(span.end_ns);
@@ -132,15 +132,17 @@ fn row(span: &Span, above: Option<usize>, rows: &[Row]) -> Row {
         _ => span.name.clone(),
     };
     let label = match span.kind {
-        Kind::Attempt if span.hedge => format!("hedge {sent}"),
-        Kind::Attempt if span.attempt.is_some_and(|attempt| attempt > 0) => format!("retry {sent}"),
-        Kind::Attempt => sent,
-        Kind::Consume | Kind::Participate => match (span.instance, service) {
+        SpanKind::Attempt if span.hedge => format!("hedge {sent}"),
+        SpanKind::Attempt if span.attempt.is_some_and(|attempt| attempt > 0) => {
+            format!("retry {sent}")
+        }
+        SpanKind::Attempt => sent,
+        SpanKind::Consume | SpanKind::Participate => match (span.instance, service) {
             (Some(instance), Some((service, endpoint))) => {
                 let again = span.delivery.is_some_and(|delivery| delivery > 1);
                 let what = match (span.kind, again) {
-                    (Kind::Consume, false) => "message",
-                    (Kind::Consume, true) => "redelivery",
+                    (SpanKind::Consume, false) => "message",
+                    (SpanKind::Consume, true) => "redelivery",
                     _ => "part",
                 };
                 format!("{what} {service}-{instance} {endpoint}")

@@ -10,7 +10,7 @@ use model::{Files, Model};
 use rayon::prelude::*;
 use stats::{Paired, Summary, next_look};
 use std::io;
-use stormglass_study::{Options, Progress, Trials, find_metric, run};
+use stormglass_study::{Options, Progress, Replicator, find_metric, run};
 
 const STUDIES: u64 = 400;
 const REPLICATIONS: u32 = 10;
@@ -49,11 +49,11 @@ fn observe(model: &Model, seed: u64, replications: u32) -> Observed {
         ..Options::default()
     };
     let progress = Progress::new();
-    let trials = Trials::new(model, &options, &progress).expect("it is not stopped");
-    let at = |name| find_metric(trials.metrics(), name).expect("it is there");
+    let replicator = Replicator::new(model, &options, &progress).expect("it is not stopped");
+    let at = |name| find_metric(replicator.metrics(), name).expect("it is there");
     let (mean, p99) = (at("users.latency.mean"), at("users.latency.p99"));
     let all: Vec<_> = (0..replications)
-        .map(|r| trials.run(r).expect("it is not stopped"))
+        .map(|r| replicator.run(r).expect("it is not stopped"))
         .collect();
     let values = |metric: usize| all.iter().filter_map(|t| t.values[metric]).collect();
     Observed {
@@ -177,13 +177,13 @@ fn sequential(load: f64, seconds: u32, share: f64) {
     let found: Vec<(bool, u32)> = (0..STUDIES)
         .into_par_iter()
         .map(|seed| {
-            let mut goal = 8;
+            let mut objective = 8;
             loop {
-                let all: Summary = observe(&model, seed, goal).mean.into_iter().collect();
+                let all: Summary = observe(&model, seed, objective).mean.into_iter().collect();
                 let (mean, half) = (all.mean().expect("8"), all.half_width(0.95).expect("8"));
-                match next_look(half, share * mean, goal) {
-                    Some(next) => goal = next,
-                    None => break ((mean - truth).abs() <= half, goal),
+                match next_look(half, share * mean, objective) {
+                    Some(next) => objective = next,
+                    None => break ((mean - truth).abs() <= half, objective),
                 }
             }
         })

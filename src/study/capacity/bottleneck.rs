@@ -7,7 +7,7 @@
 use super::record::{Bottleneck, Resource};
 use crate::edge;
 use crate::metrics::{Metric, find_metric};
-use crate::trial::{Trial, summary};
+use crate::replicator::{ReplicationResult, summary};
 use model::{Model, Scheduling, Service};
 
 /// From this share on, all cores count as in use.
@@ -17,9 +17,9 @@ const ALL: f64 = 0.9;
 pub(super) fn bottleneck(
     model: &Model,
     metrics: &[Metric],
-    trials: &[Trial],
+    runs: &[ReplicationResult],
 ) -> Option<Bottleneck> {
-    let by_name = |name: &str| summary(trials, find_metric(metrics, name)?).mean();
+    let by_name = |name: &str| summary(runs, find_metric(metrics, name)?).mean();
     let mean = |of: &Service, what: &str| by_name(&format!("services.{}.{what}", of.name));
     let judged = model.services.iter().map(|service| {
         let busy = mean(service, "utilization").unwrap_or(0.0);

@@ -2,14 +2,14 @@
 
 use super::confirm::{Requirements, Test, find};
 use super::crossing::Reading;
-use super::curve::{crossing, knee, over, recorded};
-use super::estimate::look_around;
+use super::curve::{crossing, knee, missed_objectives, recorded};
+use super::estimate::rough_search;
 use super::runner::{LoadRunner, MeasuredLoad};
-use super::{CONFIDENCE, CapacityPlan, Case, LoadRecord, Outcome, Span, curve, losses};
+use super::{Bounded, CONFIDENCE, CapacityPlan, Case, LoadRecord, Outcome, curve, losses};
 use crate::StudyError;
 use crate::objectives::Verdict;
+use crate::replicator::violations;
 use crate::search::{FURTHEST_DOWN, FURTHEST_UP, bracket, rounded};
-use crate::trial::violations;
 use clock::Duration;
 use model::Model;
 
@@ -32,23 +32,23 @@ pub(super) struct SearchResult {
     pub(super) warnings: Vec<String>,
     pub(super) violations: u64,
     /// Whether the search has reached its end.
-    pub(super) is_whole: bool,
+    pub(super) is_complete: bool,
 }
 
 impl Search<'_> {
     pub(super) fn case(&self, model: &Model, first: f64) -> Result<SearchResult, StudyError> {
         let mut tested: Vec<MeasuredLoad> = Vec::new();
-        let whole = self.search(model, first, &mut tested);
-        let whole = whole.and_then(|()| self.curve(model, first, &mut tested));
+        let result = self.search(model, first, &mut tested);
+        let result = result.and_then(|()| self.curve(model, first, &mut tested));
         self.runner.progress.foresee_at_most(self.later);
-        tested.retain(|one| !one.trials.is_empty());
+        tested.retain(|point| !point.runs.is_empty());
         tested.sort_by(|a, b| a.load.total_cmp(&b.load));
-        let is_whole = match whole {
+        let is_complete = match result {
             Ok(()) => true,
             Err(StudyError::Stopped) if !tested.is_empty() => false,
             Err(error) => return Err(error),
         };
-        Ok(self.found(&tested, is_whole))
+        Ok(self.found(&tested, is_complete))
     }
 
     /// Tests loads until the capacity certainly lies between two of them.
@@ -60,7 +60,7 @@ impl Search<'_> {
     ) -> Result<(), StudyError> {
         let mut looks = 0;
         let range = range(model, first);
-        let seen = look_around(first, range, self.plan.within, |load, how| {
+        let seen = rough_search(first, range, self.plan.within, |load, how| {
             looks += 1;
             self.runner.look(model, load, how, looks)
         })?;
@@ -82,8 +82,8 @@ impl Search<'_> {
         tested: &mut Vec<MeasuredLoad>,
     ) -> Result<Vec<(Verdict, Reading)>, StudyError> {
         for test in tests {
-            if tested.iter().all(|one| one.load != test.load) {
-                tested.push(self.runner.ready(model, test.load)?);
+            if tested.iter().all(|point| point.load != test.load) {
+                tested.push(self.runner.prepare(model, test.load)?);
             }
         }
         // Tests begin with half of the replications that they may need.
@@ -95,20 +95,24 @@ impl Search<'_> {
         (self.runner.progress).foresee_at_most(time.saturating_add(self.later));
         let test_of = |load: f64| tests.iter().find(|test| test.load == load);
         let mut running: Vec<(&mut MeasuredLoad, u32)> = (tested.iter_mut())
-            .filter_map(|one| test_of(one.load).map(|test| (one, test.replications)))
+            .filter_map(|point| test_of(point.load).map(|test| (point, test.replications)))
             .collect();
-        let whole = self.runner.run(&mut running);
-        let goals = self.runner.goals;
-        for (one, _) in running {
+        let result = self.runner.run(&mut running);
+        let objectives = self.runner.objectives;
+        for (point, _) in running {
             // A load that was stopped half-way was not tested as planned.
-            one.searched = whole.is_ok();
-            let error = test_of(one.load).filter(|_| whole.is_ok());
-            one.judgement = goals.judge(&one.trials, error.map_or(curve::POINTWISE, |t| t.error));
+            point.searched = result.is_ok();
+            let error = test_of(point.load).filter(|_| result.is_ok());
+            point.judgement =
+                objectives.judge(&point.runs, error.map_or(curve::POINTWISE, |t| t.error));
         }
-        whole?;
+        result?;
         let judged = tests.iter().filter_map(|test| {
-            let one = tested.iter().find(|one| one.load == test.load)?;
-            Some((one.judgement.verdict, goals.reading(one.load, &one.trials)))
+            let point = tested.iter().find(|point| point.load == test.load)?;
+            Some((
+                point.judgement.verdict,
+                objectives.reading(point.load, &point.runs),
+            ))
         });
         Ok(judged.collect())
     }
@@ -139,35 +143,37 @@ impl Search<'_> {
         )
     }
 
-    fn found(&self, tested: &[MeasuredLoad], is_whole: bool) -> SearchResult {
+    fn found(&self, tested: &[MeasuredLoad], is_complete: bool) -> SearchResult {
         let (low, high) = between(tested);
         let (outcome, capacity) = match (low, high) {
             (Some(low), Some(high)) => (Outcome::Found, Some(crossing(tested, low, high))),
-            _ if !is_whole => (Outcome::Unfinished, None),
+            _ if !is_complete => (Outcome::Unfinished, None),
             (Some(_), None) => (Outcome::Above, None),
             (None, _) => (Outcome::Below, None),
         };
         let runner = &self.runner;
-        let recorded =
-            |one: &MeasuredLoad| recorded(one, runner.load.name(), runner.metrics, runner.goals);
+        let recorded = |point: &MeasuredLoad| {
+            recorded(point, runner.load.name(), runner.metrics, runner.objectives)
+        };
         let loads: Vec<LoadRecord> = tested.iter().map(recorded).collect();
-        let limit = high.and_then(|high| tested.iter().find(|one| one.load == high));
+        let limit = high.and_then(|high| tested.iter().find(|point| point.load == high));
         // If nothing limits the load, the highest one shows what comes closest.
         let fullest = limit.or_else(|| tested.last().filter(|_| outcome == Outcome::Above));
         // If no load is low enough, the lowest one shows why.
         let shows = limit.or_else(|| tested.first().filter(|_| outcome == Outcome::Below));
         let mut warnings: Vec<String> = (tested.iter())
-            .flat_map(|one| {
-                one.warnings
+            .flat_map(|point| {
+                point
+                    .warnings
                     .iter()
-                    .map(|what| format!("at {}/s: {what}", one.load))
+                    .map(|what| format!("at {}/s: {what}", point.load))
             })
             .collect();
-        warnings.extend(curve::non_monotonic(tested, runner.goals));
+        warnings.extend(curve::non_monotonic(tested, runner.objectives));
 
         let own = runner.load.own();
         let headroom = || {
-            Some(Span {
+            Some(Bounded {
                 value: capacity? / own,
                 low: low? / own,
                 high: high? / own,
@@ -179,13 +185,16 @@ impl Search<'_> {
             capacity,
             low,
             high,
-            limits: limit.map_or_else(Vec::new, |one| over(runner.goals, &one.judgement)),
+            limits: limit.map_or_else(Vec::new, |point| {
+                missed_objectives(runner.objectives, &point.judgement)
+            }),
             headroom: headroom(),
             left: None,
-            bottleneck: fullest.and_then(|one| one.bottleneck(runner.metrics)),
+            bottleneck: fullest.and_then(|point| point.bottleneck(runner.metrics)),
             lost: Vec::new(),
-            unaware: shows
-                .map_or_else(Vec::new, |one| losses::unaware(&one.trials, runner.metrics)),
+            unaware: shows.map_or_else(Vec::new, |point| {
+                losses::unaware(&point.runs, runner.metrics)
+            }),
             // If hardly anything is served, the curve has no meaningful knee.
             knee: knee(&loads).filter(|_| outcome != Outcome::Below),
             loads,
@@ -193,16 +202,16 @@ impl Search<'_> {
         SearchResult {
             case,
             warnings,
-            violations: tested.iter().map(|one| violations(&one.trials)).sum(),
-            is_whole,
+            violations: tested.iter().map(|point| violations(&point.runs)).sum(),
+            is_complete,
         }
     }
 }
 
 /// The loads between which the capacity certainly lies.
 fn between(tested: &[MeasuredLoad]) -> (Option<f64>, Option<f64>) {
-    let searched = tested.iter().filter(|one| one.searched);
-    bracket(searched.map(|one| (one.load, one.judgement.verdict)))
+    let searched = tested.iter().filter(|point| point.searched);
+    bracket(searched.map(|point| (point.load, point.judgement.verdict)))
 }
 
 /// A quarter of the replications suffices for most points.

@@ -247,17 +247,19 @@ fn test<E>(
     measure: &mut impl FnMut(&[Test]) -> Result<Vec<(Verdict, Reading)>, E>,
 ) -> Result<Vec<Tried>, E> {
     // Most loads need fewer replications than those that make a verdict nearly certain.
-    let mut goals: Vec<Option<u32>> = (loads.iter())
+    let mut counts: Vec<Option<u32>> = (loads.iter())
         .map(|next| Some((next.need / 2).clamp(wanted.first, wanted.most)))
         .collect();
     let mut tried: Vec<Option<Tried>> = vec![None; loads.len()];
     for look in 0..LOOKS {
-        let open: Vec<usize> = (0..loads.len()).filter(|at| goals[*at].is_some()).collect();
+        let open: Vec<usize> = (0..loads.len())
+            .filter(|at| counts[*at].is_some())
+            .collect();
         let tests: Vec<Test> = open
             .iter()
             .map(|at| Test {
                 load: loads[*at].load,
-                replications: goals[*at].unwrap_or(wanted.most),
+                replications: counts[*at].unwrap_or(wanted.most),
                 error: wanted.error * share(number + at, look),
             })
             .collect();
@@ -272,7 +274,7 @@ fn test<E>(
                 verdict,
                 reading,
             });
-            goals[at] = match verdict {
+            counts[at] = match verdict {
                 Verdict::Unclear => more(wanted, &reading, look, loads[at].side),
                 _ => None,
             };

@@ -2,8 +2,8 @@
 //!
 //! The estimate only determines which load is tested next.
 
-use crate::objectives::{Criterion, Goals};
-use crate::trial::Trial;
+use crate::objectives::{Criterion, Objectives};
+use crate::replicator::ReplicationResult;
 use stats::Summary;
 
 /// The result of the worst objective at one load.
@@ -162,28 +162,28 @@ fn line(blocks: &[Block]) -> Option<(f64, f64)> {
     (slope.is_finite() && slope > 0.0).then(|| (load + balance / slope, slope))
 }
 
-impl Goals {
+impl Objectives {
     /// The result of the worst objective, for the search for the load at which it changes. No measurement
     /// counts as the worst result.
-    pub(super) fn reading(&self, load: f64, trials: &[Trial]) -> Reading {
+    pub(super) fn reading(&self, load: f64, runs: &[ReplicationResult]) -> Reading {
         let worst = Reading {
             load,
             balance: -1.0,
             variance: 0.0,
-            runs: trials.len() as u32,
+            runs: runs.len() as u32,
         };
-        if trials.iter().any(|trial| trial.cut.is_some()) {
+        if runs.iter().any(|run| run.cut.is_some()) {
             return worst;
         }
-        let readings = self.judged().map(|one| {
-            if trials.iter().any(|trial| one.value(trial).is_none()) {
+        let readings = self.judged().map(|criterion| {
+            if runs.iter().any(|run| criterion.value(run).is_none()) {
                 return worst;
             }
-            let values = trials.iter().filter_map(|trial| one.value(trial));
-            let each: Summary = values.clone().map(|v| balance(one, v)).collect();
+            let values = runs.iter().filter_map(|run| criterion.value(run));
+            let each: Summary = values.clone().map(|v| balance(criterion, v)).collect();
             let all: Summary = values.collect();
             Reading {
-                balance: balance(one, all.mean().unwrap_or(f64::NAN)),
+                balance: balance(criterion, all.mean().unwrap_or(f64::NAN)),
                 variance: each.variance().unwrap_or(0.0),
                 ..worst
             }
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn it_lies_on_the_line_between_its_neighbours() {
+    fn the_crossing_is_interpolated_between_its_neighbours() {
         let all = [
             reading(120.0, -0.1, 2),
             reading(100.0, 0.3, 2),

@@ -1,13 +1,13 @@
 //! Computes the curve of the tested loads, the point where the margin crosses zero, and the knee.
 
-use super::record::{GoalRecord, Latencies, LoadRecord, Span};
+use super::record::{Bounded, Latencies, LoadRecord, ObjectiveAtLoad};
 use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
 use crate::metrics::{Metric, find_metric};
-use crate::objectives::{Goal, Goals, Judgement, Verdict};
+use crate::objectives::{Judgement, Objective, Objectives, Verdict};
 use crate::record::Estimate;
+use crate::replicator::summary;
 use crate::search::rounded;
-use crate::trial::summary;
 use model::Model;
 
 /// The error of an interval of the curve, on each side. It holds for that interval alone.
@@ -31,7 +31,7 @@ pub(super) fn draw(
     let is_near = |load: f64| {
         tested
             .iter()
-            .any(|one| (one.load - load).abs() < step / 2.0)
+            .any(|point| (point.load - load).abs() < step / 2.0)
     };
     let loads = (1..=points).map(|n| rounded(step * f64::from(n)));
     let loads: Vec<f64> = loads
@@ -39,43 +39,43 @@ pub(super) fn draw(
         .collect();
     let first = tested.len();
     for load in loads {
-        tested.push(runner.ready(model, load)?);
+        tested.push(runner.prepare(model, load)?);
     }
-    let mut whole = Ok(());
+    let mut result = Ok(());
     for part in [4, 2, 1] {
-        let goal = replications.div_ceil(part).max(2);
-        let is_open = |one: &&mut MeasuredLoad| !is_known(one, runner);
+        let count = replications.div_ceil(part).max(2);
+        let is_open = |point: &&mut MeasuredLoad| !is_known(point, runner);
         let open = tested[first..].iter_mut().filter(is_open);
-        let mut open: Vec<(&mut MeasuredLoad, u32)> = open.map(|one| (one, goal)).collect();
-        whole = whole.and_then(|()| runner.run(&mut open));
-        for (one, _) in open {
-            one.judgement = runner.goals.judge(&one.trials, POINTWISE);
+        let mut open: Vec<(&mut MeasuredLoad, u32)> = open.map(|point| (point, count)).collect();
+        result = result.and_then(|()| runner.run(&mut open));
+        for (point, _) in open {
+            point.judgement = runner.objectives.judge(&point.runs, POINTWISE);
         }
     }
-    whole
+    result
 }
 
 /// Whether it is clear if a load meets the objectives, and its latency is precise enough.
-fn is_known(one: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
+fn is_known(point: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
     let name = format!("{}.latency.mean", runner.load.name());
     let latency = find_metric(runner.metrics, &name).is_none_or(|at| {
-        let values = summary(&one.trials, at);
+        let values = summary(&point.runs, at);
         let width = values.half_width(0.95).map(|half| 2.0 * half);
         width
             .zip(values.mean())
             .is_some_and(|(width, mean)| width <= NARROW * mean)
     });
-    latency && one.judgement.verdict != Verdict::Unclear
+    latency && point.judgement.verdict != Verdict::Unclear
 }
 
 /// A warning if a higher load meets what a lower one misses.
-pub(super) fn non_monotonic(tested: &[MeasuredLoad], goals: &Goals) -> Option<String> {
+pub(super) fn non_monotonic(tested: &[MeasuredLoad], objectives: &Objectives) -> Option<String> {
     let of = |wanted: Verdict| {
-        let sure = move |one: &&MeasuredLoad| match one.searched {
-            true => one.judgement.verdict == wanted,
-            false => goals.judge(&one.trials, CONTRADICTS).verdict == wanted,
+        let sure = move |point: &&MeasuredLoad| match point.searched {
+            true => point.judgement.verdict == wanted,
+            false => objectives.judge(&point.runs, CONTRADICTS).verdict == wanted,
         };
-        tested.iter().filter(sure).map(|one| one.load)
+        tested.iter().filter(sure).map(|point| point.load)
     };
     let missed = of(Verdict::Missed).reduce(f64::min)?;
     let met = of(Verdict::Met).reduce(f64::max)?;
@@ -89,9 +89,11 @@ pub(super) fn non_monotonic(tested: &[MeasuredLoad], goals: &Goals) -> Option<St
 /// Where the margin of the worst objective crosses zero between two tested loads: on the straight line between
 /// the last load above zero and the next one below.
 pub(super) fn crossing(tested: &[MeasuredLoad], low: f64, high: f64) -> f64 {
-    let inside = tested.iter().filter(|one| (low..=high).contains(&one.load));
+    let inside = tested
+        .iter()
+        .filter(|point| (low..=high).contains(&point.load));
     let margins: Vec<(f64, f64)> = inside
-        .map(|one| (one.load, worst(&one.judgement)))
+        .map(|point| (point.load, worst(&point.judgement)))
         .collect();
     let falls = margins
         .windows(2)
@@ -112,13 +114,16 @@ fn worst(judgement: &Judgement) -> f64 {
 }
 
 /// The objectives that are missed in a judgement, the worst first; only the worst if none is missed on its own.
-pub(super) fn over(goals: &Goals, judgement: &Judgement) -> Vec<Goal> {
-    let mut missed: Vec<(f64, &Goal)> = (judgement.margins.iter().copied())
-        .zip(goals.all())
+pub(super) fn missed_objectives(objectives: &Objectives, judgement: &Judgement) -> Vec<Objective> {
+    let mut missed: Vec<(f64, &Objective)> = (judgement.margins.iter().copied())
+        .zip(objectives.all())
         .filter(|(margin, _)| *margin < 0.0)
         .collect();
     missed.sort_by(|a, b| a.0.total_cmp(&b.0));
-    missed.into_iter().map(|(_, goal)| goal.clone()).collect()
+    missed
+        .into_iter()
+        .map(|(_, objective)| objective.clone())
+        .collect()
 }
 
 /// The record of one load.
@@ -126,24 +131,24 @@ pub(super) fn recorded(
     tested: &MeasuredLoad,
     workload: &str,
     metrics: &[Metric],
-    goals: &Goals,
+    objectives: &Objectives,
 ) -> LoadRecord {
     let of = |what: &str| match find_metric(metrics, &format!("{workload}.{what}")) {
-        Some(at) => Estimate::of(&summary(&tested.trials, at), metrics[at].unit),
+        Some(at) => Estimate::of(&summary(&tested.runs, at), metrics[at].unit),
         None => Estimate::default(),
     };
-    let objectives = (goals.all().zip(goals.values(&tested.trials)))
+    let measured = (objectives.all().zip(objectives.values(&tested.runs)))
         .zip(&tested.judgement.each)
-        .map(|((goal, values), verdict)| GoalRecord {
-            value: Estimate::of(&values, goal.unit),
+        .map(|((objective, values), verdict)| ObjectiveAtLoad {
+            value: Estimate::of(&values, objective.unit),
             verdict: *verdict,
         });
     LoadRecord {
         load: tested.load,
-        replications: tested.trials.len() as u32,
+        replications: tested.runs.len() as u32,
         searched: tested.searched,
         verdict: tested.judgement.verdict,
-        cut: tested.trials.iter().find_map(|trial| trial.cut.clone()),
+        cut: tested.runs.iter().find_map(|run| run.cut.clone()),
         throughput: of("throughput"),
         availability: of("availability"),
         degraded: of("degraded"),
@@ -152,7 +157,7 @@ pub(super) fn recorded(
             p50: of("latency.p50"),
             p99: of("latency.p99"),
         },
-        objectives: objectives.collect(),
+        objectives: measured.collect(),
     }
 }
 
@@ -161,16 +166,16 @@ pub(super) fn recorded(
 /// delay, is highest at the knee, where a ray from the origin touches the curve). It lies between the
 /// loads on both sides of the best one; `None` where the best is the lowest or the highest that was
 /// tried.
-pub(super) fn knee(loads: &[LoadRecord]) -> Option<Span> {
-    let power = |one: &LoadRecord| Some(one.throughput.mean? / one.latency_ms.mean.mean?);
+pub(super) fn knee(loads: &[LoadRecord]) -> Option<Bounded> {
+    let power = |point: &LoadRecord| Some(point.throughput.mean? / point.latency_ms.mean.mean?);
     let powers: Vec<(f64, f64)> = loads
         .iter()
-        .filter_map(|one| Some((one.load, power(one).filter(|p| p.is_finite())?)))
+        .filter_map(|point| Some((point.load, power(point).filter(|p| p.is_finite())?)))
         .collect();
     let best = (0..powers.len()).max_by(|a, b| powers[*a].1.total_cmp(&powers[*b].1))?;
     let below = powers.get(best.checked_sub(1)?)?;
     let above = powers.get(best + 1)?;
-    Some(Span {
+    Some(Bounded {
         value: powers[best].0,
         low: below.0,
         high: above.0,

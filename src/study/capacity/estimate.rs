@@ -16,7 +16,7 @@ const FULL: f64 = 0.95;
 /// Short runs continue until the capacity lies between two loads with at most this ratio.
 const CLOSE: f64 = 1.25;
 /// The maximum number of whole runs.
-const MOST_WHOLE: usize = 8;
+const MOST_FULL: usize = 8;
 
 /// How a load is measured.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,7 +24,7 @@ pub(super) enum Effort {
     /// By one short run, if short runs of the model are meaningful.
     Short,
     /// By a few whole ones.
-    Whole,
+    Full,
 }
 
 /// The result of a look at a load.
@@ -36,12 +36,12 @@ pub(super) struct RoughResult {
     /// The share of the load that was served, 0..=1.
     pub(super) served: f64,
     /// Whether the run was as long as any other.
-    pub(super) whole: bool,
+    pub(super) full: bool,
 }
 
 /// Searches for the capacity from a load on; returns the results of whole runs. If all loads are on one side,
 /// the last one is at an end of the range.
-pub(super) fn look_around<E>(
+pub(super) fn rough_search<E>(
     first: f64,
     range: (f64, f64),
     within: f64,
@@ -53,18 +53,18 @@ pub(super) fn look_around<E>(
         Ok(zero) => rounded(zero.load),
         Err(_) => return Ok(all),
     };
-    let whole = seen.iter().filter(|seen| seen.whole);
-    let mut whole: Vec<Reading> = whole.map(|seen| seen.reading).collect();
+    let full = seen.iter().filter(|seen| seen.full);
+    let mut full: Vec<Reading> = full.map(|seen| seen.reading).collect();
     let mut step = 1.0 + 2.0 * within;
-    for _ in 0..MOST_WHOLE {
-        let found = look(next, Effort::Whole)?.reading;
-        whole.push(found);
-        next = match zero_crossing(&whole) {
+    for _ in 0..MOST_FULL {
+        let found = look(next, Effort::Full)?.reading;
+        full.push(found);
+        next = match zero_crossing(&full) {
             Ok(zero) => {
                 let (low, high) = zero.between;
                 // The noise of two runs is larger than what is left to find.
                 let is_noise = zero.deviation > within * low;
-                if high - low <= 2.0 * within * low || is_noise && whole.len() > 3 {
+                if high - low <= 2.0 * within * low || is_noise && full.len() > 3 {
                     break;
                 }
                 let edge = 0.15 * (high - low);
@@ -79,11 +79,11 @@ pub(super) fn look_around<E>(
             }
         };
         next = rounded(next);
-        if whole.iter().any(|known| known.load == next) {
+        if full.iter().any(|known| known.load == next) {
             break;
         }
     }
-    Ok(whole)
+    Ok(full)
 }
 
 /// Takes steps up or down until the capacity lies between two loads that are close together.

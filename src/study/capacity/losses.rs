@@ -3,7 +3,7 @@
 
 use crate::loss::Loss;
 use crate::metrics::Metric;
-use crate::trial::Trial;
+use crate::replicator::ReplicationResult;
 use crate::{StudyError, edge};
 use cluster::World;
 use model::Model;
@@ -36,13 +36,13 @@ pub(super) fn gone(model: &Model, loss: &Loss) -> Result<Vec<String>, StudyError
 }
 
 /// Services whose callers sent a considerable share of their attempts to instances that were down.
-pub(super) fn unaware(trials: &[Trial], metrics: &[Metric]) -> Vec<String> {
+pub(super) fn unaware(runs: &[ReplicationResult], metrics: &[Metric]) -> Vec<String> {
     let mut services: Vec<String> = Vec::new();
     for (at, metric) in metrics.iter().enumerate() {
         let Some(call) = metric.name.strip_suffix(".sent_to_dead") else {
             continue;
         };
-        let shares = trials.iter().filter_map(|trial| trial.values[at]);
+        let shares = runs.iter().filter_map(|run| run.values[at]);
         let is_much = shares.fold(0.0, f64::max) > FOUND_OUT;
         let service = edge::callee(call);
         if is_much && !services.iter().any(|known| known == service) {

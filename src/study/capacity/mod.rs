@@ -18,14 +18,14 @@ mod record;
 mod runner;
 
 pub use record::{
-    Bottleneck, Capacity, Case, GoalRecord, Latencies, LoadRecord, Outcome, Resource, Span,
+    Bottleneck, Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome, Resource,
 };
 
 use crate::StudyError;
 use crate::load::Load;
 use crate::loss::Loss;
 use crate::metrics::Metric;
-use crate::objectives::Goals;
+use crate::objectives::Objectives;
 use crate::progress::Progress;
 use crate::run::Options;
 use case::{Search, SearchResult, curve_runs};
@@ -74,8 +74,8 @@ pub fn capacity(
     let losses: Vec<Model> = losses.collect::<Result<_, _>>()?;
     let options = Options::seeded(plan.seed);
     let metrics = Metric::of(model);
-    let goals = Goals::lasting(model, &metrics);
-    if goals.is_empty() {
+    let objectives = Objectives::lasting(model, &metrics);
+    if objectives.is_empty() {
         return Err(StudyError::NoObjective);
     }
     let wanted = 1 + losses.len();
@@ -91,7 +91,7 @@ pub fn capacity(
         let metrics = Metric::of(model);
         let runner = LoadRunner {
             load: &load,
-            goals: &goals,
+            objectives: &objectives,
             metrics: &metrics,
             period: Period::of(model, &metrics),
             options: &options,
@@ -128,8 +128,8 @@ pub fn capacity(
             .iter()
             .all(|found| is_precise(&found.case, plan.within)),
         confidence: CONFIDENCE,
-        objectives: goals.all().cloned().collect(),
-        warnings: about_period(model)
+        objectives: objectives.all().cloned().collect(),
+        warnings: period_warning(model)
             .into_iter()
             .chain(warnings(&found))
             .collect(),
@@ -148,7 +148,7 @@ fn likely_time(model: &Model, plan: &CapacityPlan, cases: usize) -> Duration {
 }
 
 /// How a system goes on after a fault is only seen in a run that goes on.
-fn about_period(model: &Model) -> Option<String> {
+fn period_warning(model: &Model) -> Option<String> {
     let end = Instant::ZERO + model.run.duration;
     let is_open = last_fault(model).is_some_and(|over| over >= end);
     (model.slo.period.is_some() && is_open).then(|| {
@@ -170,7 +170,7 @@ fn warnings(found: &[SearchResult]) -> Vec<String> {
 
 /// How far the search has come.
 fn stopped(found: &[SearchResult], wanted: usize) -> String {
-    let open = found.iter().filter(|found| !found.is_whole).count();
+    let open = found.iter().filter(|found| !found.is_complete).count();
     let done = found.len() - open;
     match wanted {
         1 => "stopped by the user before the search and its curve were finished".to_owned(),
@@ -186,8 +186,8 @@ fn is_precise(case: &Case, within: f64) -> bool {
 }
 
 /// The ratio of two capacities; `None` if either was not found.
-fn ratio(one: &Case, to: &Case) -> Option<Span> {
-    Some(Span {
+fn ratio(one: &Case, to: &Case) -> Option<Bounded> {
+    Some(Bounded {
         value: one.capacity? / to.capacity?,
         low: one.low? / to.high?,
         high: one.high? / to.low?,

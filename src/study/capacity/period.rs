@@ -5,9 +5,9 @@
 
 use crate::counters::{Counter, succeeded};
 use crate::metrics::{Metric, find_metric};
-use crate::objectives::{Goal, aims};
+use crate::objectives::{Objective, objectives_of};
 use crate::observed::per;
-use crate::trial::{Trial, Trials};
+use crate::replicator::{ReplicationResult, Replicator};
 use crate::windows::{Windows, WorkloadWindow};
 use clock::{Duration, Instant};
 use model::{Model, Occurrence};
@@ -26,7 +26,7 @@ pub(super) struct Period {
 struct Share {
     workload: usize,
     is_availability: bool,
-    /// The position of its metric in a trial.
+    /// The position of its metric in a replication.
     at: usize,
     period_s: f64,
 }
@@ -34,16 +34,16 @@ struct Share {
 impl Period {
     /// `None` if nothing is promised over a period, or if runs show nothing but what lasts.
     pub(super) fn of(model: &Model, metrics: &[Metric]) -> Option<Self> {
-        let share = |aim: Goal| {
+        let share = |objective: Objective| {
             let mut workloads = model.workloads.iter();
             Some(Share {
-                period_s: aim.period_s?,
-                workload: workloads.position(|workload| workload.name == aim.workload)?,
-                is_availability: aim.is_least(),
-                at: find_metric(metrics, &aim.metric())?,
+                period_s: objective.period_s?,
+                workload: workloads.position(|workload| workload.name == objective.workload)?,
+                is_availability: objective.is_least(),
+                at: find_metric(metrics, &objective.metric())?,
             })
         };
-        let shares: Vec<Share> = aims(model).into_iter().filter_map(share).collect();
+        let shares: Vec<Share> = objectives_of(model).into_iter().filter_map(share).collect();
         let over = last_fault(model)?;
         let left = (Instant::ZERO + model.run.duration).since(over);
         let settled = over + Duration::from_nanos(left.as_nanos() / 2);
@@ -51,18 +51,26 @@ impl Period {
     }
 
     /// Replaces the shares of a run by those of the whole period.
-    pub(super) fn extend(&self, trial: &mut Trial, windows: &Windows, trials: &Trials<'_>) {
-        let first = self.settled.as_nanos().div_ceil(trials.window().as_nanos());
-        let run_s = trials.measured_seconds();
+    pub(super) fn extend(
+        &self,
+        run: &mut ReplicationResult,
+        windows: &Windows,
+        replicator: &Replicator<'_>,
+    ) {
+        let first = self
+            .settled
+            .as_nanos()
+            .div_ceil(replicator.window().as_nanos());
+        let run_s = replicator.measured_seconds();
         for share in &self.shares {
-            let Some(in_run) = trial.values[share.at] else {
+            let Some(in_run) = run.values[share.at] else {
                 continue;
             };
             let end = windows.workloads[share.workload].iter();
             let later = share.of(end.skip(first as usize)).unwrap_or(in_run);
             let rest_s = (share.period_s - run_s).max(0.0);
             let all = (in_run * run_s + later * rest_s) / (run_s + rest_s);
-            trial.values[share.at] = Some(all);
+            run.values[share.at] = Some(all);
         }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Loads are requests per second, shares 0..=1, times milliseconds, as in the results of a run.
 
-use crate::objectives::{Goal, Verdict};
+use crate::objectives::{Objective, Verdict};
 use crate::record::Estimate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -30,7 +30,7 @@ pub struct Capacity {
     /// The probability that an interval contains the capacity, 0..1.
     pub confidence: f64,
     /// The objectives of all workloads.
-    pub objectives: Vec<Goal>,
+    pub objectives: Vec<Objective>,
     /// The complete system first, then each loss.
     pub cases: Vec<Case>,
     /// Warnings about the figures.
@@ -54,11 +54,11 @@ pub struct Case {
     /// The lowest load at which an objective is certainly missed; null if there is none.
     pub high: Option<f64>,
     /// The objectives that are missed there, the worst first.
-    pub limits: Vec<Goal>,
+    pub limits: Vec<Objective>,
     /// Capacity ÷ `own_load`: the factor by which the load can grow.
-    pub headroom: Option<Span>,
+    pub headroom: Option<Bounded>,
     /// Capacity ÷ that of the complete system; null for the complete system.
-    pub left: Option<Span>,
+    pub left: Option<Bounded>,
     /// The service that is at its limit at the load that misses the objectives, or the busiest one at the highest
     /// load if none misses them; null if that is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -70,7 +70,7 @@ pub struct Case {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unaware: Vec<String>,
     /// Where the latency begins to grow faster than the throughput.
-    pub knee: Option<Span>,
+    pub knee: Option<Bounded>,
     /// All simulated loads, in ascending order.
     pub loads: Vec<LoadRecord>,
 }
@@ -122,7 +122,7 @@ pub enum Outcome {
 
 /// A value with its interval.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Span {
+pub struct Bounded {
     /// The most likely value.
     pub value: f64,
     /// The lower end of the interval.
@@ -157,7 +157,7 @@ pub struct LoadRecord {
     /// Latencies of the workload's successful requests.
     pub latency_ms: Latencies,
     /// In the order of the objectives.
-    pub objectives: Vec<GoalRecord>,
+    pub objectives: Vec<ObjectiveAtLoad>,
 }
 
 /// Means and quantiles of a latency, in milliseconds.
@@ -173,7 +173,7 @@ pub struct Latencies {
 
 /// An objective under one load.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct GoalRecord {
+pub struct ObjectiveAtLoad {
     /// The measurement, with its 95 % interval.
     pub value: Estimate,
     /// Whether it is met, by the same test as for the load.

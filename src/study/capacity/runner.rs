@@ -11,19 +11,19 @@ use super::record::Bottleneck;
 use crate::StudyError;
 use crate::load::Load;
 use crate::metrics::{Metric, find_metric};
-use crate::objectives::{Goals, Judgement};
+use crate::objectives::{Judgement, Objectives};
 use crate::progress::Progress;
+use crate::replicator::{ReplicationResult, Replicator};
 use crate::run::Options;
-use crate::trial::{Trial, Trials};
 use crate::within_run::is_steady;
 use clock::Duration;
 use model::{Model, Warmup};
 use rayon::prelude::*;
 
 /// The first replication of the quick runs.
-const ASIDE: u32 = 1 << 31;
+const FIRST_QUICK_RUN: u32 = 1 << 31;
 /// The number of whole replications in a look at a load.
-const WHOLE: u32 = 2;
+const FULL_RUNS: u32 = 2;
 /// The number of requests that a short run should have, of the workload whose load is varied.
 const REQUESTS: f64 = 4000.0;
 /// A short run takes at least this share of a whole one.
@@ -32,7 +32,7 @@ const SHORTEST: f64 = 0.05;
 /// What the loads of a model have in common.
 pub(super) struct LoadRunner<'a> {
     pub(super) load: &'a Load,
-    pub(super) goals: &'a Goals,
+    pub(super) objectives: &'a Objectives,
     pub(super) metrics: &'a [Metric],
     /// If shares are to be judged over a period.
     pub(super) period: Option<Period>,
@@ -48,7 +48,7 @@ pub(super) struct MeasuredLoad {
     /// Warnings about that warm-up.
     pub(super) warnings: Vec<String>,
     /// From replication 0 on.
-    pub(super) trials: Vec<Trial>,
+    pub(super) runs: Vec<ReplicationResult>,
     pub(super) judgement: Judgement,
     /// Whether it was tested in the search, with a certain verdict.
     pub(super) searched: bool,
@@ -57,23 +57,23 @@ pub(super) struct MeasuredLoad {
 impl MeasuredLoad {
     /// The service that was at its limit.
     pub(super) fn bottleneck(&self, metrics: &[Metric]) -> Option<Bottleneck> {
-        bottleneck(&self.model, metrics, &self.trials)
+        bottleneck(&self.model, metrics, &self.runs)
     }
 }
 
 impl LoadRunner<'_> {
     /// Prepares a load.
-    pub(super) fn ready(&self, model: &Model, load: f64) -> Result<MeasuredLoad, StudyError> {
+    pub(super) fn prepare(&self, model: &Model, load: f64) -> Result<MeasuredLoad, StudyError> {
         let mut model = self.load.at(model, load);
-        let trials = Trials::new(&model, self.options, self.progress)?;
-        let (warmup, warnings) = (trials.warmup(), trials.warnings(&[]));
+        let replicator = Replicator::new(&model, self.options, self.progress)?;
+        let (warmup, warnings) = (replicator.warmup(), replicator.warnings(&[]));
         model.run.warmup = Warmup::Fixed(warmup);
         Ok(MeasuredLoad {
             load,
             model,
             warnings,
-            trials: Vec::new(),
-            judgement: self.goals.judge(&[], 1.0),
+            runs: Vec::new(),
+            judgement: self.objectives.judge(&[], 1.0),
             searched: false,
         })
     }
@@ -81,29 +81,29 @@ impl LoadRunner<'_> {
     /// Runs replications of several loads at the same time, each load up to a total number. After a stop, the
     /// finished replications are kept, up to the first gap.
     pub(super) fn run(&self, loads: &mut [(&mut MeasuredLoad, u32)]) -> Result<(), StudyError> {
-        let ready: Result<Vec<Trials<'_>>, StudyError> = loads
+        let replicators: Result<Vec<Replicator<'_>>, StudyError> = loads
             .iter()
-            .map(|(one, _)| Trials::new(&one.model, self.options, self.progress))
+            .map(|(point, _)| Replicator::new(&point.model, self.options, self.progress))
             .collect();
-        let ready = ready?;
+        let replicators = replicators?;
         let jobs: Vec<(usize, u32)> = (loads.iter().enumerate())
-            .flat_map(|(at, (one, goal))| {
-                (one.trials.len() as u32..*goal).map(move |replication| (at, replication))
+            .flat_map(|(at, (point, count))| {
+                (point.runs.len() as u32..*count).map(move |replication| (at, replication))
             })
             .collect();
         for (at, _) in &jobs {
             let once = loads[*at].0.model.run.duration;
             self.progress.expect_foreseen(once);
         }
-        let results: Vec<Result<Trial, StudyError>> = (jobs.par_iter())
-            .map(|(at, replication)| self.trial(&ready[*at], *replication))
+        let results: Vec<Result<ReplicationResult, StudyError>> = (jobs.par_iter())
+            .map(|(at, replication)| self.replicate(&replicators[*at], *replication))
             .collect();
-        drop(ready);
+        drop(replicators);
         let mut stopped = None;
         for ((at, replication), result) in jobs.into_iter().zip(results) {
-            let trials = &mut loads[at].0.trials;
+            let runs = &mut loads[at].0.runs;
             match result {
-                Ok(trial) if trials.len() as u32 == replication => trials.push(trial),
+                Ok(run) if runs.len() as u32 == replication => runs.push(run),
                 Ok(_) => {}
                 Err(error) => stopped = Some(error),
             }
@@ -111,12 +111,16 @@ impl LoadRunner<'_> {
         stopped.map_or(Ok(()), Err)
     }
 
-    fn trial(&self, trials: &Trials<'_>, replication: u32) -> Result<Trial, StudyError> {
-        let (mut trial, windows) = trials.run_in_windows(replication)?;
+    fn replicate(
+        &self,
+        replicator: &Replicator<'_>,
+        replication: u32,
+    ) -> Result<ReplicationResult, StudyError> {
+        let (mut run, windows) = replicator.run_in_windows(replication)?;
         if let Some(period) = &self.period {
-            period.extend(&mut trial, &windows, trials);
+            period.extend(&mut run, &windows, replicator);
         }
-        Ok(trial)
+        Ok(run)
     }
 
     /// A quick look at a load, with its own draws.
@@ -132,18 +136,18 @@ impl LoadRunner<'_> {
         if is_short {
             shorten(&mut model, load);
         }
-        let runs = if how == Effort::Short { 1 } else { WHOLE };
+        let runs = if how == Effort::Short { 1 } else { FULL_RUNS };
         let time = model.run.duration.saturating_mul(runs.into());
         self.progress.expect_foreseen(time);
-        let trials = Trials::new(&model, self.options, self.progress)?;
-        let first = ASIDE + number * WHOLE;
-        let done: Result<Vec<Trial>, StudyError> = (first..first + runs)
+        let replicator = Replicator::new(&model, self.options, self.progress)?;
+        let first = FIRST_QUICK_RUN + number * FULL_RUNS;
+        let done: Result<Vec<ReplicationResult>, StudyError> = (first..first + runs)
             .into_par_iter()
-            .map(|replication| self.trial(&trials, replication))
+            .map(|replication| self.replicate(&replicator, replication))
             .collect();
         let done = done?;
         let mean = |at: usize| {
-            let values = done.iter().map(|trial| trial.values[at].unwrap_or(0.0));
+            let values = done.iter().map(|run| run.values[at].unwrap_or(0.0));
             values.sum::<f64>() / f64::from(runs)
         };
         let busy = (0..self.metrics.len()).filter(|at| {
@@ -152,10 +156,10 @@ impl LoadRunner<'_> {
         });
         let throughput = find_metric(self.metrics, &format!("{}.throughput", self.load.name()));
         Ok(RoughResult {
-            reading: self.goals.reading(load, &done),
+            reading: self.objectives.reading(load, &done),
             busiest: busy.map(mean).fold(0.0, f64::max),
             served: throughput.map_or(0.0, mean) / load,
-            whole: !is_short,
+            full: !is_short,
         })
     }
 }

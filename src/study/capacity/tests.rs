@@ -121,7 +121,7 @@ fn half_of_it_is_left_without_one_of_two() {
 }
 
 #[test]
-fn what_is_met_always_or_never() {
+fn objectives_met_always_or_never_give_no_capacity() {
     let always = testing::model(
         "run: {duration: 2s}\nslo: {latency: {p99: 50ms}}\n\
          services: {s: {endpoints: {e: []}}}\n\
@@ -292,7 +292,7 @@ fn a_broker_that_is_gone_is_the_reason() {
 
 /// Callers with a fixed list go on sending a third of their requests to the instance that is down.
 #[test]
-fn callers_who_do_not_know_are_named() {
+fn callers_of_lost_instances_are_named() {
     let model = testing::model(
         "run: {duration: 20s}\nslo: {availability: 99%}\n\
          services: {s: {instances: 3, balancer: round_robin, endpoints: {e: [{compute: 1ms}]}}}\n\
@@ -342,7 +342,7 @@ fn a_stop_keeps_what_was_found() {
 /// A shop whose ten workers wait 100 ms each for a slow partner: at 100/s all are occupied, though they compute
 /// nothing.
 #[test]
-fn workers_that_wait_for_others_are_what_is_missing() {
+fn blocked_workers_are_the_bottleneck() {
     let model = testing::model(
         "run: {duration: 40s, warmup: 5s}\nslo: {latency: {p99: 500ms}}\n\
          services:\n  shop: {workers: 10, scheduling: processor_sharing, cores: 4, endpoints: {buy: [{compute: 1us}, {call: partner.pay}]}}\n  \

@@ -1,12 +1,12 @@
 //! The links of a chain of causes with names in the place of the world's numbers.
 
 use crate::edge;
-use crate::figures::Parts;
+use crate::figures::ModelParts;
 use crate::figures::deployment::changes;
 use crate::record::{Cause, CauseKind, DueKind, DueTo};
 use cluster::{EdgeId, Link, RootCause};
 
-impl Parts<'_> {
+impl ModelParts<'_> {
     pub(super) fn cause(&self, link: Link) -> Cause {
         use CauseKind as K;
         let edge = |what, edge: EdgeId| Cause::new(what, &self.edges[edge]);

@@ -3,7 +3,7 @@
 use super::pairing::Pairing;
 use super::record::{Difference, FullAnswers, Verdict};
 use crate::metrics::Better;
-use crate::trial::Trial;
+use crate::replicator::ReplicationResult;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::{Paired, bonferroni, holm};
@@ -39,7 +39,7 @@ impl Correction {
 /// count as a pair.
 pub(super) fn judge(
     pairings: &[Pairing],
-    done: &[Vec<Trial>],
+    done: &[Vec<ReplicationResult>],
     correction: Correction,
 ) -> Vec<Difference> {
     let pairs: Vec<Paired> = pairings.iter().map(|p| paired(p, done)).collect();
@@ -64,7 +64,7 @@ pub(super) fn judge(
         .collect()
 }
 
-fn paired(pairing: &Pairing, done: &[Vec<Trial>]) -> Paired {
+fn paired(pairing: &Pairing, done: &[Vec<ReplicationResult>]) -> Paired {
     let (first, other) = (&done[0], &done[pairing.of]);
     (first.iter().zip(other))
         .filter_map(|(a, b)| a.values[pairing.here].zip(b.values[pairing.there]))
@@ -72,11 +72,15 @@ fn paired(pairing: &Pairing, done: &[Vec<Trial>]) -> Paired {
 }
 
 /// `None` if no answer was degraded.
-fn full_answers(pairing: &Pairing, done: &[Vec<Trial>], level: f64) -> Option<FullAnswers> {
+fn full_answers(
+    pairing: &Pairing,
+    done: &[Vec<ReplicationResult>],
+    level: f64,
+) -> Option<FullAnswers> {
     let (here, there) = pairing.degraded?;
     let (first, other) = (&done[0], &done[pairing.of]);
-    let share = |trial: &Trial, all: usize, degraded: usize| {
-        let (all, degraded) = (trial.values[all]?, trial.values[degraded]?);
+    let share = |run: &ReplicationResult, all: usize, degraded: usize| {
+        let (all, degraded) = (run.values[all]?, run.values[degraded]?);
         Some((all - degraded, degraded))
     };
     let mut is_any = false;

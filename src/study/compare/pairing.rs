@@ -3,7 +3,7 @@
 use super::{ComparePlan, Precision, Setting};
 use crate::StudyError;
 use crate::metrics::{Metric, is_of_workload, require_metric};
-use crate::trial::Trial;
+use crate::replicator::ReplicationResult;
 
 /// A metric in one setting and in the first one.
 pub(super) struct Pairing {
@@ -95,7 +95,7 @@ fn usual(metrics: &[Metric]) -> Vec<usize> {
 }
 
 /// The pairings that must reach the precision.
-pub(super) fn goals(
+pub(super) fn to_refine(
     first: &[Metric],
     pairings: &[Pairing],
     precision: Option<&Precision>,
@@ -105,26 +105,26 @@ pub(super) fn goals(
     };
     let metric = &first[require_metric(first, &precision.metric)?];
     precision.check(metric)?;
-    let goals: Vec<usize> = (0..pairings.len())
+    let to_refine: Vec<usize> = (0..pairings.len())
         .filter(|i| pairings[*i].metric.name == metric.name)
         .collect();
-    if goals.is_empty() {
+    if to_refine.is_empty() {
         let compared: Vec<Metric> = pairings.iter().map(|p| p.metric.clone()).collect();
         return Err(StudyError::no_metric(&precision.metric, &compared));
     }
-    Ok(goals)
+    Ok(to_refine)
 }
 
 /// By metric's name, then setting, then replication; settings that lack a metric have no values.
 pub(super) fn values(
     pairings: &[Pairing],
     settings: usize,
-    done: &[Vec<Trial>],
+    done: &[Vec<ReplicationResult>],
 ) -> Vec<(String, Vec<Vec<Option<f64>>>)> {
     let mut values: Vec<(String, Vec<Vec<Option<f64>>>)> = Vec::new();
     for pairing in pairings {
         let of = |setting: usize, at: usize| -> Vec<Option<f64>> {
-            done[setting].iter().map(|trial| trial.values[at]).collect()
+            done[setting].iter().map(|run| run.values[at]).collect()
         };
         let name = &pairing.metric.name;
         let place = values.iter().position(|(known, _)| known == name);

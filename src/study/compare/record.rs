@@ -5,7 +5,7 @@
 use super::Correction;
 use crate::keywords::keywords;
 use crate::metrics::{Better, Unit};
-use crate::objectives::Standing;
+use crate::objectives::Compliance;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -65,7 +65,7 @@ pub struct SettingRecord {
     pub fingerprint: String,
     /// Whether it meets the objectives of its model; absent if there are none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub objectives: Option<Standing>,
+    pub objectives: Option<Compliance>,
 }
 
 /// A metric in one setting, minus the same metric in the first one.

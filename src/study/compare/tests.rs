@@ -78,15 +78,15 @@ fn a_faster_server_is_better_by_what_theory_says() {
         metrics: vec!["users.latency.mean".into()],
         ..plan
     };
-    let alone = of(&[setting("a", QUEUE), setting("b", &faster)], &only);
-    let alone = found(&alone, "users.latency.mean");
-    assert!(alone.half_width.unwrap() < mean.half_width.unwrap());
-    assert_eq!(alone.p, mean.p);
-    assert!(mean.p_adjusted.unwrap() >= alone.p_adjusted.unwrap());
+    let single = of(&[setting("a", QUEUE), setting("b", &faster)], &only);
+    let single = found(&single, "users.latency.mean");
+    assert!(single.half_width.unwrap() < mean.half_width.unwrap());
+    assert_eq!(single.p, mean.p);
+    assert!(mean.p_adjusted.unwrap() >= single.p_adjusted.unwrap());
 }
 
 #[test]
-fn what_one_of_them_lacks_is_told() {
+fn a_metric_missing_in_one_setting_is_reported() {
     let more = QUEUE.replace(
         "arrivals: {poisson: {rate: 50/s}}}",
         "arrivals: {poisson: {rate: 50/s}}}, bots: {target: server.serve, arrivals: {poisson: {rate: 1/s}}}",
@@ -132,7 +132,7 @@ fn queues_are_compared_by_their_delay() {
 }
 
 #[test]
-fn it_goes_on_until_the_difference_is_known() {
+fn replications_are_added_until_the_precision_is_reached() {
     let faster = QUEUE.replace("10ms", "9ms");
     let settings = [setting("a", QUEUE), setting("b", &faster)];
     let wanted = |width: &str, most| ComparePlan {
@@ -156,7 +156,7 @@ fn it_goes_on_until_the_difference_is_known() {
 }
 
 #[test]
-fn spans_and_seeds_that_differ_are_told() {
+fn different_durations_and_seeds_give_warnings() {
     let other = QUEUE.replace("warmup: 5s", "warmup: 6s, seed: 9");
     let record = of(&[setting("a", QUEUE), setting("b", &other)], &plan());
     assert!(
@@ -172,7 +172,7 @@ fn spans_and_seeds_that_differ_are_told() {
 }
 
 #[test]
-fn a_warm_up_that_is_looked_for_is_the_same_for_all() {
+fn an_automatic_warm_up_is_the_same_for_all_settings() {
     let text = QUEUE.replace("warmup: 5s", "warmup: auto");
     let slower = text.replace("10ms", "15ms");
     let record = of(&[setting("a", &text), setting("b", &slower)], &plan());

@@ -18,7 +18,7 @@ const CLEAR: f64 = 3.0;
 /// Windows of bursts, in order and apart.
 pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
     let failed = failed(record);
-    let mut burning = vec![false; record.causes.windows()];
+    let mut in_burst = vec![false; record.causes.windows()];
     let first = (record.series.warmup_s / record.series.window_s).ceil() as usize;
     for (workload, ended) in &record.causes.ended {
         let none = Vec::new();
@@ -29,11 +29,11 @@ pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
             n => failed_in(w) as f64 / n as f64,
         };
         let most = threshold((first.min(ended.len())..ended.len()).map(share).collect());
-        for (w, burns) in burning.iter_mut().enumerate().take(ended.len()) {
-            *burns |= burning_at(failed_in(w), ended[w], most);
+        for (w, is_in_burst) in in_burst.iter_mut().enumerate().take(ended.len()) {
+            *is_in_burst |= is_burst(failed_in(w), ended[w], most);
         }
     }
-    join(&burning)
+    join(&in_burst)
 }
 
 /// By workload: failures of each window.
@@ -50,7 +50,7 @@ pub(super) fn failed(record: &RunRecord) -> BTreeMap<&str, Vec<u64>> {
     all
 }
 
-fn burning_at(failed: u64, ended: u64, most: f64) -> bool {
+fn is_burst(failed: u64, ended: u64, most: f64) -> bool {
     let expected = ended as f64 * most;
     failed as f64 > expected + CLEAR * expected.sqrt()
 }
@@ -61,9 +61,13 @@ fn threshold(mut shares: Vec<f64>) -> f64 {
     (3.0 * quiet).clamp(0.01, 0.05)
 }
 
-fn join(burning: &[bool]) -> Vec<Range<usize>> {
+fn join(in_burst: &[bool]) -> Vec<Range<usize>> {
     let mut bursts: Vec<Range<usize>> = Vec::new();
-    for (w, _) in burning.iter().enumerate().filter(|(_, burns)| **burns) {
+    for (w, _) in in_burst
+        .iter()
+        .enumerate()
+        .filter(|(_, is_in_burst)| **is_in_burst)
+    {
         match bursts.last_mut() {
             Some(last) if w <= last.end + PAUSE => last.end = w + 1,
             _ => bursts.push(w..w + 1),
@@ -77,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn five_per_cent_burn_and_one_does_not() {
+    fn five_percent_are_a_burst_and_one_is_not() {
         assert_eq!(threshold(vec![0.0; 8]), 0.01);
         assert_eq!(threshold(vec![0.3; 8]), 0.05);
         assert_eq!(threshold(vec![0.01, 0.01, 0.01, 0.5]), 0.03);
@@ -87,13 +91,13 @@ mod tests {
     #[test]
     fn few_failures_of_few_requests_are_chance() {
         // One in a hundred is expected, and four are not clearly more.
-        assert!(!burning_at(4, 100, 0.01) && burning_at(5, 100, 0.01));
-        assert!(!burning_at(130, 10_000, 0.01) && burning_at(131, 10_000, 0.01));
-        assert!(!burning_at(0, 0, 0.01));
+        assert!(!is_burst(4, 100, 0.01) && is_burst(5, 100, 0.01));
+        assert!(!is_burst(130, 10_000, 0.01) && is_burst(131, 10_000, 0.01));
+        assert!(!is_burst(0, 0, 0.01));
     }
 
     #[test]
-    fn short_pauses_do_not_part_a_burst() {
+    fn short_pauses_do_not_split_a_burst() {
         let windows = |text: &str| text.chars().map(|c| c == '#').collect::<Vec<_>>();
         assert_eq!(join(&windows(".##...#....#")), [1..7, 11..12]);
         assert_eq!(join(&windows("....")), []);

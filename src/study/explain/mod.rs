@@ -4,16 +4,16 @@
 //! are counted here, so that every failed request of a burst is in exactly one chain and has exactly one root.
 //! Nothing is simulated: the same record gives the same explanation.
 
-mod blast;
 mod bursts;
+mod impact;
 mod path;
 mod record;
 mod roots;
-mod words;
+mod wording;
 
 pub use record::{
-    Background, Burst, BurstWorkload, ChainCount, DegradedAnswers, End, Explanation, Hit, Peak,
-    Root, RootKind, Rung,
+    Background, Burst, BurstWorkload, ChainCount, DegradedAnswers, End, Explanation, Impact,
+    PathStep, Peak, Root, RootKind,
 };
 
 use crate::record::{CauseCount, RunRecord};
@@ -39,7 +39,7 @@ pub fn explain(record: &RunRecord) -> Explanation {
         replications: record.replications,
         window_s: record.series.window_s,
         bursts: bursts
-            .map(|(range, rows)| one(record, range, rows))
+            .map(|(range, rows)| explain_burst(record, range, rows))
             .collect(),
         background: background(record, &ranges, &outside),
         degraded: degraded(record),
@@ -69,16 +69,16 @@ fn by_chain<'a>(record: &RunRecord, rows: &[&'a CauseCount]) -> Vec<Blamed<'a>> 
     blamed.collect()
 }
 
-fn one(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst {
+fn explain_burst(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst {
     let blamed = blame(record, rows);
     let roots = roots::listed(record, tally(&blamed));
     let first = roots.first().map(|(key, _)| key.clone());
-    let of_first = |one: &&Blamed<'_>| Some(&one.key) == first.as_ref();
+    let of_first = |failures: &&Blamed<'_>| Some(&failures.key) == first.as_ref();
     let window = record.series.window_s;
     let run_end = record.simulated_s;
     let main: Vec<&Blamed<'_>> = blamed.iter().filter(of_first).collect();
-    let direct = main.iter().filter(|one| one.direct);
-    let first_failure_s = direct.map(|one| one.row.first_s).reduce(f64::min);
+    let direct = main.iter().filter(|failures| failures.direct);
+    let first_failure_s = direct.map(|failures| failures.row.first_s).reduce(f64::min);
     let first_failure_s = first_failure_s.unwrap_or(range.start as f64 * window);
     let root = roots.first().map(|(_, root)| root);
     let began = root.and_then(|root| root.from_s);
@@ -87,7 +87,7 @@ fn one(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst 
         .filter(|to| *to < run_end - 1e-9);
     let to_s = (range.end as f64 * window).min(run_end);
 
-    let peak = blast::peak(record, range, rows);
+    let peak = impact::peak(record, range, rows);
     let failed = rows.iter().map(|row| row.count).sum();
     Burst {
         from_s: range.start as f64 * window,
@@ -99,9 +99,9 @@ fn one(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount]) -> Burst 
         root_to_user_s: began
             .map(|from| first_failure_s - from)
             .filter(|s| *s >= 0.0),
-        ladder: path::follow_chains(record, root, &main),
+        path: path::follow_chains(record, root, &main),
         chains: chains(record, &blamed, &roots),
-        blast: blast::hits(record, range),
+        impact: impact::affected(record, range),
         peak,
         end: End {
             recovered: range.end < record.causes.windows(),
@@ -116,22 +116,22 @@ fn blame<'a>(record: &RunRecord, rows: &[&'a CauseCount]) -> Vec<Blamed<'a>> {
     let mut blamed = by_chain(record, rows);
     // Events, with the window of the first failure that each has caused.
     let mut events: BTreeMap<Key, (u64, u32)> = BTreeMap::new();
-    for one in &blamed {
+    for failures in &blamed {
         let event = matches!(
-            one.key.kind,
+            failures.key.kind,
             RootKind::Fault | RootKind::Deployment | RootKind::Config | RootKind::Surge
         );
         if event {
-            let of = events.entry(one.key.clone()).or_insert((0, u32::MAX));
-            *of = (of.0 + one.row.count, of.1.min(one.row.window));
+            let of = events.entry(failures.key.clone()).or_insert((0, u32::MAX));
+            *of = (of.0 + failures.row.count, of.1.min(failures.row.window));
         }
     }
     let main = events.into_iter().max_by_key(|(_, (failed, _))| *failed);
     if let Some((event, (_, since))) = main {
-        for one in &mut blamed {
-            if one.key.overloaded.is_some() && one.row.window >= since {
-                let before = core::mem::replace(&mut one.key, event.clone());
-                (one.left_behind, one.direct) = (before.overloaded, false);
+        for failures in &mut blamed {
+            if failures.key.overloaded.is_some() && failures.row.window >= since {
+                let before = core::mem::replace(&mut failures.key, event.clone());
+                (failures.left_behind, failures.direct) = (before.overloaded, false);
             }
         }
     }
@@ -140,21 +140,25 @@ fn blame<'a>(record: &RunRecord, rows: &[&'a CauseCount]) -> Vec<Blamed<'a>> {
 
 fn tally(blamed: &[Blamed<'_>]) -> BTreeMap<Key, Tally> {
     let mut tallies: BTreeMap<Key, Tally> = BTreeMap::new();
-    for one in blamed {
-        let of = tallies.entry(one.key.clone()).or_insert(Tally {
+    for failures in blamed {
+        let of = tallies.entry(failures.key.clone()).or_insert(Tally {
             failed: 0,
             direct: 0,
             first: f64::INFINITY,
             left_behind: None,
         });
-        if let Some(service) = &one.left_behind {
-            let at = one.row.first_s;
+        if let Some(service) = &failures.left_behind {
+            let at = failures.row.first_s;
             let known = of.left_behind.get_or_insert_with(|| (service.clone(), at));
             known.1 = known.1.min(at);
         }
-        of.failed += one.row.count;
-        of.direct += if one.direct { one.row.count } else { 0 };
-        of.first = of.first.min(one.row.first_s);
+        of.failed += failures.row.count;
+        of.direct += if failures.direct {
+            failures.row.count
+        } else {
+            0
+        };
+        of.first = of.first.min(failures.row.first_s);
     }
     tallies
 }
@@ -190,10 +194,10 @@ fn workloads(
 
 fn chains(record: &RunRecord, blamed: &[Blamed<'_>], roots: &[(Key, Root)]) -> Vec<ChainCount> {
     let mut counts: BTreeMap<(usize, u32, &str, &str), u64> = BTreeMap::new();
-    for one in blamed {
-        let root = roots.iter().position(|(key, _)| *key == one.key);
+    for failures in blamed {
+        let root = roots.iter().position(|(key, _)| *key == failures.key);
         let root = root.expect("every key was listed");
-        let row = one.row;
+        let row = failures.row;
         *counts
             .entry((root, row.chain, &row.workload, &row.outcome))
             .or_default() += row.count;
@@ -204,7 +208,7 @@ fn chains(record: &RunRecord, blamed: &[Blamed<'_>], roots: &[(Key, Root)]) -> V
     let chain = |((root, chain, workload, outcome), failed): ((usize, u32, &str, &str), u64)| {
         let links = &record.causes.chains[chain as usize];
         ChainCount {
-            words: words::chain(outcome, links),
+            words: wording::chain(outcome, links),
             workload: workload.to_owned(),
             outcome: outcome.to_owned().into(),
             links: links.clone(),

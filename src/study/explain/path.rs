@@ -3,9 +3,10 @@
 //! All chains of a root are followed together from their ends upwards, at each step to where most of them
 //! continue.
 
-use super::record::{Root, RootKind, Rung};
-use super::{Blamed, words};
+use super::record::{PathStep, Root, RootKind};
+use super::{Blamed, wording};
 use crate::edge;
+
 use crate::record::{Cause, CauseKind, RunRecord, Value};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -25,12 +26,12 @@ pub(super) fn follow_chains(
     record: &RunRecord,
     root: Option<&Root>,
     blamed: &[&Blamed<'_>],
-) -> Vec<Rung> {
+) -> Vec<PathStep> {
     let ways: Vec<(Vec<Step>, u64)> = blamed
         .iter()
-        .map(|one| {
-            let links = &record.causes.chains[one.row.chain as usize];
-            (steps(links, &one.row.workload), one.row.count)
+        .map(|failures| {
+            let links = &record.causes.chains[failures.row.chain as usize];
+            (steps(links, &failures.row.workload), failures.row.count)
         })
         .collect();
     let mut path: Vec<Step> = Vec::new();
@@ -50,25 +51,25 @@ pub(super) fn follow_chains(
         record,
         window: worst(blamed, &ways, &path),
     };
-    let rung = |at: usize| {
+    let describe = |at: usize| {
         let step = &path[at];
         let through = ways.iter().filter(|(way, _)| way.contains(step));
         let failed = through.map(|(_, count)| count).sum();
         let is_work = |step: &&Step| !matches!(step, Step::Other(CauseKind::InVain, _));
         let deeper = path[..at].iter().rev().find(is_work);
         let direct = ways.iter().zip(blamed);
-        let direct = direct.filter(|((way, _), one)| one.direct && way.contains(step));
+        let direct = direct.filter(|((way, _), failures)| failures.direct && way.contains(step));
         let direct: u64 = direct.map(|((_, count), _)| count).sum();
-        seen.rung(step, deeper, root, (failed, direct))
+        seen.describe(step, deeper, root, (failed, direct))
     };
-    (0..path.len()).map(rung).collect()
+    (0..path.len()).map(describe).collect()
 }
 
 /// The window with the most failures on this path.
 fn worst(blamed: &[&Blamed<'_>], ways: &[(Vec<Step>, u64)], path: &[Step]) -> usize {
     let mut windows: BTreeMap<u32, u64> = BTreeMap::new();
-    for (one, _) in blamed.iter().zip(ways).filter(|(_, (way, _))| way == path) {
-        *windows.entry(one.row.window).or_default() += one.row.count;
+    for (failures, _) in blamed.iter().zip(ways).filter(|(_, (way, _))| way == path) {
+        *windows.entry(failures.row.window).or_default() += failures.row.count;
     }
     most_frequent(windows).unwrap_or(0) as usize
 }
@@ -117,13 +118,13 @@ impl View<'_> {
         values.get(self.window).copied().unwrap_or(0.0)
     }
 
-    fn rung(
+    fn describe(
         &self,
         step: &Step,
         deeper: Option<&Step>,
         root: Option<&Root>,
         (failed, direct): (u64, u64),
-    ) -> Rung {
+    ) -> PathStep {
         let (words, note, at) = match step {
             Step::Call(edge) => (
                 format!("{} waits for {}", edge::caller(edge), edge::target(edge)),
@@ -153,9 +154,9 @@ impl View<'_> {
                 let kind = root.map(|root| root.kind);
                 let label = root.map(|root| root.label.as_str());
                 let timeout = label.filter(|_| kind == Some(RootKind::Config));
-                let timeout = timeout.and_then(words::timeout);
+                let timeout = timeout.and_then(wording::timeout);
                 let words = match what {
-                    CauseKind::Down => format!("{} is down", words::lost(place, label)),
+                    CauseKind::Down => format!("{} is down", wording::lost(place, label)),
                     CauseKind::InVain => format!("{place} works for callers that had given up"),
                     CauseKind::Computing => match (kind, timeout) {
                         // The work is not slowed down.
@@ -172,7 +173,7 @@ impl View<'_> {
                         }
                         _ => format!("work at {place} takes longer"),
                     },
-                    _ => words::link(&Cause::new(*what, place)),
+                    _ => wording::link(&Cause::new(*what, place)),
                 };
                 let note = match what {
                     CauseKind::Leaderless => self.delays_elections(place),
@@ -189,7 +190,7 @@ impl View<'_> {
                 workload.clone(),
             ),
         };
-        Rung {
+        PathStep {
             words,
             note,
             at,
@@ -203,7 +204,7 @@ impl View<'_> {
         let (calls, attempts) = (self.at(&series.calls), self.at(&series.attempts));
         let times = attempts / calls;
         (calls > 0.0 && times >= 1.1)
-            .then(|| format!("each call tried {} times", words::figure(times)))
+            .then(|| format!("each call tried {} times", wording::figure(times)))
     }
 
     fn tried_by(&self, workload: &str) -> Option<String> {
@@ -237,7 +238,7 @@ impl View<'_> {
         if busy < 0.9 {
             return None;
         }
-        let words = format!("{} of its workers busy", words::share(busy));
+        let words = format!("{} of its workers busy", wording::share(busy));
         let Some(Step::Call(edge)) = deeper else {
             return Some(words);
         };
@@ -248,7 +249,7 @@ impl View<'_> {
         let waiting = (self.at(calls) / (busy * workers)).min(1.0);
         Some(format!(
             "{words}, {} of them waiting for {}",
-            words::share(waiting),
+            wording::share(waiting),
             edge::target(edge)
         ))
     }

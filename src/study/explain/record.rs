@@ -54,11 +54,13 @@ pub struct Burst {
     /// From the start of the first root until then; absent if the root has no start.
     pub root_to_user_s: Option<f64>,
     /// The path of most failures from the first root to the user.
-    pub ladder: Vec<Rung>,
+    #[serde(rename = "ladder")]
+    pub path: Vec<PathStep>,
     /// All paths, the most frequent first; their failures add up to `failed`.
     pub chains: Vec<ChainCount>,
     /// Services and workloads with more than 5 % failures in some window, in the order in which that began.
-    pub blast: Vec<Hit>,
+    #[serde(rename = "blast")]
+    pub impact: Vec<Impact>,
     /// The window in which most requests failed.
     pub peak: Peak,
     /// How it ended.
@@ -139,7 +141,7 @@ pub enum RootKind {
 
 /// One step on the path from a root to the user.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Rung {
+pub struct PathStep {
     /// A description.
     pub words: String,
     /// Further information, such as `97 % of the workers' time waiting for payment.charge`.
@@ -170,7 +172,7 @@ pub struct ChainCount {
 
 /// A service or a workload that was affected by a burst.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Hit {
+pub struct Impact {
     /// A service or a workload.
     pub name: String,
     /// Whether it is a workload.

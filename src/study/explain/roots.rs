@@ -6,7 +6,7 @@
 //! that merely happened at the same time are not considered.
 
 use super::record::{Root, RootKind};
-use super::words;
+use super::wording;
 use crate::edge;
 use crate::record::{Cause, CauseKind, DueKind, FaultSpan, RunRecord};
 use std::collections::BTreeMap;
@@ -244,8 +244,8 @@ fn demand(record: &RunRecord, service: &str, first: f64) -> Option<String> {
     let (arrive, served) = (mean(&series.arrivals)?, mean(&series.completed)?);
     let mut text = format!(
         "{service} receives {}/s and serves {}/s",
-        words::figure(arrive),
-        words::figure(served)
+        wording::figure(arrive),
+        wording::figure(served)
     );
     // With processor sharing, cores are idle while workers wait for answers.
     let idle = 1.0 - mean(&series.utilization)?;
@@ -253,7 +253,7 @@ fn demand(record: &RunRecord, service: &str, first: f64) -> Option<String> {
     if idle > MUCH_IDLE && !has_cores {
         text.push_str(&format!(
             "; {} of its workers are idle, in instances that are not up or get fewer requests",
-            words::share(idle)
+            wording::share(idle)
         ));
     }
     Some(text)

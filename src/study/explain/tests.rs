@@ -36,11 +36,11 @@ fn adds_up(record: &RunRecord, it: &Explanation) {
         assert_eq!([chains, roots, workloads, kinds], [burst.failed; 4]);
         assert!(burst.failed <= burst.requests);
         assert!(burst.roots.iter().all(|root| root.direct <= root.failed));
-        let rungs = burst.ladder.iter();
+        let rungs = burst.path.iter();
         assert!(
             rungs
                 .into_iter()
-                .all(|rung| rung.failed <= burst.roots[0].failed)
+                .all(|describe| describe.failed <= burst.roots[0].failed)
         );
     }
     let background: u64 = it.background.roots.iter().map(|root| root.failed).sum();
@@ -64,7 +64,11 @@ fn rooted(it: &Explanation, kind: RootKind, label: &str, share: f64) -> Burst {
 
 /// The path from the root.
 fn way(burst: &Burst) -> Vec<&str> {
-    burst.ladder.iter().map(|rung| rung.at.as_str()).collect()
+    burst
+        .path
+        .iter()
+        .map(|describe| describe.at.as_str())
+        .collect()
 }
 
 const SHOP: &str = "
@@ -103,7 +107,7 @@ faults: [{at: 30s, crash: {service: db, mode: blackhole}}]
     assert!((2_995..=3_001).contains(&burst.failed), "{}", burst.failed);
     assert_eq!(burst.workloads["users"].kinds["unanswered"], burst.failed);
     assert_eq!((burst.from_s, burst.end.recovered), (30.0, false));
-    assert_eq!(burst.blast.last().unwrap().name, "users");
+    assert_eq!(burst.impact.last().unwrap().name, "users");
     // It is seen over time, too.
     let unanswered = &record.series.workloads["users"].failed["unanswered"];
     assert_eq!((unanswered[50], unanswered[100]), (0.0, 100.0));
@@ -147,7 +151,7 @@ fn a_slow_service_is_the_root_of_what_waits_for_it() {
     );
     assert_eq!(way(&burst).last(), Some(&"users"));
     assert!(burst.end.recovered && burst.end.after_root_s.unwrap() < 5.0);
-    let hit: Vec<_> = burst.blast.iter().map(|hit| hit.name.as_str()).collect();
+    let hit: Vec<_> = burst.impact.iter().map(|hit| hit.name.as_str()).collect();
     assert_eq!(hit, ["back", "front", "users"]);
 }
 
@@ -176,11 +180,11 @@ faults: [{at: 20s, for: 10s, slow: {service: back, factor: 15}}]
     ];
     assert_eq!(way(&burst), expected);
     assert!(
-        burst.ladder[2]
+        burst.path[2]
             .words
             .ends_with("for callers that had given up")
     );
-    let exhausted = &burst.ladder[3];
+    let exhausted = &burst.path[3];
     assert_eq!(exhausted.words, "workers of middle exhausted");
     // All but 1 ms of 151 ms.
     let note = exhausted.note.as_deref().unwrap();
@@ -202,7 +206,7 @@ fn a_crash_is_the_root_of_refused_connections() {
 }
 
 #[test]
-fn instances_that_are_gone_are_the_root_of_what_the_rest_can_not_do() {
+fn a_crash_is_the_root_of_the_overload_of_the_other_instances() {
     let (_, it) = explained(
         "
 policies: {wait: [{timeout: 100ms}]}
@@ -245,7 +249,7 @@ fn latency_is_the_root_of_late_messages() {
 }
 
 #[test]
-fn a_pause_is_the_root_of_silence() {
+fn a_pause_is_the_root_of_missing_answers() {
     let (_, it) = shop("{at: 20s, for: 10s, pause: {service: back}}");
     let burst = rooted(&it, RootKind::Fault, "back pause", 0.9);
     assert_eq!(way(&burst)[0], "back");
@@ -279,7 +283,7 @@ faults: [{at: 20s, for: 10s, config: {set: {policies.wait.timeout: 2ms}}}]
     };
     assert_eq!(burst.roots[0].kind, RootKind::Config, "{:?}", burst.roots);
     assert_eq!(burst.roots[0].from_s, Some(20.0));
-    assert_eq!(burst.ladder[0].words, "callers of back give up after 2ms");
+    assert_eq!(burst.path[0].words, "callers of back give up after 2ms");
 }
 
 #[test]
@@ -377,12 +381,12 @@ faults: [{at: 20s, for: 20s, crash: {leader: back}}]
     );
     assert_eq!(burst.roots[0].from_s, Some(20.0));
     let down = burst
-        .ladder
+        .path
         .iter()
-        .filter(|rung| rung.words.ends_with("is down"));
+        .filter(|describe| describe.words.ends_with("is down"));
     assert!(
         down.clone()
-            .all(|rung| rung.words == "the leader of back is down")
+            .all(|describe| describe.words == "the leader of back is down")
     );
 }
 

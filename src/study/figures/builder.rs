@@ -1,15 +1,15 @@
 //! How the rows of a table of figures are declared.
 
-use super::Parts;
-use super::table::{Aggregation, Condition, Get, Given, Row};
-use super::times::{Part, Times};
+use super::ModelParts;
+use super::table::{Aggregation, Condition, Getter, Row, Setting};
+use super::times::{Statistic, Times};
 use crate::counters::Ended;
 use crate::metrics::Better::Less;
 use crate::metrics::{Better, Unit};
 use crate::observed::Observed;
 use policy::Outcome;
 
-/// Rows that are being declared; `S` is what one replication measured of a thing.
+/// Rows that are being declared; `S` is what one replication measured of a component.
 pub(super) struct Table<S> {
     rows: Vec<Row>,
     of: fn(&Observed, usize) -> Option<&S>,
@@ -35,14 +35,14 @@ impl<S: 'static> Table<S> {
     }
 
     /// A setting of the model, as a value of this JSON type.
-    pub(super) fn given(
+    pub(super) fn setting(
         &mut self,
         key: &str,
         json_type: &'static str,
-        given: Given,
+        setting: Setting,
     ) -> Declared<'_> {
-        let over = Aggregation::Given(json_type, given);
-        self.row(key, Unit::Count, Better::Neither, over, |_| None)
+        let aggregation = Aggregation::Setting(json_type, setting);
+        self.row(key, Unit::Count, Better::Neither, aggregation, |_| None)
     }
 
     /// A count that is added up over replications.
@@ -68,11 +68,11 @@ impl<S: 'static> Table<S> {
         key: &str,
         better: Better,
         count: fn(&S) -> u64,
-        whole: fn(&S) -> u64,
+        denominator: fn(&S) -> u64,
     ) -> Declared<'_> {
-        let whole = self.value(move |s| Some(whole(s) as f64));
+        let denominator = self.value(move |s| Some(denominator(s) as f64));
         let row = self.sum(key, better, count);
-        (row.0[0].unit, row.0[0].whole) = (Unit::Ratio, Some(whole));
+        (row.0[0].unit, row.0[0].denominator) = (Unit::Ratio, Some(denominator));
         row
     }
 
@@ -88,10 +88,10 @@ impl<S: 'static> Table<S> {
         for kind in Outcome::FAILURES {
             let key = format!("{key}.{}", kind.name());
             let of_kind = move |s: &S| Some(ended(s)[kind as usize] as f64);
-            self.row(&key, Unit::Ratio, Less, Aggregation::OfKinds, of_kind);
+            self.row(&key, Unit::Ratio, Less, Aggregation::OneKind, of_kind);
         }
         for at in first..self.rows.len() {
-            self.rows[at].whole = Some(self.value(move |s| Some(all(ended(s)))));
+            self.rows[at].denominator = Some(self.value(move |s| Some(all(ended(s)))));
         }
         Declared(&mut self.rows[first..])
     }
@@ -108,54 +108,54 @@ impl<S: 'static> Table<S> {
     }
 
     /// A figure that is computed for all replications together.
-    pub(super) fn of_all(
+    pub(super) fn pooled(
         &mut self,
         key: &str,
         unit: Unit,
         better: Better,
         value: fn(&S) -> Option<f64>,
     ) -> Declared<'_> {
-        self.row(key, unit, better, Aggregation::All, value)
+        self.row(key, unit, better, Aggregation::Pooled, value)
     }
 
     /// These parts of a distribution of times, each with a mean over replications and an interval.
     pub(super) fn times(
         &mut self,
         key: &str,
-        parts: &[Part],
+        statistics: &[Statistic],
         times: fn(&S) -> Option<Times>,
     ) -> Declared<'_> {
-        self.distribution(key, parts, Aggregation::Mean, times)
+        self.distribution(key, statistics, Aggregation::Mean, times)
     }
 
     /// These parts of the distribution of the times of all replications together.
-    pub(super) fn times_of_all(
+    pub(super) fn pooled_times(
         &mut self,
         key: &str,
-        parts: &[Part],
+        statistics: &[Statistic],
         times: fn(&S) -> Option<Times>,
     ) -> Declared<'_> {
-        self.distribution(key, parts, Aggregation::All, times)
+        self.distribution(key, statistics, Aggregation::Pooled, times)
     }
 
     fn distribution(
         &mut self,
         key: &str,
-        parts: &[Part],
-        over: Aggregation,
+        statistics: &[Statistic],
+        aggregation: Aggregation,
         times: fn(&S) -> Option<Times>,
     ) -> Declared<'_> {
         let first = self.rows.len();
-        for part in parts.iter().copied() {
-            let key = format!("{key}.{}", part.name());
-            let value = move |s: &S| Some(part.of(&times(s)?));
-            let row = self.row(&key, Unit::Milliseconds, Less, over, value);
-            row.0[0].part = Some(part);
+        for statistic in statistics.iter().copied() {
+            let key = format!("{key}.{}", statistic.name());
+            let value = move |s: &S| Some(statistic.of(&times(s)?));
+            let row = self.row(&key, Unit::Milliseconds, Less, aggregation, value);
+            row.0[0].statistic = Some(statistic);
         }
         Declared(&mut self.rows[first..])
     }
 
-    fn value(&self, value: impl Fn(&S) -> Option<f64> + Send + Sync + 'static) -> Get {
+    fn value(&self, value: impl Fn(&S) -> Option<f64> + Send + Sync + 'static) -> Getter {
         let of = self.of;
         Box::new(move |observed, number| value(of(observed, number)?))
     }
@@ -165,7 +165,7 @@ impl<S: 'static> Table<S> {
         key: &str,
         unit: Unit,
         better: Better,
-        over: Aggregation,
+        aggregation: Aggregation,
         value: impl Fn(&S) -> Option<f64> + Send + Sync + 'static,
     ) -> Declared<'_> {
         let row = Row {
@@ -174,12 +174,12 @@ impl<S: 'static> Table<S> {
             unit,
             better,
             help: "",
-            over,
+            aggregation,
             only: None,
             measured: None,
-            part: None,
+            statistic: None,
             value: self.value(value),
-            whole: None,
+            denominator: None,
         };
         self.rows.push(row);
         let last = self.rows.len() - 1;
@@ -200,8 +200,12 @@ impl Declared<'_> {
         self.each(|row| row.name = name.to_owned())
     }
 
-    /// Not every thing has it. `words` says which ones do: "where …", "with …".
-    pub(super) fn only(self, words: &'static str, is_there: fn(&Parts<'_>, usize) -> bool) -> Self {
+    /// Not every component has it. `words` says which ones do: "where …", "with …".
+    pub(super) fn only(
+        self,
+        words: &'static str,
+        is_there: fn(&ModelParts<'_>, usize) -> bool,
+    ) -> Self {
         self.each(|row| row.only = Some(Condition { words, is_there }))
     }
 
@@ -225,7 +229,7 @@ pub(super) fn without_units(key: &str) -> String {
     parts.collect::<Vec<_>>().join(".")
 }
 
-/// The names of things that all have figures.
+/// The names of components that all have figures.
 pub(super) fn named<'a>(names: impl Iterator<Item = &'a String>) -> Vec<Option<String>> {
     names.cloned().map(Some).collect()
 }

@@ -5,7 +5,7 @@
 
 use super::call::Call;
 use super::service::ServiceTotals;
-use super::{Parts, Table};
+use super::{ModelParts, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::observed::per;
@@ -17,7 +17,7 @@ use model::Model;
 /// What happened at the bulkheads of one edge after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct BulkheadCounts {
-    /// Places taken × nanoseconds.
+    /// Slots taken × nanoseconds.
     taken: u128,
     /// Calls waiting × nanoseconds.
     waiting: u128,
@@ -51,12 +51,12 @@ impl BulkheadCounts {
     /// Over this many seconds, during which the services had these totals.
     pub(crate) fn of(
         &self,
-        places: Places,
+        slots: Slots,
         seconds: f64,
         services: impl Fn(usize) -> ServiceTotals,
     ) -> Bulkhead {
         Bulkhead {
-            utilization: places.share(self.taken, seconds, services),
+            utilization: slots.share(self.taken, seconds, services),
             max: (seconds > 0.0).then_some(self.max as f64),
             waited: self.waited,
             // Little's law: calls waiting at a moment, over those that had to wait.
@@ -68,7 +68,7 @@ impl BulkheadCounts {
 
 /// How many calls the bulkheads at an edge let through at once, or how many connections a pool has.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Places {
+pub(crate) struct Slots {
     /// Those of one instance.
     each: f64,
     /// Instances, at most.
@@ -77,7 +77,7 @@ pub(crate) struct Places {
     scaled: Option<usize>,
 }
 
-impl Places {
+impl Slots {
     /// `None` where no bulkhead is stated.
     pub(crate) fn of(model: &Model, edge: &Edge) -> Option<Self> {
         if edge.bulkhead_places == 0 {
@@ -108,7 +108,7 @@ impl Places {
         })
     }
 
-    /// The share of the places that was taken, over this many seconds.
+    /// The share of the slots that was taken, over this many seconds.
     pub(crate) fn share(
         self,
         taken: u128,
@@ -131,8 +131,8 @@ impl Places {
 
 pub(super) fn declare(t: &mut Table<Call>) {
     let first = t.len();
-    t.given("bulkhead.places", "integer", |parts, edge| {
-        Some(Value::Count(pool(parts, edge)?.all()))
+    t.setting("bulkhead.places", "integer", |parts, edge| {
+        Some(Value::Count(slots_at(parts, edge)?.all()))
     })
     .help("Slots for concurrent calls, summed over the maximum number of caller instances");
     t.mean("bulkhead.utilization", Ratio, Neither, |c| {
@@ -149,11 +149,11 @@ pub(super) fn declare(t: &mut Table<Call>) {
         .help("Calls that got no slot: at once, or after `max_wait`");
     t.from(first).only(
         "where a policy of the callers has a `bulkhead`, such as a connection pool",
-        |parts, edge| pool(parts, edge).is_some(),
+        |parts, edge| slots_at(parts, edge).is_some(),
     );
 }
 
-fn pool(parts: &Parts<'_>, edge: usize) -> Option<Places> {
+fn slots_at(parts: &ModelParts<'_>, edge: usize) -> Option<Slots> {
     *parts.bulkheads.get(edge)?
 }
 
@@ -164,7 +164,7 @@ mod tests {
 
     /// A pool of one connection, for which one call may wait. Three calls come at once and take 10 ms each.
     #[test]
-    fn calls_wait_for_a_place_or_are_refused() {
+    fn calls_wait_for_a_slot_or_are_refused() {
         let record = run(
             &testing::model(
                 "

@@ -1,7 +1,7 @@
 //! The calls of one caller to one endpoint.
 
 use super::bulkhead::{self, Bulkhead};
-use super::{Kind, Table, named};
+use super::{ComponentKind, Table, named};
 use crate::counters::{Ended, counters, succeeded};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::Count;
@@ -59,7 +59,7 @@ impl CallCounts {
     }
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Call>::new(|observed, edge| observed.calls.get(edge));
     t.sum("calls", Neither, |c| c.counts.calls)
         .help("Calls made");
@@ -75,7 +75,7 @@ pub(super) fn kind() -> Kind {
     .only("where faults make instances crash", |parts, _| {
         can_crash(parts.model)
     });
-    t.of_all("amplification", Count, Less, |c| {
+    t.pooled("amplification", Count, Less, |c| {
         per(c.counts.attempts as f64, c.counts.calls as f64)
     })
     .help(
@@ -96,9 +96,9 @@ pub(super) fn kind() -> Kind {
     t.failures("failed", |c| &c.counts.ended)
         .help("Calls that failed, by kind; kinds that did not occur are absent");
     bulkhead::declare(&mut t);
-    Kind {
+    ComponentKind {
         key: "calls",
-        one: "call",
+        singular: "call",
         about: "The calls of one caller to one endpoint that began after the warm-up",
         rows: t.finish(),
         names: |parts| named(parts.edges.iter()),

@@ -2,7 +2,7 @@
 //!
 //! They count even if they happen during the warm-up, as they happen only once.
 
-use super::{Kind, Parts, Table};
+use super::{ComponentKind, ModelParts, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds};
 use crate::observed::Observed;
@@ -17,14 +17,14 @@ pub(crate) struct Deployment {
     began: Option<Instant>,
     alarm: Option<Instant>,
     acts: Option<Instant>,
-    put_back: Option<Instant>,
-    over: Option<Instant>,
+    restored: Option<Instant>,
+    ended: Option<Instant>,
     everywhere: Option<Instant>,
     verified: bool,
     /// Failed requests of workloads when it began, and when it was complete: deployed everywhere, rolled back,
     /// or replaced by another one.
     failed: [u64; 2],
-    is_through: bool,
+    is_complete: bool,
     false_alarms: u64,
     failed_probes: u64,
     given_up: u64,
@@ -44,7 +44,7 @@ impl Deployment {
             DeploymentFact::Everywhere
             | DeploymentFact::Overtaken
             | DeploymentFact::Back { .. }
-            | DeploymentFact::GivenUp => (self.failed[1], self.is_through) = (failed(), true),
+            | DeploymentFact::GivenUp => (self.failed[1], self.is_complete) = (failed(), true),
             _ => {}
         }
         match fact {
@@ -57,14 +57,14 @@ impl Deployment {
                 self.alarm = Some(now);
             }
             DeploymentFact::Acts => self.acts = Some(now),
-            DeploymentFact::PutBack => self.put_back = Some(now),
+            DeploymentFact::PutBack => self.restored = Some(now),
             DeploymentFact::Unproven => self.failed_probes += 1,
             DeploymentFact::Back { verified } => {
-                (self.over, self.verified) = (Some(now), verified);
+                (self.ended, self.verified) = (Some(now), verified);
             }
             DeploymentFact::GivenUp => {
                 self.given_up += 1;
-                self.over = Some(now);
+                self.ended = Some(now);
             }
             DeploymentFact::WroteWrong => self.wrong_writes += 1,
             DeploymentFact::Restored { undone, wrong } => {
@@ -76,7 +76,7 @@ impl Deployment {
 
     /// The run is over, with this number of failed requests of workloads.
     pub(crate) fn finish(&mut self, failed: u64) {
-        if self.began.is_some() && !self.is_through {
+        if self.began.is_some() && !self.is_complete {
             self.failed[1] = failed;
         }
     }
@@ -92,13 +92,13 @@ impl Deployment {
     }
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Deployment>::new(|observed, change| observed.deployments.get(change));
-    t.given("service", "string", |parts, change| {
+    t.setting("service", "string", |parts, change| {
         Some(Value::Word(name(parts, change)?.service.into()))
     })
     .help("The service, or `config` for a configuration push");
-    t.given("version", "integer", |parts, change| {
+    t.setting("version", "integer", |parts, change| {
         Some(Value::Count(name(parts, change)?.version.into()))
     })
     .help("Version number; the initial version is 0");
@@ -108,7 +108,7 @@ pub(super) fn kind() -> Kind {
         .help("Replications with an alarm");
     t.sum("false_alarms", Less, |d| d.false_alarms)
         .help("Alarms about a healthy version");
-    t.sum("rolled_back", Neither, |d| d.over.is_some().into())
+    t.sum("rolled_back", Neither, |d| d.ended.is_some().into())
         .help("Replications in which the rollback ended");
     t.sum("given_up", Less, |d| d.given_up)
         .help("Rollbacks abandoned because the restored version kept failing its probes");
@@ -120,12 +120,12 @@ pub(super) fn kind() -> Kind {
         .help("Time of the alarm")
         .named("detected_at");
     t.mean("rolled_back_s", Milliseconds, Less, |d| {
-        since_start(d.put_back.filter(|_| d.over.is_some()))
+        since_start(d.restored.filter(|_| d.ended.is_some()))
     })
     .help("Time at which all instances were restored")
     .named("rolled_back_at");
     t.mean("verified_s", Milliseconds, Less, |d| {
-        since_start(d.over.filter(|_| d.verified))
+        since_start(d.ended.filter(|_| d.verified))
     })
     .help("Time at which probes confirmed the rollback")
     .named("verified_at");
@@ -138,19 +138,19 @@ pub(super) fn kind() -> Kind {
     })
     .help("From the alarm to the first step of the rollback: the operator's reaction time");
     t.mean("execute_s", Milliseconds, Less, |d| {
-        Deployment::time(d.acts, d.put_back)
+        Deployment::time(d.acts, d.restored)
     })
     .help(
         "From the first step until all instances were restored, including probes between batches",
     );
     t.mean("verify_s", Milliseconds, Less, |d| {
-        Deployment::time(d.put_back, d.over)
+        Deployment::time(d.restored, d.ended)
     })
     .help("From the last restored instance to the end: final probes and replay of queues");
     declare_outcome(&mut t);
-    Kind {
+    ComponentKind {
         key: "deployments",
-        one: "deployment",
+        singular: "deployment",
         about: "A deployment, or a configuration push that may be rolled back. It also counts during the warm-up; times \
                 are in seconds",
         rows: t.finish(),
@@ -171,7 +171,7 @@ fn declare_outcome(t: &mut Table<Deployment>) {
         d.undone_writes - d.undone_wrong_writes
     })
     .help("Correct writes that were undone; lost unless a queue replays them");
-    t.given("restart", "boolean", |parts, change| {
+    t.setting("restart", "boolean", |parts, change| {
         Some(Value::Flag(name(parts, change)?.restart.is_some()))
     })
     .help("Whether the instances restart with their current version");
@@ -190,12 +190,12 @@ fn declare_outcome(t: &mut Table<Deployment>) {
         .help(
             "Requests of workloads that failed before it was completed, rolled back or superseded",
         );
-    t.given("label", "string", |parts, change| {
+    t.setting("label", "string", |parts, change| {
         Some(Value::Word(name(parts, change)?.label().into()))
     })
     .help("Label in charts: `web version 1`, `web restart`");
     t.mean("total_s", Milliseconds, Less, |d| {
-        Deployment::time(d.began, d.over)
+        Deployment::time(d.began, d.ended)
     })
     .help("From the beginning of the change to the end of the rollback");
     t.mean("wrong_writes_left", Count, Less, |d| {
@@ -208,7 +208,7 @@ fn since_start(moment: Option<Instant>) -> Option<f64> {
     Deployment::time(Some(Instant::ZERO), moment)
 }
 
-fn name(parts: &Parts<'_>, change: usize) -> Option<ChangeName> {
+fn name(parts: &ModelParts<'_>, change: usize) -> Option<ChangeName> {
     changes(parts.model).into_iter().nth(change)
 }
 
@@ -280,15 +280,15 @@ pub(crate) fn over_time(model: &Model, observed: &Observed, end: f64) -> Vec<Fau
     let span = |(change, name): (&Deployment, &ChangeName)| {
         let began = change.began?;
         // A restart has no lasting effect; a version lasts until it is rolled back or replaced.
-        let over = match (name.restart, change.everywhere) {
+        let ended = match (name.restart, change.everywhere) {
             (Some(_), Some(through)) => Some(through),
-            (Some(_), None) => change.over,
-            (None, _) => change.over.or_else(|| replaced(name, began)),
+            (Some(_), None) => change.ended,
+            (None, _) => change.ended.or_else(|| replaced(name, began)),
         };
         Some(FaultSpan {
             label: name.label(),
             from_s: began.as_secs_f64(),
-            to_s: over.map_or(end, Instant::as_secs_f64),
+            to_s: ended.map_or(end, Instant::as_secs_f64),
         })
     };
     of.clone().filter_map(span).collect()

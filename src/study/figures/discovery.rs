@@ -1,13 +1,13 @@
 //! How callers learn which instances of a service exist.
 
-use super::{Kind, Table};
+use super::{ComponentKind, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds};
 use crate::observed::per;
 use crate::record::Value;
 use clock::Instant;
 use cluster::DiscoveryFact;
-use model::Discovery as Way;
+use model::Discovery as Method;
 use stats::Gauge;
 
 /// Counts the events in the discovery of one service.
@@ -17,7 +17,7 @@ pub(crate) struct DiscoveryRecorder {
     watchers: u32,
     /// The maximum number of instances.
     instances: u32,
-    counts: Counts,
+    counts: DiscoveryCounts,
     /// Excluded instances, summed over all callers.
     left_out: Gauge,
     left_out_before: u128,
@@ -25,7 +25,7 @@ pub(crate) struct DiscoveryRecorder {
 
 /// What happened after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Counts {
+struct DiscoveryCounts {
     messages: u64,
     false_positives: u64,
     /// Crashes that a caller has noticed: their number, and the total time until then, in nanoseconds.
@@ -37,7 +37,7 @@ struct Counts {
 /// The discovery of a service in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Discovery {
-    counts: Counts,
+    counts: DiscoveryCounts,
     /// The number of instances that a caller knew: the mean over time and callers.
     known: Option<f64>,
 }
@@ -91,9 +91,9 @@ impl DiscoveryRecorder {
     }
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Discovery>::new(|observed, s| observed.discovery.get(s));
-    t.given("kind", "string", |parts, s| {
+    t.setting("kind", "string", |parts, s| {
         let name = name(&parts.model.services[s].discovery)?;
         Some(Value::Word(name.into()))
     })
@@ -114,9 +114,9 @@ pub(super) fn kind() -> Kind {
         .help("How often a caller removed an instance that was up or only paused");
     t.sum("messages", Less, |d| d.counts.messages)
         .help("Discovery messages: probes and answers, renewals, fetches and lists, gossip");
-    Kind {
+    ComponentKind {
         key: "discovery",
-        one: "discovery",
+        singular: "discovery",
         about: "How callers learned of the instances of a service, after the warm-up",
         rows: t.finish(),
         names: |parts| {
@@ -127,12 +127,12 @@ pub(super) fn kind() -> Kind {
 }
 
 /// `None` if callers always know all instances.
-const fn name(discovery: &Way) -> Option<&'static str> {
+const fn name(discovery: &Method) -> Option<&'static str> {
     match discovery {
-        Way::Static => None,
-        Way::HealthCheck(_) => Some("health_check"),
-        Way::Lease(_) => Some("lease"),
-        Way::Gossip(_) => Some("gossip"),
-        Way::Kubernetes(_) => Some("kubernetes"),
+        Method::Static => None,
+        Method::HealthCheck(_) => Some("health_check"),
+        Method::Lease(_) => Some("lease"),
+        Method::Gossip(_) => Some("gossip"),
+        Method::Kubernetes(_) => Some("kubernetes"),
     }
 }

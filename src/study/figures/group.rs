@@ -3,8 +3,8 @@
 //! Counts begin after the warm-up. A time without a leader counts as a whole when it ends; one that lasts until
 //! the end of the run counts up to there.
 
-use super::times::{Part, Times};
-use super::{Kind, Parts, Table, named};
+use super::times::{Statistic, Times};
+use super::{ComponentKind, ModelParts, Table, named};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::Milliseconds;
 use crate::record::Value;
@@ -16,7 +16,7 @@ use stats::Histogram;
 /// Counts the events in one group of replicas.
 #[derive(Clone, Debug)]
 pub(crate) struct GroupRecorder {
-    counts: Counts,
+    counts: GroupCounts,
     times: GroupTimes,
     /// The start and end of the times without a leader, from the start of the run.
     leaderless: Vec<(Instant, Instant)>,
@@ -25,7 +25,7 @@ pub(crate) struct GroupRecorder {
 
 /// The number of events after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Counts {
+struct GroupCounts {
     elections: u64,
     split_votes: u64,
     buffered: u64,
@@ -46,7 +46,7 @@ pub(crate) struct GroupTimes {
 /// A group in one replication.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Group {
-    counts: Counts,
+    counts: GroupCounts,
     leaderless: Option<Times>,
     staleness: Option<Times>,
     /// For charts: the start and end of the times without a leader.
@@ -60,7 +60,7 @@ impl GroupRecorder {
     /// There is no leader at the start.
     pub(crate) fn new() -> Self {
         Self {
-            counts: Counts::default(),
+            counts: GroupCounts::default(),
             times: GroupTimes::default(),
             leaderless: Vec::new(),
             since: Some(Instant::ZERO),
@@ -138,15 +138,15 @@ impl GroupTimes {
     }
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Group>::new(|observed, group| observed.groups.get(group));
-    t.given("protocol", "string", |parts, group| {
+    t.setting("protocol", "string", |parts, group| {
         Some(Value::Word(
             replication(parts, group)?.protocol.name().into(),
         ))
     })
     .help("The replication protocol");
-    t.given("pre_vote", "boolean", |parts, group| {
+    t.setting("pre_vote", "boolean", |parts, group| {
         let replication = replication(parts, group)?;
         let is_raft = replication.protocol == ReplicationProtocol::Raft;
         is_raft.then_some(Value::Flag(replication.pre_vote))
@@ -163,11 +163,17 @@ pub(super) fn kind() -> Kind {
     .help(
         "Periods in which no running instance considered itself leader. The first begins with the run",
     );
-    let quantiles = [LatencyQuantile::P50, LatencyQuantile::P90].map(Part::Quantile);
-    let parts = [Part::Mean, quantiles[0], quantiles[1], Part::P99, Part::Max];
-    t.times_of_all("leaderless_ms", &parts, |g| g.leaderless)
+    let quantiles = [LatencyQuantile::P50, LatencyQuantile::P90].map(Statistic::Quantile);
+    let parts = [
+        Statistic::Mean,
+        quantiles[0],
+        quantiles[1],
+        Statistic::P99,
+        Statistic::Max,
+    ];
+    t.pooled_times("leaderless_ms", &parts, |g| g.leaderless)
         .help("Duration of periods without a leader");
-    t.of_all("leaderless_ms.total", Milliseconds, Less, |g| {
+    t.pooled("leaderless_ms.total", Milliseconds, Less, |g| {
         Some(g.leaderless.map_or(0.0, |times| times.total))
     })
     .help("Total time without a leader");
@@ -177,9 +183,11 @@ pub(super) fn kind() -> Kind {
         .help("Requests that found the buffer full, or for which no leader came in time");
     t.sum("stale_reads", Less, |g| g.counts.stale_reads)
         .help("Reads that missed writes which had been acknowledged");
-    t.times_of_all("staleness_ms", &[Part::Mean, Part::P99, Part::Max], |g| {
-        g.staleness
-    })
+    t.pooled_times(
+        "staleness_ms",
+        &[Statistic::Mean, Statistic::P99, Statistic::Max],
+        |g| g.staleness,
+    )
     .help("Staleness of stale reads: time since the first missed write was acknowledged");
     t.sum("messages", Less, |g| g.counts.messages)
         .help("Messages that the instances sent each other");
@@ -187,9 +195,9 @@ pub(super) fn kind() -> Kind {
         .help("Writes to stable storage");
     t.sum("acknowledged", Neither, |g| g.counts.acknowledged)
         .help("Writes and commands whose handlers learned that they are committed");
-    Kind {
+    ComponentKind {
         key: "groups",
-        one: "group",
+        singular: "group",
         about: "A replicated service after the warm-up; times are pooled over replications",
         rows: t.finish(),
         names: |parts| {
@@ -199,7 +207,7 @@ pub(super) fn kind() -> Kind {
     }
 }
 
-fn replication<'a>(parts: &Parts<'a>, group: usize) -> Option<&'a Replication> {
+fn replication<'a>(parts: &ModelParts<'a>, group: usize) -> Option<&'a Replication> {
     let service = parts.model.replicated().nth(group)?;
     parts.model.services[service].replication.as_ref()
 }

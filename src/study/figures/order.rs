@@ -2,7 +2,7 @@
 //!
 //! This includes those of the warm-up, so that no order is missing.
 
-use super::{Kind, Table};
+use super::{ComponentKind, Table};
 use crate::metrics::Better::{Less, More, Neither};
 use crate::metrics::Unit::Ratio;
 use crate::observed::per;
@@ -12,10 +12,10 @@ use cluster::OrderState;
 /// How many orders of a replication are in each state, in the order of [`OrderState::ALL`].
 pub(crate) type Orders = [u64; OrderState::ALL.len()];
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     use OrderState as S;
     let mut t = Table::<Orders>::new(|observed, _| observed.orders.as_ref());
-    t.given("workload", "string", |parts, _| {
+    t.setting("workload", "string", |parts, _| {
         let workload = parts.model.orders.as_ref()?.workload;
         Some(Value::Word(
             parts.model.workloads[workload].name.clone().into(),
@@ -56,9 +56,9 @@ pub(super) fn kind() -> Kind {
         )
     })
     .help("Confirmed ÷ placed");
-    Kind {
+    ComponentKind {
         key: "orders",
-        one: "orders",
+        singular: "orders",
         about: "The orders of the whole run, including the warm-up, by final state",
         rows: t.finish(),
         names: |parts| vec![parts.model.orders.as_ref().map(|_| String::new())],

@@ -1,16 +1,16 @@
 //! Pools of connections that services hold for some of their steps. What happens there is counted as at a bulkhead.
 
-use super::bulkhead::{Bulkhead, Places};
-use super::{Kind, Table};
+use super::bulkhead::{Bulkhead, Slots};
+use super::{ComponentKind, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::record::Value;
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Bulkhead>::new(|observed, pool| observed.pools.get(pool));
-    t.given("size", "integer", |parts, pool| {
-        let places = Places::of_pools(parts.model).nth(pool)?;
-        Some(Value::Count(places.all()))
+    t.setting("size", "integer", |parts, pool| {
+        let slots = Slots::of_pools(parts.model).nth(pool)?;
+        Some(Value::Count(slots.all()))
     })
     .help("Connections, summed over the maximum number of instances");
     t.mean("utilization", Ratio, Neither, |p| p.utilization)
@@ -23,9 +23,9 @@ pub(super) fn kind() -> Kind {
         .help("Mean wait of those that waited");
     t.sum("refused", Less, |p| p.refused)
         .help("Requests that failed because no connection was free within `max_wait`");
-    Kind {
+    ComponentKind {
         key: "pools",
-        one: "pool",
+        singular: "pool",
         about: "A pool of connections after the warm-up, over all instances of its service",
         rows: t.finish(),
         names: |parts| {

@@ -3,8 +3,8 @@
 //! A message counts if it was published after the warm-up, with all its later events. With several groups of
 //! consumers, its events in each of them count.
 
-use super::times::{Part, Times};
-use super::{Kind, Table, named};
+use super::times::{Statistic, Times};
+use super::{ComponentKind, Table, named};
 use crate::counters::counters;
 use crate::drain::Draining;
 use crate::metrics::Better::{Less, Neither};
@@ -20,7 +20,7 @@ pub(crate) struct QueueRecorder {
     /// The number of consumer groups.
     groups: u64,
     backlog: Backlog,
-    counts: Counts,
+    counts: QueueCounts,
     /// The times from publication to acknowledgement.
     times: Histogram,
     /// The ages of the messages that were in the queue at the end.
@@ -39,7 +39,7 @@ pub(crate) struct QueueRecorder {
 
 /// The number of events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Counts {
+struct QueueCounts {
     published: u64,
     refused: u64,
     delivered: u64,
@@ -189,7 +189,7 @@ impl QueueRecorder {
 /// A queue in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Queue {
-    counts: Counts,
+    counts: QueueCounts,
     time: Option<Times>,
     delay: Option<Times>,
     in_queue: u64,
@@ -201,7 +201,7 @@ pub(crate) struct Queue {
     depth_end: Option<f64>,
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Queue>::new(|observed, q| observed.queues.get(q));
     t.sum("published", Neither, |q| q.counts.published)
         .help("Messages that the broker accepted; one that a producer sent twice counts twice");
@@ -237,9 +237,9 @@ pub(super) fn kind() -> Kind {
         .help("Peak number of messages in the queue");
     t.mean("depth.end", Count, Less, |q| q.depth_end)
         .help("Messages in the queue at the end of the run");
-    t.times("time_ms", &Part::ALL, |q| q.time)
+    t.times("time_ms", &Statistic::ALL, |q| q.time)
         .help("From publication to acknowledgement");
-    t.times("delay_ms", &Part::ALL, |q| q.delay).help(
+    t.times("delay_ms", &Statistic::ALL, |q| q.delay).help(
         "Like the delay, but expired messages and those left at the end count with their age; objectives and the page \
          use this",
     );
@@ -257,9 +257,9 @@ pub(super) fn kind() -> Kind {
     })
     .help("Replications that ended before the queue drained")
     .only_measured("where messages ever had to wait");
-    Kind {
+    ComponentKind {
         key: "queues",
-        one: "queue",
+        singular: "queue",
         about: "A message queue: messages published after the warm-up, and what happened to each in \
              every group of consumers. Published × groups + replayed = acknowledged + \
              dead-lettered + dropped + expired + in the queue.",

@@ -1,7 +1,7 @@
 //! Services, over all their instances.
 
-use super::times::{Part, Times};
-use super::{Kind, Parts, Table, named};
+use super::times::{Statistic, Times};
+use super::{ComponentKind, ModelParts, Table, named};
 use crate::counters::counters;
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds, Ratio};
@@ -78,7 +78,7 @@ impl ServiceTotals {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Service {
     pub(crate) seconds: f64,
-    pub(crate) capacity: Capacity,
+    pub(crate) capacity: ServiceSize,
     pub(crate) totals: ServiceTotals,
     /// A part of a replication has none.
     pub(crate) extremes: Option<Extremes>,
@@ -97,51 +97,51 @@ pub(crate) struct Extremes {
 
 /// The capacity of a service.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Capacity {
+pub(crate) struct ServiceSize {
     /// Workers, or cores if workers share them.
-    busy: Places,
+    busy: WorkerCount,
     /// The same of one instance.
     each: f64,
     /// Workers in any case.
-    workers: Places,
+    workers: WorkerCount,
 }
 
 /// Workers or cores of a service.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum Places {
+pub(crate) enum WorkerCount {
     /// In all its instances, whether they are up or not.
     All(f64),
     /// In each of its instances, whose number changes with the load.
     Each(f64),
 }
 
-impl Capacity {
+impl ServiceSize {
     pub(crate) fn of(model: &Model, s: usize) -> Self {
         let service = &model.services[s];
-        let places = |each: f64| match service.autoscale {
-            Some(_) => Places::Each(each),
-            None => Places::All(each * f64::from(service.instances)),
+        let workers = |each: f64| match service.autoscale {
+            Some(_) => WorkerCount::Each(each),
+            None => WorkerCount::All(each * f64::from(service.instances)),
         };
         Self {
-            busy: places(service.cores()),
+            busy: workers(service.cores()),
             each: service.cores(),
-            workers: places(service.workers.into()),
+            workers: workers(service.workers.into()),
         }
     }
 
     /// Workers, or cores if workers share them.
-    pub(crate) const fn busy(self) -> Places {
+    pub(crate) const fn busy(self) -> WorkerCount {
         self.busy
     }
 }
 
-impl Places {
+impl WorkerCount {
     /// The share of these places that was in use, by the time in use × nanoseconds, over this many seconds.
     pub(crate) fn share(self, time: u128, totals: &ServiceTotals, seconds: f64) -> Option<f64> {
         let time = time as f64 / 1e9;
         match self {
-            Self::All(places) => per(time, places * seconds),
-            Self::Each(places) => per(time, places * (totals.instances as f64 / 1e9)),
+            Self::All(workers) => per(time, workers * seconds),
+            Self::Each(workers) => per(time, workers * (totals.instances as f64 / 1e9)),
         }
     }
 }
@@ -159,7 +159,7 @@ impl Service {
     }
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Service>::new(|observed, s| observed.services.get(s));
     t.mean("utilization", Ratio, Neither, |s| {
         s.capacity.busy.share(s.totals.busy, &s.totals, s.seconds)
@@ -226,7 +226,7 @@ pub(super) fn kind() -> Kind {
     .help("Mean number of waiting requests, over all instances");
     t.mean("queue_length.max", Count, Less, |s| s.extreme(|e| e.queue))
         .help("Peak number of waiting requests");
-    t.times("wait_ms", &[Part::Mean, Part::P99], |s| s.extremes?.wait)
+    t.times("wait_ms", &[Statistic::Mean, Statistic::P99], |s| s.extremes?.wait)
         .help("Time until the first work of a request began. Requests that are stuck in a queue at the end count \
          with the time until then");
     t.mean("wasted", Ratio, Less, |s| {
@@ -234,9 +234,9 @@ pub(super) fn kind() -> Kind {
         per(s.totals.wasted as f64, s.totals.busy as f64)
     })
     .help("Share of the busy time that went to requests whose caller had given up");
-    Kind {
+    ComponentKind {
         key: "services",
-        one: "service",
+        singular: "service",
         about: "A service after the warm-up, over all its instances",
         rows: t.finish(),
         names: |parts| named(parts.model.services.iter().map(|s| &s.name)),
@@ -259,7 +259,7 @@ fn quota(t: &mut Table<Service>) {
         per(s.totals.throttled as f64, s.totals.up as f64)
     })
     .help("Share of the time in which an instance was throttled");
-    let has_quota = |parts: &Parts<'_>, s: usize| parts.model.services[s].quota.is_some();
+    let has_quota = |parts: &ModelParts<'_>, s: usize| parts.model.services[s].quota.is_some();
     t.from(first).only("with `quota`", has_quota);
 }
 
@@ -268,7 +268,8 @@ fn restarts(t: &mut Table<Service>) {
     let first = t.len();
     t.sum("restarts", Less, |s| s.totals.restarts)
         .help("How often an instance restarted because it had failed its liveness probe");
-    let has_liveness = |parts: &Parts<'_>, s: usize| parts.model.services[s].liveness.is_some();
+    let has_liveness =
+        |parts: &ModelParts<'_>, s: usize| parts.model.services[s].liveness.is_some();
     t.from(first).only("with `liveness`", has_liveness);
 }
 
@@ -288,7 +289,7 @@ fn instances(t: &mut Table<Service>) {
     t.sum("instances.scaled_down", Neither, |s| s.totals.scaled_down)
         .help("How often the service scaled down")
         .named("scaled_down");
-    let is_scaled = |parts: &Parts<'_>, s: usize| parts.model.services[s].autoscale.is_some();
+    let is_scaled = |parts: &ModelParts<'_>, s: usize| parts.model.services[s].autoscale.is_some();
     t.from(first).only("with `autoscale`", is_scaled);
 }
 

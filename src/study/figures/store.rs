@@ -1,7 +1,7 @@
 //! Reads at copies of stores: how many missed writes, and how old these writes were.
 
-use super::times::{Part, Times};
-use super::{Kind, Table};
+use super::times::{Statistic, Times};
+use super::{ComponentKind, Table};
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::Ratio;
 use crate::observed::per;
@@ -46,7 +46,7 @@ impl StoreReads {
     }
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Store>::new(|observed, store| observed.stores.get(store));
     t.sum("reads", Neither, |s| s.reads)
         .help("Reads from replicas of the store");
@@ -56,13 +56,15 @@ pub(super) fn kind() -> Kind {
         per(s.stale as f64, s.reads as f64)
     })
     .help("Stale reads ÷ reads");
-    t.times_of_all("staleness_ms", &[Part::Mean, Part::P99, Part::Max], |s| {
-        s.behind
-    })
+    t.pooled_times(
+        "staleness_ms",
+        &[Statistic::Mean, Statistic::P99, Statistic::Max],
+        |s| s.behind,
+    )
     .help("Staleness of stale reads: time since the first missed write");
-    Kind {
+    ComponentKind {
         key: "stores",
-        one: "store",
+        singular: "store",
         about: "The `replicas` of a store after the warm-up; times are pooled over replications",
         rows: t.finish(),
         names: |parts| {

@@ -1,33 +1,33 @@
 //! A table of figures: what a kind and each of its rows provide.
 
-use super::Parts;
-use super::times::Part;
+use super::ModelParts;
+use super::times::Statistic;
 use crate::metrics::{Better, Unit};
 use crate::observed::{Observed, per};
 use crate::record;
 use serde_json::{Value as Json, json};
 use std::fmt;
 
-/// A kind of measured thing, such as message queues, and its figures.
-pub struct Kind {
-    /// The key of these things in results: `queues`.
+/// A kind of measured component, such as message queues, and its figures.
+pub struct ComponentKind {
+    /// The key of these components in results: `queues`.
     pub key: &'static str,
     /// The name of a single one: `queue`.
-    pub one: &'static str,
+    pub singular: &'static str,
     /// In the order of the JSON.
     pub rows: Vec<Row>,
     /// A sentence about the kind.
     pub(crate) about: &'static str,
-    /// The names of the things of this kind in a model, by their positions in [`Observed`]; `None` for one without
+    /// The names of the components of this kind in a model, by their positions in [`Observed`]; `None` for one without
     /// figures.
-    pub(crate) names: fn(&Parts<'_>) -> Vec<Option<String>>,
+    pub(crate) names: fn(&ModelParts<'_>) -> Vec<Option<String>>,
 }
 
 /// A figure.
 pub struct Row {
     /// Its path in the JSON: `latency_ms.p99`.
     pub key: String,
-    /// Its name as a metric, after that of the thing: `latency.p99`.
+    /// Its name as a metric, after that of the component: `latency.p99`.
     pub name: String,
     /// Its unit as a metric. In the JSON, keys that end with `_s` are in seconds.
     pub unit: Unit,
@@ -35,24 +35,24 @@ pub struct Row {
     pub better: Better,
     /// A sentence about its meaning.
     pub help: &'static str,
-    pub(crate) over: Aggregation,
-    /// If not every thing has it: those that do.
+    pub(crate) aggregation: Aggregation,
+    /// If not every component has it: those that do.
     pub(super) only: Option<Condition>,
     /// If it is absent from the JSON when nothing was measured: when something is.
     pub(crate) measured: Option<&'static str>,
     /// If it belongs to a distribution of times: which part.
-    pub(crate) part: Option<Part>,
-    pub(super) value: Get,
+    pub(crate) statistic: Option<Statistic>,
+    pub(super) value: Getter,
     /// As a metric, a count can be a share of another count.
-    pub(super) whole: Option<Get>,
+    pub(super) denominator: Option<Getter>,
 }
 
-pub(super) type Get = Box<dyn Fn(&Observed, usize) -> Option<f64> + Send + Sync>;
-pub(super) type Given = fn(&Parts<'_>, usize) -> Option<record::Value>;
+pub(super) type Getter = Box<dyn Fn(&Observed, usize) -> Option<f64> + Send + Sync>;
+pub(super) type Setting = fn(&ModelParts<'_>, usize) -> Option<record::Value>;
 
 pub(super) struct Condition {
     pub(super) words: &'static str,
-    pub(super) is_there: fn(&Parts<'_>, usize) -> bool,
+    pub(super) is_there: fn(&ModelParts<'_>, usize) -> bool,
 }
 
 /// How the values of replications are combined in the JSON.
@@ -63,16 +63,16 @@ pub(crate) enum Aggregation {
     /// The mean and its interval.
     Mean,
     /// One number for all replications together, as if they were one.
-    All,
+    Pooled,
     /// The counts of the rows below it: `failed` has `failed.timeout` and so on.
     Kinds,
     /// It is in the record of the row above it, and otherwise only a metric.
-    OfKinds,
+    OneKind,
     /// A setting of the model, which is no metric: a value of this JSON type.
-    Given(&'static str, Given),
+    Setting(&'static str, Setting),
 }
 
-impl Kind {
+impl ComponentKind {
     /// The figure with this key.
     ///
     /// # Panics
@@ -82,10 +82,10 @@ impl Kind {
         row.unwrap_or_else(|| panic!("`{}` have no figure `{key}`", self.key))
     }
 
-    /// The things of this kind that have figures: the position of each in [`Observed`], and its name in results.
+    /// The components of this kind that have figures: the position of each in [`Observed`], and its name in results.
     pub(crate) fn subjects(
         &self,
-        parts: &Parts<'_>,
+        parts: &ModelParts<'_>,
     ) -> impl Iterator<Item = (usize, String)> + use<> {
         let names = (self.names)(parts).into_iter().enumerate();
         names.filter_map(|(number, name)| Some((number, name?)))
@@ -103,7 +103,7 @@ impl Kind {
         parts.join(".")
     }
 
-    /// The JSON Schema of the figures of one thing, given that of an estimate.
+    /// The JSON Schema of the figures of one component, given that of an estimate.
     pub(crate) fn schema(&self, estimate: &Json) -> Json {
         let mut schema = json!({"type": "object", "description": self.about});
         for row in self.rows.iter().filter(|row| row.is_recorded()) {
@@ -118,12 +118,12 @@ impl Kind {
                 }
             }
             let count = json!({"type": "integer", "minimum": 0});
-            *object = match row.over {
-                Aggregation::Sum | Aggregation::OfKinds => count,
+            *object = match row.aggregation {
+                Aggregation::Sum | Aggregation::OneKind => count,
                 Aggregation::Mean => estimate.clone(),
-                Aggregation::All => json!({"type": ["number", "null"]}),
+                Aggregation::Pooled => json!({"type": ["number", "null"]}),
                 Aggregation::Kinds => json!({"type": "object", "additionalProperties": count}),
-                Aggregation::Given(json_type, _) => json!({"type": json_type}),
+                Aggregation::Setting(json_type, _) => json!({"type": json_type}),
             };
             object["description"] = row.meaning().into();
         }
@@ -144,18 +144,18 @@ fn require(schema: &mut Json, key: &str) {
 }
 
 impl Row {
-    /// Whether a thing of a model has it.
-    pub(crate) fn is_of(&self, parts: &Parts<'_>, number: usize) -> bool {
+    /// Whether a component of a model has it.
+    pub(crate) fn applies_to(&self, parts: &ModelParts<'_>, number: usize) -> bool {
         let only = self.only.as_ref();
         only.is_none_or(|only| (only.is_there)(parts, number))
     }
 
     pub(crate) fn is_metric(&self) -> bool {
-        !matches!(self.over, Aggregation::Given(..))
+        !matches!(self.aggregation, Aggregation::Setting(..))
     }
 
     pub(crate) fn is_recorded(&self) -> bool {
-        !matches!(self.over, Aggregation::OfKinds)
+        !matches!(self.aggregation, Aggregation::OneKind)
     }
 
     /// The value in one replication; `None` where nothing was measured.
@@ -166,8 +166,8 @@ impl Row {
     /// The value as a metric.
     pub(crate) fn metric(&self, observed: &Observed, number: usize) -> Option<f64> {
         let value = self.value(observed, number)?;
-        match &self.whole {
-            Some(whole) => per(value, whole(observed, number)?),
+        match &self.denominator {
+            Some(denominator) => per(value, denominator(observed, number)?),
             None => Some(value),
         }
     }
@@ -178,13 +178,13 @@ impl Row {
     }
 
     /// Whether it also has a value for a part of a replication: counts and extremes have none.
-    pub(crate) fn is_of_parts(&self) -> bool {
-        let is_mean = matches!(self.over, Aggregation::Mean | Aggregation::All);
-        let is_extreme = self.part.is_some_and(Part::is_extreme);
+    pub(crate) fn is_in_sections(&self) -> bool {
+        let is_mean = matches!(self.aggregation, Aggregation::Mean | Aggregation::Pooled);
+        let is_extreme = self.statistic.is_some_and(Statistic::is_extreme);
         self.is_share() || is_mean && !is_extreme
     }
 
-    /// The things that have it, if not all do: "where …", "with …".
+    /// The components that have it, if not all do: "where …", "with …".
     pub(crate) fn only(&self) -> Option<&'static str> {
         let only = self.only.as_ref().map(|only| only.words);
         only.or(self.measured)
@@ -192,10 +192,10 @@ impl Row {
 
     /// Whether it is a count in the JSON, and a share of another count as a metric.
     pub(crate) fn is_share(&self) -> bool {
-        self.whole.is_some()
+        self.denominator.is_some()
     }
 
-    /// What it means, and which things have it.
+    /// What it means, and which components have it.
     pub fn meaning(&self) -> String {
         match self.only() {
             Some(words) => format!("{}; only {words}", self.help),

@@ -17,7 +17,7 @@ pub(crate) struct Times {
 
 /// A figure of a distribution.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Part {
+pub(crate) enum Statistic {
     Mean,
     StandardDeviation,
     Min,
@@ -25,7 +25,7 @@ pub(crate) enum Part {
     Max,
 }
 
-impl Part {
+impl Statistic {
     /// The parts that results have for most distributions.
     pub(super) const ALL: [Self; 9] = [
         Self::Mean,

@@ -2,8 +2,8 @@
 //!
 //! A transaction counts if its step was reached after the warm-up, with all its later events.
 
-use super::times::{Part, Times};
-use super::{Kind, Table, named};
+use super::times::{Statistic, Times};
+use super::{ComponentKind, Table, named};
 use crate::metrics::Better::{Less, More, Neither};
 use crate::metrics::Unit::Ratio;
 use crate::observed::per;
@@ -15,7 +15,7 @@ use stats::Histogram;
 /// Counts the events of the transactions of one step.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct TransactionRecorder {
-    counts: Counts,
+    counts: TransactionCounts,
     /// Participants that have voted and not learned the outcome.
     in_doubt: u64,
     /// The latencies of committed transactions, until the step knew the outcome.
@@ -26,7 +26,7 @@ pub(crate) struct TransactionRecorder {
 
 /// The number of events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct Counts {
+struct TransactionCounts {
     started: u64,
     committed: u64,
     aborted: u64,
@@ -37,7 +37,7 @@ struct Counts {
     anomalies: u64,
 }
 
-impl Counts {
+impl TransactionCounts {
     /// Transactions whose step does not know the outcome.
     fn in_flight(&self) -> u64 {
         self.started
@@ -85,16 +85,16 @@ impl TransactionRecorder {
 /// The transactions of one step in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Transaction {
-    counts: Counts,
+    counts: TransactionCounts,
     in_doubt: u64,
     latency: Option<Times>,
     doubt: Option<Times>,
     locked: Option<Times>,
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Transaction>::new(|observed, step| observed.transactions.get(step));
-    t.given("protocol", "string", |parts, step| {
+    t.setting("protocol", "string", |parts, step| {
         Some(Value::Word(parts.transactions[step].protocol.into()))
     })
     .help("The transaction protocol");
@@ -109,22 +109,26 @@ pub(super) fn kind() -> Kind {
     t.sum("in_flight", Neither, |tx| tx.counts.in_flight())
         .help("Transactions whose handler was still waiting at the end of the run");
     t.mean("commit_rate", Ratio, More, |tx| {
-        let Counts {
+        let TransactionCounts {
             committed, aborted, ..
         } = tx.counts;
         per(committed as f64, (committed + aborted) as f64)
     })
     .help("Committed ÷ (committed + aborted)");
-    t.times("latency_ms", &Part::ALL, |tx| tx.latency)
+    t.times("latency_ms", &Statistic::ALL, |tx| tx.latency)
         .help("Duration of the step for committed transactions");
     t.sum("in_doubt", Less, |tx| tx.in_doubt)
         .help("Participants that had voted and did not know the outcome when the run ended");
-    t.times("in_doubt_ms", &[Part::Mean, Part::P99, Part::Max], |tx| {
-        tx.doubt
-    })
+    t.times(
+        "in_doubt_ms",
+        &[Statistic::Mean, Statistic::P99, Statistic::Max],
+        |tx| tx.doubt,
+    )
     .help("From the vote of a participant until it learned the outcome");
-    t.times("lock_ms", &[Part::Mean, Part::P99], |tx| tx.locked)
-        .help("How long participants held their keys");
+    t.times("lock_ms", &[Statistic::Mean, Statistic::P99], |tx| {
+        tx.locked
+    })
+    .help("How long participants held their keys");
     t.sum("messages", Less, |tx| tx.counts.messages)
         .help("Protocol messages between instances, including lost ones");
     t.sum("forced_writes", Less, |tx| tx.counts.forced_writes)
@@ -135,9 +139,9 @@ pub(super) fn kind() -> Kind {
         "How often something read or changed data whose transaction was not decided; 0 with \
              `two_phase_commit`",
     );
-    Kind {
+    ComponentKind {
         key: "transactions",
-        one: "transaction",
+        singular: "transaction",
         about: "The transactions of one step that began after the warm-up",
         rows: t.finish(),
         names: |parts| named(parts.transactions.iter().map(|step| &step.name)),

@@ -1,8 +1,8 @@
 //! The requests of workloads, as their clients see them.
 
 use super::call::CallCounts;
-use super::times::{Part, Times};
-use super::{Kind, Table, named};
+use super::times::{Statistic, Times};
+use super::{ComponentKind, Table, named};
 use crate::metrics::Better::{Less, More, Neither};
 use crate::metrics::Unit::{PerSecond, Ratio};
 use crate::observed::per;
@@ -19,7 +19,7 @@ pub(crate) struct Workload {
     pub(crate) seconds: f64,
 }
 
-pub(super) fn kind() -> Kind {
+pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Workload>::new(|observed, w| observed.workloads.get(w));
     t.sum("issued", Neither, |w| w.requests.calls)
         .help("Requests made");
@@ -50,13 +50,13 @@ pub(super) fn kind() -> Kind {
         per(w.requests.succeeded() as f64, w.seconds)
     })
     .help("Succeeded per second");
-    t.times("latency_ms", &Part::ALL, |w| w.latency).help(
+    t.times("latency_ms", &Statistic::ALL, |w| w.latency).help(
         "Latency of succeeded requests as the client sees it, retries and back-off included; \
              unanswered requests count with their age",
     );
-    Kind {
+    ComponentKind {
         key: "workloads",
-        one: "workload",
+        singular: "workload",
         about: "The requests of a workload that were issued after the warm-up",
         rows: t.finish(),
         names: |parts| named(parts.model.workloads.iter().map(|w| &w.name)),

@@ -36,7 +36,7 @@ fn search(unknown: &[&str], fitted: Vec<Target>, held_back: Vec<Target>) -> Fit 
 
 /// In an M/M/1 queue the time is exponential with the rate 1/10 ms - 50/s: its mean is 20 ms.
 #[test]
-fn the_work_is_found_by_the_latency() {
+fn the_service_time_is_fitted_from_the_latency() {
     let quantile = |share: f64| -20.0 * (1.0 - share).ln();
     let path = "services.s.endpoints.e.0.compute.exponential.mean";
     let it = search(
@@ -57,7 +57,7 @@ fn the_work_is_found_by_the_latency() {
     assert!(low < 10.0 && 10.0 < high, "{found:?}");
     assert!(high / low < 1.2, "{found:?}");
     assert_eq!(it.comparisons.len(), 3);
-    assert!(it.comparisons.iter().all(Comparison::agrees), "{it:?}");
+    assert!(it.comparisons.iter().all(CheckedFigure::agrees), "{it:?}");
     let json: serde_json::Value = serde_json::from_str(&to_json(&it)).unwrap();
     assert_eq!(json["comparisons"][2]["metric"], "w.latency.p90");
     crate::testing::conforms_to(
@@ -68,7 +68,7 @@ fn the_work_is_found_by_the_latency() {
 
 /// With four workers, nearly no request waits; with more of them, none does.
 #[test]
-fn what_the_data_cannot_tell_has_no_end() {
+fn an_undetermined_value_has_an_open_interval() {
     let it = search(
         &["services.s.workers=1..64"],
         vec![target("w.latency.p50", 10.0 * std::f64::consts::LN_2)],

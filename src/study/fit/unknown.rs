@@ -1,6 +1,6 @@
 //! An unknown value of a model and the range in which it lies: `services.db.workers=1..64`.
 
-use crate::sweep::Kind;
+use crate::sweep::ValueType;
 use clock::Duration;
 use std::str::FromStr;
 
@@ -11,7 +11,7 @@ pub struct Unknown {
     pub path: String,
     /// The ends of the range, as they were written.
     pub range: (String, String),
-    kind: Kind,
+    kind: ValueType,
     low: f64,
     high: f64,
 }
@@ -53,9 +53,9 @@ impl Unknown {
     fn written(&self, value: f64) -> String {
         let rounded = |value: f64| format!("{value:.2e}").parse::<f64>().unwrap_or(value);
         match self.kind {
-            Kind::Integer => format!("{value:.0}"),
-            Kind::Ms => Duration::from_nanos_f64(rounded(value * 1e6)).to_string(),
-            Kind::PerS => format!("{}/s", rounded(value)),
+            ValueType::Integer => format!("{value:.0}"),
+            ValueType::Ms => Duration::from_nanos_f64(rounded(value * 1e6)).to_string(),
+            ValueType::PerS => format!("{}/s", rounded(value)),
             _ => rounded(value).to_string(),
         }
     }
@@ -73,7 +73,7 @@ impl FromStr for Unknown {
         let Some((path, low, high)) = parts.filter(|(path, ..)| !path.is_empty()) else {
             return Err(FORM.to_owned());
         };
-        let kind = Kind::of([low, high].into_iter());
+        let kind = ValueType::of([low, high].into_iter());
         let Some((from, to)) = kind.number(low).zip(kind.number(high)) else {
             return Err(format!(
                 "`{low}` and `{high}` are not two numbers with the same kind of unit; {FORM}"

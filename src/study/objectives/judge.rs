@@ -8,8 +8,8 @@
 
 use crate::keywords::keywords;
 use crate::metrics::{Metric, find_metric};
-use crate::objectives::{Goal, aims};
-use crate::trial::Trial;
+use crate::objectives::{Objective, objectives_of};
+use crate::replicator::ReplicationResult;
 use model::Model;
 use stats::{Interval, Summary};
 
@@ -27,13 +27,13 @@ keywords! {
 
 /// The objectives of a model.
 #[derive(Clone, Debug)]
-pub(crate) struct Goals(Vec<Criterion>);
+pub(crate) struct Objectives(Vec<Criterion>);
 
-/// An objective, as trials are judged by it.
+/// An objective, as replications are judged by it.
 #[derive(Clone, Debug)]
 pub(crate) struct Criterion {
-    pub(crate) goal: Goal,
-    /// The position of its metric in a trial.
+    pub(crate) objective: Objective,
+    /// The position of its metric in a replication.
     at: usize,
     /// The target, or what an error budget allows a single run.
     limit: f64,
@@ -50,34 +50,39 @@ pub(crate) struct Judgement {
     pub(crate) margins: Vec<f64>,
 }
 
-impl Goals {
+impl Objectives {
     /// The objectives that `run` judges, for a load that lasts as long as their period.
     pub(crate) fn lasting(model: &Model, metrics: &[Metric]) -> Self {
-        Self::with_limits(model, metrics, |aim| aim.target)
+        Self::with_limits(model, metrics, |objective| objective.target)
     }
 
     /// The objectives as `run` judges them, for runs with this many measured seconds.
     pub(crate) fn in_run(model: &Model, metrics: &[Metric], seconds: f64) -> Self {
-        Self::with_limits(model, metrics, |aim| aim.limit(seconds))
+        Self::with_limits(model, metrics, |objective| objective.limit(seconds))
     }
 
-    fn with_limits(model: &Model, metrics: &[Metric], limit: impl Fn(&Goal) -> f64) -> Self {
-        let judged = |aim: Goal| {
+    fn with_limits(model: &Model, metrics: &[Metric], limit: impl Fn(&Objective) -> f64) -> Self {
+        let judged = |objective: Objective| {
             Some(Criterion {
-                at: find_metric(metrics, &aim.metric())?,
-                limit: limit(&aim),
-                goal: aim,
+                at: find_metric(metrics, &objective.metric())?,
+                limit: limit(&objective),
+                objective,
             })
         };
-        Self(aims(model).into_iter().filter_map(judged).collect())
+        Self(
+            objectives_of(model)
+                .into_iter()
+                .filter_map(judged)
+                .collect(),
+        )
     }
 
     pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub(crate) fn all(&self) -> impl Iterator<Item = &Goal> {
-        self.0.iter().map(|judged| &judged.goal)
+    pub(crate) fn all(&self) -> impl Iterator<Item = &Objective> {
+        self.0.iter().map(|judged| &judged.objective)
     }
 
     pub(crate) fn judged(&self) -> impl Iterator<Item = &Criterion> {
@@ -85,29 +90,32 @@ impl Goals {
     }
 
     /// The measurements of each objective.
-    pub(crate) fn values<'t>(&'t self, trials: &'t [Trial]) -> impl Iterator<Item = Summary> + 't {
-        self.0.iter().map(move |one| {
-            let values = trials.iter().filter_map(|trial| one.value(trial));
+    pub(crate) fn values<'t>(
+        &'t self,
+        runs: &'t [ReplicationResult],
+    ) -> impl Iterator<Item = Summary> + 't {
+        self.0.iter().map(move |criterion| {
+            let values = runs.iter().filter_map(|run| criterion.value(run));
             values.collect()
         })
     }
 
-    /// Judges a load by its trials, so that a wrong verdict has at most this probability.
-    pub(crate) fn judge(&self, trials: &[Trial], error: f64) -> Judgement {
-        let cut = trials.iter().any(|trial| trial.cut.is_some());
-        let missing = |one: &Criterion| trials.iter().any(|trial| one.value(trial).is_none());
+    /// Judges a load by its replications, so that a wrong verdict has at most this probability.
+    pub(crate) fn judge(&self, runs: &[ReplicationResult], error: f64) -> Judgement {
+        let cut = runs.iter().any(|run| run.cut.is_some());
+        let missing = |criterion: &Criterion| runs.iter().any(|run| criterion.value(run).is_none());
         let shared = error / self.0.len().max(1) as f64;
         let (mut each, mut margins, mut missed) = (Vec::new(), Vec::new(), cut);
-        for (one, values) in self.0.iter().zip(self.values(trials)) {
-            if missing(one) {
+        for (criterion, values) in self.0.iter().zip(self.values(runs)) {
+            if missing(criterion) {
                 each.push(Verdict::Missed);
                 margins.push(f64::NEG_INFINITY);
                 missed = true;
                 continue;
             }
-            each.push(one.side(&values, error));
-            missed |= one.side(&values, shared) == Verdict::Missed;
-            margins.push(one.margin(values.mean().unwrap_or(f64::NAN)));
+            each.push(criterion.side(&values, error));
+            missed |= criterion.side(&values, shared) == Verdict::Missed;
+            margins.push(criterion.margin(values.mean().unwrap_or(f64::NAN)));
         }
         let verdict = if missed {
             Verdict::Missed
@@ -125,8 +133,8 @@ impl Goals {
 }
 
 impl Criterion {
-    pub(crate) fn value(&self, trial: &Trial) -> Option<f64> {
-        trial.values[self.at].or_else(|| self.goal.unmeasured())
+    pub(crate) fn value(&self, run: &ReplicationResult) -> Option<f64> {
+        run.values[self.at].or_else(|| self.objective.unmeasured())
     }
 
     /// Whether a value is good enough.
@@ -154,7 +162,7 @@ impl Criterion {
     /// Above zero if a value is better than the limit: 1 for no latency at all, or no failure.
     pub(crate) fn margin(&self, value: f64) -> f64 {
         let limit = self.limit;
-        match self.goal.is_least() {
+        match self.objective.is_least() {
             true if limit < 1.0 => (value - limit) / (1.0 - limit),
             true => value - limit,
             false if limit > 0.0 => 1.0 - value / limit,
@@ -168,9 +176,9 @@ mod tests {
     use super::*;
     use crate::metrics::Unit;
 
-    fn goal(objective: &str, target: f64, unit: Unit, at: usize) -> Criterion {
+    fn objective(objective: &str, target: f64, unit: Unit, at: usize) -> Criterion {
         Criterion {
-            goal: Goal {
+            objective: Objective {
                 objective: objective.into(),
                 workload: "users".into(),
                 target,
@@ -182,15 +190,15 @@ mod tests {
         }
     }
 
-    fn goals() -> Goals {
-        Goals(vec![
-            goal("availability", 0.99, Unit::Ratio, 0),
-            goal("latency.p99", 50.0, Unit::Milliseconds, 1),
+    fn objectives() -> Objectives {
+        Objectives(vec![
+            objective("availability", 0.99, Unit::Ratio, 0),
+            objective("latency.p99", 50.0, Unit::Milliseconds, 1),
         ])
     }
 
-    fn trials(values: &[[Option<f64>; 2]]) -> Vec<Trial> {
-        let trial = |(number, values): (usize, &[Option<f64>; 2])| Trial {
+    fn runs(values: &[[Option<f64>; 2]]) -> Vec<ReplicationResult> {
+        let run = |(number, values): (usize, &[Option<f64>; 2])| ReplicationResult {
             replication: number as u32,
             values: values.to_vec(),
             events: 1,
@@ -199,12 +207,12 @@ mod tests {
             violations: Vec::new(),
             within: None,
         };
-        values.iter().enumerate().map(trial).collect()
+        values.iter().enumerate().map(run).collect()
     }
 
     fn judged(values: &[(f64, f64)]) -> (Verdict, Vec<Verdict>) {
         let values: Vec<_> = values.iter().map(|(a, l)| [Some(*a), Some(*l)]).collect();
-        let judgement = goals().judge(&trials(&values), 0.025);
+        let judgement = objectives().judge(&runs(&values), 0.025);
         (judgement.verdict, judgement.each)
     }
 
@@ -229,35 +237,35 @@ mod tests {
     fn a_miss_must_be_sure_among_all() {
         // Mean 50.5, s/√n = 0.1: t = 5, and one-sided 5 % and 2.5 % of one degree of freedom are
         // 6.314 and 12.706.
-        let values = trials(&[[Some(1.0), Some(50.4)], [Some(1.0), Some(50.6)]]);
-        let at = |error| goals().judge(&values, error).verdict;
+        let values = runs(&[[Some(1.0), Some(50.4)], [Some(1.0), Some(50.6)]]);
+        let at = |error| objectives().judge(&values, error).verdict;
         assert_eq!(at(0.2), Verdict::Missed);
         assert_eq!(at(0.1), Verdict::Unclear);
-        assert_eq!(goals().judge(&values, 0.1).each[1], Verdict::Missed);
+        assert_eq!(objectives().judge(&values, 0.1).each[1], Verdict::Missed);
     }
 
     #[test]
-    fn who_measures_nothing_or_eats_the_machine_meets_nothing() {
-        let none = goals().judge(&trials(&[[Some(1.0), None], [Some(1.0), Some(1.0)]]), 0.025);
+    fn an_empty_or_cut_off_replication_misses_the_objectives() {
+        let none = objectives().judge(&runs(&[[Some(1.0), None], [Some(1.0), Some(1.0)]]), 0.025);
         assert_eq!(none.verdict, Verdict::Missed);
         assert_eq!(none.margins[1], f64::NEG_INFINITY);
-        let mut cut = trials(&[[Some(1.0), Some(1.0)]; 2]);
+        let mut cut = runs(&[[Some(1.0), Some(1.0)]; 2]);
         cut[1].cut = Some("too many in flight".into());
-        assert_eq!(goals().judge(&cut, 0.025).verdict, Verdict::Missed);
+        assert_eq!(objectives().judge(&cut, 0.025).verdict, Verdict::Missed);
     }
 
     /// An upper limit of a ratio, such as that of `degraded`, is missed above it.
     #[test]
     fn a_ratio_has_an_upper_limit_unless_it_is_an_availability() {
-        let degraded = |target| goal("degraded", target, Unit::Ratio, 0);
+        let degraded = |target| objective("degraded", target, Unit::Ratio, 0);
         assert!(degraded(0.01).is_met(0.005) && !degraded(0.01).is_met(0.015));
         assert!(degraded(0.0).is_met(0.0) && !degraded(0.0).is_met(0.001));
-        assert!(goal("availability", 0.99, Unit::Ratio, 0).is_met(0.995));
+        assert!(objective("availability", 0.99, Unit::Ratio, 0).is_met(0.995));
     }
 
     #[test]
     fn margins_are_shares_of_what_the_target_leaves() {
-        let found = goals().judge(&trials(&[[Some(0.995), Some(40.0)]; 2]), 0.025);
+        let found = objectives().judge(&runs(&[[Some(0.995), Some(40.0)]; 2]), 0.025);
         assert!((found.margins[0] - 0.5).abs() < 1e-9, "{found:?}");
         assert!((found.margins[1] - 0.2).abs() < 1e-9, "{found:?}");
     }

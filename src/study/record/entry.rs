@@ -1,4 +1,4 @@
-//! The figures of one measured thing, such as a queue, by their keys.
+//! The figures of one measured component, such as a queue, by their keys.
 //!
 //! [`crate::figures`] declares the keys and their meaning. Records of older versions may lack some.
 
@@ -11,7 +11,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// The figures of one thing, by their paths in the JSON: `depth.max` is `{"depth": {"max": …}}`.
+/// The figures of one component, by their paths in the JSON: `depth.max` is `{"depth": {"max": …}}`.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Entry(Vec<(Keyword, Value)>);
 
@@ -271,7 +271,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paths_become_maps_and_come_back() {
+    fn dotted_keys_round_trip_through_nested_json() {
         let estimate = Estimate {
             mean: Some(1.5),
             low: None,

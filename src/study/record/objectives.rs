@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// An objective and whether it was met.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-pub struct Objective {
+pub struct ObjectiveRecord {
     /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue.
     pub objective: String,
     /// The workload, or `queues.NAME` for a message queue.
@@ -47,7 +47,7 @@ pub struct Budget {
     pub used: Option<f64>,
 }
 
-impl Objective {
+impl ObjectiveRecord {
     /// The unit of target and value.
     pub fn unit(&self) -> Unit {
         match &*self.objective {

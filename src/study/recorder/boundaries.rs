@@ -16,10 +16,10 @@ impl Recorder<'_> {
     /// yet. The last window stays open for events at the last instant.
     pub(super) fn pass(&mut self, now: Instant, counters: &mut Counters) {
         loop {
-            let window_end = self.window_start + self.plan.window;
-            if !self.warm && self.plan.warmup_end <= now.min(window_end) {
+            let window_end = self.window_start + self.schedule.window;
+            if !self.warm && self.schedule.warmup_end <= now.min(window_end) {
                 self.end_warmup(counters);
-            } else if window_end <= now && window_end < self.plan.end {
+            } else if window_end <= now && window_end < self.schedule.end {
                 self.close_window(window_end, counters);
             } else {
                 return;
@@ -33,19 +33,19 @@ impl Recorder<'_> {
             marks.warmup = calls.started;
         }
         for (marks, service) in self.services.iter_mut().zip(&mut counters.services) {
-            marks.warmup = ServiceTotals::of(service, self.plan.warmup_end);
+            marks.warmup = ServiceTotals::of(service, self.schedule.warmup_end);
             service.queue.restart_max();
             service.instances.restart_max();
         }
         for service in &mut self.discovery {
-            service.end_warmup(self.plan.warmup_end);
+            service.end_warmup(self.schedule.warmup_end);
         }
         for queue in &mut self.queues {
-            queue.end_warmup(self.plan.warmup_end);
+            queue.end_warmup(self.schedule.warmup_end);
         }
         let marks = self.bulkheads.iter_mut().chain(&mut self.pools);
         for (mark, slots) in marks.zip(counters.bulkheads.iter_mut().chain(&mut counters.pools)) {
-            *mark = BulkheadCounts::since(mark, slots, self.plan.warmup_end);
+            *mark = BulkheadCounts::since(mark, slots, self.schedule.warmup_end);
             slots.running.restart_max();
         }
     }

@@ -12,7 +12,7 @@ use policy::Outcome;
 impl Observer for Recorder<'_> {
     fn tick(&mut self, now: Instant, counters: &mut Counters) -> Tick {
         self.pass(now, counters);
-        let is_over = now >= self.plan.end;
+        let is_over = now >= self.schedule.end;
         if let Some(time) = self.checks.pass(now, is_over, counters) {
             self.progress.advance(time);
         }
@@ -24,11 +24,11 @@ impl Observer for Recorder<'_> {
             self.before_end.get_or_insert_with(|| Starts::of(counters));
             return Tick::At(Instant::NEVER);
         }
-        let mut next = (now + self.checks.interval()).min(self.window_start + self.plan.window);
+        let mut next = (now + self.checks.interval()).min(self.window_start + self.schedule.window);
         if !self.warm {
-            next = next.min(self.plan.warmup_end);
+            next = next.min(self.schedule.warmup_end);
         }
-        Tick::At(next.min(self.plan.end))
+        Tick::At(next.min(self.schedule.end))
     }
 
     fn wants_details(&self) -> bool {
@@ -59,7 +59,7 @@ impl Observer for Recorder<'_> {
     }
 
     fn transaction(&mut self, now: Instant, step: usize, started: Instant, fact: TransactionFact) {
-        if started.as_nanos() >= self.plan.warmup_end.as_nanos() {
+        if started.as_nanos() >= self.schedule.warmup_end.as_nanos() {
             self.transactions[step].count(now, started, fact);
         }
     }
@@ -82,7 +82,7 @@ impl Observer for Recorder<'_> {
     }
 
     fn message(&mut self, now: Instant, queue: usize, published: Instant, fact: MessageFact) {
-        self.queues[queue].count(now, self.plan.warmup_end, published, fact);
+        self.queues[queue].count(now, self.schedule.warmup_end, published, fact);
     }
 
     fn queue_depth(&mut self, now: Instant, queue: usize, depth: u64) {

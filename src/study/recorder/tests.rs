@@ -63,9 +63,9 @@ fn tell(recorder: &mut Recorder, counters: &mut Counters, facts: &[(u64, Fact)])
 /// of 200 ms in windows of 1 ms.
 fn measure(warmup: u64, facts: &[(u64, Fact)]) -> Measured {
     let progress = Progress::new();
-    let plan = Plan::new(Duration::from_nanos(200 * MS), Duration::from_nanos(warmup));
-    assert_eq!(plan.window, Duration::from_nanos(MS));
-    let mut recorder = Recorder::new(plan, [1, 1, 0], &[false, true], &progress);
+    let schedule = Schedule::new(Duration::from_nanos(200 * MS), Duration::from_nanos(warmup));
+    assert_eq!(schedule.window, Duration::from_nanos(MS));
+    let mut recorder = Recorder::new(schedule, [1, 1, 0], &[false, true], &progress);
     let mut counters = Counters::new(1, 2, 1);
     counters.measure_from(at(warmup));
     tell(&mut recorder, &mut counters, facts);
@@ -210,11 +210,11 @@ fn faults_are_remembered_with_their_spans() {
 #[test]
 fn a_run_that_is_cut_short_has_the_windows_that_it_reached() {
     let progress = Progress::new();
-    let plan = Plan::new(
+    let schedule = Schedule::new(
         Duration::from_nanos(200 * MS),
         Duration::from_nanos(100 * MS),
     );
-    let mut recorder = Recorder::new(plan, [1, 1, 0], &[false], &progress);
+    let mut recorder = Recorder::new(schedule, [1, 1, 0], &[false], &progress);
     let mut counters = Counters::new(1, 1, 1);
     counters.measure_from(at(100 * MS));
     tell(

@@ -268,7 +268,7 @@ fn a_limit_is_named_and_what_was_measured_counts() {
 }
 
 #[test]
-fn a_stop_keeps_what_there_is() {
+fn a_stop_keeps_the_finished_replications() {
     let stopped_when = |model: &Model, enough: &(dyn Fn(&Progress) -> bool + Sync)| {
         let progress = Progress::new();
         let pool = rayon::ThreadPoolBuilder::new()
@@ -281,8 +281,8 @@ fn a_stop_keeps_what_there_is() {
             }
             progress.stop();
         };
-        let study = || super::run(model, &Options::default(), &progress).unwrap();
-        pool.join(study, watch).0
+        let simulator = || super::run(model, &Options::default(), &progress).unwrap();
+        pool.join(simulator, watch).0
     };
     let mut model = mm1(0.5);
     model.run = Run {
@@ -372,7 +372,7 @@ proptest! {
 }
 
 #[test]
-fn what_was_skipped_and_left_out_is_counted_where_it_can_be() {
+fn skipped_steps_and_ejections_are_counted() {
     // The wait for the first request degrades the front service for the rest of the run. Of two instances that
     // always fail, one is ejected immediately, but never both.
     let record = run(&testing::model(

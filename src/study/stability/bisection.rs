@@ -18,7 +18,7 @@ const SLACK: f64 = 1.01;
 
 /// The tested loads and their verdicts.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(super) struct Search {
+pub(super) struct Bisection {
     /// Rising.
     tried: Vec<(f64, Verdict)>,
     /// The number of them that this search has requested.
@@ -30,7 +30,7 @@ pub(super) struct Search {
     top: f64,
 }
 
-impl Search {
+impl Bisection {
     /// Starts at a load above 0, and ends when the interval is narrower than this share of the load.
     pub(super) fn new(first: f64, within: f64) -> Self {
         Self {
@@ -109,8 +109,8 @@ mod tests {
     use proptest::prelude::*;
 
     /// A search for a capacity, if loads within this share of it have no certain verdict.
-    fn search(capacity: f64, blur: f64, first: f64, within: f64) -> Search {
-        let mut search = Search::new(first, within);
+    fn search(capacity: f64, blur: f64, first: f64, within: f64) -> Bisection {
+        let mut search = Bisection::new(first, within);
         while let Some(load) = search.next() {
             let verdict = if (load / capacity - 1.0).abs() < blur {
                 Verdict::Unclear
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_nowhere_near_is_said_so() {
+    fn a_boundary_out_of_range_has_an_open_end() {
         let above = search(1e9, 0.0, 100.0, 0.01).bracket();
         assert_eq!(above, (Some(1600.0), None));
         let (low, high) = search(1e-9, 0.0, 100.0, 0.01).bracket();
@@ -135,7 +135,7 @@ mod tests {
 
     #[test]
     fn a_higher_load_that_is_met_changes_nothing() {
-        let mut search = Search::new(100.0, 0.01);
+        let mut search = Bisection::new(100.0, 0.01);
         for (load, verdict) in [
             (100.0, Verdict::Met),
             (200.0, Verdict::Missed),

@@ -33,14 +33,14 @@ const ODDS: f64 = 10.0;
 
 /// The counts of a window, from the end of the trigger on.
 #[derive(Clone, Copy, Debug, Default)]
-struct Counts {
+struct WindowCounts {
     issued: f64,
     answered: f64,
     ended: f64,
     /// By how many more than half of the answers were late; negative if they were soon enough.
     late: f64,
     /// Requests in progress at the start and at the end of the window.
-    under_way: (f64, f64),
+    in_flight: (f64, f64),
 }
 
 /// The answers of a workload, and those among them with something missing or replaced.
@@ -104,40 +104,40 @@ impl Health {
         }
         let first = (0..all.len()).find(|i| start(i + 1) > from)?;
         // In the window in which the trigger ends, only the part after it has to be answered.
-        let spoilt = from.since(start(first)).as_nanos() as f64 / length.as_nanos() as f64;
+        let skipped = from.since(start(first)).as_nanos() as f64 / length.as_nanos() as f64;
         let tail = (first..all.len()).find(|i| start(i + 1) > settled)?;
-        let counts = self.counts(all, first, spoilt);
+        let counts = self.counts(all, first, skipped);
         let last = tail - first..counts.len();
         if self.is_bad(&counts, last.clone(), 0.0) {
             return None;
         }
         // This many requests are in progress in a healthy system, so they are no backlog.
-        let under_way = counts[last.clone()].iter().map(|one| one.under_way.1);
-        let usual = under_way.sum::<f64>() / last.len() as f64;
+        let in_flight = counts[last.clone()].iter().map(|one| one.in_flight.1);
+        let usual = in_flight.sum::<f64>() / last.len() as f64;
         let bad = (0..last.start).rfind(|i| self.is_bad(&counts, *i..i + 1, usual));
         Some(bad.map_or(Duration::ZERO, |i| start(first + i + 1).since(from)))
     }
 
     /// From window `first` on, part of which is not judged.
-    fn counts(&self, all: &[WorkloadWindow], first: usize, spoilt: f64) -> Vec<Counts> {
-        let mut under_way = 0.0;
+    fn counts(&self, all: &[WorkloadWindow], first: usize, skipped: f64) -> Vec<WindowCounts> {
+        let mut in_flight = 0.0;
         let mut counts = Vec::with_capacity(all.len());
         for (i, window) in all.iter().enumerate() {
-            let part = if i == first { 1.0 - spoilt } else { 1.0 };
+            let part = if i == first { 1.0 - skipped } else { 1.0 };
             let answered = succeeded(&window.ended) as f64;
             let issued = window.issued as f64;
             let ended = window.ended.iter().sum::<u64>() as f64;
-            let before = under_way;
-            under_way = (before + issued - ended).max(0.0);
+            let before = in_flight;
+            in_flight = (before + issued - ended).max(0.0);
             let median = window.quantiles[0].checked_div(window.measured.into());
             let most = self.slowest.map(|most| u128::from(most.as_nanos()));
             let is_late = median.zip(most).is_some_and(|(median, most)| median > most);
-            counts.push(Counts {
+            counts.push(WindowCounts {
                 issued: part * issued,
                 answered,
                 ended: (part * ended).max(answered),
                 late: if is_late { 0.5 } else { -0.5 } * answered,
-                under_way: (before, under_way),
+                in_flight: (before, in_flight),
             });
         }
         counts.split_off(first)
@@ -145,13 +145,13 @@ impl Health {
 
     /// Whether consecutive windows are bad beyond chance, or together with those before them. What comes before
     /// a healthy end does not count against it.
-    fn is_bad(&self, counts: &[Counts], windows: Range<usize>, usual: f64) -> bool {
+    fn is_bad(&self, counts: &[WindowCounts], windows: Range<usize>, usual: f64) -> bool {
         let Some(last) = counts[..windows.end].last() else {
             return false;
         };
-        let mut sum = Counts {
-            under_way: last.under_way,
-            ..Counts::default()
+        let mut sum = WindowCounts {
+            in_flight: last.in_flight,
+            ..WindowCounts::default()
         };
         let mut open = [true; 3];
         for (i, one) in counts[..windows.end].iter().enumerate().rev() {
@@ -159,7 +159,7 @@ impl Health {
             sum.answered += one.answered;
             sum.ended += one.ended;
             sum.late += one.late;
-            sum.under_way.0 = one.under_way.0;
+            sum.in_flight.0 = one.in_flight.0;
             if i > windows.start {
                 continue;
             }
@@ -179,27 +179,27 @@ impl Health {
 
     /// By failures, by backlog, by late answers: whether the requests fall short by more than chance, or not at
     /// all; `None` if it may be chance.
-    fn judge(&self, sum: &Counts, usual: f64) -> [Option<bool>; 3] {
+    fn judge(&self, sum: &WindowCounts, usual: f64) -> [Option<bool>; 3] {
         let verdict = |lack: f64, is_more_than_chance: bool| match lack > 0.0 {
             false => Some(false),
             true => is_more_than_chance.then_some(true),
         };
         let failures = self.share * sum.ended - sum.answered;
-        let (before, after) = sum.under_way;
+        let (before, after) = sum.in_flight;
         let filled = (after.min(usual) - before.min(usual)).max(0.0);
         let backlog = self.share * sum.issued - sum.answered - filled;
         // Without a backlog, the number in progress is about Poisson distributed; the number of late answers is
         // binomial.
         let failed = sum.ended * self.share * (1.0 - self.share);
-        let drift = (sum.under_way.0 + sum.under_way.1 + failed).sqrt();
-        let luck = (sum.answered / 4.0).sqrt();
+        let drift = (sum.in_flight.0 + sum.in_flight.1 + failed).sqrt();
+        let deviation = (sum.answered / 4.0).sqrt();
         [
             verdict(
                 failures,
                 surprise(sum.answered, sum.ended, self.share) > ODDS,
             ),
             verdict(backlog, backlog > CHANCE * drift),
-            verdict(sum.late, sum.late > CHANCE * luck),
+            verdict(sum.late, sum.late > CHANCE * deviation),
         ]
     }
 }
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn a_backlog_and_late_answers_are_no_health() {
+    fn a_backlog_and_late_answers_are_unhealthy() {
         let full = vec![(100, 80, 0, 5); 40];
         assert_eq!(recovery(NINETY, &full, 10, 40), None);
         let late = vec![(100, 100, 0, 400); 40];

@@ -18,14 +18,14 @@ pub use record::{Boundary, Cell, Outcome, SettingRecord, Stability, State, Trigg
 
 use crate::StudyError;
 use crate::load::Load;
-use crate::plan::Plan;
 use crate::progress::Progress;
+use crate::schedule::Schedule;
 use crate::search::rounded;
 use clock::{Duration, Instant};
 use model::Model;
 
-use runner::{Baseline, TrialRunner};
-use trigger::{lasting, times};
+use runner::{Baseline, MapRunner};
+use trigger::{times, with_duration};
 
 /// If no loads are given, the map extends to this multiple of the capacity without a trigger.
 const BEYOND: f64 = 1.1;
@@ -77,12 +77,12 @@ pub fn stability(
     for (_, model) in settings {
         Load::of(model, plan.workload.as_deref())?;
         for length in &lengths {
-            times(&lasting(model, *length))?;
+            times(&with_duration(model, *length))?;
         }
     }
     let load = Load::of(first, plan.workload.as_deref())?;
     let slowest = first.slo.latency.iter().map(|(_, limit)| *limit).max();
-    let runner = TrialRunner::new(plan, load.workload(), slowest, progress);
+    let runner = MapRunner::new(plan, load.workload(), slowest, progress);
     runner.foresee(first, settings.len() * lengths.len());
 
     let mut violations = 0;
@@ -96,21 +96,21 @@ pub fn stability(
     }
     let mut loads = map_loads(plan, &found, load.own());
     let mut records = Vec::new();
-    for ((setting, model), calm) in settings.iter().zip(&mut found) {
+    for ((setting, model), baseline) in settings.iter().zip(&mut found) {
         let load = Load::of(model, plan.workload.as_deref())?;
-        runner.measure_calm(model, &load, &loads, calm);
+        runner.measure_baseline(model, &load, &loads, baseline);
         let mut triggers = Vec::new();
         for length in &lengths {
-            let triggered = lasting(model, *length);
+            let triggered = with_duration(model, *length);
             let times = times(&triggered)?;
-            let one = runner.trigger(&triggered, &load, times, calm, &loads);
+            let one = runner.trigger(&triggered, &load, times, baseline, &loads);
             violations += one.violations;
             triggers.push(one.record);
         }
-        violations += calm.violations;
+        violations += baseline.violations;
         records.push(SettingRecord {
             setting: setting.clone(),
-            capacity: calm.boundary,
+            capacity: baseline.boundary,
             hidden_capacity: least(&triggers),
             states: Vec::new(),
             triggers,
@@ -124,8 +124,8 @@ pub fn stability(
             record.states = states(&loads, &record.triggers);
         }
     }
-    let begins = times(&lasting(first, lengths[0]))?.begins;
-    let warnings = about_time(settings, &lengths, &records)?;
+    let begins = times(&with_duration(first, lengths[0]))?.begins;
+    let warnings = recovery_warnings(settings, &lengths, &records)?;
     Ok(Stability {
         stopped,
         model: first.name.clone(),
@@ -133,14 +133,14 @@ pub fn stability(
         seed: plan.seed.unwrap_or(first.run.seed),
         replications: plan.replications,
         simulated_s: first.run.duration.as_secs_f64(),
-        window_s: Plan::new(first.run.duration, Duration::ZERO)
+        window_s: Schedule::new(first.run.duration, Duration::ZERO)
             .window
             .as_secs_f64(),
         own_load: load.own(),
         healthy: plan.healthy,
         slowest_ms: slowest.map(Duration::as_millis_f64),
         within: plan.within,
-        trigger: trigger::words(first),
+        trigger: trigger::labels(first),
         begins_s: begins.as_secs_f64(),
         vary: plan.vary.clone(),
         loads,
@@ -153,8 +153,8 @@ pub fn stability(
 /// The loads of the map, rising, each once.
 fn map_loads(plan: &StabilityPlan, found: &[Baseline], own: f64) -> Vec<f64> {
     let mut loads: Vec<f64> = if plan.loads.is_empty() {
-        let known = found.iter().filter_map(|calm| {
-            let Boundary { value, low, high } = calm.boundary;
+        let known = found.iter().filter_map(|baseline| {
+            let Boundary { value, low, high } = baseline.boundary;
             value.or(low).or(high)
         });
         let far = known.fold(0.0, f64::max);
@@ -209,7 +209,7 @@ fn states(loads: &[f64], triggers: &[TriggerRecord]) -> Vec<State> {
 
 /// Close to the boundary, recovery takes longer and longer. If the longest one took half of the available time,
 /// others may only have been cut off.
-fn about_time(
+fn recovery_warnings(
     settings: &[(String, Model)],
     lengths: &[Option<Duration>],
     records: &[SettingRecord],
@@ -217,7 +217,7 @@ fn about_time(
     let mut warnings = Vec::new();
     for ((_, model), record) in settings.iter().zip(records) {
         for (length, trigger) in lengths.iter().zip(&record.triggers) {
-            let ends = times(&lasting(model, *length))?.ends;
+            let ends = times(&with_duration(model, *length))?.ends;
             let left = (Instant::ZERO + model.run.duration)
                 .since(ends)
                 .as_secs_f64();

@@ -1,16 +1,16 @@
 //! Runs a model under several loads, with and without its trigger, and finds where it stops recovering.
 
-use super::bisection::Search;
+use super::bisection::Bisection;
 use super::health::{Degraded, Health};
-use super::trigger::{Times, without};
+use super::trigger::{TriggerSpan, without};
 use super::{Boundary, Cell, Outcome, StabilityPlan, TriggerRecord, boundary};
 use crate::load::Load;
 use crate::objectives::Verdict;
-use crate::plan::Plan;
 use crate::progress::Progress;
 use crate::record::Estimate;
 use crate::run::Options;
-use crate::simulation::Study;
+use crate::schedule::Schedule;
+use crate::simulator::Simulator;
 use clock::{Duration, Instant};
 use cluster::Reason;
 use model::Model;
@@ -21,7 +21,7 @@ use stats::Summary;
 const FAR: f64 = 4.0;
 
 /// What the runs of a study have in common.
-pub(super) struct TrialRunner<'a> {
+pub(super) struct MapRunner<'a> {
     workload: usize,
     options: Options,
     health: Health,
@@ -43,7 +43,7 @@ pub(super) struct Triggered {
 }
 
 /// The results of the replications of a load.
-struct Runs {
+struct LoadResult {
     load: f64,
     /// Seconds, by replication; `None` if it was not healthy at the end.
     recoveries: Vec<Option<f64>>,
@@ -52,7 +52,7 @@ struct Runs {
     violations: u64,
 }
 
-impl Runs {
+impl LoadResult {
     fn verdict(&self) -> Verdict {
         let well = self.recoveries.iter().flatten().count();
         match well {
@@ -63,7 +63,7 @@ impl Runs {
     }
 }
 
-impl<'a> TrialRunner<'a> {
+impl<'a> MapRunner<'a> {
     /// For this workload, whose median latency is at most `slowest` in a healthy system.
     pub(super) fn new(
         plan: &'a StabilityPlan,
@@ -92,7 +92,7 @@ impl<'a> TrialRunner<'a> {
     }
 
     /// If loads are given, a boundary far above all of them is not searched.
-    fn wanted(&self, search: Search) -> Search {
+    fn wanted(&self, search: Bisection) -> Bisection {
         match self.plan.loads.iter().copied().reduce(f64::max) {
             Some(highest) => search.up_to(FAR * highest),
             None => search,
@@ -102,8 +102,8 @@ impl<'a> TrialRunner<'a> {
     /// The highest load that is served without a trigger.
     pub(super) fn capacity(&self, model: &Model, load: &Load) -> Baseline {
         let model = without(model);
-        let mut search = self.wanted(Search::new(load.own(), self.plan.within));
-        let mut calm = Baseline {
+        let mut search = self.wanted(Bisection::new(load.own(), self.plan.within));
+        let mut baseline = Baseline {
             boundary: boundary((None, None)),
             tried: Vec::new(),
             violations: 0,
@@ -114,36 +114,40 @@ impl<'a> TrialRunner<'a> {
                 break;
             };
             search.tell(runs.load, runs.verdict());
-            calm.tried.push((runs.load, runs.verdict() == Verdict::Met));
-            calm.violations += runs.violations;
+            baseline
+                .tried
+                .push((runs.load, runs.verdict() == Verdict::Met));
+            baseline.violations += runs.violations;
         }
-        calm.boundary = boundary(search.bracket());
-        calm
+        baseline.boundary = boundary(search.bracket());
+        baseline
     }
 
     /// Whether loads of the map are served without a trigger, if that is not known yet.
-    pub(super) fn measure_calm(
+    pub(super) fn measure_baseline(
         &self,
         model: &Model,
         load: &Load,
         loads: &[f64],
-        calm: &mut Baseline,
+        baseline: &mut Baseline,
     ) {
-        let Boundary { low, high, .. } = calm.boundary;
+        let Boundary { low, high, .. } = baseline.boundary;
         let mut open = Vec::new();
         for load in loads {
             // Loads below one that is served are served, and loads above one that is not are not.
             if low.is_some_and(|low| *load <= low) {
-                calm.tried.push((*load, true));
+                baseline.tried.push((*load, true));
             } else if high.is_some_and(|high| *load >= high) {
-                calm.tried.push((*load, false));
+                baseline.tried.push((*load, false));
             } else {
                 open.push(*load);
             }
         }
         for runs in self.run(&without(model), load, &open, Instant::ZERO) {
-            calm.tried.push((runs.load, runs.verdict() == Verdict::Met));
-            calm.violations += runs.violations;
+            baseline
+                .tried
+                .push((runs.load, runs.verdict() == Verdict::Met));
+            baseline.violations += runs.violations;
         }
     }
 
@@ -152,29 +156,29 @@ impl<'a> TrialRunner<'a> {
         &self,
         model: &Model,
         load: &Load,
-        times: Times,
-        calm: &Baseline,
+        times: TriggerSpan,
+        baseline: &Baseline,
         loads: &[f64],
     ) -> Triggered {
         let overloaded = |load: f64| {
-            let known = calm.tried.iter().find(|(tried, _)| *tried == load);
+            let known = baseline.tried.iter().find(|(tried, _)| *tried == load);
             known.map_or_else(
-                || calm.boundary.high.is_some_and(|high| load >= high),
+                || baseline.boundary.high.is_some_and(|high| load >= high),
                 |(_, well)| !well,
             )
         };
         let mut cells: Vec<Cell> = Vec::new();
         let mut violations = 0;
         let open: Vec<f64> = loads.iter().copied().filter(|l| !overloaded(*l)).collect();
-        let first = calm.boundary.low.unwrap_or(load.own());
-        let mut search = self.wanted(Search::new(first, self.plan.within));
-        if calm.boundary.high.is_none() {
+        let first = baseline.boundary.low.unwrap_or(load.own());
+        let mut search = self.wanted(Bisection::new(first, self.plan.within));
+        if baseline.boundary.high.is_none() {
             // Higher loads were not tested without a trigger either.
             search = search.up_to(first);
         }
         let measured = self.run(model, load, &open, times.ends);
         let missing = loads.iter().filter(|l| overloaded(**l));
-        cells.extend(missing.map(|load| nothing(*load)));
+        cells.extend(missing.map(|load| overloaded_cell(*load)));
         for runs in &measured {
             search.know(runs.load, runs.verdict());
             violations += runs.violations;
@@ -206,41 +210,42 @@ impl<'a> TrialRunner<'a> {
 
     /// Runs all replications of some loads. They are healthy if they are so from some time after `from` on.
     /// Loads that a stop has interrupted are left out.
-    fn run(&self, model: &Model, load: &Load, loads: &[f64], from: Instant) -> Vec<Runs> {
+    fn run(&self, model: &Model, load: &Load, loads: &[f64], from: Instant) -> Vec<LoadResult> {
         let replications = self.plan.replications.max(1);
         let count = u64::from(replications) * loads.len() as u64;
         self.progress
             .expect_foreseen(model.run.duration.saturating_mul(count));
         let models: Vec<Model> = loads.iter().map(|rate| load.at(model, *rate)).collect();
-        let studies: Vec<Study<'_>> = models
+        let simulators: Vec<Simulator<'_>> = models
             .iter()
-            .map(|model| Study::new(model, &self.options, self.progress))
+            .map(|model| Simulator::new(model, &self.options, self.progress))
             .collect();
-        let plan = Plan::new(model.run.duration, Duration::ZERO);
+        let schedule = Schedule::new(model.run.duration, Duration::ZERO);
         let jobs: Vec<(usize, u32)> = (0..loads.len())
             .flat_map(|at| (0..replications).map(move |replication| (at, replication)))
             .collect();
         let all: Vec<Option<(Option<f64>, Degraded, u64)>> = jobs
             .into_par_iter()
             .map(|(at, replication)| {
-                let (one, pooled) = studies[at].measure(replication, &plan)?;
+                let (one, pooled) = simulators[at].measure(replication, &schedule)?;
                 if one.ended.reason == Reason::Stopped {
                     return None;
                 }
-                let span = (from, plan.end);
-                let time = self
-                    .health
-                    .recovery(&pooled.windows, self.workload, plan.window, span);
+                let span = (from, schedule.end);
+                let time =
+                    self.health
+                        .recovery(&pooled.windows, self.workload, schedule.window, span);
                 let cut = matches!(one.ended.reason, Reason::Limit(_));
                 let time = time.filter(|_| !cut).map(Duration::as_secs_f64);
-                let degraded = Degraded::at_end(&pooled.windows, self.workload, plan.window, span);
+                let degraded =
+                    Degraded::at_end(&pooled.windows, self.workload, schedule.window, span);
                 Some((time, degraded, one.violations.len() as u64))
             })
             .collect();
         let runs = loads.iter().zip(all.chunks(replications as usize));
         let runs = runs.filter_map(|(load, own)| {
             let own: Vec<_> = own.iter().copied().collect::<Option<_>>()?;
-            Some(Runs {
+            Some(LoadResult {
                 load: *load,
                 recoveries: own.iter().map(|(time, ..)| *time).collect(),
                 degraded: own.iter().map(|(_, degraded, _)| *degraded).sum(),
@@ -251,7 +256,7 @@ impl<'a> TrialRunner<'a> {
     }
 }
 
-fn cell(runs: &Runs, searched: bool) -> Cell {
+fn cell(runs: &LoadResult, searched: bool) -> Cell {
     let times: Summary = runs.recoveries.iter().flatten().copied().collect();
     Cell {
         load: runs.load,
@@ -270,8 +275,8 @@ fn cell(runs: &Runs, searched: bool) -> Cell {
 }
 
 /// A load that is not served even without a trigger.
-fn nothing(load: f64) -> Cell {
-    let none = Runs {
+fn overloaded_cell(load: f64) -> Cell {
+    let none = LoadResult {
         load,
         recoveries: Vec::new(),
         degraded: Degraded::default(),

@@ -9,19 +9,19 @@ const LATEST: f64 = 0.8;
 
 /// When the faults of a model begin and end.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Times {
+pub(super) struct TriggerSpan {
     pub(super) begins: Instant,
     pub(super) ends: Instant,
 }
 
 /// The faults of a model as triggers, in few words.
-pub(super) fn words(model: &Model) -> Vec<String> {
+pub(super) fn labels(model: &Model) -> Vec<String> {
     let faults = model.faults.iter();
     faults.map(|fault| fault.kind.label(model)).collect()
 }
 
 /// The model with faults of this duration; without one, the model's own.
-pub(super) fn lasting(model: &Model, length: Option<Duration>) -> Model {
+pub(super) fn with_duration(model: &Model, length: Option<Duration>) -> Model {
     let mut model = model.clone();
     for fault in &mut model.faults {
         if let (Occurrence::Once { lasts, .. }, Some(length)) = (&mut fault.when, length) {
@@ -43,9 +43,9 @@ pub(super) fn without(model: &Model) -> Model {
 ///
 /// # Errors
 /// [`StudyError::NoTrigger`] where faults are no trigger.
-pub(super) fn times(model: &Model) -> Result<Times, StudyError> {
+pub(super) fn times(model: &Model) -> Result<TriggerSpan, StudyError> {
     let wrong = |why: String| StudyError::NoTrigger { why };
-    let mut times: Option<Times> = None;
+    let mut times: Option<TriggerSpan> = None;
     for fault in &model.faults {
         let name = fault.kind.label(model);
         if let FaultKind::Config { .. } = fault.kind {
@@ -61,8 +61,8 @@ pub(super) fn times(model: &Model) -> Result<Times, StudyError> {
         };
         let lasts = lasts.ok_or_else(|| wrong(format!("`{name}` never ends")))?;
         let ends = begins + lasts;
-        let both = times.unwrap_or(Times { begins, ends });
-        times = Some(Times {
+        let both = times.unwrap_or(TriggerSpan { begins, ends });
+        times = Some(TriggerSpan {
             begins: both.begins.min(begins),
             ends: both.ends.max(ends),
         });
@@ -100,15 +100,15 @@ mod tests {
         let at = |s| Instant::ZERO + Duration::from_secs(s);
         let found = times(&model).unwrap();
         assert_eq!((found.begins, found.ends), (at(15), at(30)));
-        let longer = lasting(&model, Some(Duration::from_secs(40)));
+        let longer = with_duration(&model, Some(Duration::from_secs(40)));
         assert_eq!(times(&longer).unwrap().ends, at(60));
-        assert_eq!(lasting(&model, None), model);
-        assert_eq!(words(&model), ["db pause", "db slow x3"]);
+        assert_eq!(with_duration(&model, None), model);
+        assert_eq!(labels(&model), ["db pause", "db slow x3"]);
         assert!(without(&model).faults.is_empty());
     }
 
     #[test]
-    fn what_is_no_trigger() {
+    fn invalid_triggers_are_refused() {
         for (faults, says) in [
             ("[]", "no faults"),
             ("[{at: 20s, pause: {service: db}}]", "never ends"),

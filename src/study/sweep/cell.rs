@@ -1,7 +1,7 @@
 //! The result of a cell: the values of every figure in every replication.
 
 use crate::metrics::{Metric, Unit};
-use crate::objectives::Standing;
+use crate::objectives::Compliance;
 use crate::record::Estimate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -31,8 +31,8 @@ pub struct CellResult {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within: Option<Vec<Option<[f64; 2]>>>,
     /// Whether it meets the objectives of its model; absent if there are none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub standing: Option<Standing>,
+    #[serde(default, rename = "standing", skip_serializing_if = "Option::is_none")]
+    pub compliance: Option<Compliance>,
 }
 
 /// The method of an interval.

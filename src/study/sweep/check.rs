@@ -6,7 +6,7 @@
 //! model of a cell is read only where that is not certain.
 
 use super::outline::Program;
-use super::plan::Span;
+use super::plan::RunLength;
 use crate::hash::digest;
 use model::{Experiment, Model, Replications, Report, Set, Template, Warmup};
 use rayon::prelude::*;
@@ -29,16 +29,16 @@ const OWN: [&str; 10] = [
 
 /// What a plan has to know of the model of a cell. Equal models have equal parts.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct Parts {
+pub(super) struct ModelHashes {
     /// The hash of each policy, then of each service.
     entries: Vec<String>,
     /// The hash of everything else.
     rest: String,
     pub(super) seed: u64,
-    pub(super) span: Span,
+    pub(super) length: RunLength,
 }
 
-impl Parts {
+impl ModelHashes {
     fn of(mut model: Model) -> Self {
         let policies = std::mem::take(&mut model.policies);
         let services = std::mem::take(&mut model.services);
@@ -47,7 +47,7 @@ impl Parts {
             entries: policies.chain(services.iter().map(|s| hash(s))).collect(),
             rest: hash(&model),
             seed: model.run.seed,
-            span: Span {
+            length: RunLength {
                 duration: model.run.duration,
                 is_searched: model.run.warmup == Warmup::Auto,
             },
@@ -77,7 +77,7 @@ enum Change {
 
 impl Change {
     /// `None` if something else differs, too.
-    fn between(base: &Parts, other: &Parts) -> Option<Self> {
+    fn between(base: &ModelHashes, other: &ModelHashes) -> Option<Self> {
         let same = (&base.rest, base.entries.len()) == (&other.rest, other.entries.len());
         let pairs = base.entries.iter().zip(&other.entries).enumerate();
         let mut differ = pairs.filter(|(_, (base, other))| base != other);
@@ -129,7 +129,7 @@ fn owner(path: &str) -> Option<(&str, &str)> {
 }
 
 /// The parts of a model, and by group and combination what that changes.
-type Changes = (Parts, Vec<Vec<Option<Change>>>);
+type Changes = (ModelHashes, Vec<Vec<Option<Change>>>);
 
 /// The models of the cells of an experiment.
 pub(super) struct Checker<'a> {
@@ -179,13 +179,13 @@ impl<'a> Checker<'a> {
         if model.config.is_some() || !model.deployments.is_empty() {
             return None;
         }
-        let parts = Parts::of(model);
+        let parts = ModelHashes::of(model);
         let change = |group: &Group, cell: usize| {
             let mut values = self.points[base].clone();
             for axis in &group.axes {
                 values[*axis].clone_from(&self.points[cell][*axis]);
             }
-            let other = Parts::of(self.read(&values).ok()?);
+            let other = ModelHashes::of(self.read(&values).ok()?);
             Change::between(&parts, &other)
         };
         let groups = self.own.iter().map(|group| {
@@ -207,14 +207,14 @@ impl<'a> Checker<'a> {
     ///
     /// # Errors
     /// All mistakes of the model.
-    pub(super) fn parts(&self, cell: usize) -> Result<Parts, Report> {
+    pub(super) fn parts(&self, cell: usize) -> Result<ModelHashes, Report> {
         match self.composed(cell) {
             Some(parts) => Ok(parts),
-            None => self.read(&self.points[cell]).map(Parts::of),
+            None => self.read(&self.points[cell]).map(ModelHashes::of),
         }
     }
 
-    fn composed(&self, cell: usize) -> Option<Parts> {
+    fn composed(&self, cell: usize) -> Option<ModelHashes> {
         let (base, groups) = self.known.get(self.whole.of_cell[cell])?.as_ref()?;
         let mut parts = base.clone();
         for (group, changes) in self.own.iter().zip(groups) {
@@ -261,7 +261,7 @@ faults: [{at: 1s, for: 1s, crash: {instance: a-2}}]
         let (mut read, mut invalid) = (0, Vec::new());
         for (cell, values) in points.iter().enumerate() {
             read += usize::from(checker.composed(cell).is_none());
-            let expected = checker.read(values).map(Parts::of);
+            let expected = checker.read(values).map(ModelHashes::of);
             match (checker.parts(cell), expected) {
                 (Ok(found), Ok(expected)) => assert_eq!(found, expected, "{values:?}"),
                 (Err(found), Err(expected)) => {
@@ -275,7 +275,7 @@ faults: [{at: 1s, for: 1s, crash: {instance: a-2}}]
     }
 
     #[test]
-    fn what_is_independent_is_read_once() {
+    fn independent_values_are_checked_once() {
         let (read, invalid) = checked(
             "{policies.p.timeout: [50ms, 80ms, 90ms], policies.q.timeout: [1s, 2s, 3s], \
              services.a.workers: [1, 2, 3], run.seed: [1, 2]}",
@@ -285,7 +285,7 @@ faults: [{at: 1s, for: 1s, crash: {instance: a-2}}]
 
     /// The workers of a consumer are part of the usual settings of its queue.
     #[test]
-    fn what_others_refer_to_is_read_in_each_cell() {
+    fn referenced_values_are_checked_in_each_cell() {
         let (read, invalid) = checked(
             "{policies.p.timeout: [50ms, 80ms, 90ms, 95ms], services.b.workers: [3, 5, 6, 7], \
              policies.q.timeout: [1s, 2s]}",
@@ -295,7 +295,7 @@ faults: [{at: 1s, for: 1s, crash: {instance: a-2}}]
 
     /// A service cannot have more cores than its machine; and the fault names the second instance.
     #[test]
-    fn wrong_combinations_are_refused_as_ever() {
+    fn invalid_combinations_are_still_refused() {
         let (read, invalid) = checked(
             "{services.a.cores: [2, 6], services.a.quota.node_cores: [4, 8], \
              policies.q.timeout: [1s, 2s, 3s, 4s, 5s, 6s, 7s, 8s]}",

@@ -6,11 +6,11 @@ use super::plan::SweepPlan;
 use super::store::CellStore;
 use crate::StudyError;
 use crate::metrics::{Metric, find_metric, require_metric};
-use crate::objectives::Standing;
+use crate::objectives::Compliance;
 use crate::progress::Progress;
 use crate::record::WithinRunRecord;
+use crate::replicator::{ReplicationResult, Replicator, summary, violations};
 use crate::run::{Options, fingerprint};
-use crate::trial::{Trial, Trials, summary, violations};
 use model::{Replications, Until};
 use rayon::prelude::*;
 use stats::Summary;
@@ -56,7 +56,7 @@ pub fn sweep(
     progress.expect_cells(wanted.len() - reused);
     for (at, cell) in wanted.iter().enumerate() {
         if found[at].is_none() && first_of[&*cell.key] == at {
-            let once = plan.span(cell).duration;
+            let once = plan.length(cell).duration;
             progress.expect(once.saturating_mul(plan.replications.min.into()));
             progress.foresee(once.saturating_mul(most_more(&plan.replications)));
         }
@@ -94,7 +94,7 @@ pub fn sweep(
             done[at] = done[first_of[&*cell.key]].clone();
         }
     }
-    store.clear_away(wanted.iter().map(|cell| &*cell.key));
+    store.remove_partial_files(wanted.iter().map(|cell| &*cell.key));
     let count = done.iter().flatten().count();
     if count == 0 && !wanted.is_empty() {
         return Err(StudyError::Stopped);
@@ -160,34 +160,34 @@ fn run_cell(
     progress: &Progress,
 ) -> Result<CellResult, StudyError> {
     let (model, replications) = (&plan.model(cell), &plan.replications);
-    let mut trials = Trials::new(model, options, progress)?;
+    let mut replicator = Replicator::new(model, options, progress)?;
     if replications.min == 1 && replications.until.is_none() {
-        trials = trials.alone();
+        replicator = replicator.single();
     }
     let until = match &replications.until {
-        Some(until) => Some((require_metric(trials.metrics(), &until.metric)?, until)),
+        Some(until) => Some((require_metric(replicator.metrics(), &until.metric)?, until)),
         None => None,
     };
-    let mut done: Vec<Trial> = Vec::new();
-    let mut goal = replications.min;
+    let mut done: Vec<ReplicationResult> = Vec::new();
+    let mut count = replications.min;
     let precise = loop {
         let next = done.len() as u32;
-        let batch: Result<Vec<Trial>, StudyError> = (next..goal)
+        let batch: Result<Vec<ReplicationResult>, StudyError> = (next..count)
             .into_par_iter()
-            .map(|r| trials.run(r))
+            .map(|r| replicator.run(r))
             .collect();
         done.extend(batch?);
         let Some((metric, until)) = until else {
             break None;
         };
-        match more(&summary(&done, metric), until, goal) {
+        match more(&summary(&done, metric), until, count) {
             None => break Some(true),
-            Some(_) if goal >= replications.max => break Some(false),
+            Some(_) if count >= replications.max => break Some(false),
             Some(wanted) => {
                 let next = wanted.min(replications.max);
-                let span = model.run.duration;
-                progress.expect_foreseen(span.saturating_mul((next - goal).into()));
-                goal = next;
+                let length = model.run.duration;
+                progress.expect_foreseen(length.saturating_mul((next - count).into()));
+                count = next;
             }
         }
     };
@@ -198,15 +198,15 @@ fn run_cell(
         [only] => only.within.as_ref(),
         _ => None,
     };
-    let within = within.map(|within| intervals(trials.metrics(), within));
+    let within = within.map(|within| intervals(replicator.metrics(), within));
     Ok(CellResult {
-        standing: Standing::of(model, &trials, &done),
+        compliance: Compliance::of(model, &replicator, &done),
         key: cell.key.clone(),
-        figures: trials.metrics().iter().map(Figure::from).collect(),
+        figures: replicator.metrics().iter().map(Figure::from).collect(),
         events: done.iter().map(|t| t.events).sum(),
         fingerprint: fingerprint(done.iter().map(|t| t.fingerprint)),
         precise,
-        warnings: trials.warnings(&done),
+        warnings: replicator.warnings(&done),
         violations: violations(&done),
         values: done.into_iter().map(|t| t.values).collect(),
         within,
@@ -270,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_measured_is_not_asked_for_again() {
+    fn an_unmeasured_metric_gets_no_more_replications() {
         assert_eq!(more(&Summary::new(), &until(1.0, false), 8), None);
     }
 }

@@ -3,9 +3,9 @@
 use super::outline::Cell;
 use super::plan::SweepPlan;
 use crate::progress::Progress;
+use crate::replicator::Replicator;
 use crate::run::Options;
 use crate::stopwatch::Stopwatch;
-use crate::trial::Trials;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::Duration;
@@ -39,9 +39,9 @@ pub fn forecast(plan: &SweepPlan, cells: &[&Cell], options: &Options) -> Option<
     let speed = speeds.iter().sum::<f64>() / speeds.len() as f64;
     let total = |replications: u32| {
         let of_cell = |cell: &&Cell| {
-            let span = plan.span(cell);
-            let extra = u32::from(span.is_searched);
-            span.duration.as_secs_f64() * f64::from(replications + extra)
+            let length = plan.length(cell);
+            let extra = u32::from(length.is_searched);
+            length.duration.as_secs_f64() * f64::from(replications + extra)
         };
         cells.iter().map(of_cell).sum::<f64>() * speed
     };
@@ -65,8 +65,8 @@ fn seconds_per_second(plan: &SweepPlan, cell: &Cell, options: &Options) -> Optio
             }
         });
         // It is always stopped: only the progress matters.
-        if let Ok(trials) = Trials::new(&model, options, progress) {
-            let _ = trials.run(0);
+        if let Ok(replicator) = Replicator::new(&model, options, progress) {
+            let _ = replicator.run(0);
         }
         drop(done);
     });

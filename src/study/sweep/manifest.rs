@@ -1,9 +1,9 @@
 //! The manifest of a sweep: the origin of its tables, and for each cell the command that repeats its rows.
 
 use super::cell::Figure;
-use super::outline::{AxisOutline, Cell, Outline, Program, Source, Times};
+use super::outline::{AxisOutline, Cell, Outline, Program, ReplicationRange, Source};
 use super::record::SweepRecord;
-use crate::objectives::Standing;
+use crate::objectives::Compliance;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -30,7 +30,7 @@ struct Manifest<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     seed: Option<u64>,
     /// The number of replications of each cell.
-    replications: &'a Times,
+    replications: &'a ReplicationRange,
     /// The values that all cells have in common, by path.
     set: BTreeMap<&'a str, &'a str>,
     /// The varied paths.
@@ -60,7 +60,7 @@ struct CellEntry<'a> {
     precise: Option<bool>,
     /// Whether it meets the objectives of the model; absent if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]
-    objectives: Option<&'a Standing>,
+    objectives: Option<&'a Compliance>,
     /// The number of events in all replications.
     events: u64,
     /// The hash of the event trajectories of all replications, as in `run`.
@@ -101,7 +101,7 @@ pub fn manifest(outline: &Outline, record: &SweepRecord) -> String {
                 seed: cell.seed,
                 replications: result.values.len(),
                 precise: result.precise,
-                objectives: result.standing.as_ref(),
+                objectives: result.compliance.as_ref(),
                 events: result.events,
                 fingerprint: &result.fingerprint,
                 warnings: &result.warnings,

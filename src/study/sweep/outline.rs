@@ -3,7 +3,7 @@
 //! This is plain data, which a shard carries from one machine to another, and from which tables take everything
 //! but the figures.
 
-use super::quantity::Kind;
+use super::quantity::ValueType;
 use crate::hash::{digest, sha256};
 use crate::shell::{plain_path, run_command, shell_line};
 use model::{Experiment, Replications, Set};
@@ -32,7 +32,7 @@ pub struct Source {
 
 /// The number of replications of each cell.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Times {
+pub struct ReplicationRange {
     /// The minimum.
     pub min: u32,
     /// The maximum.
@@ -60,7 +60,7 @@ pub struct AxisOutline {
     pub path: String,
     /// The type of its values, which is that of the column in typed tables; `text` if they have labels.
     #[serde(rename = "type")]
-    pub kind: Kind,
+    pub kind: ValueType,
 }
 
 /// One setting of the model.
@@ -93,7 +93,7 @@ pub struct Outline {
     /// The model file.
     pub model: Source,
     /// The number of replications of each cell.
-    pub replications: Times,
+    pub replications: ReplicationRange,
     /// The metrics in the tables; empty: all.
     pub metrics: Vec<String>,
     /// The values that all cells have in common, as path and YAML.
@@ -120,8 +120,8 @@ impl Outline {
             AxisOutline {
                 path: axis.path.clone(),
                 kind: match labelled {
-                    true => Kind::Text,
-                    false => Kind::of(cells.iter().map(move |cell| cell.values[at].as_str())),
+                    true => ValueType::Text,
+                    false => ValueType::of(cells.iter().map(move |cell| cell.values[at].as_str())),
                 },
             }
         });
@@ -133,7 +133,7 @@ impl Outline {
             program: program.clone(),
             experiment: Source::of(file),
             model: Source::of(&plain_path(&experiment.model)),
-            replications: Times::from(&experiment.replications),
+            replications: ReplicationRange::from(&experiment.replications),
             metrics: experiment.metrics.clone(),
             set: set.map(|s| (s.path.clone(), s.value.clone())).collect(),
             axes,
@@ -225,7 +225,7 @@ impl Source {
     }
 }
 
-impl From<&Replications> for Times {
+impl From<&Replications> for ReplicationRange {
     fn from(replications: &Replications) -> Self {
         Self {
             min: replications.min,

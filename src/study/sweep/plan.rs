@@ -20,7 +20,7 @@ pub struct SweepPlan {
     /// The number of replications of each cell.
     pub replications: Replications,
     /// By cell: the length of one replication.
-    spans: Vec<Span>,
+    lengths: Vec<RunLength>,
     /// From this, the models of all cells are made; storing a model for each of very many cells would fill the
     /// memory.
     template: Arc<Template>,
@@ -28,7 +28,7 @@ pub struct SweepPlan {
 
 /// The length of a replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Span {
+pub(super) struct RunLength {
     pub(super) duration: Duration,
     /// Whether one more replication is simulated to find the warm-up.
     pub(super) is_searched: bool,
@@ -53,7 +53,7 @@ pub enum PlanError {
 }
 
 /// The key, the seed and the length of a cell.
-type Checked = (String, u64, Span);
+type Checked = (String, u64, RunLength);
 
 impl SweepPlan {
     /// Determines the cells and checks the model of each, on the current rayon pool. `file` is the experiment
@@ -89,7 +89,7 @@ impl SweepPlan {
         let check = |index: usize| {
             let parts = checker.parts(index)?;
             let key = parts.key(&experiment.replications, program);
-            Ok((key, parts.seed, parts.span))
+            Ok((key, parts.seed, parts.length))
         };
         let checked: Vec<Option<Result<Checked, Report>>> = (0..points.len())
             .into_par_iter()
@@ -103,10 +103,10 @@ impl SweepPlan {
                 checked
             })
             .collect();
-        let (mut cells, mut spans) = (Vec::new(), Vec::new());
+        let (mut cells, mut lengths) = (Vec::new(), Vec::new());
         for (index, (checked, values)) in checked.into_iter().flatten().zip(&points).enumerate() {
             let labels = labels(experiment, values);
-            let (key, seed, span) = checked.map_err(|report| PlanError::Model {
+            let (key, seed, length) = checked.map_err(|report| PlanError::Model {
                 index,
                 cell: shown(experiment, &labels),
                 report,
@@ -118,12 +118,12 @@ impl SweepPlan {
                 values: values.clone(),
                 labels,
             });
-            spans.push(span);
+            lengths.push(length);
         }
         Ok(Self {
             outline: Outline::new(experiment, file, program, cells),
             replications: experiment.replications.clone(),
-            spans,
+            lengths,
             template: Arc::new(template),
         })
     }
@@ -134,8 +134,8 @@ impl SweepPlan {
         model.expect("the same sets made a model before")
     }
 
-    pub(super) fn span(&self, cell: &Cell) -> Span {
-        self.spans[cell.index]
+    pub(super) fn length(&self, cell: &Cell) -> RunLength {
+        self.lengths[cell.index]
     }
 }
 

@@ -6,7 +6,7 @@ use crate::keywords::keywords;
 keywords! {
     /// The type of all values of an axis. Times are converted to milliseconds and rates to per second, as in all
     /// results.
-    Kind {
+    ValueType {
         /// Whole numbers.
         Integer = "integer",
         /// Numbers.
@@ -24,10 +24,10 @@ keywords! {
     }
 }
 
-impl Kind {
+impl ValueType {
     /// The most specific type that fits all these values.
     pub fn of<'v>(values: impl Iterator<Item = &'v str> + Clone) -> Self {
-        use Kind::{Boolean, Integer, Ms, Number, PerS, Ratio};
+        use ValueType::{Boolean, Integer, Ms, Number, PerS, Ratio};
         if values.clone().all(|v| matches!(v, "true" | "false")) {
             return Boolean;
         }
@@ -64,7 +64,7 @@ impl Kind {
 /// types can be compared; `None` for text.
 pub fn number(text: &str) -> Option<f64> {
     let text = text.trim();
-    [Kind::Ratio, Kind::Ms, Kind::PerS]
+    [ValueType::Ratio, ValueType::Ms, ValueType::PerS]
         .into_iter()
         .find_map(|kind| kind.number(text))
 }
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn units_are_brought_together() {
+    fn values_are_converted_to_one_unit() {
         assert_eq!(number("1.5s"), Some(1500.0));
         assert_eq!(number("2m"), Some(120_000.0));
         assert_eq!(number("20%"), Some(0.2));
@@ -99,13 +99,13 @@ mod tests {
 
     #[test]
     fn an_axis_is_of_the_narrowest_kind() {
-        let kind = |values: &[&str]| Kind::of(values.iter().copied());
-        assert_eq!(kind(&["1", "2", "-5"]), Kind::Integer);
-        assert_eq!(kind(&["1", "2.5"]), Kind::Number);
-        assert_eq!(kind(&["0.5", "99.9%"]), Kind::Ratio);
-        assert_eq!(kind(&["250us", "1s", "0s"]), Kind::Ms);
-        assert_eq!(kind(&["100/s", "5/h"]), Kind::PerS);
-        assert_eq!(kind(&["true", "false"]), Kind::Boolean);
+        let kind = |values: &[&str]| ValueType::of(values.iter().copied());
+        assert_eq!(kind(&["1", "2", "-5"]), ValueType::Integer);
+        assert_eq!(kind(&["1", "2.5"]), ValueType::Number);
+        assert_eq!(kind(&["0.5", "99.9%"]), ValueType::Ratio);
+        assert_eq!(kind(&["250us", "1s", "0s"]), ValueType::Ms);
+        assert_eq!(kind(&["100/s", "5/h"]), ValueType::PerS);
+        assert_eq!(kind(&["true", "false"]), ValueType::Boolean);
         for text in [
             &["1", "full"][..],
             &["1s", "1/s"],
@@ -113,17 +113,17 @@ mod tests {
             &["nan"],
             &["1e5x"],
         ] {
-            assert_eq!(kind(text), Kind::Text, "{text:?}");
+            assert_eq!(kind(text), ValueType::Text, "{text:?}");
         }
     }
 
     #[test]
     fn numbers_are_rounded_once() {
-        assert_eq!(Kind::Ratio.number("99.9%"), Some(0.999));
-        assert_eq!(Kind::Ms.number("0.3s"), Some(300.0));
-        assert_eq!(Kind::Ms.number("70us"), Some(0.07));
-        assert_eq!(Kind::Ms.number("1.5m"), Some(90_000.0));
-        assert_eq!(Kind::PerS.number("30/min"), Some(0.5));
-        assert_eq!(Kind::PerS.number("30"), None);
+        assert_eq!(ValueType::Ratio.number("99.9%"), Some(0.999));
+        assert_eq!(ValueType::Ms.number("0.3s"), Some(300.0));
+        assert_eq!(ValueType::Ms.number("70us"), Some(0.07));
+        assert_eq!(ValueType::Ms.number("1.5m"), Some(90_000.0));
+        assert_eq!(ValueType::PerS.number("30/min"), Some(0.5));
+        assert_eq!(ValueType::PerS.number("30"), None);
     }
 }

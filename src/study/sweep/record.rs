@@ -70,7 +70,7 @@ impl SweepRecord {
 
     /// Whether a cell meets the objectives of its model; `None` if there are none.
     pub fn verdict(&self, cell: usize) -> Option<Verdict> {
-        Some(self.results[cell].standing.as_ref()?.verdict)
+        Some(self.results[cell].compliance.as_ref()?.verdict)
     }
 
     /// The number of cells that have not reached the requested precision.

@@ -125,7 +125,7 @@ impl CellStore {
 
     /// Removes half-written files that a kill has left for these cells, now that they are complete. Files that
     /// cannot be removed do no harm.
-    pub fn clear_away<'k>(&self, keys: impl Iterator<Item = &'k str>) {
+    pub fn remove_partial_files<'k>(&self, keys: impl Iterator<Item = &'k str>) {
         let keys: BTreeSet<&str> = keys.collect();
         let entries = fs::read_dir(self.folder.join("cells"));
         for entry in entries.into_iter().flatten().flatten() {

@@ -2,7 +2,7 @@
 //! and the files that they write.
 
 use super::manifest::{labels, settings};
-use super::outline::{Outline, Program, Source, Times};
+use super::outline::{Outline, Program, ReplicationRange, Source};
 use super::store::{CellStore, file_of_cell, file_of_shard};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 /// A sweep as tasks.
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
-struct Plan<'a> {
+struct TaskList<'a> {
     /// The format of this object: 1. A change that breaks readers increases it.
     plan_format: u32,
     /// The experiment's name.
@@ -24,7 +24,7 @@ struct Plan<'a> {
     /// The model file.
     model: &'a Source,
     /// The number of replications of each cell.
-    replications: &'a Times,
+    replications: &'a ReplicationRange,
     /// In order.
     cells: Vec<PlannedCell<'a>>,
     /// They can be run in any order, also in parallel.
@@ -108,7 +108,7 @@ pub fn tasks(outline: &Outline, store: &CellStore, shards: u32) -> String {
             files,
         }
     };
-    let plan = Plan {
+    let plan = TaskList {
         plan_format: 1,
         name: &outline.name,
         plan: &outline.plan,
@@ -139,5 +139,5 @@ pub fn tasks(outline: &Outline, store: &CellStore, shards: u32) -> String {
 /// The JSON Schema (2020-12) of what [`tasks`] writes.
 #[inline]
 pub fn plan_schema() -> String {
-    crate::json::schema_of::<Plan<'static>>()
+    crate::json::schema_of::<TaskList<'static>>()
 }

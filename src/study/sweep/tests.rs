@@ -231,7 +231,7 @@ replications: 2\nmetrics: [users.throughput, bots.throughput]"
 }
 
 #[test]
-fn what_a_kill_left_half_written_is_cleared_away() {
+fn partial_files_of_a_killed_sweep_are_removed() {
     let place = Place::new();
     let folder = place.folder("out");
     let plan = place.plan("vary: {run.seed: [1, 2]}\nreplications: 2");
@@ -261,7 +261,7 @@ replications: {min: 2, max: 6, until: {metric: users.availability, half_width: 1
 }
 
 #[test]
-fn what_is_written_keeps_to_its_schema() {
+fn written_files_match_their_schemas() {
     let place = Place::new();
     let folder = place.folder("out");
     let plan = place.plan(

@@ -134,8 +134,8 @@ fn eight_times_as_long_takes_no_more() {
 
 /// Eight parallel replications that each reach the limit: they exceed their share one after the other.
 #[test]
-fn replications_side_by_side_share_the_room_of_one() {
-    let test = "replications_side_by_side_share_the_room_of_one";
+fn parallel_replications_share_the_memory_of_one() {
+    let test = "parallel_replications_share_the_memory_of_one";
     let crowded = |count: u32| {
         peak(test, &format!("{count} at once"), || {
             let options = Options {
@@ -147,8 +147,8 @@ fn replications_side_by_side_share_the_room_of_one() {
                 ..Options::default()
             };
             let pool = rayon::ThreadPoolBuilder::new().num_threads(count as usize);
-            let study = || run(&herd("", ""), &options, &Progress::new()).unwrap();
-            let record = pool.build().unwrap().install(study);
+            let simulator = || run(&herd("", ""), &options, &Progress::new()).unwrap();
+            let record = pool.build().unwrap().install(simulator);
             assert!(record.stopped.unwrap().contains("900000"));
             assert_eq!(record.replications, count);
         })

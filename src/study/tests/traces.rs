@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use stormglass_study::Progress;
-use stormglass_study::trace::record::{Kind, Trace};
+use stormglass_study::trace::record::{SpanKind, Trace};
 use stormglass_study::trace::{TraceOptions, trace};
 
 /// Long enough for the storm that each model is about.
@@ -52,8 +52,8 @@ fn sound(name: &str, trace: &Trace) {
         let below = spans.iter().filter(|s| s.parent == Some(index as u32));
         let hedged = below.clone().any(|span| span.hedge);
         let mut steps: Vec<_> = below
-            .filter(|s| !s.outlives_parent && s.kind != Kind::Branch && !hedged)
-            .filter(|s| s.kind != Kind::Participate && s.kind != Kind::Consume)
+            .filter(|s| !s.outlives_parent && s.kind != SpanKind::Branch && !hedged)
+            .filter(|s| s.kind != SpanKind::Participate && s.kind != SpanKind::Consume)
             .collect();
         steps.sort_by_key(|span| (span.start_ns, span.end_ns));
         for pair in steps.windows(2) {
@@ -68,7 +68,7 @@ fn sound(name: &str, trace: &Trace) {
 }
 
 #[test]
-fn what_is_told_of_requests_hangs_together_in_every_model() {
+fn traces_are_consistent_in_every_model() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../models");
     let files = fs::read_dir(folder)
         .unwrap()
@@ -87,23 +87,23 @@ fn what_is_told_of_requests_hangs_together_in_every_model() {
         }
         kinds
     };
-    let kinds: BTreeSet<Kind> = files.par_iter().flat_map_iter(kinds_of).collect();
+    let kinds: BTreeSet<SpanKind> = files.par_iter().flat_map_iter(kinds_of).collect();
     // The models include nearly everything that can happen to a request.
     for kind in [
-        Kind::Call,
-        Kind::Attempt,
-        Kind::Serve,
-        Kind::Consume,
-        Kind::Participate,
-        Kind::Branch,
-        Kind::Network,
-        Kind::Queue,
-        Kind::Work,
-        Kind::Leader,
-        Kind::Rest,
-        Kind::Publish,
-        Kind::Transaction,
-        Kind::Replicate,
+        SpanKind::Call,
+        SpanKind::Attempt,
+        SpanKind::Serve,
+        SpanKind::Consume,
+        SpanKind::Participate,
+        SpanKind::Branch,
+        SpanKind::Network,
+        SpanKind::Queue,
+        SpanKind::Work,
+        SpanKind::Leader,
+        SpanKind::Rest,
+        SpanKind::Publish,
+        SpanKind::Transaction,
+        SpanKind::Replicate,
     ] {
         assert!(kinds.contains(&kind), "{kind:?}");
     }

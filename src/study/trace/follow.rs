@@ -5,7 +5,7 @@
 mod tasks;
 
 use super::pick::Request;
-use super::record::{Chosen, Kind, Trace};
+use super::record::{Chosen, SpanKind, Trace};
 use super::tree::{Actor, Id, Tree, outcome_of_given_up};
 use clock::Instant;
 use cluster::{At, CallId, Edge, Refusal, SpanFact, TaskId};
@@ -195,7 +195,7 @@ impl<'a> Tracer<'a> {
         };
         let call = call.map(|(tree, parent, who)| {
             let name = &self.edges[edge].target;
-            let span = self.trees[tree].begin(now, parent, Kind::Call, name, who.clone());
+            let span = self.trees[tree].begin(now, parent, SpanKind::Call, name, who.clone());
             Call {
                 tree,
                 span,
@@ -213,7 +213,7 @@ impl<'a> Tracer<'a> {
             && tree.is_open(call.span)
         {
             tree.end(now, call.rest.take(), None);
-            call.rest = tree.begin(now, call.span, Kind::Rest, layer, call.who.clone());
+            call.rest = tree.begin(now, call.span, SpanKind::Rest, layer, call.who.clone());
         }
     }
 
@@ -233,7 +233,7 @@ impl<'a> Tracer<'a> {
         let task = self.call(of).map(|(tree, call)| {
             tree.end(now, call.rest.take(), None);
             let name = &edges[call.edge].target;
-            let span = tree.begin(now, call.span, Kind::Attempt, name, call.who.clone());
+            let span = tree.begin(now, call.span, SpanKind::Attempt, name, call.who.clone());
             if let Some(span) = span {
                 let span = tree.get(span);
                 span.attempt = Some(attempt.into());
@@ -264,7 +264,7 @@ impl<'a> Tracer<'a> {
                 // It never reached an instance.
                 None => tree.start(attempt),
             });
-            tree.past(left, now, Some(attempt), Kind::Network);
+            tree.past(left, now, Some(attempt), SpanKind::Network);
             tree.end(now, Some(attempt), Some(outcome.name()));
         }
         let call = task.call;

@@ -5,7 +5,7 @@
 //! is the critical path of Yang and Miller ("Critical path analysis for the execution of parallel and
 //! distributed programs", ICDCS 1988), found backwards. The shares add up to the latency.
 
-use super::record::{Kind, Span, Spent};
+use super::record::{Span, SpanKind, Spent};
 use crate::edge;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ pub(super) fn spent(spans: &[Span]) -> Vec<Spent> {
         return Vec::new();
     };
     let children = Span::children(spans);
-    let mut times: BTreeMap<(Kind, &str), u64> = BTreeMap::new();
+    let mut times: BTreeMap<(SpanKind, &str), u64> = BTreeMap::new();
     // Spans are nested as deeply as the model makes calls: this uses a list of what is left instead of
     // recursion.
     let mut left = vec![(0, root.start_ns, root.end_ns)];
@@ -68,14 +68,16 @@ pub(super) fn spent(spans: &[Span]) -> Vec<Spent> {
 }
 
 /// The kind and place of the time that a span spends itself.
-fn place(span: &Span) -> (Kind, &str) {
+fn place(span: &Span) -> (SpanKind, &str) {
     match span.kind {
         // It waits for something that is not followed.
-        Kind::Call | Kind::Attempt => (Kind::Attempt, edge::service(&span.name)),
-        Kind::Leader => (span.kind, edge::service(&span.name)),
-        Kind::Rest | Kind::Publish => (span.kind, &span.name),
-        Kind::Network => (Kind::Network, ""),
-        Kind::Consume | Kind::Participate | Kind::Branch => (Kind::Serve, &span.service),
+        SpanKind::Call | SpanKind::Attempt => (SpanKind::Attempt, edge::service(&span.name)),
+        SpanKind::Leader => (span.kind, edge::service(&span.name)),
+        SpanKind::Rest | SpanKind::Publish => (span.kind, &span.name),
+        SpanKind::Network => (SpanKind::Network, ""),
+        SpanKind::Consume | SpanKind::Participate | SpanKind::Branch => {
+            (SpanKind::Serve, &span.service)
+        }
         kind => (kind, &span.service),
     }
 }

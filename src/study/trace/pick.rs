@@ -17,17 +17,17 @@ pub(super) struct Request {
 
 /// Gets every request that has ended, and keeps a few.
 #[derive(Debug)]
-pub(super) struct Pick {
+pub(super) struct Picker {
     slowest: usize,
     failed: usize,
     slow: BTreeSet<(Duration, Reverse<Request>)>,
     /// By number of the outcome.
-    failures: BTreeMap<u8, Even>,
+    failures: BTreeMap<u8, EvenSample>,
     /// By workload.
     ended: BTreeMap<u32, BTreeMap<u8, u64>>,
 }
 
-impl Pick {
+impl Picker {
     pub(super) fn new(slowest: u32, failed: u32) -> Self {
         Self {
             slowest: slowest as usize,
@@ -51,7 +51,7 @@ impl Pick {
         } else if self.failed > 0 {
             let most = 2 * self.failed;
             let kind = self.failures.entry(outcome as u8);
-            kind.or_insert_with(|| Even::new(most)).add(request);
+            kind.or_insert_with(|| EvenSample::new(most)).add(request);
         }
     }
 
@@ -78,7 +78,7 @@ impl Pick {
     pub(super) fn chosen(&self) -> Vec<(Request, Chosen)> {
         let slow = self.slow.iter().rev();
         let slow = slow.map(|(_, Reverse(request))| (*request, Chosen::Slowest));
-        let mut kinds: Vec<&Even> = self.failures.values().collect();
+        let mut kinds: Vec<&EvenSample> = self.failures.values().collect();
         kinds.sort_by_key(|kind| Reverse(kind.seen));
         let mut shares = vec![0; kinds.len()];
         let mut left = self.failed;
@@ -104,14 +104,14 @@ impl Pick {
 
 /// Keeps every n-th item, and doubles n when there are more than `most`.
 #[derive(Debug)]
-struct Even {
+struct EvenSample {
     most: usize,
     step: u64,
     seen: u64,
     kept: Vec<Request>,
 }
 
-impl Even {
+impl EvenSample {
     fn new(most: usize) -> Self {
         Self {
             most,
@@ -159,7 +159,7 @@ mod tests {
     }
 
     /// One request every 10 ns, with the given latencies and outcomes.
-    fn picked(pick: &mut Pick, ends: &[(u64, Outcome)]) -> Vec<(u64, Chosen)> {
+    fn picked(pick: &mut Picker, ends: &[(u64, Outcome)]) -> Vec<(u64, Chosen)> {
         for (number, &(latency, outcome)) in ends.iter().enumerate() {
             let request = request(number as u64);
             let end = request.started + Duration::from_nanos(latency);
@@ -172,7 +172,7 @@ mod tests {
     #[test]
     fn the_slowest_come_first_and_of_equals_the_earlier() {
         let latencies = [5, 9, 7, 9, 1].map(|l| (l, Outcome::Success));
-        let found = picked(&mut Pick::new(3, 3), &latencies);
+        let found = picked(&mut Picker::new(3, 3), &latencies);
         let slow = |n| (n, Chosen::Slowest);
         assert_eq!(found, [slow(1), slow(3), slow(2)]);
     }
@@ -181,7 +181,7 @@ mod tests {
     fn a_rare_kind_of_failure_is_not_lost_among_many() {
         let mut ends = vec![(1, Outcome::Timeout); 10_000];
         ends[777] = (1, Outcome::Error);
-        let mut pick = Pick::new(2, 4);
+        let mut pick = Picker::new(2, 4);
         let found = picked(&mut pick, &ends);
         assert_eq!(found.len(), 4);
         assert!(found.contains(&(777, Chosen::Failed)));
@@ -189,10 +189,10 @@ mod tests {
     }
 
     #[test]
-    fn no_failure_is_taken_where_none_is_asked_for() {
+    fn no_failure_is_picked_unless_requested() {
         assert_eq!(
             picked(
-                &mut Pick::new(0, 0),
+                &mut Picker::new(0, 0),
                 &[(1, Outcome::Error), (1, Outcome::Success)]
             ),
             []
@@ -203,7 +203,7 @@ mod tests {
         #[test]
         fn failures_are_taken_from_the_whole_run(n in 1..3000_u64, most in 1..20_u32) {
             let ends = vec![(3, Outcome::Error); n as usize];
-            let found = picked(&mut Pick::new(0, most), &ends);
+            let found = picked(&mut Picker::new(0, most), &ends);
             prop_assert_eq!(found.len() as u64, n.min(most.into()));
             let numbers: Vec<u64> = found.iter().map(|(number, _)| *number).collect();
             prop_assert!(numbers.is_sorted_by(|a, b| a < b));

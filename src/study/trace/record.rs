@@ -80,7 +80,7 @@ pub enum Chosen {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, JsonSchema)]
 pub struct Spent {
     /// The kind of thing.
-    pub on: Kind,
+    pub on: SpanKind,
     /// The place: a service, a workload, or what it waited for, such as the layer of a policy or a message
     /// queue.
     pub place: String,
@@ -97,7 +97,7 @@ pub struct Span {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub parent: Option<u32>,
     /// The kind of span.
-    pub kind: Kind,
+    pub kind: SpanKind,
     /// `service.endpoint` if there is one, the layer of a policy, the name of a queue, or the kind.
     pub name: String,
     /// The service or workload that does it.
@@ -159,7 +159,7 @@ pub struct Event {
 
 keywords! {
     /// The kind of a span.
-    Kind {
+    SpanKind {
         /// A call as its caller sees it, if it has more than one attempt.
         Call = "call",
         /// A request that was sent, until its answer arrives or its caller stops waiting.
@@ -199,7 +199,7 @@ keywords! {
     }
 }
 
-impl Kind {
+impl SpanKind {
     /// Whether a span of this kind can continue, or begin, after its parent has ended.
     pub const fn may_outlive(self) -> bool {
         matches!(

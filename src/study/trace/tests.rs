@@ -1,4 +1,4 @@
-use super::record::{Chosen, Kind, Span, Trace, Traces};
+use super::record::{Chosen, Span, SpanKind, Trace, Traces};
 use super::{TraceOptions, trace};
 use crate::{Options, Progress, run, testing};
 use std::collections::BTreeSet;
@@ -46,26 +46,31 @@ pub(crate) fn sound(trace: &Trace) {
             !span.outlives_parent || span.kind.may_outlive(),
             "{span:?} in {above:?}"
         );
-        let within: &[Kind] = match span.kind {
-            Kind::Serve => &[Kind::Attempt],
-            Kind::Consume => &[Kind::Publish],
-            Kind::Participate => &[Kind::Transaction],
-            Kind::Rest => &[Kind::Call],
-            Kind::Network => &[Kind::Attempt],
-            Kind::Leader => &[Kind::Attempt, Kind::Serve],
-            Kind::Attempt => &[
-                Kind::Call,
-                Kind::Serve,
-                Kind::Branch,
-                Kind::Consume,
-                Kind::Participate,
+        let within: &[SpanKind] = match span.kind {
+            SpanKind::Serve => &[SpanKind::Attempt],
+            SpanKind::Consume => &[SpanKind::Publish],
+            SpanKind::Participate => &[SpanKind::Transaction],
+            SpanKind::Rest => &[SpanKind::Call],
+            SpanKind::Network => &[SpanKind::Attempt],
+            SpanKind::Leader => &[SpanKind::Attempt, SpanKind::Serve],
+            SpanKind::Attempt => &[
+                SpanKind::Call,
+                SpanKind::Serve,
+                SpanKind::Branch,
+                SpanKind::Consume,
+                SpanKind::Participate,
             ],
-            _ => &[Kind::Serve, Kind::Branch, Kind::Consume, Kind::Participate],
+            _ => &[
+                SpanKind::Serve,
+                SpanKind::Branch,
+                SpanKind::Consume,
+                SpanKind::Participate,
+            ],
         };
         assert!(within.contains(&above.kind), "{span:?} in {above:?}");
         assert_eq!(
             span.link.is_some(),
-            span.kind == Kind::Consume,
+            span.kind == SpanKind::Consume,
             "what is asynchronous is linked"
         );
     }
@@ -77,13 +82,13 @@ pub(crate) fn sound(trace: &Trace) {
 /// Asserts that the steps of one branch do not overlap.
 fn in_turn(above: &Span, spans: &[Span], index: usize) {
     let below = spans.iter().filter(|s| s.parent == Some(index as u32));
-    let alone = |span: &&Span| match above.kind {
+    let single = |span: &&Span| match above.kind {
         // Hedged copies are in flight at the same time.
-        Kind::Call => !below.clone().any(|span| span.hedge),
-        Kind::Transaction | Kind::Publish => false,
-        _ => span.kind != Kind::Branch,
+        SpanKind::Call => !below.clone().any(|span| span.hedge),
+        SpanKind::Transaction | SpanKind::Publish => false,
+        _ => span.kind != SpanKind::Branch,
     };
-    let mut steps: Vec<&Span> = below.clone().filter(alone).collect();
+    let mut steps: Vec<&Span> = below.clone().filter(single).collect();
     steps.sort_by_key(|span| (span.start_ns, span.end_ns));
     for pair in steps.windows(2) {
         let in_time = pair[0].end_ns <= pair[1].start_ns || pair[0].outlives_parent;
@@ -91,7 +96,7 @@ fn in_turn(above: &Span, spans: &[Span], index: usize) {
     }
 }
 
-fn kinds(trace: &Trace) -> Vec<(Kind, u64, u64)> {
+fn kinds(trace: &Trace) -> Vec<(SpanKind, u64, u64)> {
     let ms = |ns: u64| ns / 1_000_000;
     let spans = trace.spans.iter();
     spans
@@ -117,7 +122,7 @@ workloads: {w: {target: front.get, batch: {at: 1s, size: 2}}}
     );
     let slowest = &found.traces[0];
     assert_eq!((slowest.number, slowest.chosen), (2, Chosen::Slowest));
-    use Kind::{Attempt, Network, Queue, Serve, Wait, Work};
+    use SpanKind::{Attempt, Network, Queue, Serve, Wait, Work};
     // 1 + 2 + (1 + 10 + 10 + 1) + 1.
     assert_eq!(
         kinds(slowest),
@@ -182,33 +187,33 @@ workloads:
     };
     let word = |word: &str| Some(word.to_owned());
     assert_eq!(
-        of(hedged, Kind::Attempt),
+        of(hedged, SpanKind::Attempt),
         [
             (0, 0, 100, word("success"), false),
             (1, 30, 100, word("cancelled"), true)
         ]
     );
     assert_eq!(
-        of(failed, Kind::Attempt),
+        of(failed, SpanKind::Attempt),
         [
             (0, 0, 20, word("timeout"), false),
             (1, 25, 45, word("timeout"), false),
             (2, 50, 70, word("timeout"), false)
         ]
     );
-    let rests = of(failed, Kind::Rest);
+    let rests = of(failed, SpanKind::Rest);
     assert_eq!(
         rests.iter().map(|r| (r.1, r.2)).collect::<Vec<_>>(),
         [(20, 25), (45, 50)]
     );
     // The handlers work on, though their callers have given up.
-    let served = failed.spans.iter().filter(|s| s.kind == Kind::Serve);
+    let served = failed.spans.iter().filter(|s| s.kind == SpanKind::Serve);
     assert!(served.clone().all(|s| s.outlives_parent && !s.unfinished));
     assert_eq!(served.count(), 3);
 }
 
 #[test]
-fn a_breaker_that_turns_a_call_back_is_named() {
+fn a_breaker_that_rejects_a_call_is_named() {
     let found = traces(
         "
 run: {duration: 10s}
@@ -223,7 +228,7 @@ workloads:
     let refused = found.traces.iter().find(|t| t.outcome == "rejected");
     let root = &refused.expect("of each kind there is one").spans[0];
     assert_eq!(root.refused_by.as_deref(), Some("circuit_breaker"));
-    assert_eq!((root.kind, root.length_ns()), (Kind::Call, 0));
+    assert_eq!((root.kind, root.length_ns()), (SpanKind::Call, 0));
     let failed = found.traces.iter().find(|t| t.outcome == "error");
     assert_eq!(
         failed.unwrap().spans.len(),
@@ -233,7 +238,7 @@ workloads:
 }
 
 #[test]
-fn branches_are_parallel_and_what_held_the_answer_up_is_the_longest() {
+fn the_longest_branch_is_the_critical_path() {
     let found = traces(
         "
 run: {duration: 10s}
@@ -271,7 +276,7 @@ workloads: {w: {target: shop.buy, batch: {at: 1s, size: 1}}}
 ",
     );
     let trace = &found.traces[0];
-    let consumer = trace.spans.iter().find(|s| s.kind == Kind::Consume);
+    let consumer = trace.spans.iter().find(|s| s.kind == SpanKind::Consume);
     let consumer = consumer.expect("the message was consumed");
     assert!(consumer.outlives_parent);
     assert_eq!(
@@ -279,7 +284,7 @@ workloads: {w: {target: shop.buy, batch: {at: 1s, size: 1}}}
         ("mail.send", 300)
     );
     let producer = &trace.spans[consumer.link.unwrap() as usize];
-    assert_eq!(producer.kind, Kind::Publish);
+    assert_eq!(producer.kind, SpanKind::Publish);
     assert_eq!(producer.message, consumer.message);
     assert!(
         trace.latency_ns < 300_000_000,

@@ -1,7 +1,7 @@
 //! The spans of one request while it is followed, and the trace that is made of them.
 
 use super::path;
-use super::record::{Chosen, Event, Kind, Span, Trace};
+use super::record::{Chosen, Event, Span, SpanKind, Trace};
 use clock::Instant;
 use policy::Outcome;
 
@@ -54,7 +54,7 @@ impl Tree {
         &mut self,
         now: Instant,
         parent: Option<Id>,
-        kind: Kind,
+        kind: SpanKind,
         name: &str,
         who: Actor,
     ) -> Option<Id> {
@@ -89,7 +89,7 @@ impl Tree {
     }
 
     /// Adds a span that is already over.
-    pub(super) fn past(&mut self, from: Instant, to: Instant, parent: Option<Id>, kind: Kind) {
+    pub(super) fn past(&mut self, from: Instant, to: Instant, parent: Option<Id>, kind: SpanKind) {
         let Some(above) = parent.and_then(|parent| self.spans.get(parent as usize)) else {
             return;
         };
@@ -179,8 +179,8 @@ fn joined(mut spans: Vec<Span>) -> Vec<Span> {
         let call = span.parent.map(|parent| parent as usize);
         let stands_for = call.filter(|&call| {
             let call_span = &spans[call];
-            span.kind == Kind::Attempt
-                && call_span.kind == Kind::Call
+            span.kind == SpanKind::Attempt
+                && call_span.kind == SpanKind::Call
                 && children[call].len() == 1
                 && (call_span.start_ns, call_span.end_ns) == (span.start_ns, span.end_ns)
         });

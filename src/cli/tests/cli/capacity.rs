@@ -114,7 +114,7 @@ fn bad_input_is_answered_with_what_is_allowed() {
 }
 
 #[test]
-fn a_precision_that_is_not_reached_has_a_code() {
+fn a_missed_precision_has_its_own_exit_code() {
     let dir = place();
     let poisson = "workloads.users.arrivals={poisson: {rate: 30/s}}";
     let args = [

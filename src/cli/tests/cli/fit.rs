@@ -60,7 +60,7 @@ fn the_result_is_also_one_object() {
 }
 
 #[test]
-fn what_is_wrong_or_missing_is_named() {
+fn bad_input_is_named() {
     let dir = tempfile::tempdir().unwrap();
     fs::write(dir.path().join("shop.yaml"), MODEL).unwrap();
     let refused = |table: &str, more: &[&str], why: &str| {

@@ -4,7 +4,7 @@ use crate::support::{folder, stormglass};
 use std::fs;
 
 #[test]
-fn folders_are_read_with_those_inside_and_what_is_unknown_is_told() {
+fn folders_are_read_recursively_and_unknown_files_reported() {
     let dir = folder(&[("README.md", "# shop")]);
     let deployment = |name: &str| {
         format!(

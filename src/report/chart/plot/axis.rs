@@ -2,8 +2,8 @@
 //! Positions on the page are computed elsewhere.
 
 use super::ValueFormat;
+use crate::availability;
 use crate::chart::scale::{Scale, decimals, log_ticks, multiples, round_log_range, round_step};
-use crate::share;
 use crate::units::{count, milliseconds};
 use study::Unit;
 
@@ -20,7 +20,7 @@ const CLOCK: [f64; 14] = [
 pub(crate) struct Axis {
     /// The name of the quantity, if the chart's title does not say it.
     pub(crate) name: String,
-    pub(crate) show: ValueFormat,
+    pub(crate) format: ValueFormat,
     pub(crate) low: f64,
     pub(crate) high: f64,
     pub(crate) log: bool,
@@ -31,10 +31,10 @@ pub(crate) struct Axis {
 }
 
 impl Axis {
-    pub(crate) fn linear(show: ValueFormat, low: f64, high: f64) -> Self {
+    pub(crate) fn linear(format: ValueFormat, low: f64, high: f64) -> Self {
         Self {
             name: String::new(),
-            show,
+            format,
             low,
             high: if high > low { high } else { low + 1.0 },
             log: false,
@@ -43,10 +43,10 @@ impl Axis {
         }
     }
 
-    pub(crate) fn log(show: ValueFormat, low: f64, high: f64) -> Self {
+    pub(crate) fn log(format: ValueFormat, low: f64, high: f64) -> Self {
         Self {
             log: true,
-            ..Self::linear(show, low, high.max(low * 1.01))
+            ..Self::linear(format, low, high.max(low * 1.01))
         }
     }
 
@@ -62,13 +62,13 @@ impl Axis {
     }
 
     /// From zero to a round value above the largest.
-    pub(crate) fn from_zero(show: ValueFormat, values: impl Iterator<Item = f64>) -> Self {
+    pub(crate) fn from_zero(format: ValueFormat, values: impl Iterator<Item = f64>) -> Self {
         let most = values.filter(|v| v.is_finite()).fold(0.0, f64::max);
         if most <= 0.0 {
-            return Self::linear(show, 0.0, 1.0);
+            return Self::linear(format, 0.0, 1.0);
         }
         let step = round_step(most, 6.0);
-        Self::linear(show, 0.0, (most / step * 0.999_999).ceil() * step)
+        Self::linear(format, 0.0, (most / step * 0.999_999).ceil() * step)
     }
 
     /// An axis for milliseconds: from 0, or logarithmic if they differ by more than a factor of 30.
@@ -86,7 +86,7 @@ impl Axis {
     /// An axis for shares of success: from a round value below the least up to 100 %.
     pub(crate) fn of_availability(values: impl Iterator<Item = f64>) -> Self {
         let least = values.filter(|v| v.is_finite()).fold(1.0, f64::min);
-        let floor = share::floor(least);
+        let floor = availability::floor(least);
         let name = match floor > 0.0 {
             true => format!("availability, from {}", crate::units::availability(floor)),
             false => "availability".to_owned(),
@@ -131,7 +131,7 @@ impl Axis {
     }
 
     /// The same range as a scale between two positions.
-    pub(crate) fn over(&self, start: f64, end: f64) -> Scale {
+    pub(crate) fn onto(&self, start: f64, end: f64) -> Scale {
         Scale {
             low: self.low,
             high: self.high,
@@ -144,7 +144,7 @@ impl Axis {
     /// The position of a value: 0 at the low end, 1 at the high end; values outside of the range are below 0 or
     /// above 1.
     pub(crate) fn share(&self, value: f64) -> f64 {
-        self.over(0.0, 1.0).share(value)
+        self.onto(0.0, 1.0).share(value)
     }
 
     /// About `many` round values of the range, with their labels.
@@ -155,10 +155,10 @@ impl Axis {
         }
         if self.log {
             let ticks = self.log_ticks(many).into_iter();
-            return ticks.map(|tick| (tick, self.show.text(tick))).collect();
+            return ticks.map(|tick| (tick, self.format.text(tick))).collect();
         }
         let range = self.high - self.low;
-        let of_clock = match self.show {
+        let of_clock = match self.format {
             ValueFormat::Clock => range > 20.0,
             ValueFormat::Seconds => range > 120.0,
             _ => false,
@@ -179,7 +179,7 @@ impl Axis {
     /// A time as `2:30`, or a duration as `5 min`.
     fn moment(&self, s: f64) -> String {
         match s {
-            _ if self.show == ValueFormat::Clock => self.show.text(s),
+            _ if self.format == ValueFormat::Clock => self.format.text(s),
             0.0 => "0 s".to_owned(),
             _ if s % 3600.0 == 0.0 && s >= 7200.0 => format!("{} h", s / 3600.0),
             _ if s % 60.0 == 0.0 => format!("{} min", s / 60.0),
@@ -195,7 +195,7 @@ impl Axis {
             top if top < 2.0 => (ms * 1e3, " µs"),
             _ => (ms, " ms"),
         };
-        match self.show {
+        match self.format {
             ValueFormat::Share => (100.0, " %"),
             ValueFormat::Rate => (1.0, "/s"),
             ValueFormat::Count | ValueFormat::Quantile => (1.0, ""),
@@ -209,7 +209,7 @@ impl Axis {
         let ticks = log_ticks(self.low, self.high);
         let decade = |v: &f64| (v.log10() - v.log10().round()).abs() < 1e-9;
         let decades: Vec<f64> = ticks.iter().copied().filter(decade).collect();
-        let crowded = ticks.len() as f64 > 2.0 * many || self.show == ValueFormat::Quantile;
+        let crowded = ticks.len() as f64 > 2.0 * many || self.format == ValueFormat::Quantile;
         match crowded && decades.len() > 1 {
             true => decades,
             false => ticks,
@@ -276,16 +276,16 @@ mod tests {
             ["10,500/s", "10,520/s", "10,540/s", "10,560/s"]
         );
         for (low, high) in [(0.0, 1e-5), (99.0, 99.01), (0.0, 3e9), (1234.0, 1239.0)] {
-            for show in [
+            for format in [
                 ValueFormat::Count,
                 ValueFormat::Rate,
                 ValueFormat::Share,
                 ValueFormat::Milliseconds,
             ] {
-                let mut all = texts(&Axis::linear(show, low, high), 5.0);
+                let mut all = texts(&Axis::linear(format, low, high), 5.0);
                 let before = all.len();
                 all.dedup();
-                assert_eq!(all.len(), before, "{show:?} {low} {high}: {all:?}");
+                assert_eq!(all.len(), before, "{format:?} {low} {high}: {all:?}");
             }
         }
     }

@@ -1,10 +1,10 @@
 //! Shaded spans of the x axis and vertical lines. Their names are above the frame, and do not overlap.
 
 use super::labels::{fit, free_row};
-use super::theme::{LABEL, LINE, for_letters};
+use super::theme::{LABEL, LINE, darkened};
 use crate::chart::plot::{self, Shade, named};
 use crate::chart::scale::Scale;
-use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::canvas::{Anchor, Canvas, stroke, text_style};
 use paint::color::Rgb;
 use paint::font::width;
 
@@ -36,7 +36,7 @@ impl Bands {
             let is_line = matches!(band.what, Shade::Line(_));
             let from = x.place(band.from).min(right - 2.0);
             let to = x.place(band.to).max(from + 2.0);
-            let (ink, strength) = band.what.look();
+            let (color, strength) = band.what.look();
             let label = fit(&label, LABEL, right - left);
             let wide = width(&label, LABEL);
             // Where the band begins: that is when something happened.
@@ -47,7 +47,7 @@ impl Bands {
             };
             Band {
                 span: (from, to),
-                color: ink.rgb(),
+                color: color.rgb(),
                 strength,
                 is_line,
                 label,
@@ -85,15 +85,15 @@ impl Bands {
                 continue;
             };
             let middle = top - 4.0 - (row as f64 + 0.5) * LINE;
-            let color = for_letters(for_letters(band.color));
+            let color = darkened(darkened(band.color));
             if row > 0 {
                 // The label is above others: a line connects it with its band.
                 let edge = band.span.0.max(band.label_at) + 1.0;
                 let leader = stroke(color, 1.5).faint(0.6);
                 canvas.line(&[(edge, top), (edge, middle + LINE / 2.0)], leader);
             }
-            let letters = letters(color, LABEL, Anchor::Start);
-            canvas.text((band.label_at, middle), &band.label, letters);
+            let text_style = text_style(color, LABEL, Anchor::Start);
+            canvas.text((band.label_at, middle), &band.label, text_style);
         }
     }
 }

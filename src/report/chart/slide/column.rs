@@ -5,8 +5,8 @@ use super::frame::{FOOT, Frame, HEAD, name_below, ticks_width, x_count};
 use super::labels::Area;
 use super::theme::{HEIGHT, LABEL, MARGIN, SOFT, WIDTH};
 use super::{curves, names};
-use crate::chart::plot::{Ink, Kind, Plot};
-use paint::canvas::{Anchor, Canvas, letters};
+use crate::chart::plot::{Color, CurveKind, Plot};
+use paint::canvas::{Anchor, Canvas, text_style};
 
 /// The space between two plots, which has the name of the lower one.
 const BETWEEN: f64 = 58.0;
@@ -35,7 +35,7 @@ pub(super) fn draw(canvas: &mut Canvas, plots: &[Plot]) -> String {
     let left = MARGIN + widths.fold(0.0, f64::max);
     let widths = names.iter().map(|names| names::room(names));
     let right = WIDTH - MARGIN - widths.fold(0.0, f64::max);
-    let bands = Bands::of(first.bands.iter(), &first.x.over(left, right));
+    let bands = Bands::of(first.bands.iter(), &first.x.onto(left, right));
     let (mut top, bottom) = (HEAD + bands.height(), HEIGHT - FOOT);
     let room = bottom - top - BETWEEN * (plots.len() - 1) as f64;
     bands.name(canvas, top);
@@ -47,7 +47,7 @@ pub(super) fn draw(canvas: &mut Canvas, plots: &[Plot]) -> String {
             bottom: top + room * part(plot) / all,
         };
         let above = if at == 0 { HEAD - 20.0 } else { top - 24.0 };
-        let soft = letters(SOFT, LABEL, Anchor::Start);
+        let soft = text_style(SOFT, LABEL, Anchor::Start);
         canvas.text((MARGIN, above), &plot.y.name, soft);
         bands.shade(canvas, place.top, place.bottom);
         let frame = Frame::new(&first.x, &plot.y, place);
@@ -70,7 +70,8 @@ pub(super) fn draw(canvas: &mut Canvas, plots: &[Plot]) -> String {
 /// colours as one above it needs none.
 fn has_names(plots: &[Plot], at: usize) -> bool {
     let above = || plots[..at].iter().flat_map(|plot| &plot.curves);
-    let known = |ink: Ink| above().any(|curve| curve.ink == ink && curve.kind != Kind::Stack);
-    let mut inks = plots[at].curves.iter().map(|curve| curve.ink);
-    !plots[at].lane && (at == 0 || !inks.all(known))
+    let known =
+        |color: Color| above().any(|curve| curve.color == color && curve.kind != CurveKind::Stack);
+    let mut colors = plots[at].curves.iter().map(|curve| curve.color);
+    !plots[at].lane && (at == 0 || !colors.all(known))
 }

@@ -4,7 +4,7 @@ use super::frame::Frame;
 use super::points::{runs, thin};
 use super::steps;
 use super::theme::SOFT;
-use crate::chart::plot::{Curve, Ink, Kind, Plot, on_top};
+use crate::chart::plot::{Color, Curve, CurveKind, Plot, on_top};
 use paint::canvas::{Canvas, stroke};
 
 /// The largest number of points of a line: twice the number of positions for them.
@@ -19,27 +19,27 @@ pub(super) fn draw(canvas: &mut Canvas, frame: &Frame, plot: &Plot) {
         canvas.dashes(ends, frame.y.place(rule.y), stroke(SOFT, 2.0));
     }
     let mut floor: Option<Vec<f64>> = None;
-    for curve in plot.curves.iter().filter(|c| c.kind == Kind::Stack) {
+    for curve in plot.curves.iter().filter(|c| c.kind == CurveKind::Stack) {
         let top = on_top(floor.as_deref(), &curve.y);
-        let look = (curve.ink.rgb(), 1.0);
+        let look = (curve.color.rgb(), 1.0);
         steps::fill(canvas, frame, (floor.as_deref(), &top), plot.window, look);
         floor = Some(top);
     }
-    for curve in plot.curves.iter().filter(|c| c.kind != Kind::Stack) {
-        one(canvas, frame, curve, plot.window);
+    for curve in plot.curves.iter().filter(|c| c.kind != CurveKind::Stack) {
+        draw_curve(canvas, frame, curve, plot.window);
     }
     if !plot.has_data() {
         frame.message(canvas, "no data");
     }
 }
 
-fn one(canvas: &mut Canvas, frame: &Frame, curve: &Curve, window: f64) {
+fn draw_curve(canvas: &mut Canvas, frame: &Frame, curve: &Curve, window: f64) {
     let place = |(x, y): (f64, f64)| (frame.x.place(x), frame.y.place(y));
-    let color = curve.ink.rgb();
-    if curve.kind == Kind::Area {
+    let color = curve.color.rgb();
+    if curve.kind == CurveKind::Area {
         steps::fill(canvas, frame, (None, &curve.y), window, (color, 0.35));
     }
-    if let Some(ribbon) = &curve.ribbon {
+    if let Some(ribbon) = &curve.interval {
         let upper = runs(&ribbon.high, |at| curve.place(at, window));
         let lower = runs(&ribbon.low, |at| curve.place(at, window));
         for (upper, lower) in upper.into_iter().zip(lower) {
@@ -52,22 +52,22 @@ fn one(canvas: &mut Canvas, frame: &Frame, curve: &Curve, window: f64) {
         }
     }
     let (alpha, wide) = match curve.kind {
-        Kind::Strong => (1.0, 3.5),
-        Kind::Faint => (0.5, 2.0),
-        Kind::Area | Kind::Dash => (1.0, 2.0),
-        _ if curve.ink == Ink::Grey => (0.6, 1.5),
+        CurveKind::Strong => (1.0, 3.5),
+        CurveKind::Faint => (0.5, 2.0),
+        CurveKind::Area | CurveKind::Dash => (1.0, 2.0),
+        _ if curve.color == Color::Grey => (0.6, 1.5),
         _ => (1.0, 2.5),
     };
     let has_points = curve.x.is_some() && curve.y.len() <= FEW_POINTS;
     for run in runs(&curve.y, |at| curve.place(at, window)) {
         let places: Vec<(f64, f64)> = thin(&run, MOST_POINTS).into_iter().map(place).collect();
         match (curve.kind, places.as_slice()) {
-            (Kind::Cross, all) => {
+            (CurveKind::Cross, all) => {
                 for at in all {
                     canvas.cross(*at, 9.0, stroke(color, 3.0));
                 }
             }
-            (Kind::Dots, all) => {
+            (CurveKind::Dots, all) => {
                 for at in all {
                     canvas.dot(*at, 4.5, color);
                 }
@@ -75,7 +75,7 @@ fn one(canvas: &mut Canvas, frame: &Frame, curve: &Curve, window: f64) {
             (_, [alone]) => canvas.dot(*alone, wide * 1.2, color),
             (_, all) => canvas.line(all, stroke(color, wide).faint(alpha)),
         }
-        if has_points && !matches!(curve.kind, Kind::Cross | Kind::Dots) {
+        if has_points && !matches!(curve.kind, CurveKind::Cross | CurveKind::Dots) {
             for at in &places {
                 canvas.dot(*at, wide + 1.0, color);
             }

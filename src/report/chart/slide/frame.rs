@@ -1,10 +1,10 @@
 //! The parts around the data: title, axes and grid.
 
 use super::labels::{Area, squeeze, widest};
-use super::theme::{GRID, HEIGHT, INK, LABEL, MARGIN, SOFT, SUBTITLE, TITLE, WIDTH};
+use super::theme::{GRID, HEIGHT, LABEL, MARGIN, SOFT, SUBTITLE, TEXT, TITLE, WIDTH};
 use crate::chart::plot::Axis;
 use crate::chart::scale::Scale;
-use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::canvas::{Anchor, Canvas, stroke, text_style};
 use paint::font::width;
 
 /// The height of the titles; the chart begins below.
@@ -28,10 +28,14 @@ pub(super) fn head(canvas: &mut Canvas, title: &str, words: &str) {
     let room = WIDTH - 2.0 * MARGIN;
     // The title is semi-bold, which is wider than the weight that is measured.
     let (title, size) = squeeze(title, TITLE, room / 1.06);
-    let bold = letters(INK, size, Anchor::Start).bold();
+    let bold = text_style(TEXT, size, Anchor::Start).bold();
     canvas.text((MARGIN, 58.0), &title, bold);
     let (words, size) = squeeze(words, SUBTITLE, room);
-    canvas.text((MARGIN, 100.0), &words, letters(SOFT, size, Anchor::Start));
+    canvas.text(
+        (MARGIN, 100.0),
+        &words,
+        text_style(SOFT, size, Anchor::Start),
+    );
 }
 
 /// The width of the ticks at the left of a frame.
@@ -42,14 +46,14 @@ pub(super) fn ticks_width(ticks: &[(f64, String)], size: f64) -> f64 {
 /// The name of the x axis below its ticks.
 pub(super) fn name_below(canvas: &mut Canvas, name: &str, (left, right): (f64, f64), bottom: f64) {
     let at = ((left + right) / 2.0, (bottom + 62.0).min(HEIGHT - 20.0));
-    canvas.text(at, name, letters(SOFT, SUBTITLE, Anchor::Middle));
+    canvas.text(at, name, text_style(SOFT, SUBTITLE, Anchor::Middle));
 }
 
 impl Frame {
     pub(super) fn new(x: &Axis, y: &Axis, place: Area) -> Self {
         Self {
-            x: x.over(place.left, place.right),
-            y: y.over(place.bottom, place.top),
+            x: x.onto(place.left, place.right),
+            y: y.onto(place.bottom, place.top),
             place,
         }
     }
@@ -57,7 +61,7 @@ impl Frame {
     /// Shows a message instead of data.
     pub(super) fn message(&self, canvas: &mut Canvas, text: &str) {
         let (x, y) = self.place.middle();
-        canvas.text((x, y), text, letters(SOFT, TITLE, Anchor::Middle));
+        canvas.text((x, y), text, text_style(SOFT, TITLE, Anchor::Middle));
     }
 
     /// Draws grid lines, with their values at the left.
@@ -66,7 +70,7 @@ impl Frame {
             let y = self.y.place(*value);
             let ends = [(self.place.left, y), (self.place.right, y)];
             canvas.line(&ends, stroke(GRID, 1.5));
-            let soft = letters(SOFT, size, Anchor::End);
+            let soft = text_style(SOFT, size, Anchor::End);
             canvas.text((self.place.left - TICK, y), text, soft);
         }
     }
@@ -91,7 +95,7 @@ impl Frame {
             // Uneven values may be close to each other: a tick whose label would overlap another one gets no
             // label.
             if middle - half >= free {
-                let soft = letters(SOFT, size, Anchor::Middle);
+                let soft = text_style(SOFT, size, Anchor::Middle);
                 canvas.text((middle, bottom + 14.0 + size / 2.0), text, soft);
                 free = middle + half + AIR;
             }
@@ -107,5 +111,5 @@ pub(super) fn x_count(room: f64, size: f64) -> f64 {
 /// A heading within the sheet.
 pub(super) fn heading(canvas: &mut Canvas, at: (f64, f64), text: &str, room: f64) {
     let (text, size) = squeeze(text, LABEL, room / 1.06);
-    canvas.text(at, &text, letters(INK, size, Anchor::Start).bold());
+    canvas.text(at, &text, text_style(TEXT, size, Anchor::Start).bold());
 }

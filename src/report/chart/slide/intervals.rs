@@ -2,9 +2,9 @@
 //! no room for that, in a table with a row for each setting.
 
 use super::labels::{fit, widest, wrap};
-use super::theme::{GRID, HEIGHT, INK, LABEL, LINE, MARGIN, SOFT, WIDTH, for_letters};
+use super::theme::{GRID, HEIGHT, LABEL, LINE, MARGIN, SOFT, TEXT, WIDTH, darkened};
 use crate::chart::picture::{Column, Interval, Intervals};
-use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::canvas::{Anchor, Canvas, stroke, text_style};
 use paint::color::WHITE;
 use paint::font::width;
 
@@ -68,13 +68,13 @@ fn list(canvas: &mut Canvas, intervals: &Intervals, heading: f64) -> String {
         for (row, cell) in column.cells.iter().enumerate() {
             let y = top + (row as f64 + 0.5) * tall;
             let name = fit(&name(column, row), LABEL, WIDEST_NAME);
-            canvas.text((MARGIN, y), &name, letters(INK, LABEL, Anchor::Start));
-            let color = cell.as_ref().map_or(SOFT, |cell| cell.ink.rgb());
+            canvas.text((MARGIN, y), &name, text_style(TEXT, LABEL, Anchor::Start));
+            let color = cell.as_ref().map_or(SOFT, |cell| cell.color.rgb());
             if let Some(cell) = cell {
-                one(canvas, column, cell, (left, right), y);
+                draw_interval(canvas, column, cell, (left, right), y);
             }
-            let ink = letters(for_letters(color), LABEL, Anchor::Start);
-            canvas.text((right + 32.0, y), &text(cell), ink);
+            let style = text_style(darkened(color), LABEL, Anchor::Start);
+            canvas.text((right + 32.0, y), &text(cell), style);
         }
     }
     left_out(intervals.columns.len() - shown.len(), "metrics")
@@ -102,8 +102,8 @@ fn table(canvas: &mut Canvas, intervals: &Intervals) -> String {
             let lines = wrap(name, size, WIDEST_NAME, (tall / size / 1.2) as usize);
             for (line, text) in lines.iter().enumerate() {
                 let up = (lines.len() as f64 - 1.0) / 2.0 - line as f64;
-                let ink = letters(INK, size, Anchor::Start);
-                canvas.text((MARGIN, y - up * size * 1.2), text, ink);
+                let style = text_style(TEXT, size, Anchor::Start);
+                canvas.text((MARGIN, y - up * size * 1.2), text, style);
             }
             let ends = [(MARGIN, below), (WIDTH - MARGIN, below)];
             canvas.line(&ends, stroke(GRID, 1.0));
@@ -114,7 +114,7 @@ fn table(canvas: &mut Canvas, intervals: &Intervals) -> String {
             let lines = wrap(&column.name, SMALL * 1.04, wide + GAP - 12.0, 3);
             for (line, text) in lines.iter().enumerate() {
                 let up = (lines.len() - line) as f64 - 0.4;
-                let bold = letters(INK, SMALL, Anchor::Start).bold();
+                let bold = text_style(TEXT, SMALL, Anchor::Start).bold();
                 canvas.text((from, top - up * SMALL * 1.15), text, bold);
             }
             let bottom = top + rows.len() as f64 * tall;
@@ -123,17 +123,17 @@ fn table(canvas: &mut Canvas, intervals: &Intervals) -> String {
                 let y = top + (row as f64 + 0.62) * tall;
                 let Some(cell) = cell else {
                     let middle = ((span.0 + span.1) / 2.0, y);
-                    canvas.text(middle, "–", letters(SOFT, SMALL, Anchor::Middle));
+                    canvas.text(middle, "–", text_style(SOFT, SMALL, Anchor::Middle));
                     continue;
                 };
-                let x = one(canvas, column, cell, span, y);
+                let x = draw_interval(canvas, column, cell, span, y);
                 if tall >= 2.0 * SMALL {
                     let half = width(&cell.text, SMALL) / 2.0;
                     let x = x
                         .min(span.1 + GAP / 2.0 - half)
                         .max(span.0 - GAP / 2.0 + half);
-                    let ink = letters(INK, SMALL, Anchor::Middle);
-                    canvas.text((x, y - SMALL * 0.5 - 9.0), &cell.text, ink);
+                    let style = text_style(TEXT, SMALL, Anchor::Middle);
+                    canvas.text((x, y - SMALL * 0.5 - 9.0), &cell.text, style);
                 }
             }
         }
@@ -162,13 +162,13 @@ fn grid(
     (top, bottom): (f64, f64),
     many: f64,
 ) {
-    let x = column.axis.over(span.0, span.1);
+    let x = column.axis.onto(span.0, span.1);
     let ticks = column.axis.ticks(many);
     let mut free = f64::NEG_INFINITY;
     for (value, text) in &ticks {
         let at = x.place(*value);
         let line = if *value == 0.0 && column.axis.low < 0.0 {
-            stroke(INK, 2.0)
+            stroke(TEXT, 2.0)
         } else {
             stroke(GRID, 1.5)
         };
@@ -176,7 +176,7 @@ fn grid(
         let half = width(text, SMALL) / 2.0;
         let middle = within(at, half, span);
         if middle - half > free {
-            let soft = letters(SOFT, SMALL, Anchor::Middle);
+            let soft = text_style(SOFT, SMALL, Anchor::Middle);
             canvas.text((middle, bottom + 16.0), text, soft);
             free = middle + half + 8.0;
         }
@@ -184,9 +184,15 @@ fn grid(
 }
 
 /// Draws an interval as a line and its mean as a dot; returns the position of the mean.
-fn one(canvas: &mut Canvas, column: &Column, cell: &Interval, span: (f64, f64), y: f64) -> f64 {
-    let x = column.axis.over(span.0, span.1);
-    let color = cell.ink.rgb();
+fn draw_interval(
+    canvas: &mut Canvas,
+    column: &Column,
+    cell: &Interval,
+    span: (f64, f64),
+    y: f64,
+) -> f64 {
+    let x = column.axis.onto(span.0, span.1);
+    let color = cell.color.rgb();
     let (low, mean, high) = (x.place(cell.low), x.place(cell.mean), x.place(cell.high));
     if low < high {
         canvas.line(&[(low, y), (high, y)], stroke(color, 4.0));

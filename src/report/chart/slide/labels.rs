@@ -177,7 +177,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_was_fitted_fits(text in "[a-z -]{0,60}|\\PC{0,30}", room in 30.0f64..500.0) {
+        fn a_shortened_label_fits(text in "[a-z -]{0,60}|\\PC{0,30}", room in 30.0f64..500.0) {
             let (text, size) = squeeze(&text, 22.0, room);
             prop_assert!(width(&text, size) <= room * 1.000_01, "{text}");
         }

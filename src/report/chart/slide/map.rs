@@ -2,10 +2,10 @@
 
 use super::labels::{Area, fit, widest};
 use super::panels::split;
-use super::theme::{HEIGHT, INK, LABEL, LINE, MARGIN, SOFT, WIDTH, ink_on};
+use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, TEXT, WIDTH, text_color_on};
 use crate::chart::picture::{Cell, Map, Maps};
 use crate::chart::plot::Axis;
-use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::canvas::{Anchor, Canvas, stroke, text_style};
 use paint::color::{WHITE, viridis};
 
 /// Text sizes of values; the largest that fits is used.
@@ -70,10 +70,10 @@ fn bar(canvas: &mut Canvas, key: &Axis, top: f64, bottom: f64) {
         let from = (left, at - high - 0.5);
         canvas.band(from, (left + 20.0, at), viridis(share), 1.0);
     }
-    let places = key.over(bottom, top);
+    let places = key.onto(bottom, top);
     for (value, text) in key.ticks(5.0) {
         let text = fit(&text, 18.0, BAR - 28.0);
-        let soft = letters(SOFT, 18.0, Anchor::Start);
+        let soft = text_style(SOFT, 18.0, Anchor::Start);
         canvas.text((left + 28.0, places.place(value)), &text, soft);
     }
 }
@@ -112,14 +112,14 @@ impl Sizes {
     fn map(&self, canvas: &mut Canvas, maps: &Maps, map: &Map, place: Area) {
         let (left, top) = (place.left + self.names, place.top + LINE);
         let (wide, high) = self.cell;
-        let soft = |anchor| letters(SOFT, self.label, anchor);
+        let soft = |anchor| text_style(SOFT, self.label, anchor);
         let room = place.right - place.left;
         let down = fit(&maps.down, self.label, room * 0.45);
         let above = place.top + 6.0;
         canvas.text((place.left, above), &down, soft(Anchor::Start));
         let title = fit(&map.title, self.label, room * 0.5);
-        let ink = letters(INK, self.label, Anchor::End);
-        canvas.text((place.right, above), &title, ink);
+        let style = text_style(TEXT, self.label, Anchor::End);
+        canvas.text((place.right, above), &title, style);
         for (row, name) in maps.rows.iter().enumerate() {
             let y = top + row as f64 * high;
             if self.label * 1.1 <= high || row % 2 == 0 {
@@ -135,7 +135,7 @@ impl Sizes {
                 let x = left + at * wide - GAP / 2.0;
                 let ends = [(x, y + 4.0), (x, y + high - GAP - 4.0)];
                 canvas.line(&ends, stroke(WHITE, 8.0));
-                canvas.line(&ends, stroke(INK, 4.0));
+                canvas.line(&ends, stroke(TEXT, 4.0));
             }
         }
         let bottom = top + maps.rows.len() as f64 * high;
@@ -149,19 +149,19 @@ impl Sizes {
             return;
         };
         let (x, y) = ((from.0 + to.0) / 2.0, (from.1 + to.1) / 2.0);
-        let ink = |size| letters(ink_on(cell.color), size, Anchor::Middle);
+        let style = |size| text_style(text_color_on(cell.color), size, Anchor::Middle);
         if self.has_more && !cell.more.is_empty() {
-            canvas.text((x, y - size * 0.5), &cell.text, ink(size));
-            canvas.text((x, y + size * 0.55), &cell.more, ink(size * 0.8));
+            canvas.text((x, y - size * 0.5), &cell.text, style(size));
+            canvas.text((x, y + size * 0.55), &cell.more, style(size * 0.8));
         } else {
-            canvas.text((x, y), &cell.text, ink(size));
+            canvas.text((x, y), &cell.text, style(size));
         }
     }
 
     /// Draws as many column labels as fit, and their name.
     fn columns(&self, canvas: &mut Canvas, maps: &Maps, (left, bottom): (f64, f64)) {
         let wide = self.cell.0;
-        let soft = letters(SOFT, self.label, Anchor::Middle);
+        let soft = text_style(SOFT, self.label, Anchor::Middle);
         let widest = widest(maps.columns.iter(), self.label).min(160.0);
         let every = ((widest + 10.0) / wide).ceil().max(1.0) as usize;
         for (column, name) in maps.columns.iter().enumerate().step_by(every) {

@@ -3,9 +3,9 @@
 
 use super::frame::Frame;
 use super::labels::{fit, spread, squeeze};
-use super::theme::{INK, LABEL, LINE, SOFT, for_letters};
-use crate::chart::plot::{Curve, Ink, Kind, Plot};
-use paint::canvas::{Anchor, Canvas, letters, stroke};
+use super::theme::{LABEL, LINE, SOFT, TEXT, darkened};
+use crate::chart::plot::{Color, Curve, CurveKind, Plot};
+use paint::canvas::{Anchor, Canvas, stroke, text_style};
 use paint::color::Rgb;
 use paint::font::width;
 
@@ -36,7 +36,7 @@ impl<'a> Name<'a> {
     fn of(curve: &'a Curve, value: f64, sample: Sample) -> Self {
         Self {
             text: &curve.name,
-            color: curve.ink.rgb(),
+            color: curve.color.rgb(),
             value,
             sample,
         }
@@ -46,15 +46,20 @@ impl<'a> Name<'a> {
 /// The names of a plot's curves and rules; curves in grey have none.
 pub(super) fn of(plot: &Plot) -> Vec<Name<'_>> {
     // The names of stacked curves are listed from top to bottom.
-    let stacked = plot.curves.iter().rev().filter(|c| c.kind == Kind::Stack);
+    let stacked = plot
+        .curves
+        .iter()
+        .rev()
+        .filter(|c| c.kind == CurveKind::Stack);
     let stacked = stacked.map(|curve| Name::of(curve, plot.y.high, Sample::Block));
     let others = plot.curves.iter();
-    let others = others.filter(|curve| curve.ink != Ink::Grey && curve.kind != Kind::Stack);
+    let others =
+        others.filter(|curve| curve.color != Color::Grey && curve.kind != CurveKind::Stack);
     let others = others.filter_map(|curve| {
         let last = curve.y.iter().rposition(|v| v.is_finite())?;
         let at_the_edge = plot.x.share(curve.place(last, plot.window)) > 0.97;
         let sample = match curve.kind {
-            Kind::Cross => Sample::Cross,
+            CurveKind::Cross => Sample::Cross,
             _ if at_the_edge => Sample::Joint,
             _ => Sample::Line,
         };
@@ -104,10 +109,10 @@ pub(super) fn draw(canvas: &mut Canvas, frame: &Frame, names: &[Name<'_>]) {
         }
         let text = fit(name.text, size, WIDEST);
         let color = match name.sample {
-            Sample::Block => INK,
-            _ => for_letters(name.color),
+            Sample::Block => TEXT,
+            _ => darkened(name.color),
         };
-        let ink = letters(color, size, Anchor::Start);
-        canvas.text((right + LEADER, to), &text, ink);
+        let style = text_style(color, size, Anchor::Start);
+        canvas.text((right + LEADER, to), &text, style);
     }
 }

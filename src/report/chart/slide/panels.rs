@@ -3,9 +3,9 @@
 use super::curves;
 use super::frame::{Frame, heading, name_below, ticks_width, x_count};
 use super::labels::{Area, fit};
-use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, WIDTH, for_letters};
+use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, WIDTH, darkened};
 use crate::chart::plot::Plot;
-use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::canvas::{Anchor, Canvas, stroke, text_style};
 use paint::font::width;
 
 /// The height of the titles and of the names of the curves.
@@ -22,10 +22,10 @@ pub(super) fn draw(canvas: &mut Canvas, plots: &[Plot]) -> String {
     if names.len() > 1 {
         for (curve, (row, x, text)) in first.curves.iter().zip(side_by_side(&names)) {
             let y = TOP - 8.0 + row as f64 * LINE;
-            let color = curve.ink.rgb();
+            let color = curve.color.rgb();
             canvas.line(&[(x, y), (x + 30.0, y)], stroke(color, 5.0));
-            let ink = letters(for_letters(color), LABEL, Anchor::Start);
-            canvas.text((x + SAMPLE, y), &text, ink);
+            let style = text_style(darkened(color), LABEL, Anchor::Start);
+            canvas.text((x + SAMPLE, y), &text, style);
             top = y + 44.0;
         }
     }
@@ -58,7 +58,7 @@ fn panel(canvas: &mut Canvas, plot: &Plot, place: Area, size: f64) {
     };
     let room = place.right - place.left - width(&plot.about, LABEL) - 24.0;
     heading(canvas, (place.left, place.top), &plot.title, room);
-    let soft = letters(SOFT, LABEL, Anchor::End);
+    let soft = text_style(SOFT, LABEL, Anchor::End);
     canvas.text((place.right, place.top), &plot.about, soft);
     let frame = Frame::new(&plot.x, &plot.y, inner);
     frame.y_ticks(canvas, &y_ticks, size);
@@ -137,7 +137,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn panels_share_the_sheet_and_do_not_meet(count in 1usize..13) {
+        fn panels_do_not_overlap(count in 1usize..13) {
             let all = split(count, SHEET, (40.0, 60.0));
             prop_assert_eq!(all.len(), count);
             for (at, one) in all.iter().enumerate() {

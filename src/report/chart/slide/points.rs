@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_gap_parts_two_runs() {
+    fn a_gap_splits_a_line() {
         let middle = |at: usize| (at as f64 + 0.5) * 10.0;
         let runs = runs(&[f64::NAN, 1.0, 2.0, f64::NAN, 3.0], middle);
         assert_eq!(runs, [vec![(15.0, 1.0), (25.0, 2.0)], vec![(45.0, 3.0)]]);

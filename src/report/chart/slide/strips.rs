@@ -5,10 +5,10 @@ use super::bands::Bands;
 use super::frame::{FOOT, Frame, HEAD, heading, name_below, x_count};
 use super::labels::{Area, widest};
 use super::steps;
-use super::theme::{GRID, HEIGHT, INK, LABEL, MARGIN, SOFT, WIDTH, for_letters};
+use super::theme::{GRID, HEIGHT, LABEL, MARGIN, SOFT, TEXT, WIDTH, darkened};
 use crate::chart::picture::{Group, Strips};
 use crate::chart::plot::{Plot, Shade};
-use paint::canvas::{Anchor, Canvas, letters, stroke};
+use paint::canvas::{Anchor, Canvas, stroke, text_style};
 use paint::font::width;
 
 /// The smallest and largest height of a strip.
@@ -44,7 +44,7 @@ pub(super) fn draw(canvas: &mut Canvas, strips: &Strips) -> String {
         .bands
         .iter()
         .filter(|band| band.what != Shade::Failing);
-    let bands = Bands::of(shaded, &first.x.over(left, right));
+    let bands = Bands::of(shaded, &first.x.onto(left, right));
     let top = top + bands.height();
     let room = HEIGHT - FOOT - top;
     let gap = match strips.arrows.is_empty() {
@@ -69,13 +69,13 @@ pub(super) fn draw(canvas: &mut Canvas, strips: &Strips) -> String {
                 right,
                 bottom: y + tall,
             };
-            one(canvas, strip, place, named);
+            draw_strip(canvas, strip, place, named);
             y += tall + GAP;
         }
         edges.push((start, y - GAP));
         y += gap - GAP;
     }
-    let x = first.x.over(left, right);
+    let x = first.x.onto(left, right);
     for [(from, began), (to, reached)] in &strips.arrows {
         let (Some(below), Some(above)) = (edges.get(*from), edges.get(*to)) else {
             continue;
@@ -121,35 +121,35 @@ fn used(groups: &[&Group], tall: f64, gap: f64) -> f64 {
     groups.iter().map(of).sum::<f64>() - gap
 }
 
-fn one(canvas: &mut Canvas, strip: &Plot, place: Area, named: bool) {
+fn draw_strip(canvas: &mut Canvas, strip: &Plot, place: Area, named: bool) {
     let frame = Frame::new(&strip.x, &strip.y, place);
     let (_, middle) = place.middle();
     if let (true, Some(curve)) = (named, strip.curves.first()) {
-        let color = for_letters(curve.ink.rgb());
+        let color = darkened(curve.color.rgb());
         let at = (place.left - 12.0, middle);
-        canvas.text(at, &strip.title, letters(color, SMALL, Anchor::End));
+        canvas.text(at, &strip.title, text_style(color, SMALL, Anchor::End));
     }
     let failing = strip.bands.iter().filter(|b| b.what == Shade::Failing);
     for band in failing {
-        let (ink, strength) = band.what.look();
+        let (color, strength) = band.what.look();
         let from = frame.x.place(band.from);
         let to = frame.x.place(band.to).max(from + 3.0);
-        canvas.band((from, place.top), (to, place.bottom), ink.rgb(), strength);
+        canvas.band((from, place.top), (to, place.bottom), color.rgb(), strength);
     }
     for curve in &strip.curves {
-        let look = (curve.ink.rgb(), 0.85);
+        let look = (curve.color.rgb(), 0.85);
         steps::fill(canvas, &frame, (None, &curve.y), strip.window, look);
     }
     let floor = [(place.left, place.bottom), (place.right, place.bottom)];
     canvas.line(&floor, stroke(GRID, 1.5));
-    let soft = letters(SOFT, SMALL, Anchor::Start);
+    let soft = text_style(SOFT, SMALL, Anchor::Start);
     canvas.text((place.right + 12.0, middle), &strip.about, soft);
 }
 
 fn arrow(canvas: &mut Canvas, from: (f64, f64), to: (f64, f64)) {
     const HEAD: f64 = 9.0;
-    canvas.line(&[from, to], stroke(INK, 2.0).faint(0.85));
-    canvas.dot(from, 3.5, INK);
+    canvas.line(&[from, to], stroke(TEXT, 2.0).faint(0.85));
+    canvas.dot(from, 3.5, TEXT);
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     let length = dx.hypot(dy).max(1e-9);
     let (dx, dy) = (dx / length * HEAD, dy / length * HEAD);
@@ -157,5 +157,5 @@ fn arrow(canvas: &mut Canvas, from: (f64, f64), to: (f64, f64)) {
         let x = to.0 - dx * 1.3 - way * dy * 0.6;
         (x, to.1 - dy * 1.3 + way * dx * 0.6)
     };
-    canvas.area(&[to, side(1.0), side(-1.0)], INK, 0.95);
+    canvas.area(&[to, side(1.0), side(-1.0)], TEXT, 0.95);
 }

@@ -16,21 +16,21 @@ pub(crate) const LABEL: f64 = 22.0;
 pub(crate) const LINE: f64 = 28.0;
 
 /// The colour of text.
-pub(crate) const INK: Rgb = Rgb(0x22, 0x26, 0x2B);
+pub(crate) const TEXT: Rgb = Rgb(0x22, 0x26, 0x2B);
 /// The colour of less important text.
 pub(crate) const SOFT: Rgb = Rgb(0x5B, 0x63, 0x6D);
 /// Grid lines.
 pub(crate) const GRID: Rgb = Rgb(0xDD, 0xE1, 0xE6);
 /// A variant of a colour that is dark enough for text on white.
-pub(crate) fn for_letters(color: Rgb) -> Rgb {
+pub(crate) fn darkened(color: Rgb) -> Rgb {
     let darker = |channel: u8| (f64::from(channel) * 0.78) as u8;
     Rgb(darker(color.0), darker(color.1), darker(color.2))
 }
 
 /// The text colour with the best contrast on a colour.
-pub(crate) fn ink_on(color: Rgb) -> Rgb {
-    if INK.contrast(color) >= WHITE.contrast(color) {
-        INK
+pub(crate) fn text_color_on(color: Rgb) -> Rgb {
+    if TEXT.contrast(color) >= WHITE.contrast(color) {
+        TEXT
     } else {
         WHITE
     }
@@ -45,7 +45,7 @@ mod tests {
     fn every_amount_can_be_read() {
         for step in 0..=100 {
             let color = viridis(f64::from(step) / 100.0);
-            let contrast = ink_on(color).contrast(color);
+            let contrast = text_color_on(color).contrast(color);
             // What WCAG 2 asks of large letters is 3.
             assert!(contrast > 3.8, "{step}: {contrast}");
         }

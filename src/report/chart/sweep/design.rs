@@ -7,7 +7,7 @@ use crate::sweep::{by_interest, endings};
 use std::collections::BTreeMap;
 use study::Unit;
 use study::record::Estimate;
-use study::sweep::{Kind, Outline, SweepRecord};
+use study::sweep::{Outline, SweepRecord, ValueType};
 
 /// The varied axes of a sweep and its figures.
 pub(super) struct Design<'a> {
@@ -25,7 +25,7 @@ pub(super) struct Design<'a> {
 pub(super) struct Dimension {
     /// The shortest end of the path that distinguishes it from the other axes.
     pub(super) name: String,
-    pub(super) kind: Kind,
+    pub(super) kind: ValueType,
     /// Its values: numbers in ascending order, others in the order of the plan.
     pub(super) levels: Vec<Level>,
     /// The level of each cell.
@@ -56,7 +56,7 @@ impl<'a> Design<'a> {
                 None => axes.push(axis),
             }
         }
-        axes.sort_by_key(|axis| (axis.kind == Kind::Text, usize::MAX - axis.levels.len()));
+        axes.sort_by_key(|axis| (axis.kind == ValueType::Text, usize::MAX - axis.levels.len()));
         let mut design = Self {
             name: &outline.name,
             record,
@@ -139,7 +139,7 @@ impl Dimension {
             let level = Level {
                 label: cell.labels[at].clone(),
                 number: match kind {
-                    Kind::Text | Kind::Boolean => None,
+                    ValueType::Text | ValueType::Boolean => None,
                     kind => kind.number(&cell.values[at]).filter(|n| n.is_finite()),
                 },
             };
@@ -194,21 +194,21 @@ impl Dimension {
             [first, .., last] => (*first, *last),
             _ => (0.0, 1.0),
         };
-        let show = match self.kind {
-            Kind::Ms => ValueFormat::Milliseconds,
-            Kind::PerS => ValueFormat::Rate,
-            Kind::Ratio => ValueFormat::Share,
+        let format = match self.kind {
+            ValueType::Ms => ValueFormat::Milliseconds,
+            ValueType::PerS => ValueFormat::Rate,
+            ValueType::Ratio => ValueFormat::Share,
             _ => ValueFormat::Count,
         };
         let log = self.is_geometric();
         let axis = match log {
             true => {
                 let air = (last / first).powf(0.02);
-                Axis::log(show, first / air, last * air)
+                Axis::log(format, first / air, last * air)
             }
             false => {
                 let air = (last - first) * 0.02;
-                Axis::linear(show, first - air, last + air)
+                Axis::linear(format, first - air, last + air)
             }
         };
         let axis = axis.named(&*self.name);

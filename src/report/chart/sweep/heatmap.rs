@@ -79,11 +79,11 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
 }
 
 /// The colour scale, from the least value to the largest.
-fn colors(values: impl Iterator<Item = f64>, show: ValueFormat) -> Axis {
+fn colors(values: impl Iterator<Item = f64>, format: ValueFormat) -> Axis {
     match extent(values) {
-        (low, high) if low > 0.0 && high > WIDE * low => Axis::log(show, low, high),
-        (low, high) if low < high => Axis::linear(show, low, high),
-        (low, high) if low == high => Axis::linear(show, low - low.abs().max(1.0) * 0.1, high),
-        _ => Axis::linear(show, 0.0, 1.0),
+        (low, high) if low > 0.0 && high > WIDE * low => Axis::log(format, low, high),
+        (low, high) if low < high => Axis::linear(format, low, high),
+        (low, high) if low == high => Axis::linear(format, low - low.abs().max(1.0) * 0.1, high),
+        _ => Axis::linear(format, 0.0, 1.0),
     }
 }

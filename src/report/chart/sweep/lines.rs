@@ -4,7 +4,7 @@
 use super::design::Design;
 use super::held;
 use crate::chart::picture::{Body, Picture};
-use crate::chart::plot::{Axis, Curve, Ink, Kind, Plot};
+use crate::chart::plot::{Axis, Color, Curve, CurveKind, Plot};
 
 /// The largest number of lines in a panel.
 const MOST_LINES: usize = 8;
@@ -53,23 +53,29 @@ fn shown(count: usize) -> Vec<usize> {
 fn plot(design: &Design<'_>, figure: usize, lines: &[usize]) -> Plot {
     let (name, unit) = design.figure(figure);
     let curves: Vec<Curve> = match design.axes.get(1) {
-        None => vec![curve(design, figure, None, "mean", Ink::Blue)],
+        None => vec![curve(design, figure, None, "mean", Color::Blue)],
         Some(next) => (lines.iter().enumerate())
             .map(|(at, line)| {
-                let ink = Ink::level(next.is_numeric(), at, lines.len());
+                let color = Color::level(next.is_numeric(), at, lines.len());
                 let name = &next.levels[*line].label;
-                curve(design, figure, Some(*line), name, ink)
+                curve(design, figure, Some(*line), name, color)
             })
             .collect(),
     };
-    let ribbons = curves.iter().filter_map(|curve| curve.ribbon.as_ref());
+    let ribbons = curves.iter().filter_map(|curve| curve.interval.as_ref());
     let ends = ribbons.flat_map(|ribbon| ribbon.low.iter().chain(&ribbon.high));
     let values = curves.iter().flat_map(|curve| &curve.y).chain(ends);
     let y = Axis::of(unit, values.copied());
     Plot::new(name, design.axes[0].axis(), y, curves)
 }
 
-fn curve(design: &Design<'_>, figure: usize, line: Option<usize>, name: &str, ink: Ink) -> Curve {
+fn curve(
+    design: &Design<'_>,
+    figure: usize,
+    line: Option<usize>,
+    name: &str,
+    color: Color,
+) -> Curve {
     let levels = 0..design.axes[0].levels.len();
     let estimates = levels.map(|level| {
         let cell = match line {
@@ -79,5 +85,5 @@ fn curve(design: &Design<'_>, figure: usize, line: Option<usize>, name: &str, in
         design.estimate(cell?, figure)
     });
     let estimates = Vec::from_iter(estimates.map(Option::unwrap_or_default));
-    Curve::of_estimates(name, ink, Kind::Line, &estimates).at(design.axes[0].numbers())
+    Curve::of_estimates(name, color, CurveKind::Line, &estimates).at(design.axes[0].numbers())
 }

@@ -4,7 +4,7 @@
 use super::design::Design;
 use super::shown;
 use crate::chart::picture::{Body, Column, Interval, Intervals, Picture};
-use crate::chart::plot::{Axis, Ink};
+use crate::chart::plot::{Axis, Color};
 
 pub(super) fn picture(design: &Design<'_>) -> Picture {
     let axis = &design.axes[0];
@@ -18,7 +18,7 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
                 low: estimate.low.unwrap_or(mean),
                 high: estimate.high.unwrap_or(mean),
                 text: shown(name, unit, mean),
-                ink: Ink::Blue,
+                color: Color::Blue,
                 is_hollow: false,
             })
         };

@@ -3,7 +3,7 @@
 
 use super::design::{Design, Dimension};
 use crate::chart::picture::{Body, Picture};
-use crate::chart::plot::{Axis, Curve, Ink, Kind, Plot};
+use crate::chart::plot::{Axis, Color, Curve, CurveKind, Plot};
 
 /// The largest number of axes that are drawn.
 const MOST: usize = 6;
@@ -34,7 +34,7 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
             axis.levels[level].number.unwrap_or(level as f64)
         };
         let means = points.iter().map(|(_, mean)| *mean).collect();
-        let cloud = Curve::new(name, Ink::Blue, Kind::Dots, means);
+        let cloud = Curve::new(name, Color::Blue, CurveKind::Dots, means);
         let curves = vec![cloud.at(points.iter().map(place).collect())];
         let about = r.map_or_else(String::new, |r| format!("r {r:+.2}"));
         Plot::new(&axis.name, axis.axis(), y.clone(), curves).about(about)

@@ -2,14 +2,15 @@ use super::Design;
 use crate::chart::{Chart, sweep};
 use crate::sweep::by_interest;
 use study::Unit;
-use study::objectives::{Goal, GoalStanding, Standing, Verdict};
+use study::objectives::{Compliance, Objective, ObjectiveVerdict, Verdict};
 use study::record::Estimate;
 use study::sweep::{
-    AxisOutline, Cell, CellResult, Figure, Kind, Outline, Program, Source, SweepRecord, Times,
+    AxisOutline, Cell, CellResult, Figure, Outline, Program, ReplicationRange, Source, SweepRecord,
+    ValueType,
 };
 
 /// A path, the kind of its values, and the values.
-type Axis<'a> = (&'a str, Kind, &'a [&'a str]);
+type Axis<'a> = (&'a str, ValueType, &'a [&'a str]);
 
 /// A sweep over these cells. The more the values' indices add up to, the lower the availability and the higher
 /// the latency.
@@ -53,7 +54,7 @@ fn swept(axes: &[Axis<'_>], cells: &[Vec<usize>]) -> (Outline, SweepRecord) {
             warnings: Vec::new(),
             violations: 0,
             within: None,
-            standing: None,
+            compliance: None,
         }
     });
     let results: Vec<CellResult> = results.collect();
@@ -66,7 +67,7 @@ fn swept(axes: &[Axis<'_>], cells: &[Vec<usize>]) -> (Outline, SweepRecord) {
         },
         experiment: source(),
         model: source(),
-        replications: Times {
+        replications: ReplicationRange {
             min: 3,
             max: 3,
             until: None,
@@ -122,16 +123,24 @@ fn stems((outline, record): &(Outline, SweepRecord)) -> Vec<String> {
     charts.iter().map(Chart::stem).collect()
 }
 
-const ATTEMPTS: Axis<'_> = ("policies.p.retry.attempts", Kind::Integer, &["1", "2", "4"]);
-const RATE: Axis<'_> = ("workloads.users.rate", Kind::PerS, &["50/s", "100/s"]);
-const BREAKER: Axis<'_> = ("policies.p.breaker", Kind::Text, &["none", "{window: 5}"]);
+const ATTEMPTS: Axis<'_> = (
+    "policies.p.retry.attempts",
+    ValueType::Integer,
+    &["1", "2", "4"],
+);
+const RATE: Axis<'_> = ("workloads.users.rate", ValueType::PerS, &["50/s", "100/s"]);
+const BREAKER: Axis<'_> = (
+    "policies.p.breaker",
+    ValueType::Text,
+    &["none", "{window: 5}"],
+);
 
 #[test]
 fn one_axis_gives_lines_or_rows() {
     assert_eq!(stems(&grid(&[ATTEMPTS])), ["lines"]);
     assert_eq!(stems(&grid(&[BREAKER])), ["rows"]);
     // One of the axes has a single value.
-    let still: Axis<'_> = ("run.duration", Kind::Ms, &["2m"]);
+    let still: Axis<'_> = ("run.duration", ValueType::Ms, &["2m"]);
     assert_eq!(stems(&grid(&[still, ATTEMPTS])), ["lines"]);
     assert!(stems(&grid(&[still])).is_empty());
 }
@@ -148,7 +157,7 @@ fn two_axes_give_a_map_for_each_metric_that_was_measured() {
     );
     assert_eq!(stems(&grid(&[BREAKER, RATE])).len(), 3);
     assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER])).len(), 3);
-    let more: Axis<'_> = ("run.seed", Kind::Integer, &["1", "2"]);
+    let more: Axis<'_> = ("run.seed", ValueType::Integer, &["1", "2"]);
     assert_eq!(stems(&grid(&[ATTEMPTS, RATE, BREAKER, more])).len(), 3);
 }
 
@@ -164,11 +173,11 @@ fn file_names_have_safe_letters_only() {
 }
 
 #[test]
-fn samples_of_a_cube_are_clouds_and_what_moves_together_is_one_axis() {
+fn samples_give_scatter_plots_and_zipped_paths_one_axis() {
     let numbers: Vec<String> = (0..40).map(|n| (n * n).to_string()).collect();
     let numbers: Vec<&str> = numbers.iter().map(String::as_str).collect();
-    let x: Axis<'_> = ("a.x", Kind::Integer, &numbers);
-    let y: Axis<'_> = ("a.y", Kind::Integer, &numbers);
+    let x: Axis<'_> = ("a.x", ValueType::Integer, &numbers);
+    let y: Axis<'_> = ("a.y", ValueType::Integer, &numbers);
     // A Latin square: no value occurs twice.
     let cube: Vec<Vec<usize>> = (0..40).map(|n| vec![n, n * 7 % 40]).collect();
     let named = ["scatter-users.availability", "scatter-users.latency.p99"];
@@ -182,7 +191,7 @@ fn samples_of_a_cube_are_clouds_and_what_moves_together_is_one_axis() {
 
 #[test]
 fn numbers_rise_whatever_their_unit() {
-    let times: Axis<'_> = ("t", Kind::Ms, &["2s", "300ms", "1s"]);
+    let times: Axis<'_> = ("t", ValueType::Ms, &["2s", "300ms", "1s"]);
     let (outline, record) = grid(&[times]);
     let axis = &Design::of(&outline, &record, 6).axes[0];
     let labels: Vec<&str> = axis.levels.iter().map(|l| l.label.as_str()).collect();
@@ -194,11 +203,11 @@ fn numbers_rise_whatever_their_unit() {
 #[test]
 fn the_report_of_a_stopped_sweep_has_the_figures_of_its_cells() {
     let cells = [vec![0], vec![2]];
-    let (mut outline, record) = swept(&[("a.b", Kind::Integer, &["1", "2", "3"])], &cells);
+    let (mut outline, record) = swept(&[("a.b", ValueType::Integer, &["1", "2", "3"])], &cells);
     outline.cells[1].index = 7;
     outline.stopped = Some("stopped by the user after 2 of 9 cells".into());
     let sweep = study::folder::SweepFolder { outline, record };
-    let found = study::folder::Found::Sweep(Box::new(sweep));
+    let found = study::folder::SavedResult::Sweep(Box::new(sweep));
     let page = crate::html(&found, &crate::About::default());
     // 1 - 0.02 × 2 - 0.001.
     assert!(page.contains("95.9 %"), "{page}");
@@ -208,20 +217,20 @@ fn the_report_of_a_stopped_sweep_has_the_figures_of_its_cells() {
 #[test]
 fn figures_with_an_objective_come_first() {
     let cells = [vec![0], vec![1]];
-    let (_, mut record) = swept(&[("a.b", Kind::Integer, &["1", "2"])], &cells);
+    let (_, mut record) = swept(&[("a.b", ValueType::Integer, &["1", "2"])], &cells);
     assert_eq!(by_interest(&record), (vec![0, 2, 1], 2));
-    let goal = Goal {
+    let objective = Objective {
         objective: "amplification".into(),
         workload: "calls.a->b.c".into(),
         target: 2.0,
         unit: Unit::Count,
         period_s: None,
     };
-    record.results[0].standing = Some(Standing {
+    record.results[0].compliance = Some(Compliance {
         verdict: Verdict::Met,
         sure: true,
-        objectives: vec![GoalStanding {
-            goal,
+        objectives: vec![ObjectiveVerdict {
+            objective,
             value: Estimate::default(),
             verdict: Verdict::Met,
         }],

@@ -1,6 +1,6 @@
 //! The data of a chart for the page's script; names are short to keep the page small.
 
-use crate::chart::plot::{Axis, Band, Curve, Kind, Plot, ValueFormat};
+use crate::chart::plot::{Axis, Band, Curve, CurveKind, Plot, ValueFormat};
 use crate::html::script::short;
 use serde::{Serialize, Serializer};
 
@@ -22,7 +22,7 @@ pub(super) struct Data<'a> {
 #[derive(Serialize)]
 struct Range<'a> {
     #[serde(rename = "u")]
-    show: ValueFormat,
+    format: ValueFormat,
     #[serde(rename = "lo")]
     low: f64,
     #[serde(rename = "hi")]
@@ -77,7 +77,7 @@ impl<'a> Data<'a> {
 impl<'a> Range<'a> {
     fn of(axis: &'a Axis) -> Self {
         Self {
-            show: axis.show,
+            format: axis.format,
             low: axis.low,
             high: axis.high,
             log: axis.log,
@@ -91,15 +91,15 @@ impl<'a> Values<'a> {
     fn of(curve: &'a Curve) -> Self {
         Self {
             kind: match curve.kind {
-                Kind::Line | Kind::Strong | Kind::Faint | Kind::Dash => "line",
-                Kind::Area => "area",
-                Kind::Stack => "stack",
-                Kind::Dots | Kind::Cross => "dots",
+                CurveKind::Line | CurveKind::Strong | CurveKind::Faint | CurveKind::Dash => "line",
+                CurveKind::Area => "area",
+                CurveKind::Stack => "stack",
+                CurveKind::Dots | CurveKind::Cross => "dots",
             },
             x: curve.x.as_deref().map(Numbers),
             y: Numbers(&curve.y),
-            low: curve.ribbon.as_ref().map(|ribbon| Numbers(&ribbon.low)),
-            high: curve.ribbon.as_ref().map(|ribbon| Numbers(&ribbon.high)),
+            low: curve.interval.as_ref().map(|ribbon| Numbers(&ribbon.low)),
+            high: curve.interval.as_ref().map(|ribbon| Numbers(&ribbon.high)),
         }
     }
 }

@@ -1,39 +1,41 @@
 //! The shapes of curves in a plot: lines, which are interrupted where nothing was measured, areas and points.
 
 use super::{WIDE, up};
-use crate::chart::plot::{Curve, Kind, Plot, on_top};
+use crate::chart::plot::{Curve, CurveKind, Plot, on_top};
 use maud::{Markup, html};
 
 pub(super) fn trace(plot: &Plot, at: usize, curve: &Curve) -> Markup {
     let (class, path) = match curve.kind {
-        Kind::Line => ("", line(plot, curve)),
-        Kind::Strong => ("strong", line(plot, curve)),
-        Kind::Faint => ("faint", line(plot, curve)),
-        Kind::Dash => ("dash", line(plot, curve)),
-        Kind::Dots => ("dots", dots(plot, curve)),
-        Kind::Cross => ("dots big", dots(plot, curve)),
-        Kind::Area => {
+        CurveKind::Line => ("", line(plot, curve)),
+        CurveKind::Strong => ("strong", line(plot, curve)),
+        CurveKind::Faint => ("faint", line(plot, curve)),
+        CurveKind::Dash => ("dash", line(plot, curve)),
+        CurveKind::Dots => ("dots", dots(plot, curve)),
+        CurveKind::Cross => ("dots big", dots(plot, curve)),
+        CurveKind::Area => {
             let top = on_top(None, &curve.y);
             ("wash", area(plot, curve, &top, &vec![0.0; top.len()]))
         }
-        Kind::Stack => {
+        CurveKind::Stack => {
             let base = below(plot, at);
             let top = on_top(Some(&base), &curve.y);
             ("area", area(plot, curve, &top, &base))
         }
     };
     html! {
-        @if let Some(ribbon) = &curve.ribbon {
-            path.ribbon.(curve.ink.class()) data-c=(at) data-r="" d=(area(plot, curve, &ribbon.high, &ribbon.low)) {}
+        @if let Some(ribbon) = &curve.interval {
+            path.ribbon.(curve.color.class()) data-c=(at) data-r="" d=(area(plot, curve, &ribbon.high, &ribbon.low)) {}
         }
-        path.(class).(curve.ink.class()) data-c=(at) d=(path) {}
+        path.(class).(curve.color.class()) data-c=(at) d=(path) {}
     }
 }
 
 /// The upper edge of the curves that are stacked below a curve.
 fn below(plot: &Plot, at: usize) -> Vec<f64> {
     let floor = vec![0.0; plot.curves[at].y.len()];
-    let before = plot.curves[..at].iter().filter(|c| c.kind == Kind::Stack);
+    let before = plot.curves[..at]
+        .iter()
+        .filter(|c| c.kind == CurveKind::Stack);
     before.fold(floor, |floor, curve| on_top(Some(&floor), &curve.y))
 }
 
@@ -72,7 +74,7 @@ fn dots(plot: &Plot, curve: &Curve) -> String {
 /// The area between two lines with the same x values. Values of windows are drawn as steps that are one window
 /// wide.
 fn area(plot: &Plot, curve: &Curve, top: &[f64], base: &[f64]) -> String {
-    let steps = curve.x.is_none() && matches!(curve.kind, Kind::Area | Kind::Stack);
+    let steps = curve.x.is_none() && matches!(curve.kind, CurveKind::Area | CurveKind::Stack);
     let corners = |values: &[f64]| -> Vec<(f64, f64)> {
         let values = values.iter().enumerate().filter(|(_, v)| v.is_finite());
         let corners = values.flat_map(|(at, value)| {
@@ -109,11 +111,16 @@ fn area(plot: &Plot, curve: &Curve, top: &[f64], base: &[f64]) -> String {
 mod tests {
     use super::super::tests::plot;
     use super::*;
-    use crate::chart::plot::Ink;
+    use crate::chart::plot::Color;
 
     #[test]
     fn a_line_breaks_where_nothing_was_measured() {
-        let curve = Curve::new("a", Ink::Blue, Kind::Line, vec![0.0, 5.0, f64::NAN, 10.0]);
+        let curve = Curve::new(
+            "a",
+            Color::Blue,
+            CurveKind::Line,
+            vec![0.0, 5.0, f64::NAN, 10.0],
+        );
         let plot = plot(vec![curve]);
         let path = line(&plot, &plot.curves[0]);
         // Windows of a second on an axis of four: their middles are at 1/8, 3/8, 7/8.
@@ -121,8 +128,8 @@ mod tests {
     }
 
     #[test]
-    fn amounts_are_steps_and_lie_on_what_was_before() {
-        let stack = |y: [f64; 2]| Curve::new("a", Ink::Blue, Kind::Stack, y.to_vec());
+    fn areas_are_stacked_steps() {
+        let stack = |y: [f64; 2]| Curve::new("a", Color::Blue, CurveKind::Stack, y.to_vec());
         let plot = plot(vec![
             stack([1.0, 2.0]),
             stack([3.0, f64::NAN]),

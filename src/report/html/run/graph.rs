@@ -1,14 +1,14 @@
 //! The call graph of a run, with what was measured.
 
-use crate::html::topology::{Link, Place};
+use crate::html::topology::{Link, NodeBox};
 use crate::units::{count, percent, rate, three_digits};
 use std::collections::BTreeMap;
 use study::record::{Entry, LinkKind, Node, NodeKind, RunRecord};
 
 /// Boxes and arrows of a run.
-pub(super) fn of(record: &RunRecord) -> (Vec<Place>, Vec<Link>) {
+pub(super) fn of(record: &RunRecord) -> (Vec<NodeBox>, Vec<Link>) {
     let topology = &record.topology;
-    let places = topology.nodes.iter().map(|node| place(record, node));
+    let boxes = topology.nodes.iter().map(|node| node_box(record, node));
     let links = topology.links.iter().map(|link| {
         let calls = link.edges.iter().filter_map(|edge| record.calls.get(edge));
         let (succeeded, failed) = calls.fold((0, 0), |(good, bad), call| {
@@ -23,7 +23,7 @@ pub(super) fn of(record: &RunRecord) -> (Vec<Place>, Vec<Link>) {
             failed,
         }
     });
-    (places.collect(), links.collect())
+    (boxes.collect(), links.collect())
 }
 
 fn label(link: &study::record::Link) -> String {
@@ -48,7 +48,7 @@ fn busy_in_words(mean: f64, peak: Option<f64>) -> String {
     }
 }
 
-fn place(record: &RunRecord, node: &Node) -> Place {
+fn node_box(record: &RunRecord, node: &Node) -> NodeBox {
     let name = &node.name;
     let mean = |of: &BTreeMap<String, Entry>, key| of.get(name)?.mean(key);
     let busy = mean(&record.services, "utilization").filter(|_| node.kind == NodeKind::Service);
@@ -70,7 +70,7 @@ fn place(record: &RunRecord, node: &Node) -> Place {
         (NodeKind::Queue, n) => format!("{n} partitions"),
         (NodeKind::Store, n) => format!("{n} copies"),
     };
-    Place {
+    NodeBox {
         name: name.clone(),
         kind: node.kind,
         note: note.unwrap_or_default(),

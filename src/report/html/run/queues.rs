@@ -1,21 +1,22 @@
 //! Warnings about message queues without acknowledgements, or that were not drained.
 
-use crate::chart::queues::of_note;
+use crate::chart::queues::peak_backlogs;
 use crate::units::seconds;
 use maud::{Markup, html};
 use study::record::RunRecord;
 
 pub(super) fn alarms(record: &RunRecord) -> Markup {
-    let stories = of_note(&record.series).into_iter();
-    let bad = stories.filter(|(_, story)| story.still.is_some() || story.drained_after_s.is_none());
-    html! { @for (name, story) in bad {
+    let backlogs = peak_backlogs(&record.series).into_iter();
+    let bad = backlogs
+        .filter(|(_, backlog)| backlog.still.is_some() || backlog.drained_after_s.is_none());
+    html! { @for (name, backlog) in bad {
         p.note.bad {
             "Queue " b { (name) } ": "
-            @if let Some((from, to)) = story.still {
+            @if let Some((from, to)) = backlog.still {
                 b { "no message was acknowledged for " (seconds(to - from)) }
                 " (from " (seconds(from)) " to " (seconds(to)) "); "
             }
-            (story.words())
+            (backlog.words())
         }
     } }
 }

@@ -1,13 +1,13 @@
 //! Everything that a run measured, as tables.
 
-use crate::html::sheet::{Cell, Sheet};
-use crate::html::show::ValueFormat;
+use crate::html::table::{Cell, HtmlTable};
+use crate::html::value_format::ValueFormat;
 use maud::{Markup, html};
 use std::collections::{BTreeMap, BTreeSet};
-use study::figures::{Kind, Row, kind};
+use study::figures::{ComponentKind, Row, kind};
 use study::record::{Entry, RunRecord, Value};
 
-/// The kinds of things that have tables, and the titles.
+/// The kinds of components that have tables, and the titles.
 const TABLES: [(&str, &str); 10] = [
     ("services", "Services"),
     ("pools", "Connection pools"),
@@ -23,26 +23,26 @@ const TABLES: [(&str, &str); 10] = [
 /// Counts that are red unless they are 0.
 const ALARMING: [&str; 3] = ["refused", "bulkhead.refused", "false_positives"];
 
-/// A heading and a table for each kind of thing in the run.
+/// A heading and a table for each kind of component in the run.
 pub(super) fn of(record: &RunRecord) -> Markup {
     let workloads = kind("workloads");
     let is_latency = |row: &Row| row.key.starts_with("latency_ms.");
     let mut tables = vec![
         (
             "Workloads",
-            sheet("workloads", record, workloads, |row| !is_latency(row)),
+            table("workloads", record, workloads, |row| !is_latency(row)),
         ),
         (
             "Latency of successes",
-            sheet("latencies", record, workloads, is_latency),
+            table("latencies", record, workloads, is_latency),
         ),
         ("Failures by kind", failures(record)),
     ];
     let others = TABLES.into_iter();
-    tables.extend(others.map(|(key, title)| (title, sheet(key, record, kind(key), |_| true))));
+    tables.extend(others.map(|(key, title)| (title, table(key, record, kind(key), |_| true))));
     html! {
         p.about { "Click a column header to sort. ± is half of the 95 % interval." }
-        @for (title, sheet) in &tables { @if !sheet.0.is_empty() { h3 { (title) } (sheet) } }
+        @for (title, table) in &tables { @if !table.0.is_empty() { h3 { (title) } (table) } }
         @let metrics = metrics(record);
         @if !metrics.0.is_empty() {
             details { summary { "All figures by metric name" } (metrics) }
@@ -50,10 +50,15 @@ pub(super) fn of(record: &RunRecord) -> Markup {
     }
 }
 
-/// A row for each thing of a kind, and a column for each of the wanted figures that at least one of them has.
-fn sheet(id: &str, record: &RunRecord, kind: &Kind, is_wanted: impl Fn(&Row) -> bool) -> Markup {
+/// A row for each component of a kind, and a column for each of the wanted figures that at least one of them has.
+fn table(
+    id: &str,
+    record: &RunRecord,
+    kind: &ComponentKind,
+    is_wanted: impl Fn(&Row) -> bool,
+) -> Markup {
     let entries = record.of(kind);
-    let mut sheet = Sheet::of(&entries).words(kind.one, |(name, _)| name);
+    let mut table = HtmlTable::of(&entries).words(kind.singular, |(name, _)| name);
     for row in kind.rows.iter().filter(|row| is_wanted(row)) {
         let help = match entries.iter().find_map(|(_, entry)| entry.get(&row.key)) {
             None => continue,
@@ -61,16 +66,16 @@ fn sheet(id: &str, record: &RunRecord, kind: &Kind, is_wanted: impl Fn(&Row) -> 
             Some(_) => Some(row.meaning()),
         };
         let heading = row.name.replace(['.', '_'], " ").replace("p99 9", "p99.9");
-        sheet = sheet.column(&heading, help.as_deref(), &|(name, entry)| {
+        table = table.column(&heading, help.as_deref(), &|(name, entry)| {
             cell(record, &kind.metric(name, row), row, entry)
         });
     }
-    sheet.draw(id)
+    table.draw(id)
 }
 
 /// A figure. If it has an objective, it has enough digits to see whether it was met, and is marked if not.
 fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
-    let show = match row.key.ends_with("_s") {
+    let format = match row.key.ends_with("_s") {
         true => ValueFormat::Seconds,
         false => ValueFormat::from(row.unit),
     };
@@ -79,7 +84,7 @@ fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
             let mut objectives = record.slo.iter();
             let objective =
                 objectives.find(|o| format!("{}.{}", o.workload, o.objective) == metric);
-            let cell = Cell::estimate(show, estimate, objective.map(|o| o.target));
+            let cell = Cell::estimate(format, estimate, objective.map(|o| o.target));
             cell.bad_if(objective.is_some_and(|o| !o.met))
         }
         Some(Value::Count(n)) => {
@@ -87,10 +92,10 @@ fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
             Cell::count(*n).bad_if(is_alarming)
         }
         Some(Value::Kinds(_)) => Cell::count(entry.failed()).bad_if(entry.failed() > 0),
-        Some(Value::Number(number)) => Cell::number(show, *number),
+        Some(Value::Number(number)) => Cell::number(format, *number),
         Some(Value::Word(word)) => Cell::labelled(word, None),
         Some(Value::Flag(flag)) => Cell::labelled(if *flag { "yes" } else { "no" }, None),
-        None => Cell::number(show, None),
+        None => Cell::number(format, None),
     }
 }
 
@@ -100,7 +105,7 @@ fn failures(record: &RunRecord) -> Markup {
     let rows: Vec<_> = all.filter(|(_, entry)| entry.failed() > 0).collect();
     let kinds = rows.iter().filter_map(|(_, entry)| entry.kinds("failed"));
     let kinds: BTreeSet<&String> = kinds.flat_map(BTreeMap::keys).collect();
-    let mut sheet = Sheet::of(rows)
+    let mut table = HtmlTable::of(rows)
         .words("workload or call", |(name, _)| name)
         .figures("failed", "", |(_, entry)| Cell::count(entry.failed()))
         .figures("share", "failed ÷ (succeeded + failed)", |(_, entry)| {
@@ -109,19 +114,19 @@ fn failures(record: &RunRecord) -> Markup {
         });
     for kind in kinds {
         let of = |entry: &Entry| entry.kinds("failed")?.get(kind).copied();
-        sheet = sheet.figures(kind, "", |(_, entry)| Cell::count(of(entry).unwrap_or(0)));
+        table = table.figures(kind, "", |(_, entry)| Cell::count(of(entry).unwrap_or(0)));
     }
-    sheet.draw("failures")
+    table.draw("failures")
 }
 
 fn metrics(record: &RunRecord) -> Markup {
     // Folders of format 1 lack the units of metrics; the name is enough for most of them.
     let rows = record.metrics.iter();
-    Sheet::of(rows.map(|(name, of)| (name, of.unit.map_or_else(|| unit(name), Into::into), of)))
+    HtmlTable::of(rows.map(|(name, of)| (name, of.unit.map_or_else(|| unit(name), Into::into), of)))
         .words("metric", |(name, ..)| name)
-        .figures("mean", "", |(_, show, of)| Cell::number(show, of.mean))
-        .figures("low", "", |(_, show, of)| Cell::number(show, of.low))
-        .figures("high", "", |(_, show, of)| Cell::number(show, of.high))
+        .figures("mean", "", |(_, format, of)| Cell::number(format, of.mean))
+        .figures("low", "", |(_, format, of)| Cell::number(format, of.low))
+        .figures("high", "", |(_, format, of)| Cell::number(format, of.high))
         .draw("metrics")
 }
 
@@ -157,8 +162,8 @@ mod tests {
             ("down_detected_ms.mean", fixture::within(1500.0, 0.0).into()),
         ]);
         record.discovery = BTreeMap::from([("pay".to_owned(), service)]);
-        let sheet = sheet("discovery", &record, kind("discovery"), |_| true);
-        let text = sheet.into_string();
+        let table = table("discovery", &record, kind("discovery"), |_| true);
+        let text = table.into_string();
         for part in ["kind", "known", "down detected count", "down detected mean"] {
             assert!(
                 text.contains(&format!(">{part}</button>")),

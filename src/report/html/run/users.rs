@@ -1,14 +1,14 @@
 //! What users saw: for each workload its availability, its requests and failures, and its latency, over
 //! time and as a distribution.
 
-use crate::chart::cast::{Actor, cast};
+use crate::availability::failed;
 use crate::chart::over_time::plot;
 use crate::chart::plot::{
-    Axis, Curve, Ink, Kind, Plot, ValueFormat, highest, measure, stacked, values,
+    Axis, Color, Curve, CurveKind, Plot, ValueFormat, highest, measure, stacked, values,
 };
+use crate::chart::workloads::{ColoredWorkload, colored_workloads};
 use crate::chart::{availability, failures, latency, tail};
 use crate::html::plot::Plots;
-use crate::share;
 use maud::{Markup, html};
 use study::record::{RunRecord, Series, WorkloadSeries};
 
@@ -19,29 +19,29 @@ const BARS: usize = 48;
 
 /// Charts of each workload, the worst first.
 pub(super) fn workloads(record: &RunRecord, plots: &mut Plots) -> Markup {
-    let mut actors = cast(record);
-    let bad = |actor: &Actor<'_>| {
-        let workload = record.workloads.get(actor.name);
+    let mut workloads = colored_workloads(record);
+    let bad = |colored: &ColoredWorkload<'_>| {
+        let workload = record.workloads.get(colored.name);
         workload.and_then(|w| w.mean("availability")).unwrap_or(1.0)
     };
-    actors.sort_by(|a, b| bad(a).total_cmp(&bad(b)).then(a.name.cmp(b.name)));
-    let folded = actors.split_off(actors.len().min(MOST));
+    workloads.sort_by(|a, b| bad(a).total_cmp(&bad(b)).then(a.name.cmp(b.name)));
+    let folded = workloads.split_off(workloads.len().min(MOST));
     html! {
-        @for one in actors { h3 { (one.name) } (workload(record, one, plots)) }
+        @for one in workloads { h3 { (one.name) } (workload(record, one, plots)) }
         @for one in folded { details { summary { (one.name) } (workload(record, one, plots)) } }
     }
 }
 
-fn workload(record: &RunRecord, actor: Actor<'_>, plots: &mut Plots) -> Markup {
-    let (series, workload) = (&record.series, actor.series);
-    let alone = std::slice::from_ref(&actor);
+fn workload(record: &RunRecord, colored: ColoredWorkload<'_>, plots: &mut Plots) -> Markup {
+    let (series, workload) = (&record.series, colored.series);
+    let alone = std::slice::from_ref(&colored);
     // If there is only one workload, the charts above show these already.
     let several = series.workloads.len() > 1;
     let charts = [
         several.then(|| availability::plot(record, alone)),
         Some(ended(series, workload)),
         failures::plot(record, alone).filter(|_| several),
-        under_way(series, actor.name),
+        in_flight(series, colored.name),
         several.then(|| latency::plot(record, alone)),
         against_rate(workload),
         several.then(|| tail::by_percentile(record, alone)),
@@ -54,30 +54,30 @@ fn workload(record: &RunRecord, actor: Actor<'_>, plots: &mut Plots) -> Markup {
 fn ended(series: &Series, workload: &WorkloadSeries) -> Plot {
     let answered = workload.goodput.iter().zip(&workload.degraded);
     let whole = answered.map(|(all, part)| all - part).collect();
-    let mut curves = vec![Curve::of(measure::SUCCEEDED, Kind::Stack, whole)];
+    let mut curves = vec![Curve::of(measure::SUCCEEDED, CurveKind::Stack, whole)];
     let others = [
         (measure::DEGRADED, workload.degraded.clone()),
-        (measure::FAILED, share::failed(workload)),
+        (measure::FAILED, failed(workload)),
     ];
     let there = others.into_iter().filter(|(_, rates)| highest(rates) > 0.0);
-    curves.extend(there.map(|(what, rates)| Curve::of(what, Kind::Stack, rates)));
+    curves.extend(there.map(|(what, rates)| Curve::of(what, CurveKind::Stack, rates)));
     let ended = stacked(&curves).into_iter();
     let issued = workload.issued.clone();
     let y = Axis::from_zero(ValueFormat::Rate, ended.chain(issued.iter().copied()));
-    curves.push(Curve::of(measure::ISSUED, Kind::Dash, issued));
+    curves.push(Curve::of(measure::ISSUED, CurveKind::Dash, issued));
     plot(series, "Requests", y, curves).about("issued per second, and by outcome")
 }
 
 /// The number of requests that wait for an answer at the same time. A closed workload has at most one for each
 /// user.
-fn under_way(series: &Series, name: &str) -> Option<Plot> {
+fn in_flight(series: &Series, name: &str) -> Option<Plot> {
     let mut edges = series.edges.iter();
     let own = |edge: &str| {
         edge.strip_prefix(name)
             .is_some_and(|rest| rest.starts_with("->"))
     };
     let (_, edge) = edges.find(|(edge, _)| own(edge))?;
-    let curve = Curve::of(measure::UNDER_WAY, Kind::Area, edge.in_flight.clone());
+    let curve = Curve::of(measure::IN_FLIGHT, CurveKind::Area, edge.in_flight.clone());
     let y = Axis::from_zero(ValueFormat::Count, edge.in_flight.iter().copied());
     Some(plot(series, "Concurrent requests", y, vec![curve]).about("in flight, mean per window"))
 }
@@ -86,7 +86,7 @@ fn under_way(series: &Series, name: &str) -> Option<Plot> {
 /// warm-up.
 fn against_rate(workload: &WorkloadSeries) -> Option<Plot> {
     let dots = |what, y: &[f64]| {
-        let curve = Curve::of(what, Kind::Dots, y.to_vec());
+        let curve = Curve::of(what, CurveKind::Dots, y.to_vec());
         curve.at(workload.issued.clone())
     };
     let curves = vec![
@@ -123,7 +123,7 @@ fn distribution(workload: &WorkloadSeries) -> Option<Plot> {
         y.push((before - slower).max(0.0));
         before = slower;
     }
-    let curve = Curve::new("share", Ink::Blue, Kind::Area, y).at(x);
+    let curve = Curve::new("share", Color::Blue, CurveKind::Area, y).at(x);
     let y = Axis::from_zero(ValueFormat::Share, values(std::slice::from_ref(&curve)));
     let about = format!(
         "share of successes by latency, each step {:.0} % longer",

@@ -1,8 +1,8 @@
 //! The first part of the report: whether the objectives were met, and by how much.
 
 use crate::html::capital;
-use crate::html::show::ValueFormat;
-use crate::style::Ink;
+use crate::html::value_format::ValueFormat;
+use crate::style::Tone;
 use crate::text::orders::wrong;
 use crate::text::verdict::{
     caveat, headline, is_without_data, mark, measured, name, spent, target,
@@ -10,15 +10,15 @@ use crate::text::verdict::{
 use crate::text::violation;
 use crate::units::{availability, count, milliseconds, rate};
 use maud::{Markup, html};
-use study::record::{Entry, Objective, RunRecord};
+use study::record::{Entry, ObjectiveRecord, RunRecord};
 
 /// The verdict, the most important figures, and the warnings.
 pub(super) fn draw(record: &RunRecord) -> Markup {
-    let (words, ink) = headline(record);
-    let mut objectives: Vec<&Objective> = record.slo.iter().collect();
+    let (words, tone) = headline(record);
+    let mut objectives: Vec<&ObjectiveRecord> = record.slo.iter().collect();
     objectives.sort_by_key(|o| o.met);
     html! {
-        div.verdict.(ink.class()) role="status" {
+        div.verdict.(tone.class()) role="status" {
             strong { (capital(&words)) } (caveat(record))
             @if !objectives.is_empty() { ul { @for objective in objectives { (line(objective, is_without_data(record, objective))) } } }
         }
@@ -27,14 +27,14 @@ pub(super) fn draw(record: &RunRecord) -> Markup {
     }
 }
 
-fn line(objective: &Objective, is_without_data: bool) -> Markup {
-    let (mark, ink) = match is_without_data {
-        true => ("· no data", Ink::Plain),
+fn line(objective: &ObjectiveRecord, is_without_data: bool) -> Markup {
+    let (mark, tone) = match is_without_data {
+        true => ("· no data", Tone::Plain),
         false => mark(objective),
     };
     html! {
         li {
-            span.mark.(ink.class()) { (mark) }
+            span.mark.(tone.class()) { (mark) }
             " " b { (objective.workload) } " " (name(objective)) " " b { (measured(objective)) }
             span.soft { " (objective " (target(objective)) ")" }
             @if objective.confidence == "unclear" { span.soft { " · unclear: the interval spans the objective" } }
@@ -54,10 +54,10 @@ fn tiles(record: &RunRecord) -> Markup {
     let tile = |what: &str, value: String, more: String| {
         html! { div.tile { span { (what) } b { (value) } small { (more) } } }
     };
-    let figure = |what: &str, key: &str, show: ValueFormat, text: fn(f64) -> String| {
+    let figure = |what: &str, key: &str, format: ValueFormat, text: fn(f64) -> String| {
         let figure = w.estimate(key);
         let half = figure.half_width().filter(|half| *half > 0.0);
-        let half = half.map(|half| format!("± {}", show.width(half)));
+        let half = half.map(|half| format!("± {}", format.width(half)));
         let value = figure.mean.map_or("–".to_owned(), text);
         tile(what, value, half.unwrap_or_default())
     };

@@ -1,9 +1,9 @@
 //! Why requests failed: for each burst of failures the root cause, how it reached the users, what was affected,
 //! and how much work was wasted at its peak. [`study::explain`] finds all of that.
 
-use crate::html::sheet::{Cell, Sheet};
-use crate::html::show::ValueFormat;
-use crate::style::Ink;
+use crate::html::table::{Cell, HtmlTable};
+use crate::html::value_format::ValueFormat;
+use crate::style::Tone;
 use crate::text::explain::{ended, onset, origin, remarks, title, worst};
 use crate::units::{clock, count};
 use maud::{Markup, html};
@@ -21,7 +21,7 @@ pub(super) fn draw(record: &RunRecord) -> Option<Markup> {
     }
     Some(html! {
         @for (at, burst) in it.bursts.iter().enumerate() { (self::burst(burst, at)) }
-        @for (ink, text) in remarks(&it) { p.about[ink == Ink::Faint] { (text) } }
+        @for (tone, text) in remarks(&it) { p.about[tone == Tone::Faint] { (text) } }
     })
 }
 
@@ -36,28 +36,28 @@ fn burst(burst: &Burst, at: usize) -> Markup {
             @if let Some(after) = burst.root_to_user_s {
                 dt { "onset" } dd { (onset(after)) }
             }
-            @if !burst.ladder.is_empty() {
+            @if !burst.path.is_empty() {
                 dt { "path" }
                 dd { ol.way {
                     @if let Some(root) = burst.roots.first() { li { b { (root.label) } } }
-                    @for rung in &burst.ladder {
-                        li { (rung.words) " " span.soft { "· " (count(rung.failed)) " failed requests" }
-                            @if let Some(note) = &rung.note { div.soft { (note) } } }
+                    @for step in &burst.path {
+                        li { (step.words) " " span.soft { "· " (count(step.failed)) " failed requests" }
+                            @if let Some(note) = &step.note { div.soft { (note) } } }
                     }
                 } }
             }
             dt { "peak" } dd { (worst(&burst.peak)) }
             dt { "end" } dd { (ended(&burst.end)) }
         }
-        (blast(burst, at))
+        (impact(burst, at))
         (chains(burst, at))
     }
 }
 
 /// The affected services and workloads, in order of time.
-fn blast(burst: &Burst, at: usize) -> Markup {
+fn impact(burst: &Burst, at: usize) -> Markup {
     let kind = |is_workload| if is_workload { "workload" } else { "service" };
-    Sheet::of(&burst.blast)
+    HtmlTable::of(&burst.impact)
         .words("affected", |hit| &hit.name)
         .words("kind", |hit| kind(hit.workload))
         .figures("since", "first window in which over 5 % failed", |hit| {
@@ -70,13 +70,13 @@ fn blast(burst: &Burst, at: usize) -> Markup {
 }
 
 fn chains(burst: &Burst, at: usize) -> Markup {
-    let sheet = Sheet::of(&burst.chains)
+    let table = HtmlTable::of(&burst.chains)
         .figures("failed", "requests", |chain| Cell::count(chain.failed))
         .words("workload", |chain| &chain.workload)
         .words("chain of causes, from the user down", |chain| &chain.words)
         .draw(&format!("chains-{at}"));
     match burst.chains.len() {
-        ..=MOST_CHAINS => sheet,
-        all => html! { details { summary { "all " (all) " chains of causes" } (sheet) } },
+        ..=MOST_CHAINS => table,
+        all => html! { details { summary { "all " (all) " chains of causes" } (table) } },
     }
 }

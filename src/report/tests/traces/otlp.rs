@@ -3,7 +3,7 @@ use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::{KeyValue, any_value::Value};
 use opentelemetry_proto::tonic::trace::v1::{Span, span::SpanKind, status::StatusCode};
 use std::collections::{BTreeMap, BTreeSet};
-use study::trace::record::Kind;
+use study::trace::record::SpanKind as Kind;
 
 /// The service and the span by trace and span id, as OpenTelemetry's own types read them.
 fn spans() -> BTreeMap<(Vec<u8>, Vec<u8>), (String, Span)> {

@@ -89,7 +89,7 @@ workloads: {w: {target: front.get, batch: {at: 1s, size: 1}}}
 }
 
 #[test]
-fn nothing_to_show_is_said() {
+fn a_page_without_traces_says_so() {
     let page = trace_page(&of(&read(WAITS), 0, 5), &Style::default());
     assert!(page.contains("w: 10 answered, none failed"), "{page}");
     assert!(page.contains("there is no request to show"), "{page}");

@@ -19,7 +19,10 @@ faults: [{at: 20s, for: 10s, crash: {service: back}}]
     // Of each request's four attempts, two are retries.
     let retries = burst.peak.retries.unwrap();
     assert!((retries - 0.5).abs() < 0.01, "{retries}");
-    let tried = burst.ladder.iter().find_map(|rung| rung.note.as_deref());
+    let tried = burst
+        .path
+        .iter()
+        .find_map(|describe| describe.note.as_deref());
     assert_eq!(tried, Some("each call tried 3.00 times"));
 }
 
@@ -50,7 +53,7 @@ fn too_little_capacity_is_a_root_where_nothing_happens() {
 }
 
 #[test]
-fn behind_an_open_breaker_stands_what_opened_it() {
+fn the_root_of_an_open_breaker_is_what_opened_it() {
     let (record, it) = explained(
         "
 policies:
@@ -67,9 +70,9 @@ faults: [{at: 20s, for: 10s, errors: {service: back, ratio: 100%}}]
     let burst = rooted(&it, RootKind::Fault, "back errors 100%", 1.0);
     let rejected = record.calls["front->back.get"].kinds("failed").unwrap()["rejected"];
     let breaker = burst
-        .ladder
+        .path
         .iter()
-        .find(|rung| rung.words.contains("circuit breaker"));
+        .find(|describe| describe.words.contains("circuit breaker"));
     assert_eq!(breaker.unwrap().failed, rejected);
     assert!(rejected * 10 > burst.failed * 9, "nearly all are refused");
 }
@@ -104,11 +107,9 @@ faults: [{at: 20s, for: 10s, slow: {service: back, factor: 20}}]
     );
     let burst = rooted(&it, RootKind::Fault, "back slow x20", 0.9);
     assert!(
-        burst.ladder[1]
-            .words
-            .starts_with("bulkhead of front refuses"),
+        burst.path[1].words.starts_with("bulkhead of front refuses"),
         "{:?}",
-        burst.ladder
+        burst.path
     );
 }
 
@@ -130,16 +131,21 @@ workloads: {users: {target: web.page, policy: p, arrivals: {poisson: {rate: 150/
 faults: [{at: 20s, for: 20s, crash: {zone: a}}]
 ",
     );
-    let ladder = &it.bursts[0].ladder;
-    let words: Vec<&str> = ladder.iter().map(|rung| &*rung.words).collect();
+    let path = &it.bursts[0].path;
+    let words: Vec<&str> = path.iter().map(|describe| &*describe.words).collect();
     assert!(words.contains(&"web is overloaded"), "{words:?}");
-    let busy = |rung: &Rung| rung.note.as_ref().is_some_and(|note| note.contains("busy"));
-    assert!(!ladder.iter().any(busy), "{ladder:?}");
+    let busy = |describe: &PathStep| {
+        describe
+            .note
+            .as_ref()
+            .is_some_and(|note| note.contains("busy"))
+    };
+    assert!(!path.iter().any(busy), "{path:?}");
 }
 
 /// All callers use the same of two instances: half of the workers could help, and get nothing.
 #[test]
-fn capacity_that_gets_no_requests_is_told() {
+fn idle_capacity_is_reported() {
     let (_, it) = explained(
         "
 policies: {p: [{timeout: 500ms}]}
@@ -163,7 +169,7 @@ workloads: {users: {target: s.e, arrivals: {poisson: {rate: 100/s}}}}
 ",
     );
     let burst = rooted(&it, RootKind::Limit, "admission limit of s", 0.99);
-    let words: Vec<&str> = burst.ladder.iter().map(|rung| &*rung.words).collect();
+    let words: Vec<&str> = burst.path.iter().map(|describe| &*describe.words).collect();
     assert!(words.contains(&"admission of s refuses"), "{words:?}");
 }
 
@@ -189,7 +195,7 @@ workloads:
 }
 
 #[test]
-fn a_storm_that_stays_goes_back_to_what_began_it() {
+fn a_lasting_retry_storm_is_blamed_on_its_trigger() {
     let (_, it) = explained(
         "
 policies: {client: [{retry: {attempts: 3}}, {timeout: 500ms}]}

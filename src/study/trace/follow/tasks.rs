@@ -1,7 +1,7 @@
 //! The spans of what an instance does for a chosen request, from its arrival to its answer.
 
 use super::{Task, Tracer, put};
-use crate::trace::record::Kind;
+use crate::trace::record::SpanKind;
 use crate::trace::tree::Actor;
 use clock::Instant;
 use cluster::{At, BranchKind, Cause, Doing, Note, TaskId};
@@ -23,10 +23,10 @@ impl Tracer<'_> {
             return;
         };
         if waited.is_none() && tree.is_open(Some(attempt)) {
-            tree.past(tree.start(attempt), now, Some(attempt), Kind::Network);
+            tree.past(tree.start(attempt), now, Some(attempt), SpanKind::Network);
         }
         let name = tree.get(attempt).name.clone();
-        task.home = tree.begin(now, Some(attempt), Kind::Serve, &name, who.clone());
+        task.home = tree.begin(now, Some(attempt), SpanKind::Serve, &name, who.clone());
         task.who = who;
     }
 
@@ -35,14 +35,14 @@ impl Tracer<'_> {
         let (from, kind, endpoint) = match cause {
             Cause::Message {
                 message, endpoint, ..
-            } => (self.messages.get(&message), Kind::Consume, endpoint),
+            } => (self.messages.get(&message), SpanKind::Consume, endpoint),
             Cause::Transaction {
                 transaction,
                 endpoint,
                 ..
             } => (
                 self.transactions.get(&transaction),
-                Kind::Participate,
+                SpanKind::Participate,
                 endpoint,
             ),
             Cause::Probe | Cause::Startup | Cause::Refresh => return None,
@@ -81,7 +81,7 @@ impl Tracer<'_> {
                 BranchKind::Hold => "hold".to_owned(),
                 BranchKind::Miss => "cache miss".to_owned(),
             };
-            let home = tree.begin(now, above.home, Kind::Branch, &name, above.who.clone());
+            let home = tree.begin(now, above.home, SpanKind::Branch, &name, above.who.clone());
             Task::new(above.tree, home, above.who.clone())
         });
         put(&mut self.tasks, slot.index(), task);
@@ -95,16 +95,16 @@ impl Tracer<'_> {
         let before = task.step.take();
         tree.end(now, before, None);
         let kind = match what {
-            Doing::Queued => Kind::Queue,
-            Doing::Computing => Kind::Work,
-            Doing::Waiting => Kind::Wait,
-            Doing::WaitingForSibling => Kind::Sibling,
-            Doing::AwaitingConnection => Kind::Connection,
-            Doing::AwaitingLookup => Kind::Lookup,
-            Doing::Publishing { .. } => Kind::Publish,
-            Doing::Transaction { .. } => Kind::Transaction,
-            Doing::Replicating => Kind::Replicate,
-            Doing::AwaitingLeader => Kind::Leader,
+            Doing::Queued => SpanKind::Queue,
+            Doing::Computing => SpanKind::Work,
+            Doing::Waiting => SpanKind::Wait,
+            Doing::WaitingForSibling => SpanKind::Sibling,
+            Doing::AwaitingConnection => SpanKind::Connection,
+            Doing::AwaitingLookup => SpanKind::Lookup,
+            Doing::Publishing { .. } => SpanKind::Publish,
+            Doing::Transaction { .. } => SpanKind::Transaction,
+            Doing::Replicating => SpanKind::Replicate,
+            Doing::AwaitingLeader => SpanKind::Leader,
             Doing::Nothing => return,
         };
         let within = task.home.or(task.attempt);
@@ -119,7 +119,7 @@ impl Tracer<'_> {
             (Doing::AwaitingLeader, Some(attempt)) => {
                 name.clone_from(&tree.get(attempt).name);
                 if before.is_none() {
-                    tree.past(tree.start(attempt), now, Some(attempt), Kind::Network);
+                    tree.past(tree.start(attempt), now, Some(attempt), SpanKind::Network);
                 }
             }
             _ => {}
@@ -167,7 +167,7 @@ impl Tracer<'_> {
         let waits_for_others = step.is_some_and(|step| {
             matches!(
                 tree.get(step).kind,
-                Kind::Publish | Kind::Transaction | Kind::Replicate
+                SpanKind::Publish | SpanKind::Transaction | SpanKind::Replicate
             )
         });
         tree.end(now, step, waits_for_others.then_some(outcome));

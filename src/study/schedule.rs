@@ -5,7 +5,7 @@ use model::Model;
 
 /// The times in which one replication is measured.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Plan {
+pub(crate) struct Schedule {
     /// What began earlier is not measured, but appears in the windows.
     pub(crate) warmup_end: Instant,
     /// The end of the run.
@@ -21,7 +21,7 @@ const MOST_WINDOWS: u64 = 240;
 /// that more services get fewer windows, and memory does not grow with the product of both.
 const MANY_SERVICES: u64 = 1_000;
 
-impl Plan {
+impl Schedule {
     pub(crate) fn new(duration: Duration, warmup: Duration) -> Self {
         Self::with_windows(duration, warmup, MOST_WINDOWS)
     }
@@ -91,8 +91,8 @@ mod tests {
     proptest! {
         #[test]
         fn there_are_enough_windows_and_not_too_many(ns in 96..u64::MAX / 2) {
-            let plan = Plan::new(Duration::from_nanos(ns), Duration::ZERO);
-            prop_assert!((96..=240).contains(&plan.windows()), "{} windows", plan.windows());
+            let schedule = Schedule::new(Duration::from_nanos(ns), Duration::ZERO);
+            prop_assert!((96..=240).contains(&schedule.windows()), "{} windows", schedule.windows());
         }
     }
 }

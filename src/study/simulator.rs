@@ -1,15 +1,15 @@
 //! Simulates one replication of a model, and measures it.
 
 use crate::StudyError;
-use crate::figures::Parts;
+use crate::figures::ModelParts;
 use crate::memory_limit::InFlightShare;
 use crate::observed::{Observed, Pooled};
 use crate::pilot::{Pilot, Warmup};
-use crate::plan::Plan;
 use crate::progress::Progress;
 use crate::record::Violation;
 use crate::recorder::Recorder;
 use crate::run::Options;
+use crate::schedule::Schedule;
 use crate::within_run::is_steady;
 use clock::Instant;
 use cluster::{Ended, Reason, World};
@@ -18,20 +18,20 @@ use model::Model;
 use std::sync::{Mutex, OnceLock};
 
 /// A model and the settings of its run.
-pub(crate) struct Study<'a> {
+pub(crate) struct Simulator<'a> {
     pub(crate) model: &'a Model,
     options: &'a Options,
     progress: &'a Progress,
     pub(crate) seed: u64,
     /// Whether there is only one replication, so that intervals are computed within it.
-    pub(crate) alone: bool,
+    pub(crate) single: bool,
     /// Whether to record why requests failed.
     pub(crate) causes: bool,
-    parts: OnceLock<Parts<'a>>,
+    parts: OnceLock<ModelParts<'a>>,
 }
 
 /// One replication that has ended.
-pub(crate) struct Replication {
+pub(crate) struct Simulated {
     pub(crate) number: u32,
     pub(crate) ended: Ended,
     pub(crate) observed: Observed,
@@ -41,14 +41,14 @@ pub(crate) struct Replication {
     pub(crate) violations: Vec<Violation>,
 }
 
-impl<'a> Study<'a> {
+impl<'a> Simulator<'a> {
     pub(crate) fn new(model: &'a Model, options: &'a Options, progress: &'a Progress) -> Self {
         Self {
             model,
             options,
             progress,
             seed: options.seed.unwrap_or(model.run.seed),
-            alone: false,
+            single: false,
             causes: false,
             parts: OnceLock::new(),
         }
@@ -56,13 +56,13 @@ impl<'a> Study<'a> {
 
     /// There will be only one replication. Intervals are computed within it, unless the model changes at a set
     /// time.
-    pub(crate) fn be_alone(&mut self) {
-        self.alone = is_steady(self.model);
+    pub(crate) fn expect_single(&mut self) {
+        self.single = is_steady(self.model);
     }
 
     /// The parts of the model that have figures.
-    pub(crate) fn parts(&self) -> &Parts<'a> {
-        let any = || Parts::of(self.model, &World::new(self.model, self.seed, 0));
+    pub(crate) fn parts(&self) -> &ModelParts<'a> {
+        let any = || ModelParts::of(self.model, &World::new(self.model, self.seed, 0));
         self.parts.get_or_init(any)
     }
 
@@ -90,37 +90,39 @@ impl<'a> Study<'a> {
     pub(crate) fn replicate(
         &self,
         number: u32,
-        plan: &Plan,
+        schedule: &Schedule,
         pool: &Mutex<Pooled>,
-    ) -> Option<Replication> {
-        let (mut one, own) = self.measure(number, plan)?;
-        if one.ended.reason == Reason::Stopped {
-            one.cut = Some(own);
+    ) -> Option<Simulated> {
+        let (mut simulated, own) = self.measure(number, schedule)?;
+        if simulated.ended.reason == Reason::Stopped {
+            simulated.cut = Some(own);
         } else {
             pool.lock().expect("no one panics while adding").add(own);
         }
-        Some(one)
+        Some(simulated)
     }
 
     /// Runs a replication; the second part can be added over replications. `None` if a stop came before it
     /// began.
-    pub(crate) fn measure(&self, number: u32, plan: &Plan) -> Option<(Replication, Pooled)> {
+    pub(crate) fn measure(&self, number: u32, schedule: &Schedule) -> Option<(Simulated, Pooled)> {
         if self.progress.is_stopped() {
             return None;
         }
         let room = InFlightShare::default();
         let mut world = World::new(self.model, self.seed, number);
         room.bound(&mut world, &self.options.limits);
-        let parts = self.parts.get_or_init(|| Parts::of(self.model, &world));
-        let mut recorder = Recorder::of(self.model, &world, plan.clone(), self.progress);
-        if self.alone {
+        let parts = self
+            .parts
+            .get_or_init(|| ModelParts::of(self.model, &world));
+        let mut recorder = Recorder::of(self.model, &world, schedule.clone(), self.progress);
+        if self.single {
             recorder = recorder.in_sections();
         }
         if self.causes {
             recorder = recorder.with_causes();
         }
-        world.counters.measure_from(plan.warmup_end);
-        let ended = world.run(&mut recorder, plan.end, &self.options.limits);
+        world.counters.measure_from(schedule.warmup_end);
+        let ended = world.run(&mut recorder, schedule.end, &self.options.limits);
         let violations = violations(number, &ended, &world, &parts.edges);
         for queue in 0..self.model.queues.len() {
             recorder.left_in_queue(ended.at, queue, world.messages_in_queue(queue));
@@ -133,10 +135,10 @@ impl<'a> Study<'a> {
         let (mut own, mut observed) = Observed::split(measured, parts);
         if let Some(mut causes) = causes {
             let is_unanswered = |workload: usize, issued: Instant| {
-                issued >= plan.warmup_end && unanswered[workload].includes(issued)
+                issued >= schedule.warmup_end && unanswered[workload].includes(issued)
             };
             for (workload, issued, chain) in world.causes_of_waiting(is_unanswered) {
-                causes.count_unanswered(issued, plan.window, workload, chain);
+                causes.count_unanswered(issued, schedule.window, workload, chain);
             }
             own.causes = causes.pooled(world.chains());
         }
@@ -144,14 +146,14 @@ impl<'a> Study<'a> {
         if ended.reason != Reason::Stopped {
             self.progress.finish_one();
         }
-        let one = Replication {
+        let simulated = Simulated {
             number,
             ended,
             observed,
             cut: None,
             violations,
         };
-        Some((one, own))
+        Some((simulated, own))
     }
 }
 

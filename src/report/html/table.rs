@@ -1,6 +1,6 @@
 //! Tables that can be sorted: each cell shows a figure in readable form, and has the exact value for sorting.
 
-use super::show::ValueFormat;
+use super::value_format::ValueFormat;
 use maud::{Markup, Render, html};
 use study::record::Estimate;
 
@@ -8,7 +8,7 @@ use study::record::Estimate;
 const MANY: usize = 12;
 
 /// A table with a row for each `R`.
-pub(crate) struct Sheet<R> {
+pub(crate) struct HtmlTable<R> {
     rows: Vec<R>,
     columns: Vec<Column>,
 }
@@ -38,13 +38,13 @@ impl Cell {
         }
     }
 
-    pub(crate) fn number(show: ValueFormat, value: Option<f64>) -> Self {
-        Self::labelled(show.text(value.unwrap_or(f64::NAN)), value)
+    pub(crate) fn number(format: ValueFormat, value: Option<f64>) -> Self {
+        Self::labelled(format.text(value.unwrap_or(f64::NAN)), value)
     }
 
     /// A figure in a format of its own.
-    pub(crate) fn written(show: fn(f64) -> String, value: f64) -> Self {
-        Self::labelled(show(value), Some(value))
+    pub(crate) fn written(format: fn(f64) -> String, value: f64) -> Self {
+        Self::labelled(format(value), Some(value))
     }
 
     pub(crate) fn count(n: u64) -> Self {
@@ -52,11 +52,11 @@ impl Cell {
     }
 
     /// A figure with half of its interval. It has enough digits to see on which side of an objective it is.
-    pub(crate) fn estimate(show: ValueFormat, value: &Estimate, objective: Option<f64>) -> Self {
+    pub(crate) fn estimate(format: ValueFormat, value: &Estimate, objective: Option<f64>) -> Self {
         let half = value.half_width().filter(|half| *half > 0.0);
         let shown = html! {
-            (show.beside(value.mean.unwrap_or(f64::NAN), objective))
-            @if let Some(half) = half { small { " ± " (show.width(half)) } }
+            (format.beside(value.mean.unwrap_or(f64::NAN), objective))
+            @if let Some(half) = half { small { " ± " (format.width(half)) } }
         };
         Self::labelled(shown, value.mean)
     }
@@ -68,7 +68,7 @@ impl Cell {
     }
 }
 
-impl<R: Copy> Sheet<R> {
+impl<R: Copy> HtmlTable<R> {
     /// A table without columns.
     pub(crate) fn of(rows: impl IntoIterator<Item = R>) -> Self {
         let (rows, columns) = (rows.into_iter().collect(), Vec::new());
@@ -127,18 +127,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cell_carries_its_figure_and_a_gap_none() {
+    fn a_cell_has_a_sort_value_unless_it_is_empty() {
         let estimate = Estimate {
             mean: Some(1500.0),
             low: Some(1400.0),
             high: Some(1600.0),
         };
-        let sheet = Sheet::of([("a<b", estimate), ("b", Estimate::default())])
+        let table = HtmlTable::of([("a<b", estimate), ("b", Estimate::default())])
             .words("name", |(name, _)| name)
             .figures("p99", "of successes", |(_, value)| {
                 Cell::estimate(ValueFormat::Milliseconds, &value, None)
             });
-        let text = sheet.draw("t").into_string();
+        let text = table.draw("t").into_string();
         assert!(text.contains("<th scope=\"row\">a&lt;b</th>"), "{text}");
         assert!(text.contains("data-v=\"1500\""), "{text}");
         assert_eq!(text.matches("data-v").count(), 1, "{text}");

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use study::StudyError;
 
 /// How the program ends.
-pub(crate) enum Ending {
+pub(crate) enum Exit {
     /// All was done: 0.
     Done,
     /// Stormglass or the machine failed; this is why: 1.
@@ -22,7 +22,7 @@ pub(crate) enum Ending {
     Interrupted(Option<String>),
 }
 
-impl Ending {
+impl Exit {
     pub(crate) fn bad_input(why: impl Display) -> Self {
         Self::BadInput(format!("error: {why}\n"))
     }
@@ -31,24 +31,24 @@ impl Ending {
     pub(crate) fn report(self) -> ExitCode {
         let unwritten = terminal::write_error();
         if let Some(error) = &unwritten {
-            terminal::complain(&format!("error: cannot write the output: {error}\n"));
+            terminal::eprint(&format!("error: cannot write the output: {error}\n"));
         }
         let code = match self {
             Self::Done if unwritten.is_some() => 1,
             Self::Done => 0,
             Self::Failed(why) => {
-                terminal::complain(&format!("error: {why}\n"));
+                terminal::eprint(&format!("error: {why}\n"));
                 1
             }
             Self::BadInput(message) => {
-                terminal::complain(&message);
+                terminal::eprint(&message);
                 2
             }
             Self::ObjectiveMissed => 3,
             Self::Imprecise => 4,
             Self::Interrupted(message) => {
                 if let Some(message) = message {
-                    terminal::complain(&format!("{message}\n"));
+                    terminal::eprint(&format!("{message}\n"));
                 }
                 interrupt::code()
             }
@@ -58,7 +58,7 @@ impl Ending {
 }
 
 /// A disk that cannot be written is the machine's failure; everything else can be corrected in the input.
-impl From<StudyError> for Ending {
+impl From<StudyError> for Exit {
     fn from(error: StudyError) -> Self {
         match error {
             StudyError::Stopped => Self::Interrupted(Some(error.to_string())),
@@ -69,16 +69,16 @@ impl From<StudyError> for Ending {
 }
 
 /// How a command ends whose result has been shown and kept. `violations` are broken invariants of the simulation.
-pub(crate) fn after_result(violations: u64, is_stopped: bool, is_precise: bool) -> Ending {
+pub(crate) fn after_result(violations: u64, is_stopped: bool, is_precise: bool) -> Exit {
     if violations > 0 {
-        return Ending::Failed(format!(
+        return Exit::Failed(format!(
             "{violations} broken invariants: this is a bug in stormglass; please report it with your files. \
              `stormglass run` with the same settings and seed shows it"
         ));
     }
     match (is_stopped, is_precise) {
-        (true, _) => Ending::Interrupted(None),
-        (false, false) => Ending::Imprecise,
-        (false, true) => Ending::Done,
+        (true, _) => Exit::Interrupted(None),
+        (false, false) => Exit::Imprecise,
+        (false, true) => Exit::Done,
     }
 }

@@ -3,9 +3,9 @@
 //! With several replications, an objective is met, or missed, if the whole 95 % interval of its mean is on one
 //! side of the target.
 
-use crate::objectives::{Goal, Goals, Verdict};
+use crate::objectives::{Objective, Objectives, Verdict};
 use crate::record::Estimate;
-use crate::trial::{Trial, Trials};
+use crate::replicator::{ReplicationResult, Replicator};
 use model::Model;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -15,59 +15,64 @@ const ERROR: f64 = 0.025;
 
 /// Whether a setting meets the objectives of its model.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Standing {
+pub struct Compliance {
     /// The verdict on all objectives together.
     pub verdict: Verdict,
     /// Whether the confidence in it is 95 %. A single replication without an interval is judged only by its
     /// values.
     pub sure: bool,
     /// The single objectives.
-    pub objectives: Vec<GoalStanding>,
+    pub objectives: Vec<ObjectiveVerdict>,
 }
 
 /// Whether an objective is met.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct GoalStanding {
+pub struct ObjectiveVerdict {
     /// The objective.
     #[serde(flatten)]
-    pub goal: Goal,
+    pub objective: Objective,
     /// The measured value.
     pub value: Estimate,
     /// Whether the value is good enough.
     pub verdict: Verdict,
 }
 
-impl Standing {
+impl Compliance {
     /// By the measurements of these replications; `None` for a model without objectives.
-    pub(crate) fn of(model: &Model, ready: &Trials<'_>, trials: &[Trial]) -> Option<Self> {
-        let goals = Goals::in_run(model, ready.metrics(), ready.measured_seconds());
-        if goals.is_empty() || trials.is_empty() {
+    pub(crate) fn of(
+        model: &Model,
+        replicator: &Replicator<'_>,
+        runs: &[ReplicationResult],
+    ) -> Option<Self> {
+        let objectives =
+            Objectives::in_run(model, replicator.metrics(), replicator.measured_seconds());
+        if objectives.is_empty() || runs.is_empty() {
             return None;
         }
-        let judgement = goals.judge(trials, ERROR);
-        let values = goals.values(trials);
-        let each = goals.all().zip(values).zip(judgement.each);
-        let objectives = each.map(|((goal, values), verdict)| GoalStanding {
-            goal: goal.clone(),
-            value: Estimate::of(&values, goal.unit),
+        let judgement = objectives.judge(runs, ERROR);
+        let values = objectives.values(runs);
+        let each = objectives.all().zip(values).zip(judgement.each);
+        let each = each.map(|((objective, values), verdict)| ObjectiveVerdict {
+            objective: objective.clone(),
+            value: Estimate::of(&values, objective.unit),
             verdict,
         });
-        let standing = Self {
+        let compliance = Self {
             verdict: judgement.verdict,
             sure: true,
-            objectives: objectives.collect(),
+            objectives: each.collect(),
         };
-        Some(match trials {
-            [only] => standing.by_one(only, &goals),
-            _ => standing,
+        Some(match runs {
+            [only] => compliance.by_one(only, &objectives),
+            _ => compliance,
         })
     }
 
     /// By the interval within the only replication, or by its value if there is no reliable interval.
-    fn by_one(mut self, trial: &Trial, goals: &Goals) -> Self {
-        for (one, judged) in self.objectives.iter_mut().zip(goals.judged()) {
-            let name = one.goal.metric();
-            let within = trial.within.as_ref().and_then(|all| all.metrics.get(&name));
+    fn by_one(mut self, run: &ReplicationResult, objectives: &Objectives) -> Self {
+        for (one, judged) in self.objectives.iter_mut().zip(objectives.judged()) {
+            let name = one.objective.metric();
+            let within = run.within.as_ref().and_then(|all| all.metrics.get(&name));
             let ends = within.and_then(|within| within.interval());
             self.sure &= ends.is_some();
             if let Some([low, high]) = ends {
@@ -79,8 +84,8 @@ impl Standing {
             let [low, high] = ends.unwrap_or([value; 2]);
             one.verdict = judged.verdict(low, high);
         }
-        let is = |verdict: Verdict| move |one: &GoalStanding| one.verdict == verdict;
-        self.verdict = if trial.cut.is_some() || self.objectives.iter().any(is(Verdict::Missed)) {
+        let is = |verdict: Verdict| move |one: &ObjectiveVerdict| one.verdict == verdict;
+        self.verdict = if run.cut.is_some() || self.objectives.iter().any(is(Verdict::Missed)) {
             Verdict::Missed
         } else if self.objectives.iter().all(is(Verdict::Met)) {
             Verdict::Met
@@ -93,8 +98,8 @@ impl Standing {
     /// The target of a metric, such as `shoppers.latency.p99`, if it has one.
     pub fn target(&self, metric: &str) -> Option<f64> {
         let mut all = self.objectives.iter();
-        let one = all.find(|one| one.goal.metric() == metric)?;
-        Some(one.goal.target)
+        let one = all.find(|one| one.objective.metric() == metric)?;
+        Some(one.objective.target)
     }
 }
 
@@ -104,28 +109,30 @@ mod tests {
     use crate::{Options, Progress, run, testing};
 
     /// Of 200/s, 0.13 % fail: 99.87 % are available, with a standard deviation of 0.01 points in ten minutes.
-    fn standing(slo: &str, replications: u32) -> Option<Standing> {
+    fn compliance(slo: &str, replications: u32) -> Option<Compliance> {
         let model = testing::model(&format!(
             "run: {{duration: 10m}}\nslo: {slo}\n\
              services: {{s: {{workers: 9, endpoints: {{e: [{{fail: 0.13%}}]}}}}}}\n\
              workloads: {{u: {{target: s.e, arrivals: {{poisson: {{rate: 200/s}}}}}}}}\n"
         ));
         let (options, progress) = (Options::default(), Progress::new());
-        let trials = Trials::new(&model, &options, &progress).unwrap();
-        let trials = if replications == 1 {
-            trials.alone()
+        let replicator = Replicator::new(&model, &options, &progress).unwrap();
+        let replicator = if replications == 1 {
+            replicator.single()
         } else {
-            trials
+            replicator
         };
-        let done: Vec<Trial> = (0..replications).map(|r| trials.run(r).unwrap()).collect();
-        Standing::of(&model, &trials, &done)
+        let done: Vec<ReplicationResult> = (0..replications)
+            .map(|r| replicator.run(r).unwrap())
+            .collect();
+        Compliance::of(&model, &replicator, &done)
     }
 
     #[test]
     fn met_missed_and_too_close_to_say() {
         let of = |slo: &str, replications| {
-            let standing = standing(slo, replications).unwrap();
-            (standing.verdict, standing.sure)
+            let compliance = compliance(slo, replications).unwrap();
+            (compliance.verdict, compliance.sure)
         };
         assert_eq!(of("{availability: 99.9%}", 4), (Verdict::Missed, true));
         assert_eq!(of("{availability: 99.8%}", 4), (Verdict::Met, true));
@@ -134,7 +141,7 @@ mod tests {
         // Nothing takes any time, so no interval can be computed.
         let both = "{availability: 99.8%, latency: {p99: 1s}}";
         assert_eq!(of(both, 1), (Verdict::Met, false));
-        assert_eq!(standing("{}", 4), None);
+        assert_eq!(compliance("{}", 4), None);
     }
 
     /// All answers are substitutes, and one worker handles 100 of the 200 messages a second.
@@ -152,11 +159,13 @@ mod tests {
              workloads: {u: {target: web.e, arrivals: {poisson: {rate: 200/s}}}}\n",
         );
         let (options, progress) = (Options::default(), Progress::new());
-        let trials = Trials::new(&model, &options, &progress).unwrap();
-        let done = [trials.run(0).unwrap(), trials.run(1).unwrap()];
-        let standing = Standing::of(&model, &trials, &done).unwrap();
-        let each = standing.objectives.iter();
-        let each: Vec<_> = each.map(|one| (one.goal.metric(), one.verdict)).collect();
+        let replicator = Replicator::new(&model, &options, &progress).unwrap();
+        let done = [replicator.run(0).unwrap(), replicator.run(1).unwrap()];
+        let compliance = Compliance::of(&model, &replicator, &done).unwrap();
+        let each = compliance.objectives.iter();
+        let each: Vec<_> = each
+            .map(|one| (one.objective.metric(), one.verdict))
+            .collect();
         let of = |metric: &str, verdict| (metric.to_owned(), verdict);
         assert_eq!(
             each,
@@ -166,7 +175,7 @@ mod tests {
                 of("queues.jobs.delay.p99", Verdict::Missed),
             ]
         );
-        assert_eq!(standing.verdict, Verdict::Missed);
+        assert_eq!(compliance.verdict, Verdict::Missed);
     }
 
     /// 5 of 60 seconds fail. 99.9 % of an hour allow 3.6 s of failure, of a day 86.4 s.
@@ -180,12 +189,12 @@ mod tests {
                  faults: [{{at: 20s, for: 5s, crash: {{service: s}}}}]\n"
             ));
             let (options, progress) = (Options::default(), Progress::new());
-            let trials = Trials::new(&model, &options, &progress).unwrap();
-            let done = [trials.run(0).unwrap(), trials.run(1).unwrap()];
+            let replicator = Replicator::new(&model, &options, &progress).unwrap();
+            let done = [replicator.run(0).unwrap(), replicator.run(1).unwrap()];
             for done in [&done[..1], &done[..]] {
-                let standing = Standing::of(&model, &trials, done).unwrap();
-                assert_eq!(standing.verdict, verdict, "{period}");
-                assert!(standing.objectives[0].goal.period_s.is_some());
+                let compliance = Compliance::of(&model, &replicator, done).unwrap();
+                assert_eq!(compliance.verdict, verdict, "{period}");
+                assert!(compliance.objectives[0].objective.period_s.is_some());
             }
             let record = run(&model, &options, &progress).unwrap();
             assert_eq!(record.slo[0].met, verdict == Verdict::Met);
@@ -194,11 +203,14 @@ mod tests {
 
     #[test]
     fn an_objective_is_found_by_its_metric() {
-        let standing = standing("{availability: 99.9%}", 2).unwrap();
-        assert_eq!(standing.target("u.availability"), Some(0.999));
-        assert_eq!(standing.target("u.latency.p99"), None);
-        let json = serde_json::to_value(&standing).unwrap();
+        let compliance = compliance("{availability: 99.9%}", 2).unwrap();
+        assert_eq!(compliance.target("u.availability"), Some(0.999));
+        assert_eq!(compliance.target("u.latency.p99"), None);
+        let json = serde_json::to_value(&compliance).unwrap();
         assert_eq!(json["objectives"][0]["objective"], "availability");
-        assert_eq!(serde_json::from_value::<Standing>(json).unwrap(), standing);
+        assert_eq!(
+            serde_json::from_value::<Compliance>(json).unwrap(),
+            compliance
+        );
     }
 }

@@ -1,11 +1,11 @@
 //! A run over time in a few lines: load, availability and p99 of each workload, the backlog of each message
 //! queue, and where the faults were.
 
+use crate::availability;
 use crate::page::Page;
-use crate::share;
 use crate::shorten::shorten;
 use crate::sparkline::{Fold, fold, line, mark};
-use crate::style::{Ink, Style};
+use crate::style::{Style, Tone};
 use crate::units::{amount, availability, milliseconds, rate, seconds};
 use study::record::{RunRecord, WorkloadSeries};
 use unicode_width::UnicodeWidthStr;
@@ -47,23 +47,23 @@ impl Layout {
 
     /// A sparkline or a mark, with a label before it and a remark after it.
     fn row(self, label: &str, drawn: &str, remark: &str, page: &mut Page) {
-        let (style, remark) = (page.style, page.style.letters(remark));
+        let (style, remark) = (page.style, page.style.printable(remark));
         if self.narrow {
             let words = format!("{label} {remark}");
             let words = shorten(words.trim_start(), style.columns() - 4, &style);
-            page.line(Ink::Plain, 4, drawn);
-            page.line(Ink::Faint, 4, &words);
+            page.line(Tone::Plain, 4, drawn);
+            page.line(Tone::Faint, 4, &words);
         } else {
-            let remark = style.paint(Ink::Faint, &remark);
-            page.line(Ink::Plain, 4, &format!("{label:<13}{drawn}  {remark}"));
+            let remark = style.paint(Tone::Faint, &remark);
+            page.line(Tone::Plain, 4, &format!("{label:<13}{drawn}  {remark}"));
         }
     }
 
     /// A sparkline from 0 to the highest value.
-    fn sparkline(self, label: &str, values: &[f64], show: fn(f64) -> String, page: &mut Page) {
+    fn sparkline(self, label: &str, values: &[f64], format: fn(f64) -> String, page: &mut Page) {
         let (top, folded) = (highest(values), fold(values, self.columns, Fold::Highest));
         let range = match top.is_finite() {
-            true => format!("0 … {}", show(top)),
+            true => format!("0 … {}", format(top)),
             false => "none succeeded".into(),
         };
         self.row(label, &line(&folded, (0.0, top), &page.style), &range, page);
@@ -85,7 +85,7 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
         seconds(total),
         layout.columns.saturating_sub(4)
     );
-    page.line(Ink::Faint, layout.left, &ruler);
+    page.line(Tone::Faint, layout.left, &ruler);
     let mut names: Vec<&String> = series.workloads.keys().collect();
     // The worst first if not all can be shown; otherwise in their order.
     if names.len() > MOST_WORKLOADS {
@@ -107,7 +107,7 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
 
 fn title(name: &str, page: &mut Page) {
     let name = shorten(name, page.style.columns() - 4, &page.style);
-    page.line(Ink::Plain, 2, &name);
+    page.line(Tone::Plain, 2, &name);
 }
 
 /// The number of messages in each queue.
@@ -130,9 +130,13 @@ fn highest(values: &[f64]) -> f64 {
 
 fn workload(series: &WorkloadSeries, layout: Layout, page: &mut Page) {
     layout.sparkline("load", &series.issued, rate, page);
-    let shares = fold(&share::availability(series), layout.columns, Fold::Lowest);
+    let shares = fold(
+        &availability::by_window(series),
+        layout.columns,
+        Fold::Lowest,
+    );
     let lowest = shares.iter().copied().fold(f64::NAN, f64::min);
-    let floor = share::floor(lowest);
+    let floor = availability::floor(lowest);
     let range = match lowest.is_finite() {
         true => availability(floor).replace('%', "… 100 %"),
         false => "none ended".into(),
@@ -152,16 +156,16 @@ fn faults(record: &RunRecord, total: f64, layout: Layout, page: &mut Page) {
             layout.columns,
             style,
         );
-        layout.row("", &style.paint(Ink::Faint, &marks), "warm-up", page);
+        layout.row("", &style.paint(Tone::Faint, &marks), "warm-up", page);
     }
     for fault in series.faults.iter().take(MOST_FAULTS) {
         let marks = mark(fault.from_s, fault.to_s, total, layout.columns, style);
-        let label = style.letters(&fault.label);
+        let label = style.printable(&fault.label);
         if layout.narrow {
-            layout.row("", &style.paint(Ink::Warning, &marks), &label, page);
+            layout.row("", &style.paint(Tone::Warning, &marks), &label, page);
         } else {
             let line = beside(&marks, &label, style.columns() - layout.left, style);
-            page.line(Ink::Plain, layout.left, &line);
+            page.line(Tone::Plain, layout.left, &line);
         }
     }
     page.more(series.faults.len(), MOST_FAULTS, "faults");
@@ -173,7 +177,7 @@ fn beside(marks: &str, label: &str, columns: usize, style: &Style) -> String {
     let mark = marks.trim();
     let before = marks.width() - marks.trim_start().width();
     let after = columns.saturating_sub(before + mark.width() + 2);
-    let painted = style.paint(Ink::Warning, mark);
+    let painted = style.paint(Tone::Warning, mark);
     let wide = label.width();
     if marks.width() + 2 + wide <= columns {
         let rest = " ".repeat(marks.width() - before - mark.width());

@@ -1,20 +1,20 @@
 //! Replaces a set of files by another, so that a folder never has some of each.
 //!
-//! All new files are written into a subfolder first. Then a plan is written there that lists the files to remove and
-//! to add. From then on the exchange is certain: if this process is killed, the next one that opens the folder
+//! All new files are written into a subfolder first. Then a journal is written there that lists the files to remove and
+//! to add. From then on the swap is certain: if this process is killed, the next one that opens the folder
 //! completes it. Old files are removed before new ones are added. A lock keeps two processes apart; where the file
-//! system has no locks, they must not write into one folder at the same time. A file that the plan does not name is
+//! system has no locks, they must not write into one folder at the same time. A file that the journal does not name is
 //! never overwritten.
 
-use crate::contents::Contents;
+use crate::output::contents::Contents;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufWriter, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// The subfolder; it exists only during an exchange, or after a kill.
+/// The subfolder; it exists only during a swap, or after a kill.
 const WORK: &str = ".stormglass";
-const PLAN: &str = "plan.json";
+const JOURNAL: &str = "plan.json";
 
 /// A folder that is locked against other processes.
 pub(crate) struct FolderLock {
@@ -23,15 +23,15 @@ pub(crate) struct FolderLock {
     _lock: File,
 }
 
-/// The plan, by names of files.
+/// The journal, by names of files.
 #[derive(Serialize, Deserialize)]
-struct Plan {
+struct Journal {
     gone: Vec<String>,
     new: Vec<String>,
 }
 
 impl FolderLock {
-    /// Waits for the lock of the folder, which must exist, and completes the exchange of a killed process.
+    /// Waits for the lock of the folder, which must exist, and completes the swap of a killed process.
     pub(crate) fn take(folder: &Path) -> io::Result<Self> {
         let work = folder.join(WORK);
         let path = work.join("lock");
@@ -53,20 +53,20 @@ impl FolderLock {
                     folder: folder.to_owned(),
                     _lock: lock,
                 };
-                held.settle()?;
+                held.recover()?;
                 return Ok(held);
             }
         }
     }
 
-    /// Whether an exchange is under way, or was interrupted by a kill.
-    pub(crate) fn is_wanted(folder: &Path) -> bool {
+    /// Whether a swap is under way, or was interrupted by a kill.
+    pub(crate) fn is_in_use(folder: &Path) -> bool {
         folder.join(WORK).exists()
     }
 
-    /// Whether the folder has files of two runs, or not all of one, until the exchange is completed.
+    /// Whether the folder has files of two runs, or not all of one, until the swap is completed.
     pub(crate) fn is_half_done(folder: &Path) -> bool {
-        folder.join(WORK).join(PLAN).exists()
+        folder.join(WORK).join(JOURNAL).exists()
     }
 
     /// Writes new files into a subfolder, which it returns.
@@ -82,36 +82,41 @@ impl FolderLock {
     /// Removes the files `gone` from the folder and adds the `new` ones, which were prepared: all or nothing. It fails
     /// where a new file exists already and is not in `gone`.
     pub(crate) fn commit(&self, gone: Vec<String>, new: Vec<String>) -> io::Result<()> {
-        let plan = Plan { gone, new };
-        let text = serde_json::to_vec(&plan)?;
+        let journal = Journal { gone, new };
+        let text = serde_json::to_vec(&journal)?;
         write(&self.work("plan.part"), &Contents::Bytes(text))?;
-        fs::rename(self.work("plan.part"), self.work(PLAN))?;
-        if let Err(error) = self.carry_out(&plan) {
-            // If this fails, too, the plan stays and is carried out later.
-            if self.take_back(&plan).is_ok() {
-                fs::remove_file(self.work(PLAN))?;
+        fs::rename(self.work("plan.part"), self.work(JOURNAL))?;
+        if let Err(error) = self.apply(&journal) {
+            // If this fails, too, the journal stays and is carried out later.
+            if self.undo(&journal).is_ok() {
+                fs::remove_file(self.work(JOURNAL))?;
             }
             return Err(error);
         }
-        fs::remove_file(self.work(PLAN))
+        fs::remove_file(self.work(JOURNAL))
     }
 
     fn work(&self, name: &str) -> PathBuf {
         self.folder.join(WORK).join(name)
     }
 
-    /// Completes an exchange that has a plan, and discards one that has none.
-    fn settle(&self) -> io::Result<()> {
-        match fs::read(self.work(PLAN)) {
+    /// Completes a swap that has a journal, and discards one that has none.
+    fn recover(&self) -> io::Result<()> {
+        match fs::read(self.work(JOURNAL)) {
             Ok(text) => {
-                let plan: Plan = serde_json::from_slice(&text)?;
+                let journal: Journal = serde_json::from_slice(&text)?;
                 // The folder may come from anywhere.
-                if !plan.gone.iter().chain(&plan.new).all(|name| is_plain(name)) {
+                if !journal
+                    .gone
+                    .iter()
+                    .chain(&journal.new)
+                    .all(|name| is_plain(name))
+                {
                     let why = "its plan names files outside of the folder";
                     return Err(io::Error::new(ErrorKind::InvalidData, why));
                 }
-                self.carry_out(&plan)?;
-                fs::remove_file(self.work(PLAN))?;
+                self.apply(&journal)?;
+                fs::remove_file(self.work(JOURNAL))?;
             }
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => return Err(error),
@@ -120,19 +125,19 @@ impl FolderLock {
     }
 
     /// Can start in the middle: steps that were done are skipped.
-    fn carry_out(&self, plan: &Plan) -> io::Result<()> {
+    fn apply(&self, journal: &Journal) -> io::Result<()> {
         let (going, coming) = (self.work("old"), self.work("new"));
         fs::create_dir_all(&going)?;
-        for name in &plan.gone {
+        for name in &journal.gone {
             let (here, there) = (self.folder.join(name), going.join(name));
-            if !is_there(&there) && is_there(&here) {
+            if !exists(&there) && exists(&here) {
                 fs::rename(here, there)?;
             }
         }
-        for name in &plan.new {
+        for name in &journal.new {
             let (here, there) = (self.folder.join(name), coming.join(name));
-            if is_there(&there) {
-                if is_there(&here) {
+            if exists(&there) {
+                if exists(&here) {
                     let why = format!("`{name}` was created in the meantime");
                     return Err(io::Error::new(ErrorKind::AlreadyExists, why));
                 }
@@ -142,16 +147,16 @@ impl FolderLock {
         Ok(())
     }
 
-    fn take_back(&self, plan: &Plan) -> io::Result<()> {
-        for name in &plan.new {
+    fn undo(&self, journal: &Journal) -> io::Result<()> {
+        for name in &journal.new {
             let (here, there) = (self.folder.join(name), self.work("new").join(name));
-            if !is_there(&there) && is_there(&here) {
+            if !exists(&there) && exists(&here) {
                 fs::rename(here, there)?;
             }
         }
-        for name in &plan.gone {
+        for name in &journal.gone {
             let (here, there) = (self.folder.join(name), self.work("old").join(name));
-            if is_there(&there) {
+            if exists(&there) {
                 fs::rename(there, here)?;
             }
         }
@@ -170,9 +175,9 @@ impl FolderLock {
 }
 
 impl Drop for FolderLock {
-    /// What cannot be removed now is removed by the next exchange.
+    /// What cannot be removed now is removed by the next swap.
     fn drop(&mut self) {
-        if self.work(PLAN).exists() || self.clear().is_err() {
+        if self.work(JOURNAL).exists() || self.clear().is_err() {
             return;
         }
         let _ = fs::remove_file(self.work("plan.part"));
@@ -188,7 +193,7 @@ pub(crate) fn is_plain(name: &str) -> bool {
 }
 
 /// A broken link exists, too.
-pub(crate) fn is_there(path: &Path) -> bool {
+pub(crate) fn exists(path: &Path) -> bool {
     path.symlink_metadata().is_ok()
 }
 
@@ -269,20 +274,20 @@ mod tests {
     fn a_kill_at_any_step_leaves_one_run() {
         let second = set("2", &["b", "c", "d"]);
         let mut decided = 0;
-        // Four files are written, the plan is renamed, three files go and three come.
+        // Four files are written, the journal is renamed, three files go and three come.
         for steps in 0..=11 {
             let dir = first();
             let held = FolderLock::take(dir.path()).unwrap();
             let work = |name: &str| dir.path().join(WORK).join(name);
             fs::create_dir_all(work("new")).unwrap();
             fs::create_dir_all(work("old")).unwrap();
-            let plan = Plan {
+            let journal = Journal {
                 gone: gone(),
                 new: second.iter().map(|(name, _)| name.clone()).collect(),
             };
             let here = |name: &str| dir.path().join(name);
             // Files that are written, then files that are renamed.
-            let plan_text = serde_json::to_string(&plan).unwrap();
+            let plan_text = serde_json::to_string(&journal).unwrap();
             let mut written: Vec<(PathBuf, &str)> = Vec::new();
             written.extend(
                 second
@@ -290,10 +295,10 @@ mod tests {
                     .map(|(name, text)| (work("new").join(name), &**text)),
             );
             written.push((work("plan.part"), &plan_text));
-            let mut renamed = vec![(work("plan.part"), work(PLAN))];
-            let gone = plan.gone.iter();
+            let mut renamed = vec![(work("plan.part"), work(JOURNAL))];
+            let gone = journal.gone.iter();
             renamed.extend(gone.map(|name| (here(name), work("old").join(name))));
-            let new = plan.new.iter();
+            let new = journal.new.iter();
             renamed.extend(new.map(|name| (work("new").join(name), here(name))));
             for (path, text) in written.iter().take(steps) {
                 fs::write(path, text).unwrap();
@@ -330,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn what_can_not_be_done_whole_is_not_done() {
+    fn a_failed_swap_changes_nothing() {
         let dir = first();
         let before = files(dir.path());
         let held = FolderLock::take(dir.path()).unwrap();
@@ -349,12 +354,12 @@ mod tests {
     }
 
     #[test]
-    fn a_plan_from_elsewhere_does_not_leave_the_folder() {
+    fn a_foreign_journal_cannot_touch_files_outside_the_folder() {
         let dir = first();
         let folder = dir.path().join("folder");
         fs::create_dir_all(folder.join(WORK)).unwrap();
-        let plan = r#"{"gone": ["../notes"], "new": []}"#;
-        fs::write(folder.join(WORK).join(PLAN), plan).unwrap();
+        let journal = r#"{"gone": ["../notes"], "new": []}"#;
+        fs::write(folder.join(WORK).join(JOURNAL), journal).unwrap();
         let error = FolderLock::take(&folder).err().expect("it is refused");
         assert_eq!(error.kind(), ErrorKind::InvalidData);
         assert!(dir.path().join("notes").exists());

@@ -2,14 +2,14 @@
 //! they are unchanged.
 
 use crate::StudyError;
-use crate::exchange::is_there;
 use crate::hash::sha256;
+use crate::output::atomic_swap::exists;
 use crate::output::write_files;
 use std::fs;
 use std::io::{Error, ErrorKind};
 use std::path::{Path, PathBuf};
 
-const WORDS: &str = "written by stormglass, sha256 of all above:";
+const LABEL: &str = "written by stormglass, sha256 of all above:";
 
 /// The syntax of the signature in a file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -42,16 +42,16 @@ impl CommentSyntax {
         if !text.ends_with(b"\n") {
             text.push(b'\n');
         }
-        let line = format!("{begin}{WORDS} {}{end}", sha256(&text));
+        let line = format!("{begin}{LABEL} {}{end}", sha256(&text));
         text.extend(line.into_bytes());
         text
     }
 
     /// Whether a file is unchanged since stormglass wrote it.
-    pub(crate) fn is_on(self, text: &[u8]) -> bool {
+    pub(crate) fn is_unchanged(self, text: &[u8]) -> bool {
         const HEAD: usize = 4096;
         let (begin, _) = self.ends();
-        let line = format!("{begin}{WORDS} ").into_bytes();
+        let line = format!("{begin}{LABEL} ").into_bytes();
         match text.windows(line.len()).rposition(|part| part == line) {
             Some(at) => self.sign(text[..at].to_vec()) == text,
             None => {
@@ -71,7 +71,7 @@ impl CommentSyntax {
 pub fn write_signed(
     folder: &Path,
     files: &[(String, Vec<u8>)],
-    remark: CommentSyntax,
+    syntax: CommentSyntax,
 ) -> Result<Vec<PathBuf>, StudyError> {
     for (name, _) in files {
         let path = folder.join(name);
@@ -81,8 +81,8 @@ pub fn write_signed(
                 Error::from(ErrorKind::IsADirectory),
             ));
         }
-        let ours = || fs::read(&path).is_ok_and(|text| remark.is_on(&text));
-        if is_there(&path) && !ours() {
+        let ours = || fs::read(&path).is_ok_and(|text| syntax.is_unchanged(&text));
+        if exists(&path) && !ours() {
             return Err(StudyError::NotOurs { path });
         }
     }
@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_as_it_was_written_is_replaced() {
+    fn only_unchanged_files_are_replaced() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("a.html");
         let write = |text: &str| {
@@ -123,8 +123,8 @@ mod tests {
     #[test]
     fn files_from_before_there_were_signatures_are_known() {
         let old = "<!DOCTYPE html><head><meta name=\"generator\" content=\"stormglass 0.1.0\">";
-        assert!(CommentSyntax::Html.is_on(old.as_bytes()));
-        assert!(CommentSyntax::Roff.is_on(b".ie 1\n.TH stormglass-run 1\n"));
-        assert!(!CommentSyntax::Roff.is_on(b".TH ls 1\n"));
+        assert!(CommentSyntax::Html.is_unchanged(old.as_bytes()));
+        assert!(CommentSyntax::Roff.is_unchanged(b".ie 1\n.TH stormglass-run 1\n"));
+        assert!(!CommentSyntax::Roff.is_unchanged(b".TH ls 1\n"));
     }
 }

@@ -5,11 +5,11 @@
 //! free one (`NAME-2`, …) if the default one has the results of another model.
 
 use crate::StudyError;
-use crate::contents::Contents;
-use crate::exchange::{FolderLock, is_there};
-use crate::listing::Listing;
-use crate::owned_files::{Kind, ResultFiles, in_the_way, left};
-use crate::signed::CommentSyntax;
+use crate::output::atomic_swap::{FolderLock, exists};
+use crate::output::checksums::Checksums;
+use crate::output::contents::Contents;
+use crate::output::ownership::{ResultFiles, ResultKind, conflicting_file, results_in};
+use crate::output::signature::CommentSyntax;
 use crate::sweep::file_of_shard;
 use std::fs;
 use std::io::ErrorKind;
@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, Debug)]
 pub struct PlannedOutput {
     /// The kind of result.
-    pub kind: Kind,
+    pub kind: ResultKind,
     /// The model files, or the experiment, by the paths that the user gave.
     pub from: Vec<String>,
     /// The content of `model.yaml`, if there is one.
@@ -28,9 +28,9 @@ pub struct PlannedOutput {
 
 /// The folder into which a command writes.
 #[derive(Clone, Debug)]
-pub struct Place {
+pub struct OutDir {
     folder: PathBuf,
-    leaving: PlannedOutput,
+    planned: PlannedOutput,
     /// Whether the user has named this folder.
     pub is_named: bool,
     /// A message for the user before the command runs.
@@ -48,57 +48,59 @@ pub struct WrittenFiles {
     pub moved: Option<String>,
 }
 
-impl Place {
+impl OutDir {
     /// The folder that the user named.
     ///
     /// # Errors
     /// [`StudyError::NotOurs`] where a file of the user would be replaced, [`StudyError::Output`] where
     /// nothing can be written.
-    pub fn named(folder: &Path, leaving: PlannedOutput) -> Result<Self, StudyError> {
-        let there = left(folder);
-        if let Some(name) = blocked(folder, &there, &leaving) {
+    pub fn named(folder: &Path, planned: PlannedOutput) -> Result<Self, StudyError> {
+        let there = results_in(folder);
+        if let Some(name) = blocked(folder, &there, &planned) {
             let path = folder.join(name);
             return Err(StudyError::NotOurs { path });
         }
-        let other = there.iter().find(|left| is_displaced(left, leaving.kind));
-        let note = other.map(|left| {
+        let other = there
+            .iter()
+            .find(|existing| is_displaced(existing, planned.kind));
+        let note = other.map(|existing| {
             format!(
                 "replacing the results of `stormglass {}` in `{}`",
-                left.kind.command(),
+                existing.kind.command(),
                 folder.display()
             )
         });
-        let place = Self {
+        let out_dir = Self {
             folder: folder.to_owned(),
-            leaving,
+            planned,
             is_named: true,
             note,
         };
-        try_to_write(folder)?;
-        Ok(place)
+        check_writable(folder)?;
+        Ok(out_dir)
     }
 
     /// The default folder, or the first of `NAME-2`, `NAME-3`, … that is free.
     ///
     /// # Errors
     /// [`StudyError::Output`] where nothing can be written.
-    pub fn usual(folder: &Path, leaving: PlannedOutput) -> Result<Self, StudyError> {
-        let place = Self::found(folder, leaving);
-        try_to_write(&place.folder)?;
-        Ok(place)
+    pub fn default_or_next(folder: &Path, planned: PlannedOutput) -> Result<Self, StudyError> {
+        let out_dir = Self::choose(folder, planned);
+        check_writable(&out_dir.folder)?;
+        Ok(out_dir)
     }
 
-    /// [`usual`](Self::usual), without checking whether it can be written.
-    pub fn found(folder: &Path, leaving: PlannedOutput) -> Self {
+    /// [`default_or_next`](Self::default_or_next), without checking whether it can be written.
+    pub fn choose(folder: &Path, planned: PlannedOutput) -> Self {
         let mut why = None;
         let mut number = 1;
         loop {
             let folder = numbered(folder, number);
-            let Some(reason) = taken(&folder, &leaving) else {
+            let Some(reason) = why_taken(&folder, &planned) else {
                 let note = why.map(|why| format!("{why}; writing to `{}`", folder.display()));
                 return Self {
                     folder,
-                    leaving,
+                    planned,
                     is_named: false,
                     note,
                 };
@@ -118,13 +120,13 @@ impl Place {
     ///
     /// # Errors
     /// [`StudyError::Output`] where they cannot be written. The folder is then unchanged.
-    pub fn keep(&self, mut files: Vec<(String, Contents<'_>)>) -> Result<WrittenFiles, StudyError> {
+    pub fn save(&self, mut files: Vec<(String, Contents<'_>)>) -> Result<WrittenFiles, StudyError> {
         let names = files.iter().map(|(name, _)| name.clone()).collect();
         let mut moved = None;
         let mut number = 1;
         loop {
             let folder = numbered(&self.folder, number);
-            let Some(name) = self.keep_in(&folder, &mut files)? else {
+            let Some(name) = self.save_in(&folder, &mut files)? else {
                 return Ok(WrittenFiles {
                     folder,
                     names,
@@ -142,7 +144,7 @@ impl Place {
     }
 
     /// Returns the name of a file that would be replaced.
-    fn keep_in(
+    fn save_in(
         &self,
         folder: &Path,
         files: &mut Vec<(String, Contents<'_>)>,
@@ -150,35 +152,35 @@ impl Place {
         let failed = |error| StudyError::output(folder, error);
         fs::create_dir_all(folder).map_err(failed)?;
         let held = FolderLock::take(folder).map_err(failed)?;
-        let there = left(folder);
+        let there = results_in(folder);
         let coming = files
             .iter()
             .map(|(name, contents)| (&**name, contents.bytes()));
-        if let Some(name) = in_the_way(folder, &there, coming) {
+        if let Some(name) = conflicting_file(folder, &there, coming) {
             return Ok(Some(name));
         }
         let is_coming = |name: &String| files.iter().any(|(new, _)| new == name);
-        let goes = |left: &&ResultFiles| {
-            left.kind == self.leaving.kind || left.names.iter().any(is_coming)
+        let goes = |existing: &&ResultFiles| {
+            existing.kind == self.planned.kind || existing.names.iter().any(is_coming)
         };
         let mut gone: Vec<String> = there
             .iter()
             .filter(goes)
-            .flat_map(|left| left.intact.iter().cloned())
+            .flat_map(|existing| existing.intact.iter().cloned())
             .collect();
         let report = fs::read(folder.join("report.html"));
-        if report.is_ok_and(|text| CommentSyntax::Html.is_on(&text)) {
+        if report.is_ok_and(|text| CommentSyntax::Html.is_unchanged(&text)) {
             gone.push("report.html".to_owned());
         }
         // A model that is run into its own folder is not a copy, and stays.
-        files.retain(|(name, _)| gone.contains(name) || !is_there(&folder.join(name)));
+        files.retain(|(name, _)| gone.contains(name) || !exists(&folder.join(name)));
         let names: Vec<String> = files.iter().map(|(name, _)| name.clone()).collect();
         let prepared = held.prepare(files).map_err(failed)?;
-        Listing::write(
+        Checksums::write(
             &prepared,
-            self.leaving.kind.file(),
+            self.planned.kind.file(),
             &names,
-            &self.leaving.from,
+            &self.planned.from,
         )
         .map_err(failed)?;
         held.commit(gone, names).map_err(failed)?;
@@ -191,13 +193,13 @@ impl Place {
 /// # Errors
 /// [`StudyError::NotOurs`] where a file of the user has the name of the shard's, [`StudyError::Output`]
 /// where nothing can be written.
-pub fn room_for_shard(folder: &Path, shard: u32, of: u32) -> Result<(), StudyError> {
+pub fn check_shard_folder(folder: &Path, shard: u32, of: u32) -> Result<(), StudyError> {
     let path = folder.join(file_of_shard(shard, of));
     let ours = || fs::read_to_string(&path).is_ok_and(|text| text.contains("\"shard_format\""));
-    if is_there(&path) && !ours() {
+    if exists(&path) && !ours() {
         return Err(StudyError::NotOurs { path });
     }
-    try_to_write(folder)
+    check_writable(folder)
 }
 
 /// The folder itself, or its neighbour with a number.
@@ -214,41 +216,45 @@ fn numbered(folder: &Path, number: u32) -> PathBuf {
 }
 
 /// A file of the user that would be replaced by one that is always written.
-fn blocked(folder: &Path, there: &[ResultFiles], leaving: &PlannedOutput) -> Option<String> {
-    let coming = leaving.kind.always().iter().map(|name| {
-        let model = leaving.model.as_ref().filter(|_| *name == "model.yaml");
+fn blocked(folder: &Path, there: &[ResultFiles], planned: &PlannedOutput) -> Option<String> {
+    let coming = planned.kind.always().iter().map(|name| {
+        let model = planned.model.as_ref().filter(|_| *name == "model.yaml");
         (*name, model.map(|text| text.as_bytes()))
     });
-    in_the_way(folder, there, coming)
+    conflicting_file(folder, there, coming)
 }
 
 /// Whether a result of another kind must be removed because both have files of the same name.
-fn is_displaced(left: &ResultFiles, by: Kind) -> bool {
+fn is_displaced(existing: &ResultFiles, by: ResultKind) -> bool {
     let mut always = by.always().iter();
-    left.kind != by && always.any(|name| left.names.iter().any(|own| own == name))
+    existing.kind != by && always.any(|name| existing.names.iter().any(|own| own == name))
 }
 
 /// Why the default folder is not used.
-fn taken(folder: &Path, leaving: &PlannedOutput) -> Option<String> {
-    let there = left(folder);
+fn why_taken(folder: &Path, planned: &PlannedOutput) -> Option<String> {
+    let there = results_in(folder);
     let shown = folder.display();
-    if let Some(name) = blocked(folder, &there, leaving) {
+    if let Some(name) = blocked(folder, &there, planned) {
         let path = folder.join(name);
         return Some(StudyError::NotOurs { path }.to_string());
     }
-    let other = there.iter().find(|left| is_displaced(left, leaving.kind));
+    let other = there
+        .iter()
+        .find(|existing| is_displaced(existing, planned.kind));
     // A sweep that was stopped continues with the cells in its folder.
-    let unfinished = leaving.kind == Kind::Run && folder.join("cells").is_dir();
-    let other = other.map(|left| left.kind.command());
+    let unfinished = planned.kind == ResultKind::Run && folder.join("cells").is_dir();
+    let other = other.map(|existing| existing.kind.command());
     if let Some(command) = other.or(unfinished.then_some("sweep")) {
         return Some(format!(
             "`{shown}` has the results of `stormglass {command}`"
         ));
     }
-    let same = there.iter().find(|left| left.kind == leaving.kind)?;
+    let same = there
+        .iter()
+        .find(|existing| existing.kind == planned.kind)?;
     let others = same.from.iter().find(|file| {
-        let standing = Path::new(file).is_file();
-        standing && !leaving.from.iter().any(|own| is_same_file(own, file))
+        let is_file = Path::new(file).is_file();
+        is_file && !planned.from.iter().any(|own| is_same_file(own, file))
     });
     others.map(|file| format!("`{shown}` has the results of `{file}`"))
 }
@@ -260,7 +266,7 @@ fn is_same_file(one: &str, other: &str) -> bool {
 
 /// Checks that the folder can be written, and removes everything that was created for the check. What remains
 /// after a kill is removed by the next command that opens the folder.
-fn try_to_write(folder: &Path) -> Result<(), StudyError> {
+fn check_writable(folder: &Path) -> Result<(), StudyError> {
     let mut tries = 3;
     loop {
         let missing = folder

@@ -1,7 +1,7 @@
 //! Describes in words what happened to a request.
 
 use crate::units::{count, milliseconds};
-use study::trace::record::{Chosen, Ended, Kind, Spent, Trace, Traces};
+use study::trace::record::{Chosen, Ended, SpanKind, Spent, Trace, Traces};
 
 /// The number of parts of the latency that are named; the others are summed up.
 const MOST_PARTS: usize = 4;
@@ -60,23 +60,25 @@ fn share(ratio: f64) -> String {
 fn on(spent: &Spent) -> String {
     let place = &spent.place;
     match spent.on {
-        Kind::Queue => format!("waiting in {place}'s queue"),
-        Kind::Work => format!("working in {place}"),
-        Kind::Wait => format!("in a wait step of {place}"),
-        Kind::Sibling => format!("waiting for {place}'s own worker"),
-        Kind::Connection => format!("waiting for a connection of {place}'s pool"),
-        Kind::Lookup => format!("waiting for the same lookup of another request in {place}"),
-        Kind::Network => "on the network".to_owned(),
-        Kind::Rest => match &**place {
+        SpanKind::Queue => format!("waiting in {place}'s queue"),
+        SpanKind::Work => format!("working in {place}"),
+        SpanKind::Wait => format!("in a wait step of {place}"),
+        SpanKind::Sibling => format!("waiting for {place}'s own worker"),
+        SpanKind::Connection => format!("waiting for a connection of {place}'s pool"),
+        SpanKind::Lookup => format!("waiting for the same lookup of another request in {place}"),
+        SpanKind::Network => "on the network".to_owned(),
+        SpanKind::Rest => match &**place {
             "retry" => "backing off before a retry".to_owned(),
             layer => format!("held back by {layer}"),
         },
-        Kind::Call | Kind::Attempt => format!("waiting for {place}, which did not answer"),
-        Kind::Publish => format!("publishing to the queue {place}"),
-        Kind::Transaction => format!("coordinating {place}'s transaction"),
-        Kind::Replicate => format!("replicating in {place}'s group"),
-        Kind::Leader => format!("waiting for a leader of {place}"),
-        Kind::Serve | Kind::Consume | Kind::Participate | Kind::Branch => format!("in {place}"),
+        SpanKind::Call | SpanKind::Attempt => format!("waiting for {place}, which did not answer"),
+        SpanKind::Publish => format!("publishing to the queue {place}"),
+        SpanKind::Transaction => format!("coordinating {place}'s transaction"),
+        SpanKind::Replicate => format!("replicating in {place}'s group"),
+        SpanKind::Leader => format!("waiting for a leader of {place}"),
+        SpanKind::Serve | SpanKind::Consume | SpanKind::Participate | SpanKind::Branch => {
+            format!("in {place}")
+        }
     }
 }
 

@@ -1,14 +1,14 @@
 //! Runs a model one replication at a time, for sweeps, comparisons and searches.
 //!
-//! The same model, seed and replication always give the same trial.
+//! The same model, seed and replication always give the same replication.
 
 use crate::StudyError;
 use crate::metrics::Metric;
-use crate::plan::Plan;
 use crate::progress::Progress;
 use crate::record::{Violation, WithinRunRecord};
 use crate::run::Options;
-use crate::simulation::Study;
+use crate::schedule::Schedule;
+use crate::simulator::Simulator;
 use crate::windows::Windows;
 use crate::within_run::within_run;
 use clock::{Duration, Instant};
@@ -17,16 +17,16 @@ use model::Model;
 use stats::Summary;
 
 /// A model that is ready to run: its warm-up and the names of its metrics are known.
-pub struct Trials<'a> {
-    study: Study<'a>,
-    plan: Plan,
+pub struct Replicator<'a> {
+    simulator: Simulator<'a>,
+    schedule: Schedule,
     metrics: Vec<Metric>,
     warnings: Vec<String>,
 }
 
 /// The result of one replication.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Trial {
+pub struct ReplicationResult {
     /// Its number, from 0.
     pub replication: u32,
     /// By metric; `None` where nothing was measured.
@@ -43,7 +43,7 @@ pub struct Trial {
     pub within: Option<WithinRunRecord>,
 }
 
-impl<'a> Trials<'a> {
+impl<'a> Replicator<'a> {
     /// Prepares a model. With `warmup: auto`, replication 0 is simulated once to find the warm-up.
     ///
     /// # Errors
@@ -54,53 +54,56 @@ impl<'a> Trials<'a> {
         options: &'a Options,
         progress: &'a Progress,
     ) -> Result<Self, StudyError> {
-        let study = Study::new(model, options, progress);
-        let warmup = study.warmup()?;
-        let metrics = Metric::all(study.parts());
+        let simulator = Simulator::new(model, options, progress);
+        let warmup = simulator.warmup()?;
+        let metrics = Metric::all(simulator.parts());
         Ok(Self {
-            study,
-            plan: Plan::of(model, warmup.length),
+            simulator,
+            schedule: Schedule::of(model, warmup.length),
             metrics,
             warnings: warmup.warnings,
         })
     }
 
-    /// There will be only one trial, which gets intervals within it.
-    pub fn alone(mut self) -> Self {
-        self.study.be_alone();
+    /// There will be only one replication, which gets intervals within it.
+    pub fn single(mut self) -> Self {
+        self.simulator.expect_single();
         self
     }
 
-    /// The warm-up of each trial.
+    /// The warm-up of each replication.
     pub fn warmup(&self) -> Duration {
-        self.plan.warmup_end.since(Instant::ZERO)
+        self.schedule.warmup_end.since(Instant::ZERO)
     }
 
-    /// The measured part of each trial that runs to its end.
+    /// The measured part of each replication that runs to its end.
     pub fn measured_seconds(&self) -> f64 {
-        self.plan.end.since(self.plan.warmup_end).as_secs_f64()
+        self.schedule
+            .end
+            .since(self.schedule.warmup_end)
+            .as_secs_f64()
     }
 
     /// The length of a window.
     pub(crate) fn window(&self) -> Duration {
-        self.plan.window
+        self.schedule.window
     }
 
     /// Sets the warm-up, whatever was found before.
-    pub fn cut_warmup(&mut self, length: Duration) {
-        self.plan.warmup_end = Instant::ZERO + length;
+    pub fn set_warmup(&mut self, length: Duration) {
+        self.schedule.warmup_end = Instant::ZERO + length;
     }
 
-    /// The figures that every trial has.
+    /// The figures that every replication has.
     pub fn metrics(&self) -> &[Metric] {
         &self.metrics
     }
 
-    /// Warnings about the warm-up, and about those of these trials that a limit ended early.
-    pub fn warnings(&self, trials: &[Trial]) -> Vec<String> {
-        let cut = trials.iter().filter_map(|trial| {
-            let cut = trial.cut.as_ref()?;
-            Some(format!("replication {}: {cut}", trial.replication))
+    /// Warnings about the warm-up, and about those of these replications that a limit ended early.
+    pub fn warnings(&self, runs: &[ReplicationResult]) -> Vec<String> {
+        let cut = runs.iter().filter_map(|run| {
+            let cut = run.cut.as_ref()?;
+            Some(format!("replication {}: {cut}", run.replication))
         });
         self.warnings.iter().cloned().chain(cut).collect()
     }
@@ -109,41 +112,44 @@ impl<'a> Trials<'a> {
     ///
     /// # Errors
     /// [`StudyError::Stopped`] when it was stopped before its end.
-    pub fn run(&self, replication: u32) -> Result<Trial, StudyError> {
+    pub fn run(&self, replication: u32) -> Result<ReplicationResult, StudyError> {
         Ok(self.run_in_windows(replication)?.0)
     }
 
     /// Runs one replication, and also returns its windows, which have the length of [`window`](Self::window).
-    pub(crate) fn run_in_windows(&self, replication: u32) -> Result<(Trial, Windows), StudyError> {
-        let (one, pooled) = self
-            .study
-            .measure(replication, &self.plan)
+    pub(crate) fn run_in_windows(
+        &self,
+        replication: u32,
+    ) -> Result<(ReplicationResult, Windows), StudyError> {
+        let (simulated, pooled) = self
+            .simulator
+            .measure(replication, &self.schedule)
             .ok_or(StudyError::Stopped)?;
-        let cut = match one.ended.reason {
+        let cut = match simulated.ended.reason {
             Reason::Stopped => return Err(StudyError::Stopped),
             Reason::Limit(what) => Some(what),
             Reason::Finished => None,
         };
-        let values = self.metrics.iter().map(|m| m.value(&one.observed));
-        let trial = Trial {
+        let values = self.metrics.iter().map(|m| m.value(&simulated.observed));
+        let run = ReplicationResult {
             replication,
             values: values.collect(),
-            events: one.ended.events,
-            fingerprint: one.ended.fingerprint,
+            events: simulated.ended.events,
+            fingerprint: simulated.ended.fingerprint,
             cut,
-            violations: one.violations,
-            within: within_run(&self.metrics, &one.observed),
+            violations: simulated.violations,
+            within: within_run(&self.metrics, &simulated.observed),
         };
-        Ok((trial, pooled.windows))
+        Ok((run, pooled.windows))
     }
 }
 
-/// The values of a metric in the trials that measured it.
-pub(crate) fn summary(trials: &[Trial], metric: usize) -> Summary {
-    trials.iter().filter_map(|t| t.values[metric]).collect()
+/// The values of a metric in the replications that measured it.
+pub(crate) fn summary(runs: &[ReplicationResult], metric: usize) -> Summary {
+    runs.iter().filter_map(|t| t.values[metric]).collect()
 }
 
 /// The number of violated invariants.
-pub(crate) fn violations(trials: &[Trial]) -> u64 {
-    trials.iter().map(|t| t.violations.len() as u64).sum()
+pub(crate) fn violations(runs: &[ReplicationResult]) -> u64 {
+    runs.iter().map(|t| t.violations.len() as u64).sum()
 }

@@ -4,7 +4,7 @@
 use study::record::WorkloadSeries;
 
 /// Availability by window; NaN if no request ended.
-pub(crate) fn availability(series: &WorkloadSeries) -> Vec<f64> {
+pub(crate) fn by_window(series: &WorkloadSeries) -> Vec<f64> {
     let windows = series.goodput.iter().zip(failed(series));
     windows
         .map(|(good, failed)| good / (good + failed))
@@ -50,7 +50,7 @@ mod tests {
             ]),
             ..WorkloadSeries::default()
         };
-        let share = availability(&series);
+        let share = by_window(&series);
         assert_eq!(share[0], 0.8);
         assert!(share[1].is_nan());
         assert_eq!(share[2], 1.0);

@@ -3,25 +3,25 @@
 
 use paint::color::Rgb;
 
-macro_rules! inks {
-    ($($(#[$about:meta])* $ink:ident: $light:literal, $dark:literal;)*) => {
+macro_rules! colors {
+    ($($(#[$about:meta])* $color:ident: $light:literal, $dark:literal;)*) => {
         /// A colour of a curve.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-        pub(crate) enum Ink { $($(#[$about])* $ink,)* }
+        pub(crate) enum Color { $($(#[$about])* $color,)* }
 
-        impl Ink {
+        impl Color {
             /// Every colour.
-            const ALL: &[Self] = &[$(Self::$ink,)*];
+            const ALL: &[Self] = &[$(Self::$color,)*];
 
             /// The colour on white and on the dark page: 0xRRGGBB.
             const fn shades(self) -> (u32, u32) {
-                match self { $(Self::$ink => ($light, $dark),)* }
+                match self { $(Self::$color => ($light, $dark),)* }
             }
         }
     };
 }
 
-inks! {
+colors! {
     /// Text and totals.
     Black: 0x22262B, 0xE8EBEE;
     /// Curves without a name of their own.
@@ -58,7 +58,7 @@ inks! {
     Step7: 0xC2CC0C, 0xE4F06A;
 }
 
-impl Ink {
+impl Color {
     /// Colours for workloads, queues and the like. They can be distinguished with any colour vision.
     pub(crate) const OWN: [Self; 6] = [
         Self::Blue,
@@ -117,9 +117,9 @@ impl Ink {
 
     /// The CSS classes of all colours.
     pub(crate) fn style_sheet() -> String {
-        let rules = Self::ALL.iter().map(|ink| {
-            let (light, dark) = ink.shades();
-            let class = ink.class();
+        let rules = Self::ALL.iter().map(|color| {
+            let (light, dark) = color.shades();
+            let class = color.class();
             format!(".{class}{{color:light-dark(#{light:06x},#{dark:06x})}}")
         });
         rules.collect()
@@ -184,9 +184,9 @@ mod tests {
 
     /// Asserts that colours of one chart differ by at least `least` for every kind of vision, on white and on
     /// the dark page. A difference of 2.3 is barely visible.
-    fn told_apart(inks: &[Ink], least: f64) {
-        for (at, a) in inks.iter().enumerate() {
-            for b in &inks[..at] {
+    fn told_apart(colors: &[Color], least: f64) {
+        for (at, a) in colors.iter().enumerate() {
+            for b in &colors[..at] {
                 let (a_shades, b_shades) = (a.shades(), b.shades());
                 for (x, y) in [(a_shades.0, b_shades.0), (a_shades.1, b_shades.1)] {
                     for eye in &EYES {
@@ -202,16 +202,16 @@ mod tests {
 
     #[test]
     fn colours_of_one_chart_are_told_apart_with_any_colour_vision() {
-        told_apart(&Ink::OWN, 15.0);
-        let inks = |all: &[Measure]| -> Vec<Ink> { all.iter().map(|one| one.ink).collect() };
-        told_apart(&inks(&measure::FAILURES), 15.0);
+        told_apart(&Color::OWN, 15.0);
+        let colors = |all: &[Measure]| -> Vec<Color> { all.iter().map(|one| one.color).collect() };
+        told_apart(&colors(&measure::FAILURES), 15.0);
         told_apart(
-            &inks(&[measure::SUCCEEDED, measure::DEGRADED, measure::FAILED]),
+            &colors(&[measure::SUCCEEDED, measure::DEGRADED, measure::FAILED]),
             15.0,
         );
         // Percentiles may be more similar, as their order is known: a higher one is never below a lower one.
         told_apart(
-            &inks(&[
+            &colors(&[
                 measure::P50,
                 measure::P90,
                 measure::P95,
@@ -224,24 +224,27 @@ mod tests {
 
     #[test]
     fn failures_are_warm_and_success_is_not() {
-        let warm = |ink: Ink| {
-            let Rgb(red, green, blue) = ink.rgb();
+        let warm = |color: Color| {
+            let Rgb(red, green, blue) = color.rgb();
             red > green && red > blue
         };
         for kind in measure::FAILURES {
-            assert!(warm(kind.ink), "{}", kind.name);
+            assert!(warm(kind.color), "{}", kind.name);
         }
-        assert!(warm(measure::FAILED.ink));
-        assert!(!warm(measure::SUCCEEDED.ink) && !warm(measure::DEGRADED.ink));
+        assert!(warm(measure::FAILED.color));
+        assert!(!warm(measure::SUCCEEDED.color) && !warm(measure::DEGRADED.color));
     }
 
     #[test]
     fn numbers_rise_from_the_first_step_to_the_last() {
-        assert_eq!((Ink::step(0, 3), Ink::step(2, 3)), (Ink::Step0, Ink::Step7));
-        assert_eq!(Ink::step(0, 1), Ink::Step0);
-        let mut all: Vec<String> = (0..8).map(|at| Ink::step(at, 8).class()).collect();
+        assert_eq!(
+            (Color::step(0, 3), Color::step(2, 3)),
+            (Color::Step0, Color::Step7)
+        );
+        assert_eq!(Color::step(0, 1), Color::Step0);
+        let mut all: Vec<String> = (0..8).map(|at| Color::step(at, 8).class()).collect();
         all.dedup();
         assert_eq!(all.len(), 8, "a colour for each line of a slide");
-        assert!(Ink::style_sheet().contains(".ink-Blue{color:light-dark(#0b4f9e,#4a90e2)}"));
+        assert!(Color::style_sheet().contains(".ink-Blue{color:light-dark(#0b4f9e,#4a90e2)}"));
     }
 }

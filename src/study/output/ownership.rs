@@ -1,22 +1,22 @@
 //! Which files of a folder stormglass has written, and are unchanged since.
 //!
-//! Every result has one file that determines its kind. It has a [`Listing`] of all files that were written with
+//! Every result has one file that determines its kind. It has a [`Checksums`] of all files that were written with
 //! it. Folders of format 1 have no such list; their files are recognised by name.
 
-use crate::exchange::{is_plain, is_there};
 use crate::hash::sha256;
-use crate::listing::Listing;
+use crate::output::atomic_swap::{exists, is_plain};
+use crate::output::checksums::Checksums;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
 /// The files of a result are written one after the other, within this time.
-const MOMENTS: Duration = Duration::from_secs(10);
+const WRITE_TIME: Duration = Duration::from_secs(10);
 
 /// The kind of a result.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum ResultKind {
     /// From `stormglass run`.
     Run,
     /// From `stormglass sweep` or `merge`.
@@ -34,7 +34,7 @@ pub enum Kind {
 /// The result of a command in a folder.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct ResultFiles {
-    pub(crate) kind: Kind,
+    pub(crate) kind: ResultKind,
     /// The model files, or the experiment, by the given paths; empty if they were not recorded.
     pub(crate) from: Vec<String>,
     /// The names of its files.
@@ -43,7 +43,7 @@ pub(crate) struct ResultFiles {
     pub(crate) intact: Vec<String>,
 }
 
-impl Kind {
+impl ResultKind {
     pub(crate) const ALL: [Self; 6] = [
         Self::Run,
         Self::Sweep,
@@ -121,7 +121,7 @@ impl Kind {
     }
 
     /// Further files in folders of format 1. This list never grows.
-    fn at_times(self) -> &'static [&'static str] {
+    fn optional_in_format_1(self) -> &'static [&'static str] {
         match self {
             Self::Run => &[
                 "queues.csv",
@@ -164,43 +164,43 @@ impl Kind {
 }
 
 /// The results in a folder, each kind once.
-pub(crate) fn left(folder: &Path) -> Vec<ResultFiles> {
-    let kinds = Kind::ALL.into_iter();
-    kinds.filter_map(|kind| left_of(folder, kind)).collect()
+pub(crate) fn results_in(folder: &Path) -> Vec<ResultFiles> {
+    let kinds = ResultKind::ALL.into_iter();
+    kinds.filter_map(|kind| result_in(folder, kind)).collect()
 }
 
-fn left_of(folder: &Path, kind: Kind) -> Option<ResultFiles> {
+fn result_in(folder: &Path, kind: ResultKind) -> Option<ResultFiles> {
     let path = folder.join(kind.file());
-    let listing = match Listing::at_the_end(&path) {
-        Some(listing) => listing,
+    let checksums = match Checksums::at_the_end(&path) {
+        Some(checksums) => checksums,
         None => {
             // It is of format 1, or the user has formatted it anew.
             let value = json(&path)?;
-            let Some(listing) = value.get("folder") else {
-                return before_lists(folder, kind, &value);
+            let Some(checksums) = value.get("folder") else {
+                return of_format_1(folder, kind, &value);
             };
-            serde_json::from_str(&listing.to_string()).ok()?
+            serde_json::from_str(&checksums.to_string()).ok()?
         }
     };
     // The user may have changed the list.
-    let names: Vec<String> = listing
+    let names: Vec<String> = checksums
         .names()
         .filter(|name| is_plain(name))
         .cloned()
         .collect();
-    let is_intact = |name: &&String| listing.is_intact(folder, name, kind.file());
+    let is_intact = |name: &&String| checksums.is_intact(folder, name, kind.file());
     Some(ResultFiles {
         kind,
         intact: names.iter().filter(is_intact).cloned().collect(),
         names,
-        from: listing.from,
+        from: checksums.from,
     })
 }
 
 /// A result of format 1. Files that were changed after its last file belong to the user.
-fn before_lists(folder: &Path, kind: Kind, value: &Value) -> Option<ResultFiles> {
+fn of_format_1(folder: &Path, kind: ResultKind, value: &Value) -> Option<ResultFiles> {
     let from: Vec<String> = match kind {
-        Kind::Run => {
+        ResultKind::Run => {
             value.get("fingerprint")?;
             let manifest = json(&folder.join("manifest.json"));
             let file = manifest
@@ -208,20 +208,20 @@ fn before_lists(folder: &Path, kind: Kind, value: &Value) -> Option<ResultFiles>
                 .and_then(|it| it["model"]["file"].as_str());
             file.map(str::to_owned).into_iter().collect()
         }
-        Kind::Sweep => vec![value["experiment"]["file"].as_str()?.to_owned()],
-        Kind::Comparison => {
+        ResultKind::Sweep => vec![value["experiment"]["file"].as_str()?.to_owned()],
+        ResultKind::Comparison => {
             let settings = value["settings"].as_array()?.iter();
             let files = settings.filter_map(|setting| setting["file"].as_str());
             files.map(str::to_owned).collect()
         }
-        Kind::Capacity => value.get("cases").map(|_| Vec::new())?,
-        Kind::Stability => value.get("settings").map(|_| Vec::new())?,
-        Kind::Traces => value.get("traceEvents").map(|_| Vec::new())?,
+        ResultKind::Capacity => value.get("cases").map(|_| Vec::new())?,
+        ResultKind::Stability => value.get("settings").map(|_| Vec::new())?,
+        ResultKind::Traces => value.get("traceEvents").map(|_| Vec::new())?,
     };
     let entries = fs::read_dir(folder).ok()?.flatten();
     let found = entries.filter_map(|entry| entry.file_name().into_string().ok());
     let known = |name: &String| {
-        let fixed = kind.always().iter().chain(kind.at_times());
+        let fixed = kind.always().iter().chain(kind.optional_in_format_1());
         fixed.into_iter().any(|own| own == name) || kind.was_chart(name)
     };
     let mut names: Vec<String> = found.filter(known).collect();
@@ -234,7 +234,7 @@ fn before_lists(folder: &Path, kind: Kind, value: &Value) -> Option<ResultFiles>
         let time = meta.and_then(|meta| meta.modified().ok());
         let later = time.map(|time| time.duration_since(written).unwrap_or_default());
         let copy = *name != "model.yaml" || is_copy(folder, &from);
-        later.is_some_and(|later| later < MOMENTS) && copy
+        later.is_some_and(|later| later < WRITE_TIME) && copy
     };
     Some(ResultFiles {
         kind,
@@ -268,18 +268,18 @@ fn json(path: &Path) -> Option<Value> {
 }
 
 /// The first of these files that exists, was not written by stormglass, and differs from the new content.
-pub(crate) fn in_the_way<'n>(
+pub(crate) fn conflicting_file<'n>(
     folder: &Path,
     ours: &[ResultFiles],
     coming: impl IntoIterator<Item = (&'n str, Option<&'n [u8]>)>,
 ) -> Option<String> {
     let is_ours = |name: &str| {
-        let mut all = ours.iter().flat_map(|left| &left.intact);
+        let mut all = ours.iter().flat_map(|existing| &existing.intact);
         all.any(|own| own == name)
     };
     let mut coming = coming.into_iter();
     let found = coming.find(|(name, bytes)| {
-        is_there(&folder.join(name)) && !is_ours(name) && !is_same(folder, name, *bytes)
+        exists(&folder.join(name)) && !is_ours(name) && !is_same(folder, name, *bytes)
     });
     found.map(|(name, _)| name.to_owned())
 }

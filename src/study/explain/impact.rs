@@ -1,6 +1,6 @@
 //! Which services and workloads a burst affected, and its worst window.
 
-use super::record::{Hit, Peak};
+use super::record::{Impact, Peak};
 use crate::edge;
 use crate::observed::per;
 use crate::record::{CauseCount, RunRecord, UNANSWERED};
@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A service or workload is affected from this share of failures on.
-const HIT: f64 = 0.05;
+const AFFECTED: f64 = 0.05;
 
 /// The affected services and workloads, in the order in which that began.
-pub(super) fn hits(record: &RunRecord, range: &Range<usize>) -> Vec<Hit> {
+pub(super) fn affected(record: &RunRecord, range: &Range<usize>) -> Vec<Impact> {
     // By service: its requests and the failed ones among them, per second and window.
     let mut all: BTreeMap<(bool, &str), Vec<(f64, f64)>> = BTreeMap::new();
     let mut add = |name, succeeded: &[f64], failed: &[&Vec<f64>]| {
@@ -34,12 +34,12 @@ pub(super) fn hits(record: &RunRecord, range: &Range<usize>) -> Vec<Hit> {
             add((true, name), &[], &[unanswered]);
         }
     }
-    let mut hits: Vec<Hit> = all
+    let mut affected: Vec<Impact> = all
         .into_iter()
         .filter_map(|((workload, name), windows)| {
             let share = |(all, failed): &(f64, f64)| if *all > 0.0 { failed / all } else { 0.0 };
-            let first = windows.iter().position(|window| share(window) > HIT)?;
-            Some(Hit {
+            let first = windows.iter().position(|window| share(window) > AFFECTED)?;
+            Some(Impact {
                 name: name.to_owned(),
                 workload,
                 from_s: (range.start + first) as f64 * record.series.window_s,
@@ -48,8 +48,8 @@ pub(super) fn hits(record: &RunRecord, range: &Range<usize>) -> Vec<Hit> {
         })
         .collect();
     // The sort is stable: what began in the same window is in the order of names, services first.
-    hits.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
-    hits
+    affected.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
+    affected
 }
 
 /// The window in which most requests failed.

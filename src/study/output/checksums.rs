@@ -15,10 +15,10 @@ const KEY: &str = "\"folder\": ";
 /// Replaces the hash of the main file itself while that is computed.
 const BLANK: &str = "0000000000000000000000000000000000000000000000000000000000000000";
 /// A list is within this many bytes from the end of its file: enough for thousands of files.
-const END: u64 = 1 << 20;
+const TAIL: u64 = 1 << 20;
 
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Listing {
+pub(crate) struct Checksums {
     folder_format: u32,
     /// The model files, or the experiment.
     pub(crate) from: Vec<String>,
@@ -26,7 +26,7 @@ pub(crate) struct Listing {
     files: BTreeMap<String, String>,
 }
 
-impl Listing {
+impl Checksums {
     /// Adds the list of these files of a folder to the `main` one, if that is among them.
     pub(crate) fn write(
         folder: &Path,
@@ -45,12 +45,12 @@ impl Listing {
         if !files.contains_key(main) {
             return Ok(());
         }
-        let listing = serde_json::to_string(&Self {
+        let checksums = serde_json::to_string(&Self {
             folder_format: FORMAT,
             from: from.to_vec(),
             files,
         })?;
-        let mut end = End::of(
+        let mut end = Tail::of(
             File::options()
                 .read(true)
                 .write(true)
@@ -66,7 +66,7 @@ impl Listing {
         };
         end.bytes = [
             before.trim_ascii_end(),
-            format!(",{space}{KEY}{listing}{line}}}\n").as_bytes(),
+            format!(",{space}{KEY}{checksums}{line}}}\n").as_bytes(),
         ]
         .concat();
         let hash = end.hash_of_file()?;
@@ -78,9 +78,9 @@ impl Listing {
 
     /// The list in a main file, if it is where it was written.
     pub(crate) fn at_the_end(main: &Path) -> Option<Self> {
-        let end = End::of(File::open(main).ok()?).ok()?;
-        let listing = str::from_utf8(&end.bytes[end.find(KEY)? + KEY.len()..]).ok()?;
-        serde_json::from_str(listing.trim_end().strip_suffix('}')?).ok()
+        let end = Tail::of(File::open(main).ok()?).ok()?;
+        let checksums = str::from_utf8(&end.bytes[end.find(KEY)? + KEY.len()..]).ok()?;
+        serde_json::from_str(checksums.trim_end().strip_suffix('}')?).ok()
     }
 
     pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
@@ -91,7 +91,7 @@ impl Listing {
     pub(crate) fn is_intact(&self, folder: &Path, name: &str, main: &str) -> bool {
         let (path, known) = (folder.join(name), &self.files[name]);
         let hash = || {
-            let mut end = End::of(File::open(&path)?)?;
+            let mut end = Tail::of(File::open(&path)?)?;
             if name == main {
                 end.replace_hash(known, BLANK);
             }
@@ -103,15 +103,15 @@ impl Listing {
 }
 
 /// The end of a file, in memory.
-struct End {
+struct Tail {
     file: File,
     start: u64,
     bytes: Vec<u8>,
 }
 
-impl End {
+impl Tail {
     fn of(mut file: File) -> io::Result<Self> {
-        let start = file.metadata()?.len().saturating_sub(END);
+        let start = file.metadata()?.len().saturating_sub(TAIL);
         let mut bytes = Vec::new();
         file.seek(SeekFrom::Start(start))?;
         file.read_to_end(&mut bytes)?;
@@ -149,10 +149,10 @@ mod tests {
     fn a_change_is_noticed_anywhere_in_a_long_file() {
         let folder = tempfile::tempdir().unwrap();
         let (folder, main) = (folder.path(), folder.path().join("main.json"));
-        let long = "é".repeat(END as usize);
+        let long = "é".repeat(TAIL as usize);
         fs::write(&main, format!("{{\"first\": \"{long}\", \"last\": 1}}\n")).unwrap();
         fs::write(folder.join("other"), "abc").unwrap();
-        Listing::write(
+        Checksums::write(
             folder,
             "main.json",
             &["main.json".into(), "other".into()],
@@ -163,13 +163,13 @@ mod tests {
         let text = fs::read_to_string(&main).unwrap();
         let value: serde_json::Value = serde_json::from_str(&text).unwrap();
         assert!(value["first"] == long);
-        let listing = Listing::at_the_end(&main).unwrap();
+        let checksums = Checksums::at_the_end(&main).unwrap();
         // FIPS 180-2, appendix B.1.
-        assert!(listing.files["other"].starts_with("ba7816bf8f01cfea"));
-        assert!(listing.is_intact(folder, "main.json", "main.json"));
+        assert!(checksums.files["other"].starts_with("ba7816bf8f01cfea"));
+        assert!(checksums.is_intact(folder, "main.json", "main.json"));
         for key in ["first", "last"] {
             fs::write(&main, text.replace(key, &key.to_uppercase())).unwrap();
-            assert!(!listing.is_intact(folder, "main.json", "main.json"));
+            assert!(!checksums.is_intact(folder, "main.json", "main.json"));
         }
     }
 }

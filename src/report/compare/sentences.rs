@@ -140,11 +140,11 @@ pub(crate) fn several(record: &Comparison) -> bool {
 /// Whether a verdict is not what it seems: an availability that only degraded answers change, or a latency that is
 /// better because fewer requests succeed.
 pub(crate) fn is_doubtful(record: &Comparison, d: &Difference) -> bool {
-    is_of_degraded_alone(d) || is_of_fewer(record, d)
+    is_only_degraded(d) || is_due_to_failures(record, d)
 }
 
 /// Whether a latency is better in a setting in which more requests fail: it may only lack the slow answers.
-fn is_of_fewer(record: &Comparison, d: &Difference) -> bool {
+fn is_due_to_failures(record: &Comparison, d: &Difference) -> bool {
     let Some((workload, _)) = d.metric.rsplit_once(".latency.") else {
         return false;
     };
@@ -160,7 +160,7 @@ fn is_of_fewer(record: &Comparison, d: &Difference) -> bool {
 
 /// The verdict on one difference of a comparison, and what has to be known about it.
 pub(crate) fn verdict(record: &Comparison, d: &Difference, several: bool) -> String {
-    let fewer = match is_of_fewer(record, d) {
+    let fewer = match is_due_to_failures(record, d) {
         true => ", but fewer requests succeed",
         false => "",
     };
@@ -193,7 +193,7 @@ pub(super) fn sentence(d: &Difference, several: bool) -> String {
 }
 
 /// Whether an availability is better, or worse, only because of degraded answers.
-fn is_of_degraded_alone(d: &Difference) -> bool {
+fn is_only_degraded(d: &Difference) -> bool {
     d.full.is_some_and(|full| match d.verdict {
         Verdict::Better => !full.is_gain(),
         Verdict::Worse => !full.is_loss(),
@@ -216,7 +216,7 @@ fn degraded_part(d: &Difference) -> String {
     let (sign, by) = if is_gain { (1.0, "by ") } else { (-1.0, "") };
     let part = d.mean.zip(d.full).map(|(all, of)| sign * (all - of.mean));
     match part.filter(|part| *part > d.half_width.unwrap_or(0.0)) {
-        _ if is_of_degraded_alone(d) => format!(", but only {by}degraded answers"),
+        _ if is_only_degraded(d) => format!(", but only {by}degraded answers"),
         Some(part) => {
             let size = Amount::of(d.unit, part, None).size();
             format!(", {size} of them {by}degraded answers")

@@ -1,20 +1,20 @@
 //! Which workloads a chart names, and their colours. They are the same in every chart of a run.
 
-use super::plot::Ink;
+use super::plot::Color;
 use study::record::{RunRecord, WorkloadSeries};
 
 /// A workload on the charts.
-pub(crate) struct Actor<'a> {
+pub(crate) struct ColoredWorkload<'a> {
     pub(crate) name: &'a str,
     pub(crate) series: &'a WorkloadSeries,
-    pub(crate) ink: Ink,
+    pub(crate) color: Color,
     /// Whether it has a colour and a label of its own.
     pub(crate) named: bool,
 }
 
 /// All workloads, those without a name first, so that the others are drawn over them. If there are more
 /// workloads than colours, the worst get a colour: least availability first, then the longest p99.
-pub(crate) fn cast(record: &RunRecord) -> Vec<Actor<'_>> {
+pub(crate) fn colored_workloads(record: &RunRecord) -> Vec<ColoredWorkload<'_>> {
     let mut names: Vec<&String> = record.series.workloads.keys().collect();
     let badness = |name: &String| {
         let workload = record.workloads.get(name);
@@ -26,24 +26,24 @@ pub(crate) fn cast(record: &RunRecord) -> Vec<Actor<'_>> {
         let (a, b) = (badness(a), badness(b));
         a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1))
     });
-    let mut chosen: Vec<&String> = names.iter().copied().take(Ink::OWN.len()).collect();
+    let mut chosen: Vec<&String> = names.iter().copied().take(Color::OWN.len()).collect();
     chosen.sort();
 
     let workloads = record.series.workloads.iter();
-    let actors = workloads.map(|(name, series)| Actor {
+    let workloads = workloads.map(|(name, series)| ColoredWorkload {
         name,
         series,
-        ink: Ink::among(&chosen, name),
+        color: Color::among(&chosen, name),
         named: chosen.contains(&name),
     });
-    let mut actors: Vec<Actor<'_>> = actors.collect();
-    actors.sort_by_key(|actor| actor.named);
-    actors
+    let mut workloads: Vec<ColoredWorkload<'_>> = workloads.collect();
+    workloads.sort_by_key(|colored| colored.named);
+    workloads
 }
 
 /// `of shoppers`, `of admins and shoppers`, `of 12 workloads`.
-pub(crate) fn of_whom(actors: &[Actor<'_>]) -> String {
-    match actors {
+pub(crate) fn title_suffix(workloads: &[ColoredWorkload<'_>]) -> String {
+    match workloads {
         [] => "of no workload".into(),
         [one] => format!("of {}", one.name),
         [one, two] => format!("of {} and {}", one.name, two.name),
@@ -52,13 +52,13 @@ pub(crate) fn of_whom(actors: &[Actor<'_>]) -> String {
 }
 
 /// The addition to the subtitle if some workloads are not named.
-pub(crate) fn remark(actors: &[Actor<'_>]) -> String {
-    let rest = actors.iter().filter(|actor| !actor.named).count();
+pub(crate) fn remark(workloads: &[ColoredWorkload<'_>]) -> String {
+    let rest = workloads.iter().filter(|colored| !colored.named).count();
     match rest {
         0 => String::new(),
         n => format!(
             " · the {} worst are named, {n} more in grey",
-            actors.len() - n
+            workloads.len() - n
         ),
     }
 }
