@@ -14,7 +14,7 @@ pub(crate) struct Changes {
     #[arg(long = "set", value_name = "PATH=VALUE")]
     pub(crate) sets: Vec<Set>,
 
-    /// Seed of the random numbers [default: the model's].
+    /// Random seed [default: the model's].
     #[arg(long, value_name = "N")]
     pub(crate) seed: Option<u64>,
 }
@@ -34,7 +34,7 @@ pub(crate) struct Output {
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub(crate) format: Format,
 
-    /// Folder for the files of the result [default: one in `output`, named after the model].
+    /// Output folder [default: a folder in `output`, named after the model].
     #[arg(long, value_name = "DIR")]
     pub(crate) out: Option<PathBuf>,
 }
@@ -42,9 +42,9 @@ pub(crate) struct Output {
 /// What is printed.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Format {
-    /// A page to read.
+    /// A summary for the terminal.
     Text,
-    /// One object, which `stormglass schema` describes.
+    /// One JSON object; see `stormglass schema`.
     Json,
 }
 

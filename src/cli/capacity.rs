@@ -44,22 +44,22 @@ pub(crate) struct CapacityArgs {
     #[arg(long)]
     calm: bool,
 
-    /// Width of the interval around the capacity, as a share of it, such as `1%`. If that is not reached,
-    /// the exit code is 4 [default: 2%, and no exit code].
+    /// Width of the interval around the capacity, as a share of it, such as `1%`. Exits with code 4 if that is not
+    /// reached [default: 2%, never code 4].
     #[arg(long, value_name = "SHARE")]
     within: Option<Share>,
 
-    /// Number of replications of each load at first.
+    /// Initial number of replications per load.
     #[arg(long, value_name = "N", default_value_t = 8,
           value_parser = clap::value_parser!(u32).range(2..=1_000_000))]
     replications: u32,
 
-    /// The most replications of a load close to the capacity.
+    /// Maximum number of replications per load.
     #[arg(long, value_name = "N", default_value_t = 64,
           value_parser = clap::value_parser!(u32).range(2..=1_000_000))]
     max_replications: u32,
 
-    /// Number of loads for the curve of latency, in addition to those of the search.
+    /// Number of extra loads for the latency curve.
     #[arg(long, value_name = "N", default_value_t = 12,
           value_parser = clap::value_parser!(u32).range(0..=1000))]
     points: u32,

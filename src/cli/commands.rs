@@ -44,10 +44,10 @@ pub(crate) enum Command {
     ///
     /// Or, with `--like`, a synthetic model of up to 10,000 services.
     New(NewArgs),
-    /// Make a model from traces and configuration that you already have.
+    /// Build a model from your traces and configuration.
     ///
-    /// Reads files of Kubernetes, Istio, Compose, Envoy, Jaeger and others. Prints what the files do not tell, so that you
-    /// can add it.
+    /// Reads Kubernetes, Istio, Compose, Envoy, Jaeger and other files. Lists what they leave open, so that you can add
+    /// it.
     Import(ImportArgs),
     /// Simulate a model, and show whether it meets its objectives.
     ///
@@ -56,14 +56,13 @@ pub(crate) enum Command {
     Run(RunArgs),
     /// Find mistakes in model files without running them.
     ///
-    /// Prints each mistake with its place and a way to correct it, and warns of settings that are valid but unlikely
-    /// to be meant.
+    /// Prints each mistake with its location and a fix. Warns about settings that are valid but probably unintended.
     Check(CheckArgs),
     /// Explain why requests of a run failed.
     ///
     /// Prints, for each burst of failures, its cause and how it spread from there to the users.
     Explain(ExplainArgs),
-    /// Make one HTML page of a result, to read in a browser or to pass on.
+    /// Turn a result into a single HTML page.
     ///
     /// The page has the verdicts, charts and tables, and works offline.
     Report(ReportArgs),
@@ -73,36 +72,36 @@ pub(crate) enum Command {
     Trace(TraceArgs),
     /// Compare models or settings, and tell real differences from chance.
     ///
-    /// All of them get the same requests. Prints each difference with its confidence interval.
+    /// All settings get the same requests. Prints each difference with its confidence interval.
     Compare(CompareArgs),
     /// Run a model with many combinations of settings.
     ///
     /// An experiment file names the settings. Writes a table with the figures of every combination. After an
     /// interruption, the same command continues.
     Sweep(SweepArgs),
-    /// Combine the parts of a sweep that several machines have run.
+    /// Combine the shards of a sweep that ran on several machines.
     ///
     /// The tables are the same as from one machine.
     Merge(MergeArgs),
     /// Find the highest load at which a model meets its objectives.
     ///
-    /// Also shows how latency grows with the load, and how much load is left without a node or a zone.
+    /// Also shows how latency grows with the load, and how much capacity remains without a node or a zone.
     Capacity(CapacityArgs),
     /// Find the load above which the system does not recover from a fault.
     ///
-    /// The faults of the model come and go under higher and higher load. Prints the loads at which the system recovers
+    /// Runs the faults of the model at increasing loads. Prints the loads at which the system recovers
     /// by itself, and how long that takes.
     Stability(StabilityArgs),
     /// Compare simulated figures with known ones.
     ///
-    /// These are exact results of theory and measurements of real servers, or traces of your own system. Prints each
-    /// figure with its error, and fails when an error is too large.
+    /// Uses exact results of queueing theory and measurements of real servers, or traces of your own system. Prints
+    /// each figure with its error, and fails when an error is too large.
     Validate(ValidateArgs),
     /// Find unknown values of a model from measured figures.
     ///
-    /// They may be the size of a thread pool, or the time that the network takes. Tries values until the model agrees
-    /// with traces or a table of figures. Prints the best ones, how sure they are,
-    /// and how well the model predicts figures that the search has not seen.
+    /// Searches for values, such as a pool size or the network latency, with which the model matches traces or a table
+    /// of figures. Prints the best values with their confidence intervals, and how well they predict figures that were
+    /// not used for fitting.
     Fit(FitArgs),
     /// Print the JSON Schema of models, experiments or results.
     ///

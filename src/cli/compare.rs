@@ -40,7 +40,7 @@ pub(crate) struct CompareArgs {
     #[command(flatten)]
     pub(crate) changes: Changes,
 
-    /// Number of replications of each; with `--precision`, the first number [default: the model's
+    /// Replications per setting; with `--precision`, the initial number [default: the model's
     /// `run.replications`, or 10].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(2..=1_000_000))]
     pub(crate) replications: Option<u32>,
@@ -50,17 +50,17 @@ pub(crate) struct CompareArgs {
     #[arg(long = "metric", value_name = "METRIC")]
     pub(crate) metrics: Vec<String>,
 
-    /// Add replications until the difference of this metric is known so precisely:
-    /// `shoppers.latency.p99=5ms`, `shoppers.availability=0.1%`. If that fails, the exit code is 4.
+    /// Add replications until the interval of a difference is this narrow:
+    /// `shoppers.latency.p99=5ms`, `shoppers.availability=0.1%`. Exits with code 4 if that is not reached.
     #[arg(long, value_name = "METRIC=HALF-WIDTH")]
     pub(crate) precision: Option<Precision>,
 
-    /// The most replications with `--precision`.
+    /// Maximum number of replications with `--precision`.
     #[arg(long, value_name = "N", default_value_t = MOST_PAIRS, requires = "precision",
           value_parser = clap::value_parser!(u32).range(2..=1_000_000))]
     pub(crate) max_replications: u32,
 
-    /// How to keep the probability of any wrong verdict at 5 %.
+    /// Correction for multiple comparisons; keeps the overall error rate at 5 %.
     #[arg(long, value_enum, default_value_t = CorrectionArg::Holm)]
     pub(crate) correction: CorrectionArg,
 
@@ -77,7 +77,7 @@ pub(crate) enum CorrectionArg {
     /// Holm's step-down procedure.
     #[default]
     Holm,
-    /// Bonferroni's, which finds fewer differences and agrees with the intervals.
+    /// Bonferroni: finds fewer differences, but always agrees with the intervals.
     Bonferroni,
 }
 

@@ -29,7 +29,7 @@ pub(crate) fn explain(args: &ExplainArgs) -> Result<Exit, Exit> {
         && !kinds.contains(&ResultKind::Run)
     {
         return Err(Exit::bad_input(format!(
-            "`{}` has the result of `stormglass {}`, and only that of `stormglass run` can be explained",
+            "`{}` has the result of `stormglass {}`; only a result of `stormglass run` can be explained",
             args.folder.display(),
             kind.command()
         )));

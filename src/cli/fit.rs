@@ -19,8 +19,7 @@ Examples:
   stormglass fit shop.yaml --to outage.csv --unknown services.db.workers=1..64 \\
       --unknown network.within_zone.latency=100us..10ms
 
-A CSV file has the columns `metric` (as in experiments, such as `shoppers.latency.p95`) and `value`, and \
-maybe `spread` (half of the value's 95 % interval), `from` and `to` (the part of the run, such as `5m` and `6m`).")]
+A CSV file has the columns `metric` (as in experiments, such as `shoppers.latency.p95`) and `value`, and optionally `spread` (half of the value's 95 % interval), `from` and `to` (the part of the run, such as `5m` and `6m`).")]
 pub(crate) struct FitArgs {
     /// The model file; `-` is standard input.
     #[arg(value_name = "MODEL", value_parser = input_file())]
@@ -38,7 +37,7 @@ pub(crate) struct FitArgs {
     #[arg(long = "set", value_name = "PATH=VALUE")]
     sets: Vec<Set>,
 
-    /// Number of replications of each model that is tried.
+    /// Replications per candidate model.
     #[arg(long, value_name = "N", default_value_t = 4,
           value_parser = clap::value_parser!(u32).range(2..=10_000))]
     replications: u32,
@@ -80,7 +79,8 @@ pub(crate) fn fit(args: &FitArgs) -> Result<Exit, Exit> {
     })
 }
 
-/// The command that runs the model with the values that were found. Those of which the data tell nothing stay as they are.
+/// The command that runs the model with the values that were found. Those of which the data tell nothing stay as they
+/// are.
 fn next(args: &FitArgs, found: &[FittedValue]) -> String {
     let is_told = |found: &&FittedValue| found.low.is_some() || found.high.is_some();
     if !found.iter().any(|found| is_told(&found)) {
@@ -109,7 +109,7 @@ fn check(
     }
     if unknowns.len() > MOST_UNKNOWN {
         return Err(Exit::bad_input(format!(
-            "{} unknown values are too many to find; at most {MOST_UNKNOWN} are possible",
+            "too many unknown values: {}; the maximum is {MOST_UNKNOWN}",
             unknowns.len()
         )));
     }

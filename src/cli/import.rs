@@ -27,11 +27,11 @@ pub(crate) struct ImportArgs {
     #[arg(long, value_name = "MODEL.yaml")]
     out: Option<PathBuf>,
 
-    /// Requests per second of all workloads together, such as `200/s`, which traces do not tell.
+    /// Total request rate of all workloads, such as `200/s`; sampled traces do not show it.
     #[arg(long, value_name = "RATE")]
     rate: Option<Rate>,
 
-    /// Requests that an instance handles at the same time, for services without that information.
+    /// Concurrent requests per instance, for services whose files do not say.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     workers: Option<u32>,
 }

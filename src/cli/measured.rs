@@ -41,7 +41,7 @@ pub(crate) fn traced(model: &Model, file: &Path, traces: &[PathBuf]) -> Result<V
     if found.is_empty() {
         let targets: Vec<&str> = measured.iter().map(|measured| &*measured.target).collect();
         return Err(Exit::bad_input(format!(
-            "no workload of `{}` has a target that the traces show: {}",
+            "no workload of `{}` targets an endpoint in the traces: {}",
             file.display(),
             targets.join(", ")
         )));
@@ -88,8 +88,8 @@ impl Traced {
     }
 }
 
-/// The ranks of the values between which a quantile of the distribution is with a probability of 95 %, from the binomial
-/// distribution of the number of values above it. `None` where no value bounds it.
+/// The ranks of the values between which a quantile of the distribution is with a probability of 95 %, from the
+/// binomial distribution of the number of values above it. `None` where no value bounds it.
 fn ranks(count: usize, share: f64) -> (Option<usize>, Option<usize>) {
     let above = 1.0 - share;
     let mean = count as f64 * above;

@@ -19,7 +19,7 @@ pub(crate) struct MergeArgs {
     #[arg(required = true, value_name = "DIR")]
     folders: Vec<PathBuf>,
 
-    /// Folder for the tables; it may be one of the others.
+    /// Output folder; may be one of the shard folders.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
 }

@@ -30,15 +30,15 @@ pub(crate) struct RunArgs {
     #[command(flatten)]
     pub(crate) changes: Changes,
 
-    /// Run this one of the model's `scenarios`; `all` compares the model with each of them.
+    /// Run one of the model's `scenarios`; `all` compares the model with each of them.
     #[arg(long, value_name = "NAME")]
     pub(crate) scenario: Option<String>,
 
-    /// Number of independent replications; several give intervals [default: the model's].
+    /// Number of independent replications; two or more give confidence intervals [default: the model's].
     #[arg(long, value_name = "N")]
     pub(crate) replications: Option<u32>,
 
-    /// Simulate a long run in N parts at the same time, each with a warm-up of its own.
+    /// Split a long run into N parallel parts, each with its own warm-up.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000),
           conflicts_with_all = ["until", "scenario"])]
     pub(crate) split: Option<u32>,
@@ -47,7 +47,7 @@ pub(crate) struct RunArgs {
     #[arg(long, value_name = "D")]
     pub(crate) duration: Option<String>,
 
-    /// Time at the start that is not counted [default: the model's].
+    /// Initial time that is not measured [default: the model's].
     #[arg(long, value_name = "D")]
     pub(crate) warmup: Option<String>,
 

@@ -25,7 +25,7 @@ pub(crate) struct StabilityArgs {
     #[arg(value_parser = input_file())]
     file: PathBuf,
 
-    /// The workload whose load varies and whose requests are watched [default: the only one with a rate].
+    /// The workload whose load is varied and whose recovery is measured [default: the only one with a rate].
     #[arg(long, value_name = "NAME")]
     workload: Option<String>,
 
@@ -54,7 +54,7 @@ pub(crate) struct StabilityArgs {
           value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     replications: u32,
 
-    /// Share of requests that a healthy system answers at least.
+    /// Minimum share of requests that a healthy system answers.
     #[arg(long, value_name = "SHARE", default_value = "90%")]
     healthy: Share,
 

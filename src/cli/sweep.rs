@@ -30,7 +30,7 @@ pub(crate) struct SweepArgs {
     #[arg(value_parser = input_file())]
     file: PathBuf,
 
-    /// Run nothing; print how many runs there are and about how long they take.
+    /// Only print the number of runs and an estimate of their time.
     #[arg(long)]
     dry_run: bool,
 
@@ -41,7 +41,7 @@ pub(crate) struct SweepArgs {
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
 
-    /// Run only part I of N, for `merge` to combine: `3/8`, or `auto/8` in a job of Slurm or Kubernetes.
+    /// Run only shard I of N, for `merge` to combine: `3/8`, or `auto/8` in a Slurm or Kubernetes job.
     #[arg(long, value_name = "I/N", conflicts_with = "dry_run")]
     shard: Option<Shard>,
 
@@ -156,7 +156,8 @@ fn run_cells(
         let swept = study::sweep::sweep(plan, is_wanted, store, &Options::default(), &progress);
         swept.map_err(|error| match error {
             StudyError::Stopped => Exit::Interrupted(Some(
-                "stopped before a cell was finished; the same command starts again".to_owned(),
+                "stopped before a cell was finished; run the same command to start again"
+                    .to_owned(),
             )),
             StudyError::NoMetric { .. } => {
                 Exit::bad_input(format!("{}: {error}", args.file.display()))

@@ -23,12 +23,12 @@ pub(crate) struct TraceArgs {
     #[arg(value_parser = input_file())]
     file: PathBuf,
 
-    /// Number of answered requests, the slowest first.
+    /// Number of slowest successful requests to show.
     #[arg(long, value_name = "N", default_value_t = 5,
           value_parser = clap::value_parser!(u32).range(0..=1000))]
     slowest: u32,
 
-    /// Number of failed requests: some of each kind of failure, spread over the run.
+    /// Number of failed requests to show, sampled across kinds of failure and time.
     #[arg(long, value_name = "N", default_value_t = 5,
           value_parser = clap::value_parser!(u32).range(0..=1000))]
     failed: u32,

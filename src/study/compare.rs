@@ -214,7 +214,7 @@ fn span_and_seed_warnings(
             ));
         } else if own.warmup() != replicators[0].warmup() {
             warnings.push(format!(
-                "{} cuts off {} as its warm-up and {} {}: different time spans affect the comparison",
+                "{} warms up for {} and {} for {}: different time spans affect the comparison",
                 first.name,
                 replicators[0].warmup(),
                 setting.name,

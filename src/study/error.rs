@@ -158,7 +158,7 @@ fn related(name: &str, known: &[String]) -> String {
     match known.len() - near.len().min(MOST_LISTED) {
         0 => names,
         more => format!(
-            "{names} and {more} more, which `stormglass run FILE --format json` has under `metrics`"
+            "{names} and {more} more; `stormglass run FILE --format json` lists all under `metrics`"
         ),
     }
 }
@@ -182,10 +182,10 @@ fn nearest(word: &str, known: &[String]) -> String {
 fn way_out(error: &io::Error) -> &'static str {
     match error.kind() {
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => {
-            "make room on the disk, or choose another folder with `--out`"
+            "free some disk space, or choose another folder with `--out`"
         }
         io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem => {
-            "choose a folder that you may write to with `--out`"
+            "choose a writable folder with `--out`"
         }
         _ => "choose another folder with `--out`",
     }

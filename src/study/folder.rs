@@ -211,7 +211,7 @@ fn consistently<T>(
         {
             return Err(StudyError::Folder {
                 path: folder.to_owned(),
-                why: format!("a command was interrupted while moving its files there, and {error}"),
+                why: format!("a command was interrupted while moving its files there ({error})"),
                 way_out: "open it once with write permission to finish the move".to_owned(),
             });
         }

@@ -152,7 +152,7 @@ fn period_warning(model: &Model) -> Option<String> {
     let end = Instant::ZERO + model.run.duration;
     let is_open = last_fault(model).is_some_and(|over| over >= end);
     (model.slo.period.is_some() && is_open).then(|| {
-        "a fault ends with the run, so it counts for the whole `slo.period`: increase `run.duration`"
+        "a fault lasts until the end of the run, so it counts for the whole `slo.period`: increase `run.duration`"
             .to_owned()
     })
 }

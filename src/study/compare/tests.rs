@@ -160,7 +160,7 @@ fn different_durations_and_seeds_give_warnings() {
     let other = QUEUE.replace("warmup: 5s", "warmup: 6s, seed: 9");
     let record = of(&[setting("a", QUEUE), setting("b", &other)], &plan());
     assert!(
-        record.warnings[0].contains("warm-up"),
+        record.warnings[0].contains("a warms up for 5s and b for 6s"),
         "{:?}",
         record.warnings
     );

@@ -144,7 +144,7 @@ pub(super) fn declare(t: &mut Table<Call>) {
     t.sum_if("bulkhead.waited", Less, |c| Some(c.bulkhead?.waited))
         .help("Calls that had to wait for a slot");
     t.mean("bulkhead.wait_ms", Milliseconds, Less, |c| c.bulkhead?.wait)
-        .help("Mean wait of those that waited");
+        .help("Mean wait for a slot, of the calls that had to wait");
     t.sum_if("bulkhead.refused", Less, |c| Some(c.bulkhead?.refused))
         .help("Calls that got no slot: at once, or after `max_wait`");
     t.from(first).only(

@@ -141,7 +141,7 @@ pub(super) fn kind() -> ComponentKind {
         Deployment::time(d.acts, d.restored)
     })
     .help(
-        "From the first step until all instances were restored, including probes between batches",
+        "From the first step of the rollback until all instances were restored, including probes between batches",
     );
     t.mean("verify_s", Milliseconds, Less, |d| {
         Deployment::time(d.restored, d.ended)

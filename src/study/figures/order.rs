@@ -23,7 +23,7 @@ pub(super) fn kind() -> ComponentKind {
     })
     .help("The workload that places the orders");
     t.sum("placed", Neither, |orders| orders.iter().sum()).help(
-        "All orders. Each has the first state that applies: `open`, `duplicated`, `corrupt`, then the others below",
+        "All orders. Each has the first state that applies: `open`, `duplicated`, `corrupt`, then the others",
     );
     t.sum("confirmed", More, |orders| orders[S::Confirmed as usize])
         .help("Each effect was applied once, and the client saw success");

@@ -20,7 +20,7 @@ pub(super) fn kind() -> ComponentKind {
     t.sum("waited", Less, |p| p.waited)
         .help("Requests that had to wait for a connection");
     t.mean("wait_ms", Milliseconds, Less, |p| p.wait)
-        .help("Mean wait of those that waited");
+        .help("Mean wait for a connection, of the requests that had to wait");
     t.sum("refused", Less, |p| p.refused)
         .help("Requests that failed because no connection was free within `max_wait`");
     ComponentKind {

@@ -238,10 +238,10 @@ pub(super) fn kind() -> ComponentKind {
     t.mean("depth.end", Count, Less, |q| q.depth_end)
         .help("Messages in the queue at the end of the run");
     t.times("time_ms", &Statistic::ALL, |q| q.time)
-        .help("From publication to acknowledgement");
+        .help("From publication to acknowledgement, of acknowledged messages only");
     t.times("delay_ms", &Statistic::ALL, |q| q.delay).help(
-        "Like the delay, but expired messages and those left at the end count with their age; objectives and the page \
-         use this",
+        "From publication to acknowledgement; expired messages and those left at the end count with their age. \
+         Objectives and the page use this figure",
     );
     t.mean("drain.time_ms", Milliseconds, Less, |q| {
         q.drain.map(|(time, _)| time.as_millis_f64())

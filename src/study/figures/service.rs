@@ -172,7 +172,7 @@ pub(super) fn kind() -> ComponentKind {
         // The steps of a start keep workers busy before their instance counts as up.
         Some((s.extremes?.busiest? / s.capacity.each).min(1.0))
     })
-    .help("The same for the instances that were up, over the busiest twenty-fourth of the run, such as the \
+    .help("Utilization of the instances that were up, in the busiest twenty-fourth of the run, such as the \
          peak hour of a day");
     t.mean("workers_held", Ratio, Neither, |s| {
         s.capacity
@@ -233,7 +233,7 @@ pub(super) fn kind() -> ComponentKind {
         s.extremes?;
         per(s.totals.wasted as f64, s.totals.busy as f64)
     })
-    .help("Share of the busy time that went to requests whose caller had given up");
+    .help("Share of busy time spent on requests whose caller had given up");
     ComponentKind {
         key: "services",
         singular: "service",

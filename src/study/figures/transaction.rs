@@ -136,7 +136,7 @@ pub(super) fn kind() -> ComponentKind {
     t.sum("compensations", Less, |tx| tx.counts.compensations)
         .help("Finished work that was undone; 0 with `two_phase_commit`");
     t.sum("anomalies", Less, |tx| tx.counts.anomalies).help(
-        "How often something read or changed data whose transaction was not decided; 0 with \
+        "Reads and writes of data whose transaction was still undecided; 0 with \
              `two_phase_commit`",
     );
     ComponentKind {

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, thiserror::Error)]
 pub enum MergeError {
     /// A folder without shards.
-    #[error("`{}` has no finished shard; `stormglass sweep FILE --shard I/N --out DIR` makes one", .0.display())]
+    #[error("`{}` has no finished shard; run `stormglass sweep FILE --shard I/N --out DIR` first", .0.display())]
     NoShard(PathBuf),
     /// A file that is no sound description of a shard.
     #[error("`{}` cannot be read; run that shard again", .0.display())]
@@ -39,7 +39,7 @@ pub enum MergeError {
         other: PathBuf,
     },
     /// Missing shards.
-    #[error("of {of} shards, {} missing; `stormglass sweep {experiment} --shard {}/{of}` makes the first of them", listed(shards), shards[0])]
+    #[error("of {of} shards, {} missing; start with `stormglass sweep {experiment} --shard {}/{of}`", listed(shards), shards[0])]
     Missing {
         /// Their numbers, from 1.
         shards: Vec<u32>,

@@ -38,7 +38,7 @@ pub(super) struct RunLength {
 #[derive(Debug, thiserror::Error)]
 pub enum PlanError {
     /// The model of a cell is invalid.
-    #[error("cell {index} ({cell}) has no model")]
+    #[error("cell {index} ({cell}) has an invalid model")]
     Model {
         /// The number of the cell.
         index: usize,
