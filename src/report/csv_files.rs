@@ -303,6 +303,15 @@ mod tests {
     }
 
     #[test]
+    fn every_kind_of_component_has_a_file() {
+        for kind in study::figures::kinds() {
+            let by_figure = BY_FIGURE.iter().any(|(_, keys)| keys.contains(&kind.key));
+            let by_component = BY_COMPONENT.iter().any(|(_, key)| *key == kind.key);
+            assert!(by_figure != by_component, "{}", kind.key);
+        }
+    }
+
+    #[test]
     fn a_run_without_measurements_has_headings_alone() {
         assert_eq!(table(&empty(), "summary.csv").len(), 1);
         assert_eq!(figures(&empty()).unwrap().len(), 1);

@@ -153,6 +153,8 @@ fn transaction() -> Entry {
         ("forced_writes", 455_000.into()),
         ("compensations", 12.into()),
         ("anomalies", 2.into()),
+        ("messages_each", within(8.01, 0.01).into()),
+        ("forced_writes_each", within(4.99, 0.01).into()),
     ];
     figures.into_iter().chain(latency(31.0, 190.0)).collect()
 }

@@ -1,13 +1,17 @@
 //! Which resources a run exhausted: cores, CPU quotas, workers, connections, room in queues.
 //!
-//! A resource is exhausted if nearly all of it is in use in several consecutive windows, over all replications
-//! together. A single window may be chance.
+//! A resource is exhausted if nearly all of it is in use in several consecutive windows. A single window may be
+//! chance. The record of a run judges the windows of all replications together; a metric judges those of one.
 
-use crate::combine::Combined;
+use crate::edge;
+use crate::figures::ModelParts;
 use crate::figures::bulkhead::Slots;
 use crate::figures::service::ServiceTotals;
 use crate::record::{Exhausted, Resource};
-use model::{Scheduling, Service};
+use crate::schedule::Schedule;
+use crate::windows::Windows;
+use model::Scheduling;
+use std::collections::BTreeMap;
 
 /// The share in use from which a resource counts as exhausted. It is below 1 because the instances of a service do
 /// not fill up at the same time.
@@ -15,174 +19,203 @@ const NEARLY_ALL: f64 = 0.95;
 /// Fewer consecutive windows may be chance; a run has up to 240.
 const LEAST_WINDOWS: usize = 3;
 
-/// One resource over time: by window, how much was in use, and how much there was.
-struct Usage {
-    service: String,
-    resource: Resource,
-    call: Option<String>,
-    pool: Option<String>,
-    /// Both × seconds.
-    windows: Vec<(f64, f64)>,
+/// What has a resource, by its position among its kind.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Owner {
+    Service(usize),
+    /// The bulkheads of an edge.
+    Bulkhead(usize),
+    Pool(usize),
 }
 
-impl Combined<'_> {
-    /// The exhausted resources of a run, the longest exhausted first. If both workers and cores are exhausted, only
-    /// the cores are listed, as they are the cause.
-    pub(crate) fn exhausted(&self) -> Vec<Exhausted> {
-        let window = self.window.as_secs_f64();
-        let first = (self.warmup.as_secs_f64() / window).ceil() as usize;
-        let services = self.parts.model.services.iter().enumerate();
-        let services = services.flat_map(|(s, service)| self.of_service(s, service));
-        let bulkheads = (0..self.parts.edges.len()).filter_map(|edge| self.of_bulkhead(edge));
-        let all = services.chain(bulkheads).chain(self.of_pools());
-        let quotas = (0..self.parts.model.services.len()).filter_map(|s| self.of_quota(s, first));
-        let mut found: Vec<Exhausted> = all
-            .filter_map(|usage| usage.judge(first, window))
-            .chain(quotas)
-            .collect();
-        found.sort_by(|a, b| {
-            let names = |e: &Exhausted| {
-                let (call, pool) = (e.call.clone(), e.pool.clone());
-                (e.service.clone(), e.resource, call, pool)
-            };
-            b.time
-                .total_cmp(&a.time)
-                .then_with(|| names(a).cmp(&names(b)))
-        });
-        found
+/// The resources that were exhausted after the warm-up. Where both workers and cores are, only the cores count, as they
+/// are the cause.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Exhaustion(BTreeMap<(Owner, Resource), Exhausted>);
+
+impl Exhaustion {
+    pub(crate) fn of(parts: &ModelParts<'_>, windows: &Windows, schedule: &Schedule) -> Self {
+        let window_s = schedule.window.as_secs_f64();
+        let first = (schedule.warmup_end.as_secs_f64() / window_s).ceil() as usize;
+        let mut finder = Finder {
+            parts,
+            windows,
+            window_s,
+            first,
+            found: BTreeMap::new(),
+        };
+        for service in 0..parts.model.services.len() {
+            finder.service(service);
+            finder.quota(service);
+        }
+        finder.bulkheads();
+        finder.pools();
+        Self(finder.found)
     }
 
-    fn of_service(&self, s: usize, service: &Service) -> Vec<Usage> {
-        let rows = &self.pooled.windows.services[s];
-        let usage = |resource, most: f64, used: &dyn Fn(&ServiceTotals) -> u128| Usage {
-            service: service.name.clone(),
-            resource,
-            call: None,
-            pool: None,
-            windows: (rows.iter())
-                .map(|row| (used(row) as f64 / 1e9, most * row.up as f64 / 1e9))
-                .collect(),
+    /// The share of the time in which a resource was exhausted.
+    pub(crate) fn time(&self, owner: Owner, resource: Resource) -> f64 {
+        self.0.get(&(owner, resource)).map_or(0.0, |e| e.time)
+    }
+
+    /// The longest exhausted first.
+    pub(crate) fn list(&self) -> Vec<Exhausted> {
+        let mut all = Vec::from_iter(self.0.values().cloned());
+        all.sort_by_key(|e| {
+            (
+                e.service.clone(),
+                e.resource,
+                e.call.clone(),
+                e.pool.clone(),
+            )
+        });
+        all.sort_by(|a, b| b.time.total_cmp(&a.time));
+        all
+    }
+}
+
+/// How much of a resource was in use in a window, and how much there was; both × seconds.
+type Usage = (f64, f64);
+
+struct Finder<'a> {
+    parts: &'a ModelParts<'a>,
+    windows: &'a Windows,
+    window_s: f64,
+    /// The first window after the warm-up.
+    first: usize,
+    found: BTreeMap<(Owner, Resource), Exhausted>,
+}
+
+impl Finder<'_> {
+    fn service(&mut self, s: usize) {
+        let (service, rows) = (&self.parts.model.services[s], &self.windows.services[s]);
+        let usage = |most: f64, used: fn(&ServiceTotals) -> u128| -> Vec<Usage> {
+            let usage = |row: &ServiceTotals| (used(row) as f64 / 1e9, most * row.up as f64 / 1e9);
+            rows.iter().map(usage).collect()
+        };
+        let mut judge = |resource, usage: &[Usage]| {
+            self.judge(Owner::Service(s), resource, &service.name, usage);
         };
         let workers = f64::from(service.workers);
-        let mut all = match service.scheduling {
-            Scheduling::Fcfs => vec![usage(Resource::Workers, workers, &|row| row.busy)],
+        match service.scheduling {
+            Scheduling::Fcfs => judge(Resource::Workers, &usage(workers, |row| row.busy)),
             Scheduling::ProcessorSharing { .. } => {
-                let cores = usage(Resource::Cores, service.cores(), &|row| row.busy);
-                let mut workers = usage(Resource::Workers, workers, &|row| row.held);
+                let cores = usage(service.cores(), |row| row.busy);
+                let mut workers = usage(workers, |row| row.held);
                 // If the cores are the cause, the workers are not.
-                let windows = workers.windows.iter_mut().zip(&cores.windows);
-                for ((workers, cores), row) in windows.zip(rows) {
-                    let stands_still = row.throttled as f64 > (1.0 - NEARLY_ALL) * row.up as f64;
-                    if is_exhausted(*cores) || stands_still {
+                for ((workers, cores), row) in workers.iter_mut().zip(&cores).zip(rows) {
+                    let is_throttled = row.throttled as f64 > (1.0 - NEARLY_ALL) * row.up as f64;
+                    if is_exhausted(*cores) || is_throttled {
                         workers.0 = workers.0.min(workers.1 * NEARLY_ALL * 0.999);
                     }
                 }
-                match service.quota {
-                    Some(_) => vec![workers],
-                    None => vec![cores, workers],
+                judge(Resource::Workers, &workers);
+                if service.quota.is_none() {
+                    judge(Resource::Cores, &cores);
                 }
             }
-        };
-        if let Some(capacity) = service.queue_capacity.filter(|capacity| *capacity > 0) {
-            all.push(usage(Resource::Queue, capacity.into(), &|row| row.queue));
         }
-        all
+        if let Some(capacity @ 1..) = service.queue_capacity {
+            judge(Resource::Queue, &usage(capacity.into(), |row| row.queue));
+        }
     }
 
     /// A quota is used up for parts of its periods; these times are measured.
-    fn of_quota(&self, s: usize, first: usize) -> Option<Exhausted> {
+    fn quota(&mut self, s: usize) {
         let service = &self.parts.model.services[s];
-        let rows = self.pooled.windows.services[s].get(first..)?;
-        let since = rows.iter().position(|row| row.throttled > 0)?;
+        let rows = self.windows.services[s].get(self.first..).unwrap_or(&[]);
+        let Some(since) = rows.iter().position(|row| row.throttled > 0) else {
+            return;
+        };
         let sum = |of: fn(&ServiceTotals) -> u128| rows.iter().map(of).sum::<u128>() as f64;
         let up = sum(|row| row.up);
-        Some(Exhausted {
+        let exhausted = Exhausted {
             service: service.name.clone(),
             resource: Resource::Quota,
             call: None,
             pool: None,
             time: sum(|row| row.throttled) / up,
             used: sum(|row| row.busy) / (up * service.cores()),
-            since_s: (first + since) as f64 * self.window.as_secs_f64(),
-        })
+            since_s: (self.first + since) as f64 * self.window_s,
+        };
+        self.found
+            .insert((Owner::Service(s), Resource::Quota), exhausted);
     }
 
-    fn of_bulkhead(&self, edge: usize) -> Option<Usage> {
-        let pool = (*self.parts.bulkheads.get(edge)?)?;
-        let windows = &self.pooled.windows;
-        let rows = windows.edges[edge].iter().zip(&windows.covered).enumerate();
-        let shares = rows.map(|(at, (row, covered))| {
-            let seconds = *covered as f64 / 1e9;
-            let share = pool.share(row.bulkheads, seconds, |s| windows.services[s][at]);
-            (share.unwrap_or(0.0) * seconds, seconds)
-        });
-        let name = &self.parts.edges[edge];
-        Some(Usage {
-            service: name
-                .split_once("->")
-                .map_or("", |(caller, _)| caller)
-                .into(),
-            resource: Resource::Connections,
-            call: Some(name.clone()),
-            pool: None,
-            windows: shares.collect(),
-        })
+    fn bulkheads(&mut self) {
+        let parts = self.parts;
+        for (at, (name, slots)) in parts.edges.iter().zip(&parts.bulkheads).enumerate() {
+            let Some(slots) = *slots else {
+                continue;
+            };
+            let usage = self.slots(slots, |window| self.windows.edges[at][window].bulkheads);
+            let (owner, caller) = (Owner::Bulkhead(at), edge::caller(name));
+            if let Some(found) = self.judge(owner, Resource::Connections, caller, &usage) {
+                found.call = Some(name.clone());
+            }
+        }
     }
-}
 
-impl Combined<'_> {
-    fn of_pools(&self) -> impl Iterator<Item = Usage> {
+    fn pools(&mut self) {
         let model = self.parts.model;
-        let windows = &self.pooled.windows;
-        let pools = model.pools().zip(Slots::of_pools(model));
-        pools
-            .zip(&windows.pools)
-            .map(|(((service, pool), slots), held)| {
-                let rows = held.iter().zip(&windows.covered).enumerate();
-                let shares = rows.map(|(at, (held, covered))| {
-                    let seconds = *covered as f64 / 1e9;
-                    let totals = |s: usize| windows.services[s][at];
-                    let share = slots.share(*held, seconds, totals);
-                    (share.unwrap_or(0.0) * seconds, seconds)
-                });
-                Usage {
-                    service: model.services[service].name.clone(),
-                    resource: Resource::Connections,
-                    call: None,
-                    pool: Some(pool.name.clone()),
-                    windows: shares.collect(),
-                }
-            })
+        for (at, ((s, pool), slots)) in model.pools().zip(Slots::of_pools(model)).enumerate() {
+            let usage = self.slots(slots, |window| self.windows.pools[at][window]);
+            let (owner, service) = (Owner::Pool(at), &model.services[s].name);
+            if let Some(found) = self.judge(owner, Resource::Connections, service, &usage) {
+                found.pool = Some(pool.name.clone());
+            }
+        }
     }
-}
 
-fn is_exhausted((used, there): (f64, f64)) -> bool {
-    there > 0.0 && used >= there * NEARLY_ALL
-}
+    /// `taken`: the slots in use in a window × nanoseconds.
+    fn slots(&self, slots: Slots, taken: impl Fn(usize) -> u128) -> Vec<Usage> {
+        let usage = self
+            .windows
+            .covered
+            .iter()
+            .enumerate()
+            .map(|(at, covered)| {
+                let seconds = *covered as f64 / 1e9;
+                let share = slots.share(taken(at), seconds, |s| self.windows.services[s][at]);
+                (share.unwrap_or(0.0) * seconds, seconds)
+            });
+        usage.collect()
+    }
 
-impl Usage {
-    /// From the window `first` on; `None` if it was never exhausted.
-    fn judge(self, first: usize, window: f64) -> Option<Exhausted> {
-        let windows = self.windows.get(first..)?;
-        let (mut count, mut since, mut at) = (0, None, 0);
-        for row in windows.chunk_by(|a, b| is_exhausted(*a) == is_exhausted(*b)) {
+    /// Adds a resource of this service if it was ever exhausted after the warm-up, and returns its entry.
+    fn judge(
+        &mut self,
+        owner: Owner,
+        resource: Resource,
+        service: &str,
+        usage: &[Usage],
+    ) -> Option<&mut Exhausted> {
+        let usage = usage.get(self.first..)?;
+        let (mut count, mut since, mut at) = (0, None, self.first);
+        for row in usage.chunk_by(|a, b| is_exhausted(*a) == is_exhausted(*b)) {
             if is_exhausted(row[0]) && row.len() >= LEAST_WINDOWS {
                 count += row.len();
-                since.get_or_insert(first + at);
+                since.get_or_insert(at);
             }
             at += row.len();
         }
-        let sum = |of: fn(&(f64, f64)) -> f64| windows.iter().map(of).sum::<f64>();
-        Some(Exhausted {
-            service: self.service,
-            resource: self.resource,
-            call: self.call,
-            pool: self.pool,
-            time: count as f64 / windows.len() as f64,
+        let since_s = since? as f64 * self.window_s;
+        let sum = |of: fn(&Usage) -> f64| usage.iter().map(of).sum::<f64>();
+        let exhausted = Exhausted {
+            service: service.to_owned(),
+            resource,
+            call: None,
+            pool: None,
+            time: count as f64 / usage.len() as f64,
             used: sum(|w| w.0) / sum(|w| w.1),
-            since_s: since? as f64 * window,
-        })
+            since_s,
+        };
+        Some(self.found.entry((owner, resource)).or_insert(exhausted))
     }
+}
+
+fn is_exhausted((used, there): Usage) -> bool {
+    there > 0.0 && used >= there * NEARLY_ALL
 }
 
 #[cfg(test)]
@@ -276,5 +309,64 @@ faults:
         assert_eq!(found.len(), 1, "{found:?}");
         assert_eq!((&*found[0].0, found[0].1), ("s", Resource::Workers));
         assert!((50.0..53.0).contains(&found[0].3), "{found:?}");
+    }
+
+    /// A request every 10 ms needs 5 ms, but 25 ms from 20 s to 50 s. Then the only worker, core, slot or
+    /// connection is always taken, and the queue is full.
+    #[test]
+    fn the_time_without_a_resource_is_a_metric() {
+        for (app, db, step, metric) in [
+            (
+                "",
+                "workers: 1, queue: {capacity: 40}",
+                "{call: db.get}",
+                "services.db.exhausted.workers",
+            ),
+            (
+                "",
+                "workers: 1, queue: {capacity: 20}",
+                "{call: db.get}",
+                "services.db.exhausted.queue",
+            ),
+            (
+                "",
+                "workers: 20, queue: {capacity: 0}, scheduling: processor_sharing, cores: 1",
+                "{call: db.get}",
+                "services.db.exhausted.cores",
+            ),
+            (
+                "",
+                "workers: 9",
+                "{call: db.get, policy: one}",
+                "calls.app->db.get.bulkhead.exhausted",
+            ),
+            (
+                "pools: {db: {size: 1, max_wait: 50ms}},",
+                "workers: 9",
+                "{hold: db, steps: [{call: db.get}]}",
+                "pools.app.db.exhausted",
+            ),
+        ] {
+            let model = testing::model(&format!(
+                "
+run: {{duration: 100s, warmup: 0s, replications: 2}}
+policies: {{one: [{{bulkhead: {{max_concurrent: 1, queue: 5}}}}]}}
+services:
+  app: {{workers: 999, {app} endpoints: {{get: [{step}]}}}}
+  db: {{{db}, endpoints: {{get: [{{compute: 5ms}}]}}}}
+workloads: {{u: {{target: app.get, arrivals: {{deterministic: {{rate: 100/s}}}}}}}}
+faults: [{{at: 20s, for: 30s, slow: {{service: db, factor: 5}}}}]
+"
+            ));
+            let record = run(&model, &Options::default(), &Progress::new()).unwrap();
+            // 30 of 100 s, give or take a few windows of 0.5 s.
+            let time = record.metrics[metric].mean.unwrap();
+            assert!((time - 0.3).abs() < 0.02, "{metric}: {time}");
+            assert!(record.exhausted.iter().any(|e| e.time == time), "{metric}");
+            assert_eq!(
+                record.metrics["services.app.exhausted.workers"].mean,
+                Some(0.0)
+            );
+        }
     }
 }

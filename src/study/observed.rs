@@ -1,6 +1,7 @@
 //! What was observed in one replication: the source of all figures.
 
 use crate::causes::PooledCauses;
+use crate::exhausted::Exhaustion;
 use crate::figures::ModelParts;
 use crate::figures::bulkhead::{Bulkhead, Slots};
 use crate::figures::call::Call;
@@ -15,6 +16,7 @@ use crate::figures::times::Times;
 use crate::figures::transaction::Transaction;
 use crate::figures::workload::Workload;
 use crate::recorder::Measured;
+use crate::schedule::Schedule;
 use crate::sections::{Section, Sectioned};
 use crate::windows::Windows;
 use clock::Instant;
@@ -75,14 +77,22 @@ pub(crate) struct Observed {
     /// In the order in which the simulation numbers deployments and pushes.
     pub(crate) deployments: Vec<Deployment>,
     pub(crate) faults: Vec<(usize, Instant, Instant)>,
+    /// Absent for a part of a replication, and if no time was measured.
+    pub(crate) exhaustion: Option<Exhaustion>,
     /// Only for a single replication.
     pub(crate) sections: Option<Sectioned>,
 }
 
 impl Observed {
     /// Separates what is added over replications from what is kept for each.
-    pub(crate) fn split(measured: Measured, parts: &ModelParts<'_>) -> (Pooled, Self) {
+    pub(crate) fn split(
+        measured: Measured,
+        parts: &ModelParts<'_>,
+        schedule: &Schedule,
+    ) -> (Pooled, Self) {
         let seconds = measured.time.as_secs_f64();
+        let exhaustion =
+            (seconds > 0.0).then(|| Exhaustion::of(parts, &measured.windows, schedule));
         let services = measured.services.into_iter().enumerate();
         let services = services.map(|(s, (totals, extremes))| Service {
             seconds,
@@ -125,6 +135,7 @@ impl Observed {
             queues: measured.queues,
             deployments: measured.deployments,
             faults: measured.faults,
+            exhaustion,
             sections: measured.sections,
         };
         let pooled = Pooled {
@@ -168,7 +179,7 @@ impl Observed {
     }
 
     /// All replications as if they were one, for figures that are computed for all of them together.
-    pub(crate) fn all(replications: &[Self], pooled: &Pooled) -> Self {
+    pub(crate) fn all(replications: &[Self], pooled: &Pooled, exhaustion: Exhaustion) -> Self {
         let edges = replications
             .first()
             .map_or(0, |observed| observed.calls.len());
@@ -179,6 +190,7 @@ impl Observed {
         }
         Self {
             calls,
+            exhaustion: Some(exhaustion),
             groups: pooled.groups.iter().map(GroupTimes::group).collect(),
             stores: pooled.stores.iter().map(StoreReads::store).collect(),
             ..Self::default()

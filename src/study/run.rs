@@ -5,6 +5,7 @@
 
 use crate::StudyError;
 use crate::combine::Combined;
+use crate::exhausted::Exhaustion;
 use crate::figures::kind;
 use crate::metrics::Metric;
 use crate::observed::{Observed, Pooled};
@@ -187,20 +188,21 @@ fn record(
     for simulated in kept {
         events += simulated.ended.events;
         reached = reached.max(simulated.ended.at);
-
         replications.push(simulated.observed);
         violations.extend(simulated.violations);
     }
     let parts = simulator.parts();
+    let exhaustion = Exhaustion::of(parts, &pooled.windows, schedule);
+    let exhausted = exhaustion.list();
     let mut combined = Combined {
         parts,
         replications: &replications,
-        all: Observed::all(&replications, &pooled),
+        all: Observed::all(&replications, &pooled, exhaustion),
         pooled,
         window: schedule.window,
         warmup: schedule.warmup_end.since(Instant::ZERO),
     };
-    let (exhausted, series, causes) = (combined.exhausted(), combined.series(), combined.causes());
+    let (series, causes) = (combined.series(), combined.causes());
     // With many services the windows are most of the memory, which the figures can use again.
     combined.pooled = Pooled::default();
     let metrics = Metric::all(parts);

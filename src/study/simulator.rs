@@ -132,7 +132,7 @@ impl<'a> Simulator<'a> {
         let mut measured = recorder.finish(ended.at, &mut world.counters);
         let causes = measured.causes.take();
         let unanswered = measured.unanswered.clone();
-        let (mut own, mut observed) = Observed::split(measured, parts);
+        let (mut own, mut observed) = Observed::split(measured, parts, schedule);
         if let Some(mut causes) = causes {
             let is_unanswered = |workload: usize, issued: Instant| {
                 issued >= schedule.warmup_end && unanswered[workload].includes(issued)

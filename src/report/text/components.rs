@@ -176,11 +176,11 @@ pub(super) fn transactions(all: &Entries, page: &mut Page) {
         ("anomalies", "anomalies"),
     ];
     let table = table(("transactions", "transaction"), all, &columns).notes(|(_, t)| {
-        let each = |key| three_digits(t.count(key) as f64 / t.count("started").max(1) as f64);
+        let each = |key| three_digits(t.mean(key).unwrap_or(0.0));
         let costs = [
             t.word("protocol").replace('_', "-"),
-            format!("{} messages each", each("messages")),
-            format!("{} forced writes each", each("forced_writes")),
+            format!("{} messages each", each("messages_each")),
+            format!("{} forced writes each", each("forced_writes_each")),
         ];
         costs.into_iter().chain(counts(t, &problems))
     });

@@ -4,9 +4,11 @@ use super::ModelParts;
 use super::table::{Aggregation, Condition, Getter, Row, Setting};
 use super::times::{Statistic, Times};
 use crate::counters::Ended;
+use crate::exhausted::Owner;
 use crate::metrics::Better::Less;
 use crate::metrics::{Better, Unit};
 use crate::observed::Observed;
+use crate::record::Resource;
 use policy::Outcome;
 
 /// Rows that are being declared; `S` is what one replication measured of a component.
@@ -118,6 +120,20 @@ impl<S: 'static> Table<S> {
         self.row(key, unit, better, Aggregation::Pooled, value)
     }
 
+    /// The share of the time in which a resource of the component was exhausted.
+    pub(super) fn exhausted(
+        &mut self,
+        key: &str,
+        owner: fn(usize) -> Owner,
+        resource: Resource,
+    ) -> Declared<'_> {
+        let row = self.pooled(key, Unit::Ratio, Less, |_| None);
+        row.0[0].value = Box::new(move |observed, number| {
+            Some(observed.exhaustion.as_ref()?.time(owner(number), resource))
+        });
+        row
+    }
+
     /// These parts of a distribution of times, each with a mean over replications and an interval.
     pub(super) fn times(
         &mut self,
@@ -177,6 +193,7 @@ impl<S: 'static> Table<S> {
             aggregation,
             only: None,
             measured: None,
+            is_total: false,
             statistic: None,
             value: self.value(value),
             denominator: None,
@@ -198,6 +215,11 @@ impl Declared<'_> {
     /// Sets its name as a metric, if that is not its key without units.
     pub(super) fn named(self, name: &'static str) -> Self {
         self.each(|row| row.name = name.to_owned())
+    }
+
+    /// It grows with the measured time, so that a part of a replication does not estimate it.
+    pub(super) fn total(self) -> Self {
+        self.each(|row| row.is_total = true)
     }
 
     /// Not every component has it. `words` says which ones do: "where …", "with …".

@@ -6,10 +6,11 @@
 use super::call::Call;
 use super::service::ServiceTotals;
 use super::{ModelParts, Table};
+use crate::exhausted::Owner;
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::observed::per;
-use crate::record::Value;
+use crate::record::{Resource, Value};
 use clock::Instant;
 use cluster::{Edge, SlotCounters};
 use model::Model;
@@ -147,6 +148,8 @@ pub(super) fn declare(t: &mut Table<Call>) {
         .help("Mean wait for a slot, of the calls that had to wait");
     t.sum_if("bulkhead.refused", Less, |c| Some(c.bulkhead?.refused))
         .help("Calls that got no slot: at once, or after `max_wait`");
+    t.exhausted("bulkhead.exhausted", Owner::Bulkhead, Resource::Connections)
+        .help("Share of the time in which the callers ran out of slots");
     t.from(first).only(
         "where a policy of the callers has a `bulkhead`, such as a connection pool",
         |parts, edge| slots_at(parts, edge).is_some(),

@@ -2,9 +2,10 @@
 
 use super::bulkhead::{Bulkhead, Slots};
 use super::{ComponentKind, Table};
+use crate::exhausted::Owner;
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds, Ratio};
-use crate::record::Value;
+use crate::record::{Resource, Value};
 
 pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Bulkhead>::new(|observed, pool| observed.pools.get(pool));
@@ -23,6 +24,8 @@ pub(super) fn kind() -> ComponentKind {
         .help("Mean wait for a connection, of the requests that had to wait");
     t.sum("refused", Less, |p| p.refused)
         .help("Requests that failed because no connection was free within `max_wait`");
+    t.exhausted("exhausted", Owner::Pool, Resource::Connections)
+        .help("Share of the time in which the pool ran out of connections");
     ComponentKind {
         key: "pools",
         singular: "pool",

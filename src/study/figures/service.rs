@@ -3,9 +3,11 @@
 use super::times::{Statistic, Times};
 use super::{ComponentKind, ModelParts, Table, named};
 use crate::counters::counters;
+use crate::exhausted::Owner;
 use crate::metrics::Better::{Less, Neither};
 use crate::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::observed::per;
+use crate::record::Resource;
 use clock::Instant;
 use cluster::ServiceCounters;
 use model::{Model, Scheduling};
@@ -234,6 +236,7 @@ pub(super) fn kind() -> ComponentKind {
         per(s.totals.wasted as f64, s.totals.busy as f64)
     })
     .help("Share of busy time spent on requests whose caller had given up");
+    exhausted(&mut t);
     ComponentKind {
         key: "services",
         singular: "service",
@@ -261,6 +264,23 @@ fn quota(t: &mut Table<Service>) {
     .help("Share of the time in which an instance was throttled");
     let has_quota = |parts: &ModelParts<'_>, s: usize| parts.model.services[s].quota.is_some();
     t.from(first).only("with `quota`", has_quota);
+}
+
+/// What the page reports as "ran out of …". For a quota that is `quota.throttled_time`.
+fn exhausted(t: &mut Table<Service>) {
+    t.exhausted("exhausted.workers", Owner::Service, Resource::Workers)
+        .help("Share of the time in which the service ran out of workers, but not of cores");
+    t.exhausted("exhausted.cores", Owner::Service, Resource::Cores)
+        .help("Share of the time in which the service ran out of cores")
+        .only("with `processor_sharing` and no `quota`", |parts, s| {
+            let service = &parts.model.services[s];
+            service.scheduling != Scheduling::Fcfs && service.quota.is_none()
+        });
+    t.exhausted("exhausted.queue", Owner::Service, Resource::Queue)
+        .help("Share of the time in which the queue of the service was full")
+        .only("with `queue.capacity`", |parts, s| {
+            parts.model.services[s].queue_capacity > Some(0)
+        });
 }
 
 /// Liveness probes that kill.

@@ -40,6 +40,8 @@ pub struct Row {
     pub(super) only: Option<Condition>,
     /// If it is absent from the JSON when nothing was measured: when something is.
     pub(crate) measured: Option<&'static str>,
+    /// Whether it grows with the measured time.
+    pub(super) is_total: bool,
     /// If it belongs to a distribution of times: which part.
     pub(crate) statistic: Option<Statistic>,
     pub(super) value: Getter,
@@ -181,7 +183,7 @@ impl Row {
     pub(crate) fn is_in_sections(&self) -> bool {
         let is_mean = matches!(self.aggregation, Aggregation::Mean | Aggregation::Pooled);
         let is_extreme = self.statistic.is_some_and(Statistic::is_extreme);
-        self.is_share() || is_mean && !is_extreme
+        self.is_share() || is_mean && !is_extreme && !self.is_total
     }
 
     /// The components that have it, if not all do: "where …", "with …".

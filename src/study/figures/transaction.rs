@@ -5,7 +5,7 @@
 use super::times::{Statistic, Times};
 use super::{ComponentKind, Table, named};
 use crate::metrics::Better::{Less, More, Neither};
-use crate::metrics::Unit::Ratio;
+use crate::metrics::Unit::{Count, Ratio};
 use crate::observed::per;
 use crate::record::Value;
 use clock::{Duration, Instant};
@@ -139,6 +139,14 @@ pub(super) fn kind() -> ComponentKind {
         "Reads and writes of data whose transaction was still undecided; 0 with \
              `two_phase_commit`",
     );
+    t.mean("messages_each", Count, Less, |tx| {
+        per(tx.counts.messages as f64, tx.counts.started as f64)
+    })
+    .help("Protocol messages ÷ transactions started");
+    t.mean("forced_writes_each", Count, Less, |tx| {
+        per(tx.counts.forced_writes as f64, tx.counts.started as f64)
+    })
+    .help("Records forced to a log ÷ transactions started");
     ComponentKind {
         key: "transactions",
         singular: "transaction",

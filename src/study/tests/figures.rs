@@ -9,7 +9,7 @@ use stormglass_study::record::RunRecord;
 use stormglass_study::{Options, Progress, Unit, run, to_json};
 
 /// Figures that are not metrics, with the reason.
-const EXCEPTIONS: [(&str, &str); 13] = [
+const EXCEPTIONS: [(&str, &str); 12] = [
     ("seed", "it was given"),
     ("replications", "it was given"),
     ("simulated_s", "it was given"),
@@ -25,7 +25,6 @@ const EXCEPTIONS: [(&str, &str); 13] = [
         "it has the metrics themselves, with other intervals",
     ),
     ("metrics", "these are they"),
-    ("exhausted", "it says when a metric was too high"),
     (
         "deployments",
         "it is a list of events; their times and counts are metrics with names of their own",
@@ -138,6 +137,8 @@ fn each_figure_of_a_run_is_a_metric() {
     }
     for part in [
         "services.web.workers_held",
+        "services.web.exhausted.cores",
+        "calls.web->db.get.bulkhead.exhausted",
         "services.web.instances.mean",
         "calls.web->db.get.bulkhead.wait",
         "stores.stock.staleness.max",

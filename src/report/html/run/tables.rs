@@ -153,6 +153,14 @@ mod tests {
     use crate::fixture;
 
     #[test]
+    fn every_kind_of_component_has_a_table() {
+        for kind in study::figures::kinds() {
+            let is_listed = TABLES.iter().any(|(key, _)| *key == kind.key);
+            assert!(is_listed || kind.key == "workloads", "{}", kind.key);
+        }
+    }
+
+    #[test]
     fn every_figure_of_a_record_has_a_column_with_its_unit() {
         let mut record = fixture::checkout();
         let service = Entry::from_iter([
