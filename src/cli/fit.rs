@@ -82,12 +82,13 @@ pub(crate) fn fit(args: &FitArgs) -> Result<Exit, Exit> {
 /// The command that runs the model with the values that were found. Those of which the data tell nothing stay as they
 /// are.
 fn next(args: &FitArgs, found: &[FittedValue]) -> String {
-    let is_told = |found: &&FittedValue| found.low.is_some() || found.high.is_some();
-    if !found.iter().any(|found| is_told(&found)) {
+    let is_determined = |found: &&FittedValue| found.low.is_some() || found.high.is_some();
+    if !found.iter().any(|found| is_determined(&found)) {
         return "the figures determine none of these values: leave them, or measure under more load"
             .into();
     }
-    let found = (found.iter().filter(is_told)).map(|found| Set::new(&*found.path, &*found.best));
+    let found =
+        (found.iter().filter(is_determined)).map(|found| Set::new(&*found.path, &*found.best));
     let sets: Vec<Set> = args.sets.iter().cloned().chain(found).collect();
     let file = args.model.display().to_string();
     format!("next: {}", study::run_command(&file, &sets, &[]))

@@ -129,7 +129,6 @@ impl Combined<'_> {
         // The sort is stable: equal counts stay in the order of their links.
         order.sort_by_key(|(_, counts)| core::cmp::Reverse(total(counts)));
         let listed = order.len().min(MOST_CHAINS);
-
         let mut chains: Vec<Vec<Cause>> = order[..listed]
             .iter()
             .map(|(links, _)| links.iter().map(|link| self.parts.cause(*link)).collect())

@@ -87,7 +87,6 @@ impl RunManifest {
             file: file.display().to_string(),
             sha256: sha256(text.as_bytes()),
         };
-
         Self {
             manifest_format: 1,
             command: run_command(&source.file, sets, &[]),

@@ -55,22 +55,19 @@ mod windows;
 mod within_run;
 
 pub use error::StudyError;
-pub use output::contents::Contents;
-
 pub use json::{results_schema, schema_of, to_json, write_json};
 pub use load::Load;
 pub use loss::Loss;
 pub use metrics::{Better, Metric, Unit, find_metric, is_of_workload};
-
+pub use output::contents::Contents;
 pub use output::out_dir::{OutDir, PlannedOutput, WrittenFiles, check_shard_folder};
 pub use output::ownership::ResultKind;
 pub use output::signature::{CommentSyntax, write_signed};
 pub use output::write_files;
 pub use progress::{Pace, Progress};
 pub use replay::{Replay, replay};
+pub use replicator::{ReplicationResult, Replicator};
 pub use run::{Options, run};
 pub use shell::{run_command, shell_line};
 pub use split::split;
-
-pub use replicator::{ReplicationResult, Replicator};
 pub use stopwatch::Stopwatch;

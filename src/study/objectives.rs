@@ -92,16 +92,16 @@ pub(crate) fn objectives_of(model: &Model) -> Vec<Objective> {
         };
         objectives.extend(slo.availability.map(|t| share("availability", t)));
         objectives.extend(slo.degraded.map(|t| share("degraded", t)));
-        objectives.extend(times(name, "latency", &slo.latency));
+        objectives.extend(quantiles(name, "latency", &slo.latency));
     }
     for (queue, limits) in &model.slo.queues {
         let name = format!("queues.{}", model.queues[*queue].name);
-        objectives.extend(times(&name, "delay", limits));
+        objectives.extend(quantiles(&name, "delay", limits));
     }
     objectives
 }
 
-fn times<'a>(
+fn quantiles<'a>(
     of: &'a str,
     what: &'a str,
     limits: &'a QuantileLimits,

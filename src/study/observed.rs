@@ -163,9 +163,9 @@ impl Observed {
             bulkhead: None,
         });
         let services = self.services.iter().zip(&section.services);
-        let services = services.map(|(whole, totals)| Service {
+        let services = services.map(|(service, totals)| Service {
             seconds,
-            capacity: whole.capacity,
+            capacity: service.capacity,
             totals: *totals,
             extremes: None,
         });

@@ -56,7 +56,6 @@ pub fn replay(model: &Model, replication: u32, until: u64, progress: &Progress) 
         ..Limits::default()
     };
     let ended = world.run(&mut last, Instant::ZERO + model.run.duration, &limits);
-
     Replay {
         model: model.name.clone(),
         seed: model.run.seed,

@@ -82,9 +82,9 @@ impl Cut {
         let fine = windows / per_fine;
         let per_coarse = fine / BATCHES;
         let sections = fine / per_coarse;
-        let over = windows - sections * per_coarse * per_fine;
+        let remainder = windows - sections * per_coarse * per_fine;
         Some(Self {
-            begin: Instant::from_nanos((first + over as u64) * window),
+            begin: Instant::from_nanos((first + remainder as u64) * window),
             end: Instant::from_nanos((first + windows as u64) * window),
             per_fine,
             per_coarse,
@@ -138,8 +138,8 @@ impl Sections {
         if end > self.cut.end {
             return;
         }
-        for (mine, heard) in self.fine.latencies.iter_mut().zip(latencies) {
-            mine.merge(heard);
+        for (mine, window) in self.fine.latencies.iter_mut().zip(latencies) {
+            mine.merge(window);
         }
         self.windows += 1;
         if self.windows.is_multiple_of(self.cut.per_fine) {
@@ -196,7 +196,7 @@ mod tests {
     }
 
     /// Runs the windows of a schedule; in the i-th, i calls are made and one of i ns succeeds.
-    fn heard(schedule: &Schedule) -> Option<Sectioned> {
+    fn window(schedule: &Schedule) -> Option<Sectioned> {
         let mut sections = Sections::of(schedule, 1)?;
         let mut edge = CallCounts::default();
         for i in 1..=schedule.windows() as u64 {
@@ -216,7 +216,7 @@ mod tests {
     #[test]
     fn sections_by_hand() {
         // 120 windows of 500 ms, 20 of them warm-up: 100 fine ones, five of which make a section.
-        let found = heard(&schedule(60, 10_000)).unwrap();
+        let found = window(&schedule(60, 10_000)).unwrap();
         assert_eq!((found.coarse.len(), found.finer.len()), (20, 100));
         assert_eq!((found.seconds, found.finer[0].seconds), (2.5, 0.5));
         let first = &found.coarse[0];
@@ -228,8 +228,8 @@ mod tests {
 
     #[test]
     fn a_short_run_has_no_sections() {
-        assert!(heard(&schedule(60, 40_000)).is_some());
-        assert_eq!(heard(&schedule(60, 40_001)), None);
+        assert!(window(&schedule(60, 40_000)).is_some());
+        assert_eq!(window(&schedule(60, 40_001)), None);
     }
 
     #[test]
@@ -247,7 +247,7 @@ mod tests {
         #[test]
         fn sections_are_equal_and_end_with_the_last_whole_window(seconds in 1..5000u64, share in 0..600u64) {
             let schedule = schedule(seconds, seconds * share);
-            let Some(found) = heard(&schedule) else {
+            let Some(found) = window(&schedule) else {
                 let length = schedule.end.as_nanos() - schedule.warmup_end.as_nanos();
                 prop_assert!(length < (2 * BATCHES as u64 + 1) * schedule.window.as_nanos());
                 return Ok(());

@@ -14,7 +14,6 @@ use crate::within_run::is_steady;
 use clock::Instant;
 use cluster::{Ended, Reason, World};
 use model::Model;
-
 use std::sync::{Mutex, OnceLock};
 
 /// A model and the settings of its run.
@@ -171,9 +170,7 @@ fn violations(replication: u32, ended: &Ended, world: &World, edges: &[String]) 
             replication,
             at_s: ended.at.as_secs_f64(),
             event: ended.events,
-            what: format!(
-                "{name}: {held} calls in flight, but of those that were counted {counted_in_words}"
-            ),
+            what: format!("{name}: {held} calls in flight, but by the counters {counted_in_words}"),
         })
     });
     Violation::all(ended, replication)

@@ -1,7 +1,6 @@
 //! The page of a capacity: the answer for the system as it is and for each loss, then the curves.
 
 use crate::Style;
-
 use crate::compare::sentences::Amount;
 use crate::page::Page;
 use crate::style::{Tone, verdict_mark};

@@ -99,11 +99,10 @@ fn around(rows: &[Row<'_>], series: &Series) -> Axis {
     let spans = || rows.iter().flat_map(|row| &row.spans);
     let from = spans().map(|span| span.0).min().unwrap_or(0) as f64 * series.window_s;
     let to = spans().map(|span| span.1).max().unwrap_or(1) as f64 * series.window_s;
-    let air = ((to - from) * 0.25).max(2.0 * series.window_s);
-
+    let padding = ((to - from) * 0.25).max(2.0 * series.window_s);
     Axis {
-        low: (from - air).max(0.0),
-        high: (to + air).min(total(series)).max(from + air),
+        low: (from - padding).max(0.0),
+        high: (to + padding).min(total(series)).max(from + padding),
         ..over_time::axis(series)
     }
 }

@@ -39,7 +39,6 @@ pub(super) fn draw(picture: &Picture) -> Result<Chart, Error> {
         _ => "",
     };
     let words = [picture.source.as_str(), &picture.about, arrows, &left_out];
-
     frame::head(&mut canvas, &picture.title, &joined(&words, " · "));
     Ok(Chart {
         name: picture.name,

@@ -28,7 +28,6 @@ pub(crate) fn colored_workloads(record: &RunRecord) -> Vec<ColoredWorkload<'_>> 
     });
     let mut chosen: Vec<&String> = names.iter().copied().take(Color::OWN.len()).collect();
     chosen.sort();
-
     let workloads = record.series.workloads.iter();
     let workloads = workloads.map(|(name, series)| ColoredWorkload {
         name,

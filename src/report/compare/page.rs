@@ -108,13 +108,13 @@ fn objectives(record: &Comparison, page: &mut Page) {
 /// The objectives that a setting does not certainly meet, each with its value.
 pub(crate) fn open_objectives(setting: &SettingRecord) -> String {
     let all = setting.objectives.iter().flat_map(|of| &of.objectives);
-    let open = all.filter(|one| one.verdict != objectives::Verdict::Met);
+    let open = all.filter(|judged| judged.verdict != objectives::Verdict::Met);
     Vec::from_iter(open.map(wanted)).join(", ")
 }
 
 /// `p99 450 ms, wanted ≤ 400 ms`.
-fn wanted(one: &ObjectiveVerdict) -> String {
-    let (objective, value) = (&one.objective, one.value.mean);
+fn wanted(judged: &ObjectiveVerdict) -> String {
+    let (objective, value) = (&judged.objective, judged.value.mean);
     let value = value.map_or(NOTHING.into(), |v| {
         figure(v, objective.unit, Some(objective.target))
     });

@@ -84,12 +84,12 @@ fn turned(count: usize, edges: &[(usize, usize)]) -> Vec<bool> {
         if state[start] > 0 {
             continue;
         }
-        let mut way = vec![(start, 0)];
+        let mut stack = vec![(start, 0)];
         state[start] = 1;
-        while let Some((node, next)) = way.last_mut() {
+        while let Some((node, next)) = stack.last_mut() {
             let Some(edge) = out[*node].get(*next) else {
                 state[*node] = 2;
-                way.pop();
+                stack.pop();
                 continue;
             };
             *next += 1;
@@ -97,7 +97,7 @@ fn turned(count: usize, edges: &[(usize, usize)]) -> Vec<bool> {
             match state[to] {
                 0 => {
                     state[to] = 1;
-                    way.push((to, 0));
+                    stack.push((to, 0));
                 }
                 1 => turned[*edge] = true,
                 _ => {}

@@ -173,7 +173,6 @@ fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
     table = table.figures("runs", "replications", |cell| {
         Cell::count(runs(cell) as u64).bad_if(results[cell].precise == Some(false))
     });
-
     if results.iter().any(|result| result.compliance.is_some()) {
         table = table.words("objectives", |cell| verdict_mark(record.verdict(cell)));
     }

@@ -7,7 +7,7 @@ use super::layered::{Spacing, layout};
 use crate::chart::slide::labels::fit;
 use crate::units::{count, joined, percent};
 use maud::{Markup, html};
-use paint::font::width as letters;
+use paint::font::width as text_width;
 use shape::{Shape, circle, curve};
 use study::record::NodeKind;
 
@@ -31,7 +31,7 @@ const MARGIN: f64 = 14.0;
 const NAME: f64 = 12.0 * 1.08;
 const NOTE: f64 = 10.5 * 1.08;
 /// The space between a box and its text.
-const AIR: f64 = 8.0;
+const PADDING: f64 = 8.0;
 
 /// The colours of edges, by the share of failed calls from which they apply.
 const STEPS: [(f64, &str, &str); 5] = [
@@ -61,7 +61,7 @@ pub(crate) struct NodeBox {
 
 /// An arrow; arrows with the same ends are drawn as one.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Link {
+pub(crate) struct Edge {
     pub(crate) from: usize,
     pub(crate) to: usize,
     /// The handler, topic or table at its end.
@@ -74,7 +74,7 @@ pub(crate) struct Link {
 }
 
 /// The drawing and what its colours mean.
-pub(crate) fn draw(boxes: &[NodeBox], links: &[Link]) -> Markup {
+pub(crate) fn draw(boxes: &[NodeBox], links: &[Edge]) -> Markup {
     let arrows = merged(links);
     let ends: Vec<(usize, usize)> = arrows.iter().map(|arrow| (arrow.from, arrow.to)).collect();
     let wide = box_width(boxes, &ends);
@@ -125,7 +125,7 @@ pub(crate) fn draw(boxes: &[NodeBox], links: &[Link]) -> Markup {
 /// The width of boxes, so that every name and note fits, up to the largest width.
 fn box_width(boxes: &[NodeBox], ends: &[(usize, usize)]) -> f64 {
     let words =
-        |node_box: &NodeBox| letters(&node_box.name, NAME).max(letters(&node_box.note, NOTE));
+        |node_box: &NodeBox| text_width(&node_box.name, NAME).max(text_width(&node_box.note, NOTE));
     let widest = boxes.iter().map(words).fold(0.0, f64::max);
     let most = match boxes.len() {
         0 => WIDTHS.1,
@@ -141,7 +141,7 @@ fn box_width(boxes: &[NodeBox], ends: &[(usize, usize)]) -> f64 {
         }
         _ => WIDTHS.1,
     };
-    (widest + 2.0 * AIR).clamp(WIDTHS.0, most).ceil()
+    (widest + 2.0 * PADDING).clamp(WIDTHS.0, most).ceil()
 }
 
 fn spacing(boxes: &[NodeBox], ends: &[(usize, usize)]) -> Spacing {
@@ -164,7 +164,7 @@ struct Arrow<'a> {
     failed: u64,
 }
 
-fn merged(links: &[Link]) -> Vec<Arrow<'_>> {
+fn merged(links: &[Edge]) -> Vec<Arrow<'_>> {
     let mut arrows: Vec<Arrow<'_>> = Vec::new();
     for link in links {
         let same = |arrow: &&mut Arrow<'_>| (arrow.from, arrow.to) == (link.from, link.to);
@@ -242,7 +242,6 @@ fn node(number: usize, node_box: &NodeBox, (x, y): (f64, f64), wide: f64) -> Mar
         &node_box.detail,
         &zone_names,
     ];
-
     html! {
         g.node data-node=(number) tabindex="0" role="button" {
             title { (joined(&more, "\n")) }
@@ -254,11 +253,11 @@ fn node(number: usize, node_box: &NodeBox, (x, y): (f64, f64), wide: f64) -> Mar
                         width=(((wide - 2.0) * busy * 10.0).round() / 10.0) height=(HEIGHT - 2.0) {}
                 }
             }
-            text x=(x + wide / 2.0) y=(y + 17.0) text-anchor="middle" { (fit(&node_box.name, NAME, wide - 2.0 * AIR)) }
+            text x=(x + wide / 2.0) y=(y + 17.0) text-anchor="middle" { (fit(&node_box.name, NAME, wide - 2.0 * PADDING)) }
             @if !zone_names.is_empty() {
                 text.zones x=(x + 3.0) y=(y - 3.0) { (fit(&zone_names, NOTE, wide - 6.0)) }
             }
-            text.small x=(x + wide / 2.0) y=(y + 32.0) text-anchor="middle" { (fit(&node_box.note, NOTE, wide - 2.0 * AIR)) }
+            text.small x=(x + wide / 2.0) y=(y + 32.0) text-anchor="middle" { (fit(&node_box.note, NOTE, wide - 2.0 * PADDING)) }
         }
     }
 }
@@ -337,8 +336,8 @@ mod tests {
         }
     }
 
-    fn link(from: usize, to: usize, ended: u64, failed: u64) -> Link {
-        Link {
+    fn link(from: usize, to: usize, ended: u64, failed: u64) -> Edge {
+        Edge {
             from,
             to,
             label: "e".into(),

@@ -75,9 +75,9 @@ fn tables(outline: &Outline, record: &SweepRecord, page: &mut Page) {
     };
     // Names of metrics are broken into lines unless all that are wanted fit without.
     let first = settings().find_map(|table| {
-        let whole = widest(table.clone(), record, &order, false, style);
-        let whole = whole.filter(|(shown, _)| *shown >= wanted);
-        whole.or_else(|| widest(table, record, &order, true, style))
+        let unbroken = widest(table.clone(), record, &order, false, style);
+        let unbroken = unbroken.filter(|(shown, _)| *shown >= wanted);
+        unbroken.or_else(|| widest(table, record, &order, true, style))
     });
     let longest = || self::settings(outline, record, LETTERS[0], style);
     let (mut shown, table) = first.unwrap_or_else(|| paragraphs(longest(), record, &order));
@@ -152,7 +152,6 @@ fn settings(outline: &Outline, record: &SweepRecord, most: usize, style: &Style)
         let runs = record.results[cell].values.len().to_string();
         (runs, if is_wide { Tone::Bad } else { Tone::Plain })
     });
-
     match (0..record.results.len()).find_map(|cell| record.verdict(cell)) {
         Some(_) => table.column("objectives", |cell| verdict_mark(record.verdict(cell))),
         None => table,

@@ -78,7 +78,6 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
     };
     let total = windows as f64 * series.window_s;
     let layout = Layout::of(&page.style, windows);
-
     page.heading("Over time");
     let ruler = format!(
         "0 s {:>1$}",

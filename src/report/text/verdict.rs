@@ -158,9 +158,9 @@ pub(crate) fn spent(budget: &Budget) -> String {
 /// Workloads with degraded answers, unless an objective above mentions them.
 fn degraded(record: &RunRecord, page: &mut Page) {
     for (name, workload) in &record.workloads {
-        let told = |o: &ObjectiveRecord| o.workload == *name && o.unit() == Unit::Ratio;
+        let is_shown = |o: &ObjectiveRecord| o.workload == *name && o.unit() == Unit::Ratio;
         let degraded = workload.count("degraded");
-        if degraded == 0 || record.slo.iter().any(told) {
+        if degraded == 0 || record.slo.iter().any(is_shown) {
             continue;
         }
         let ended = workload.count("succeeded") + workload.failed();

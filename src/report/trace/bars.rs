@@ -1,17 +1,17 @@
 //! Bars on a common axis of time, with one character for each column.
 
-use super::rows::Shade;
+use super::rows::Activity;
 use crate::style::Style;
 
 /// A span of time, divided into columns.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Axis {
+pub(super) struct TimeAxis {
     pub(super) from: u64,
     pub(super) to: u64,
     pub(super) columns: usize,
 }
 
-impl Axis {
+impl TimeAxis {
     /// The time at which a column begins.
     fn at(&self, column: usize) -> u64 {
         let length = u128::from(self.to - self.from);
@@ -23,7 +23,7 @@ impl Axis {
     pub(super) fn bar(
         &self,
         (from, to, until): (u64, u64, u64),
-        shades: &[(u64, u64, Shade)],
+        activities: &[(u64, u64, Activity)],
         style: &Style,
     ) -> String {
         if from > self.to {
@@ -35,11 +35,11 @@ impl Axis {
         let mut bar = " ".repeat(first);
         for column in first..end.min(self.columns) {
             let within = (self.at(column), self.at(column + 1));
-            let shade = match column < waited_for {
-                true => most(within, (from, to), shades),
-                false => Shade::Wasted,
+            let activity = match column < waited_for {
+                true => most(within, (from, to), activities),
+                false => Activity::Wasted,
             };
-            bar.push(letter(shade, style));
+            bar.push(letter(activity, style));
         }
         if until > self.to {
             bar.pop();
@@ -85,43 +85,43 @@ impl Axis {
 }
 
 /// What took most of the time of a column, for a row that lasts as long as `row`.
-fn most(column: (u64, u64), row: (u64, u64), shades: &[(u64, u64, Shade)]) -> Shade {
+fn most(column: (u64, u64), row: (u64, u64), activities: &[(u64, u64, Activity)]) -> Activity {
     let within = (column.0.max(row.0), column.1.min(row.1));
     let mut times = [
-        (Shade::Below, 0),
-        (Shade::Work, 0),
-        (Shade::Queue, 0),
-        (Shade::Wait, 0),
-        (Shade::Network, 0),
-        (Shade::Rest, 0),
+        (Activity::Below, 0),
+        (Activity::Work, 0),
+        (Activity::Queue, 0),
+        (Activity::Wait, 0),
+        (Activity::Network, 0),
+        (Activity::Rest, 0),
     ];
     let mut covered = 0;
-    for &(from, to, shade) in shades {
+    for &(from, to, activity) in activities {
         let time = overlap(within, (from, to));
         covered += time;
-        if let Some((_, sum)) = times.iter_mut().find(|(known, _)| *known == shade) {
+        if let Some((_, sum)) = times.iter_mut().find(|(known, _)| *known == activity) {
             *sum += time;
         }
     }
     times[0].1 = within.1.saturating_sub(within.0).saturating_sub(covered);
     let best = times.iter().rev().max_by_key(|(_, time)| *time);
-    best.map_or(Shade::Below, |(shade, _)| *shade)
+    best.map_or(Activity::Below, |(activity, _)| *activity)
 }
 
 fn overlap(a: (u64, u64), b: (u64, u64)) -> u64 {
     a.1.min(b.1).saturating_sub(a.0.max(b.0))
 }
 
-/// The character for a shade.
-pub(super) fn letter(shade: Shade, style: &Style) -> char {
-    let (unicode, ascii) = match shade {
-        Shade::Work => ('█', '#'),
-        Shade::Queue => ('░', '.'),
-        Shade::Wait => ('▒', '='),
-        Shade::Below => ('─', '-'),
-        Shade::Network => ('·', '~'),
-        Shade::Rest => ('╌', ':'),
-        Shade::Wasted => ('▚', 'x'),
+/// The character for an activity.
+pub(super) fn letter(activity: Activity, style: &Style) -> char {
+    let (unicode, ascii) = match activity {
+        Activity::Work => ('█', '#'),
+        Activity::Queue => ('░', '.'),
+        Activity::Wait => ('▒', '='),
+        Activity::Below => ('─', '-'),
+        Activity::Network => ('·', '~'),
+        Activity::Rest => ('╌', ':'),
+        Activity::Wasted => ('▚', 'x'),
     };
     if style.unicode { unicode } else { ascii }
 }
@@ -131,26 +131,26 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    const AXIS: Axis = Axis {
+    const AXIS: TimeAxis = TimeAxis {
         from: 100,
         to: 200,
         columns: 10,
     };
 
-    fn drawn((from, to): (u64, u64), shades: &[(u64, u64, Shade)]) -> String {
-        AXIS.bar((from, to, to), shades, &Style::default())
+    fn drawn((from, to): (u64, u64), activities: &[(u64, u64, Activity)]) -> String {
+        AXIS.bar((from, to, to), activities, &Style::default())
     }
 
     #[test]
     fn each_column_shows_what_most_of_its_time_went_to() {
-        let shades = [(120, 150, Shade::Queue), (150, 178, Shade::Work)];
-        assert_eq!(drawn((110, 190), &shades), " ─░░░███─");
+        let activities = [(120, 150, Activity::Queue), (150, 178, Activity::Work)];
+        assert_eq!(drawn((110, 190), &activities), " ─░░░███─");
         assert_eq!(drawn((100, 200), &[]), "──────────");
     }
 
     #[test]
     fn short_and_late_spans_are_visible() {
-        let work = [(133, 134, Shade::Work)];
+        let work = [(133, 134, Activity::Work)];
         assert_eq!(drawn((133, 134), &work), "   █");
         assert_eq!(drawn((200, 200), &[]), "         ─");
         assert_eq!(drawn((180, 900), &[]), "        ─→");
@@ -159,7 +159,7 @@ mod tests {
 
     #[test]
     fn wasted_work_has_its_own_shade() {
-        let work = [(110, 180, Shade::Work)];
+        let work = [(110, 180, Activity::Work)];
         let bar = AXIS.bar((100, 140, 180), &work, &Style::default());
         assert_eq!(bar, "─███▚▚▚▚");
     }
@@ -170,16 +170,16 @@ mod tests {
             unicode: false,
             ..Style::default()
         };
-        for shade in [
-            Shade::Work,
-            Shade::Queue,
-            Shade::Wait,
-            Shade::Below,
-            Shade::Network,
-            Shade::Rest,
-            Shade::Wasted,
+        for activity in [
+            Activity::Work,
+            Activity::Queue,
+            Activity::Wait,
+            Activity::Below,
+            Activity::Network,
+            Activity::Rest,
+            Activity::Wasted,
         ] {
-            assert!(letter(shade, &plain).is_ascii());
+            assert!(letter(activity, &plain).is_ascii());
         }
     }
 

@@ -16,8 +16,8 @@ pub(super) fn json(traces: &Traces) -> Vec<u8> {
     for trace in &traces.traces {
         for (index, span) in trace.spans.iter().enumerate() {
             let who = (&*span.service, span.instance);
-            let told = span_json(traces, trace, index);
-            resources.entry(who).or_default().push(told);
+            let json = span_json(traces, trace, index);
+            resources.entry(who).or_default().push(json);
         }
     }
     let resource_spans = resources.into_iter().map(|((service, instance), spans)| {
@@ -53,11 +53,11 @@ fn span_json<'a>(traces: &'a Traces, trace: &'a Trace, index: usize) -> SpanJson
     let mut attributes = attributes(span, link);
     if index == 0 {
         attributes.text("stormglass.workload", &trace.workload);
-        attributes.whole("stormglass.request", trace.number);
-        attributes.whole("stormglass.seed", traces.seed);
-        attributes.whole("stormglass.replication", traces.replication.into());
+        attributes.integer("stormglass.request", trace.number);
+        attributes.integer("stormglass.seed", traces.seed);
+        attributes.integer("stormglass.replication", traces.replication.into());
         if trace.dropped > 0 {
-            attributes.whole("stormglass.dropped_spans", trace.dropped);
+            attributes.integer("stormglass.dropped_spans", trace.dropped);
         }
     }
     SpanJson {
@@ -120,7 +120,7 @@ fn attributes(span: &Span, link: Option<&Span>) -> Attributes {
         }
         match span.attempt {
             Some(attempt) if attempt > 0 && !span.hedge => {
-                attributes.whole("http.request.resend_count", attempt.into());
+                attributes.integer("http.request.resend_count", attempt.into());
             }
             _ => {}
         }
@@ -139,7 +139,7 @@ fn attributes(span: &Span, link: Option<&Span>) -> Attributes {
         attributes.text("messaging.message.id", &message.to_string());
     }
     if let Some(delivery) = span.delivery {
-        attributes.whole("stormglass.delivery", delivery.into());
+        attributes.integer("stormglass.delivery", delivery.into());
     }
     if let Some(outcome) = &span.outcome {
         attributes.text("stormglass.outcome", outcome);
@@ -245,9 +245,9 @@ enum AnyValue {
     #[serde(rename = "stringValue")]
     Text(String),
     #[serde(rename = "intValue")]
-    Whole(String),
+    Integer(String),
     #[serde(rename = "boolValue")]
-    Truth(bool),
+    Boolean(bool),
 }
 
 impl Attributes {
@@ -256,13 +256,13 @@ impl Attributes {
         self.0.push(KeyValue { key, value });
     }
 
-    fn whole(&mut self, key: &'static str, value: u64) {
-        let value = AnyValue::Whole(value.to_string());
+    fn integer(&mut self, key: &'static str, value: u64) {
+        let value = AnyValue::Integer(value.to_string());
         self.0.push(KeyValue { key, value });
     }
 
     fn yes(&mut self, key: &'static str) {
-        let value = AnyValue::Truth(true);
+        let value = AnyValue::Boolean(true);
         self.0.push(KeyValue { key, value });
     }
 }

@@ -1,8 +1,8 @@
 //! The page of traces in the terminal: for each request a headline, where its time went, and the
 //! waterfall.
 
-use super::bars::{Axis, letter};
-use super::rows::{Row, Shade, folded, rows};
+use super::bars::{TimeAxis, letter};
+use super::rows::{Activity, Row, folded, rows};
 use super::summary::{chosen_from, headline, ms, where_it_went};
 use crate::page::Page;
 use crate::shorten::shorten;
@@ -82,7 +82,7 @@ fn waterfall(trace: &Trace, page: &mut Page) {
             style,
         );
         let tone = if row.failed { Tone::Bad } else { Tone::Plain };
-        let bar = axis.bar((row.from, row.to, row.until), &row.shades, style);
+        let bar = axis.bar((row.from, row.to, row.until), &row.activities, style);
         let mut line = " ".repeat(INDENT) + &label;
         line.push_str(&" ".repeat(labels - label.width() + 1 + times - time.width()));
         line.push_str(&time);
@@ -110,7 +110,7 @@ fn waterfall(trace: &Trace, page: &mut Page) {
 
 /// The axis from the beginning of a request to its end. It is extended to the end of work that continues after
 /// the request, unless that is much later.
-fn axis(trace: &Trace, rows: &[Row], columns: usize) -> Axis {
+fn axis(trace: &Trace, rows: &[Row], columns: usize) -> TimeAxis {
     let from = trace.start_ns;
     let answered = from + trace.latency_ns;
     let all = rows.iter().map(|row| row.until).max().unwrap_or(answered);
@@ -119,32 +119,32 @@ fn axis(trace: &Trace, rows: &[Row], columns: usize) -> Axis {
     } else {
         all.min(answered + trace.latency_ns / 2)
     };
-    Axis { from, to, columns }
+    TimeAxis { from, to, columns }
 }
 
 /// The meaning of the characters that occur in the bars.
 fn legend(traces: &Traces, style: &Style) -> Vec<String> {
     let all = [
-        (Shade::Work, "work"),
-        (Shade::Queue, "queue"),
-        (Shade::Wait, "wait"),
-        (Shade::Below, "waits for its calls"),
-        (Shade::Network, "network"),
-        (Shade::Rest, "held back by a policy"),
-        (Shade::Wasted, "caller gave up"),
+        (Activity::Work, "work"),
+        (Activity::Queue, "queue"),
+        (Activity::Wait, "wait"),
+        (Activity::Below, "waits for its calls"),
+        (Activity::Network, "network"),
+        (Activity::Rest, "held back by a policy"),
+        (Activity::Wasted, "caller gave up"),
     ];
     let rows: Vec<Row> = traces.traces.iter().flat_map(rows).collect();
-    let used = |shade: Shade| match shade {
-        Shade::Below => true,
-        Shade::Wasted => rows.iter().any(|row| row.until > row.to),
+    let used = |activity: Activity| match activity {
+        Activity::Below => true,
+        Activity::Wasted => rows.iter().any(|row| row.until > row.to),
         _ => {
-            let mut shades = rows.iter().flat_map(|row| &row.shades);
-            shades.any(|(_, _, used)| *used == shade)
+            let mut activities = rows.iter().flat_map(|row| &row.activities);
+            activities.any(|(_, _, used)| *used == activity)
         }
     };
-    let named = all.iter().filter(|(shade, _)| used(*shade));
+    let named = all.iter().filter(|(activity, _)| used(*activity));
     let named: Vec<String> = named
-        .map(|(shade, name)| format!("{} {name}", letter(*shade, style)))
+        .map(|(activity, name)| format!("{} {name}", letter(*activity, style)))
         .collect();
     // Lines are not broken within an entry.
     let mut lines: Vec<String> = Vec::new();

@@ -1,11 +1,11 @@
-//! The rows of a waterfall. A request at an instance shares a row with the attempt that led there; the shades
+//! The rows of a waterfall. A request at an instance shares a row with the attempt that led there; the activities
 //! of its bar show what it does. A call has its own row only if it made several attempts.
 
 use study::trace::record::{Span, SpanKind, Trace};
 
 /// What a part of a row's bar shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Shade {
+pub(super) enum Activity {
     /// Work.
     Work,
     /// Waits for a worker.
@@ -31,8 +31,8 @@ pub(super) struct Row {
     pub(super) to: u64,
     /// The end of the work for it, which may continue after its caller gave up; at least `to`.
     pub(super) until: u64,
-    /// Later shades are drawn over earlier ones.
-    pub(super) shades: Vec<(u64, u64, Shade)>,
+    /// Later activities are drawn over earlier ones.
+    pub(super) activities: Vec<(u64, u64, Activity)>,
     /// How it failed; `None` if it succeeded.
     pub(super) end: Option<String>,
     /// Whether that end is a failure.
@@ -52,10 +52,12 @@ pub(super) fn rows(trace: &Trace) -> Vec<Row> {
     let mut left: Vec<(usize, Option<usize>)> = vec![(0, None)];
     while let Some((index, above)) = left.pop() {
         let span = &trace.spans[index];
-        let row = match shade(span.kind) {
-            Some(shade) => {
+        let row = match activity(span.kind) {
+            Some(activity) => {
                 if let Some(above) = above {
-                    rows[above].shades.push((span.start_ns, span.end_ns, shade));
+                    rows[above]
+                        .activities
+                        .push((span.start_ns, span.end_ns, activity));
                 }
                 above
             }
@@ -75,11 +77,11 @@ pub(super) fn rows(trace: &Trace) -> Vec<Row> {
     rows
 }
 
-/// The shade that a span gets in the bar of its parent row; `None` if it has its own row.
-fn shade(kind: SpanKind) -> Option<Shade> {
+/// The activity that a span gets in the bar of its parent row; `None` if it has its own row.
+fn activity(kind: SpanKind) -> Option<Activity> {
     match kind {
-        SpanKind::Work => Some(Shade::Work),
-        SpanKind::Queue => Some(Shade::Queue),
+        SpanKind::Work => Some(Activity::Work),
+        SpanKind::Queue => Some(Activity::Queue),
         SpanKind::Wait
         | SpanKind::Sibling
         | SpanKind::Connection
@@ -87,9 +89,9 @@ fn shade(kind: SpanKind) -> Option<Shade> {
         | SpanKind::Publish
         | SpanKind::Transaction
         | SpanKind::Replicate
-        | SpanKind::Leader => Some(Shade::Wait),
-        SpanKind::Network => Some(Shade::Network),
-        SpanKind::Rest => Some(Shade::Rest),
+        | SpanKind::Leader => Some(Activity::Wait),
+        SpanKind::Network => Some(Activity::Network),
+        SpanKind::Rest => Some(Activity::Rest),
         SpanKind::Call
         | SpanKind::Attempt
         | SpanKind::Serve
@@ -169,7 +171,7 @@ fn row(span: &Span, above: Option<usize>, rows: &[Row]) -> Row {
         from: span.start_ns,
         to: span.end_ns,
         until: span.end_ns,
-        shades: Vec::new(),
+        activities: Vec::new(),
         failed: span.failed(),
         end,
         parent: above,

@@ -26,7 +26,7 @@ pub(super) fn headline(trace: &Trace, rank: usize) -> String {
 
 /// Where the time went: `71 % waiting in order's queue, 12 % working in payment`.
 pub(super) fn where_it_went(trace: &Trace) -> String {
-    let whole = trace.latency_ns as f64;
+    let latency = trace.latency_ns as f64;
     if trace.latency_ns == 0 {
         let by = trace
             .spans
@@ -38,16 +38,16 @@ pub(super) fn where_it_went(trace: &Trace) -> String {
         };
     }
     let named = trace.spent.iter().take(MOST_PARTS);
-    let named = named.take_while(|spent| spent.ns as f64 >= LEAST_SHARE * whole);
+    let named = named.take_while(|spent| spent.ns as f64 >= LEAST_SHARE * latency);
     let mut rest = trace.latency_ns;
     let mut parts: Vec<String> = named
         .map(|spent| {
             rest -= spent.ns;
-            format!("{} {}", share(spent.ns as f64 / whole), on(spent))
+            format!("{} {}", share(spent.ns as f64 / latency), on(spent))
         })
         .collect();
-    if rest as f64 >= LEAST_SHARE * whole || parts.is_empty() {
-        parts.push(format!("{} on other things", share(rest as f64 / whole)));
+    if rest as f64 >= LEAST_SHARE * latency || parts.is_empty() {
+        parts.push(format!("{} on other things", share(rest as f64 / latency)));
     }
     parts.join(", ")
 }

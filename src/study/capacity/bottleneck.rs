@@ -41,12 +41,15 @@ pub(super) fn bottleneck(
         }
     });
     // The service with the most waiting requests per worker; if none wait, the busiest one.
-    let weight = |one: &Bottleneck| {
-        let service = model.services.iter().find(|s| s.name == one.service);
+    let weight = |candidate: &Bottleneck| {
+        let service = model.services.iter().find(|s| s.name == candidate.service);
         let workers = service.map_or(1, |s| s.workers * s.instances);
-        one.waiting / f64::from(workers) + one.busy
+        candidate.waiting / f64::from(workers) + candidate.busy
     };
-    let busiest = judged.clone().map(|one| one.busy).fold(0.0, f64::max);
+    let busiest = judged
+        .clone()
+        .map(|candidate| candidate.busy)
+        .fold(0.0, f64::max);
     let worst = judged.max_by(|a, b| weight(a).total_cmp(&weight(b)))?;
     // Calls wait for a connection although every service has workers that compute nothing.
     let pool = full_pool(metrics, by_name).filter(|pool| busiest < ALL && pool.busy > busiest);

@@ -170,7 +170,6 @@ impl Search<'_> {
             })
             .collect();
         warnings.extend(curve::non_monotonic(tested, runner.objectives));
-
         let own = runner.load.own();
         let headroom = || {
             Some(Bounded {

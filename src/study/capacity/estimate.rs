@@ -97,8 +97,8 @@ fn approach<E>(
     // Steps in the same direction become longer and longer.
     let mut steps = 0;
     loop {
-        let one = look(load, Effort::Short)?;
-        seen.push(one);
+        let last = look(load, Effort::Short)?;
+        seen.push(last);
         let is_good = |seen: &&RoughResult| seen.reading.balance >= 0.0;
         let good = seen.iter().filter(is_good).map(|seen| seen.reading.load);
         let bad = seen.iter().filter(|seen| !is_good(seen));
@@ -116,11 +116,11 @@ fn approach<E>(
                 zero.clamp(good + edge, bad - edge)
             }
             (Some(_), None) => {
-                let room = (FULL / one.busiest.max(1e-3)).max(SHORTEST_STEP.powi(steps));
+                let room = (FULL / last.busiest.max(1e-3)).max(SHORTEST_STEP.powi(steps));
                 (load * room.min(LONGEST_STEP)).min(top)
             }
             (None, _) => {
-                let served = one.served.min(SHORTEST_STEP.powi(-steps));
+                let served = last.served.min(SHORTEST_STEP.powi(-steps));
                 (load * served.max(1.0 / LONGEST_STEP)).max(bottom)
             }
         };

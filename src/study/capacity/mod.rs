@@ -11,7 +11,6 @@ mod confirm;
 mod crossing;
 mod curve;
 mod estimate;
-
 mod losses;
 mod period;
 mod record;
@@ -102,16 +101,16 @@ pub fn capacity(
             plan,
             later: likely_time(model, plan, wanted - at - 1),
         };
-        let mut one = match search.case(model, first.unwrap_or(load.own())) {
+        let mut result = match search.case(model, first.unwrap_or(load.own())) {
             Err(StudyError::Stopped) if !found.is_empty() => break,
             other => other?,
         };
         if at > 0 {
-            one.case.lost = losses::gone(model, &plan.without[at - 1])?;
+            result.case.lost = losses::gone(model, &plan.without[at - 1])?;
         }
-        one.case.left = intact.and_then(|intact| ratio(&one.case, &intact));
-        one.case.without = without;
-        found.push(one);
+        result.case.left = intact.and_then(|intact| ratio(&result.case, &intact));
+        result.case.without = without;
+        found.push(result);
         if progress.is_stopped() {
             break;
         }
@@ -150,7 +149,7 @@ fn likely_time(model: &Model, plan: &CapacityPlan, cases: usize) -> Duration {
 /// How a system goes on after a fault is only seen in a run that goes on.
 fn period_warning(model: &Model) -> Option<String> {
     let end = Instant::ZERO + model.run.duration;
-    let is_open = last_fault(model).is_some_and(|over| over >= end);
+    let is_open = last_fault(model).is_some_and(|last_end| last_end >= end);
     (model.slo.period.is_some() && is_open).then(|| {
         "a fault lasts until the end of the run, so it counts for the whole `slo.period`: increase `run.duration`"
             .to_owned()
@@ -186,11 +185,11 @@ fn is_precise(case: &Case, within: f64) -> bool {
 }
 
 /// The ratio of two capacities; `None` if either was not found.
-fn ratio(one: &Case, to: &Case) -> Option<Bounded> {
+fn ratio(case: &Case, to: &Case) -> Option<Bounded> {
     Some(Bounded {
-        value: one.capacity? / to.capacity?,
-        low: one.low? / to.high?,
-        high: one.high? / to.low?,
+        value: case.capacity? / to.capacity?,
+        low: case.low? / to.high?,
+        high: case.high? / to.low?,
     })
 }
 

@@ -44,9 +44,9 @@ impl Period {
             })
         };
         let shares: Vec<Share> = objectives_of(model).into_iter().filter_map(share).collect();
-        let over = last_fault(model)?;
-        let left = (Instant::ZERO + model.run.duration).since(over);
-        let settled = over + Duration::from_nanos(left.as_nanos() / 2);
+        let last_end = last_fault(model)?;
+        let left = (Instant::ZERO + model.run.duration).since(last_end);
+        let settled = last_end + Duration::from_nanos(left.as_nanos() / 2);
         (!shares.is_empty() && !left.is_zero()).then_some(Self { settled, shares })
     }
 

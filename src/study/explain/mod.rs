@@ -82,11 +82,10 @@ fn explain_burst(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount])
     let first_failure_s = first_failure_s.unwrap_or(range.start as f64 * window);
     let root = roots.first().map(|(_, root)| root);
     let began = root.and_then(|root| root.from_s);
-    let over = root
+    let root_end = root
         .and_then(|root| root.to_s)
         .filter(|to| *to < run_end - 1e-9);
     let to_s = (range.end as f64 * window).min(run_end);
-
     let peak = impact::peak(record, range, rows);
     let failed = rows.iter().map(|row| row.count).sum();
     Burst {
@@ -105,7 +104,7 @@ fn explain_burst(record: &RunRecord, range: &Range<usize>, rows: &[&CauseCount])
         peak,
         end: End {
             recovered: range.end < record.causes.windows(),
-            after_root_s: over.map(|over| to_s - over),
+            after_root_s: root_end.map(|root_end| to_s - root_end),
         },
         roots: roots.into_iter().map(|(_, root)| root).collect(),
     }

@@ -6,7 +6,6 @@
 use super::record::{PathStep, Root, RootKind};
 use super::{Blamed, wording};
 use crate::edge;
-
 use crate::record::{Cause, CauseKind, RunRecord, Value};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -27,7 +26,7 @@ pub(super) fn follow_chains(
     root: Option<&Root>,
     blamed: &[&Blamed<'_>],
 ) -> Vec<PathStep> {
-    let ways: Vec<(Vec<Step>, u64)> = blamed
+    let chains: Vec<(Vec<Step>, u64)> = blamed
         .iter()
         .map(|failures| {
             let links = &record.causes.chains[failures.row.chain as usize];
@@ -37,8 +36,8 @@ pub(super) fn follow_chains(
     let mut path: Vec<Step> = Vec::new();
     loop {
         let mut next: BTreeMap<&Step, u64> = BTreeMap::new();
-        for (way, count) in ways.iter().filter(|(way, _)| way.starts_with(&path)) {
-            if let Some(step) = way.get(path.len()) {
+        for (chain, count) in chains.iter().filter(|(chain, _)| chain.starts_with(&path)) {
+            if let Some(step) = chain.get(path.len()) {
                 *next.entry(step).or_default() += count;
             }
         }
@@ -49,16 +48,17 @@ pub(super) fn follow_chains(
     }
     let seen = View {
         record,
-        window: worst(blamed, &ways, &path),
+        window: worst(blamed, &chains, &path),
     };
     let describe = |at: usize| {
         let step = &path[at];
-        let through = ways.iter().filter(|(way, _)| way.contains(step));
+        let through = chains.iter().filter(|(chain, _)| chain.contains(step));
         let failed = through.map(|(_, count)| count).sum();
         let is_work = |step: &&Step| !matches!(step, Step::Other(CauseKind::InVain, _));
         let deeper = path[..at].iter().rev().find(is_work);
-        let direct = ways.iter().zip(blamed);
-        let direct = direct.filter(|((way, _), failures)| failures.direct && way.contains(step));
+        let direct = chains.iter().zip(blamed);
+        let direct =
+            direct.filter(|((chain, _), failures)| failures.direct && chain.contains(step));
         let direct: u64 = direct.map(|((_, count), _)| count).sum();
         seen.describe(step, deeper, root, (failed, direct))
     };
@@ -66,9 +66,13 @@ pub(super) fn follow_chains(
 }
 
 /// The window with the most failures on this path.
-fn worst(blamed: &[&Blamed<'_>], ways: &[(Vec<Step>, u64)], path: &[Step]) -> usize {
+fn worst(blamed: &[&Blamed<'_>], chains: &[(Vec<Step>, u64)], path: &[Step]) -> usize {
     let mut windows: BTreeMap<u32, u64> = BTreeMap::new();
-    for (failures, _) in blamed.iter().zip(ways).filter(|(_, (way, _))| way == path) {
+    for (failures, _) in blamed
+        .iter()
+        .zip(chains)
+        .filter(|(_, (chain, _))| chain == path)
+    {
         *windows.entry(failures.row.window).or_default() += failures.row.count;
     }
     most_frequent(windows).unwrap_or(0) as usize

@@ -1,7 +1,7 @@
 //! How the rows of a table of figures are declared.
 
 use super::ModelParts;
-use super::table::{Aggregation, Condition, Getter, Row, Setting};
+use super::table::{Aggregation, Condition, Getter, Row, SettingGetter};
 use super::times::{Statistic, Times};
 use crate::counters::Ended;
 use crate::exhausted::Owner;
@@ -41,7 +41,7 @@ impl<S: 'static> Table<S> {
         &mut self,
         key: &str,
         json_type: &'static str,
-        setting: Setting,
+        setting: SettingGetter,
     ) -> Declared<'_> {
         let aggregation = Aggregation::Setting(json_type, setting);
         self.row(key, Unit::Count, Better::Neither, aggregation, |_| None)

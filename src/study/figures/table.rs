@@ -50,7 +50,7 @@ pub struct Row {
 }
 
 pub(super) type Getter = Box<dyn Fn(&Observed, usize) -> Option<f64> + Send + Sync>;
-pub(super) type Setting = fn(&ModelParts<'_>, usize) -> Option<record::Value>;
+pub(super) type SettingGetter = fn(&ModelParts<'_>, usize) -> Option<record::Value>;
 
 pub(super) struct Condition {
     pub(super) words: &'static str,
@@ -71,7 +71,7 @@ pub(crate) enum Aggregation {
     /// It is in the record of the row above it, and otherwise only a metric.
     OneKind,
     /// A setting of the model, which is no metric: a value of this JSON type.
-    Setting(&'static str, Setting),
+    Setting(&'static str, SettingGetter),
 }
 
 impl ComponentKind {

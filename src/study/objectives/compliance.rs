@@ -70,21 +70,21 @@ impl Compliance {
 
     /// By the interval within the only replication, or by its value if there is no reliable interval.
     fn by_one(mut self, run: &ReplicationResult, objectives: &Objectives) -> Self {
-        for (one, judged) in self.objectives.iter_mut().zip(objectives.judged()) {
-            let name = one.objective.metric();
+        for (entry, judged) in self.objectives.iter_mut().zip(objectives.judged()) {
+            let name = entry.objective.metric();
             let within = run.within.as_ref().and_then(|all| all.metrics.get(&name));
             let ends = within.and_then(|within| within.interval());
             self.sure &= ends.is_some();
             if let Some([low, high]) = ends {
-                (one.value.low, one.value.high) = (Some(low), Some(high));
+                (entry.value.low, entry.value.high) = (Some(low), Some(high));
             }
-            let Some(value) = one.value.mean else {
+            let Some(value) = entry.value.mean else {
                 continue;
             };
             let [low, high] = ends.unwrap_or([value; 2]);
-            one.verdict = judged.verdict(low, high);
+            entry.verdict = judged.verdict(low, high);
         }
-        let is = |verdict: Verdict| move |one: &ObjectiveVerdict| one.verdict == verdict;
+        let is = |verdict: Verdict| move |entry: &ObjectiveVerdict| entry.verdict == verdict;
         self.verdict = if run.cut.is_some() || self.objectives.iter().any(is(Verdict::Missed)) {
             Verdict::Missed
         } else if self.objectives.iter().all(is(Verdict::Met)) {
@@ -98,8 +98,8 @@ impl Compliance {
     /// The target of a metric, such as `shoppers.latency.p99`, if it has one.
     pub fn target(&self, metric: &str) -> Option<f64> {
         let mut all = self.objectives.iter();
-        let one = all.find(|one| one.objective.metric() == metric)?;
-        Some(one.objective.target)
+        let entry = all.find(|entry| entry.objective.metric() == metric)?;
+        Some(entry.objective.target)
     }
 }
 
@@ -164,7 +164,7 @@ mod tests {
         let compliance = Compliance::of(&model, &replicator, &done).unwrap();
         let each = compliance.objectives.iter();
         let each: Vec<_> = each
-            .map(|one| (one.objective.metric(), one.verdict))
+            .map(|entry| (entry.objective.metric(), entry.verdict))
             .collect();
         let of = |metric: &str, verdict| (metric.to_owned(), verdict);
         assert_eq!(

@@ -251,10 +251,11 @@ fn is_copy(folder: &Path, from: &[String]) -> bool {
     };
     let copy = folder.join("model.yaml");
     let manifest = json(&folder.join("manifest.json"));
-    let told = manifest
+    let recorded = manifest
         .as_ref()
         .and_then(|it| it["model"]["sha256"].as_str());
-    let same = told.is_some_and(|told| fs::read(&copy).is_ok_and(|bytes| sha256(&bytes) == told));
+    let same = recorded
+        .is_some_and(|recorded| fs::read(&copy).is_ok_and(|bytes| sha256(&bytes) == recorded));
     let itself = match (fs::canonicalize(from), fs::canonicalize(&copy)) {
         (Ok(model), Ok(copy)) => model == copy,
         // The path may be relative to another folder, perhaps to this one.

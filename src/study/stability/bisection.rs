@@ -13,7 +13,7 @@ pub(super) const MOST_LOADS: usize = 32;
 /// The factor between loads until the capacity lies between two.
 const STRIDE: f64 = 2.0;
 
-/// The allowed difference to that limit, as loads are rounded.
+/// The allowed difference to the ends of the search, as loads are rounded.
 const SLACK: f64 = 1.01;
 
 /// The tested loads and their verdicts.

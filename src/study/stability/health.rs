@@ -76,9 +76,9 @@ impl Degraded {
 
 impl Sum for Degraded {
     fn sum<I: Iterator<Item = Self>>(all: I) -> Self {
-        all.fold(Self::default(), |sum, one| Self {
-            answered: sum.answered + one.answered,
-            degraded: sum.degraded + one.degraded,
+        all.fold(Self::default(), |sum, window| Self {
+            answered: sum.answered + window.answered,
+            degraded: sum.degraded + window.degraded,
         })
     }
 }
@@ -112,7 +112,7 @@ impl Health {
             return None;
         }
         // This many requests are in progress in a healthy system, so they are no backlog.
-        let in_flight = counts[last.clone()].iter().map(|one| one.in_flight.1);
+        let in_flight = counts[last.clone()].iter().map(|window| window.in_flight.1);
         let usual = in_flight.sum::<f64>() / last.len() as f64;
         let bad = (0..last.start).rfind(|i| self.is_bad(&counts, *i..i + 1, usual));
         Some(bad.map_or(Duration::ZERO, |i| start(first + i + 1).since(from)))
@@ -154,12 +154,12 @@ impl Health {
             ..WindowCounts::default()
         };
         let mut open = [true; 3];
-        for (i, one) in counts[..windows.end].iter().enumerate().rev() {
-            sum.issued += one.issued;
-            sum.answered += one.answered;
-            sum.ended += one.ended;
-            sum.late += one.late;
-            sum.in_flight.0 = one.in_flight.0;
+        for (i, window) in counts[..windows.end].iter().enumerate().rev() {
+            sum.issued += window.issued;
+            sum.answered += window.answered;
+            sum.ended += window.ended;
+            sum.late += window.late;
+            sum.in_flight.0 = window.in_flight.0;
             if i > windows.start {
                 continue;
             }

@@ -23,7 +23,6 @@ use crate::schedule::Schedule;
 use crate::search::rounded;
 use clock::{Duration, Instant};
 use model::Model;
-
 use runner::{Baseline, MapRunner};
 use trigger::{times, with_duration};
 
@@ -103,9 +102,9 @@ pub fn stability(
         for length in &lengths {
             let triggered = with_duration(model, *length);
             let times = times(&triggered)?;
-            let one = runner.trigger(&triggered, &load, times, baseline, &loads);
-            violations += one.violations;
-            triggers.push(one.record);
+            let result = runner.trigger(&triggered, &load, times, baseline, &loads);
+            violations += result.violations;
+            triggers.push(result.record);
         }
         violations += baseline.violations;
         records.push(SettingRecord {

@@ -9,12 +9,12 @@ pub(super) fn cut(records: &mut [SettingRecord], loads: &mut Vec<f64>, all: usiz
         let mut cells = trigger.cells.iter().filter(|cell| !cell.searched);
         cells.any(|cell| cell.load == load)
     };
-    let is_whole = |trigger: &TriggerRecord| loads.iter().all(|load| has(trigger, *load));
+    let is_complete = |trigger: &TriggerRecord| loads.iter().all(|load| has(trigger, *load));
     let triggers = records.iter().flat_map(|record| &record.triggers);
-    let whole = triggers.filter(|trigger| is_whole(trigger)).count();
-    if whole > 0 {
+    let complete = triggers.filter(|trigger| is_complete(trigger)).count();
+    if complete > 0 {
         for record in records.iter_mut() {
-            record.triggers.retain(is_whole);
+            record.triggers.retain(is_complete);
         }
     } else {
         // Not even the first one is complete: keeps what there is of it.
@@ -28,6 +28,6 @@ pub(super) fn cut(records: &mut [SettingRecord], loads: &mut Vec<f64>, all: usiz
     }
     match all {
         1 => format!("stopped by the user: {} loads are finished", loads.len()),
-        _ => format!("stopped by the user: {whole} of {all} triggers are finished"),
+        _ => format!("stopped by the user: {complete} of {all} triggers are finished"),
     }
 }

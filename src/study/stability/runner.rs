@@ -54,8 +54,8 @@ struct LoadResult {
 
 impl LoadResult {
     fn verdict(&self) -> Verdict {
-        let well = self.recoveries.iter().flatten().count();
-        match well {
+        let healthy = self.recoveries.iter().flatten().count();
+        match healthy {
             0 => Verdict::Missed,
             n if n == self.recoveries.len() => Verdict::Met,
             _ => Verdict::Unclear,
@@ -164,7 +164,7 @@ impl<'a> MapRunner<'a> {
             let known = baseline.tried.iter().find(|(tried, _)| *tried == load);
             known.map_or_else(
                 || baseline.boundary.high.is_some_and(|high| load >= high),
-                |(_, well)| !well,
+                |(_, healthy)| !healthy,
             )
         };
         let mut cells: Vec<Cell> = Vec::new();
@@ -227,19 +227,19 @@ impl<'a> MapRunner<'a> {
         let all: Vec<Option<(Option<f64>, Degraded, u64)>> = jobs
             .into_par_iter()
             .map(|(at, replication)| {
-                let (one, pooled) = simulators[at].measure(replication, &schedule)?;
-                if one.ended.reason == Reason::Stopped {
+                let (simulated, pooled) = simulators[at].measure(replication, &schedule)?;
+                if simulated.ended.reason == Reason::Stopped {
                     return None;
                 }
                 let span = (from, schedule.end);
                 let time =
                     self.health
                         .recovery(&pooled.windows, self.workload, schedule.window, span);
-                let cut = matches!(one.ended.reason, Reason::Limit(_));
+                let cut = matches!(simulated.ended.reason, Reason::Limit(_));
                 let time = time.filter(|_| !cut).map(Duration::as_secs_f64);
                 let degraded =
                     Degraded::at_end(&pooled.windows, self.workload, schedule.window, span);
-                Some((time, degraded, one.violations.len() as u64))
+                Some((time, degraded, simulated.violations.len() as u64))
             })
             .collect();
         let runs = loads.iter().zip(all.chunks(replications as usize));

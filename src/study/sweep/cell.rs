@@ -80,21 +80,21 @@ impl CellResult {
 
     /// The mean and 95 % interval of a figure, cut to its possible range.
     pub fn estimate(&self, figure: usize) -> Estimate {
-        let over = self.over_replications(figure);
+        let between = self.over_replications(figure);
         match self.within_only(figure) {
-            Some([low, high]) if over.low.is_none() && over.mean.is_some() => Estimate {
-                mean: over.mean,
+            Some([low, high]) if between.low.is_none() && between.mean.is_some() => Estimate {
+                mean: between.mean,
                 low: Some(low),
                 high: Some(high),
             },
-            _ => over,
+            _ => between,
         }
     }
 
     /// The method of the interval of [`estimate`](Self::estimate); `None` if there is none.
     pub fn method(&self, figure: usize) -> Option<Method> {
-        let over = self.over_replications(figure);
-        match (over.low, over.mean, self.within_only(figure)) {
+        let between = self.over_replications(figure);
+        match (between.low, between.mean, self.within_only(figure)) {
             (Some(_), ..) => Some(Method::Replications),
             (None, Some(_), Some(_)) => Some(Method::BatchMeans),
             _ => None,

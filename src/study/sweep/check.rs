@@ -137,7 +137,7 @@ pub(super) struct Checker<'a> {
     template: &'a Template,
     points: &'a [Vec<String>],
     /// Of the axes that concern the whole model.
-    whole: Group,
+    global: Group,
     /// Of each policy or service with axes of its own.
     own: Vec<Group>,
     /// By combination of `whole`: the parts of its first cell, and by group and combination what that changes.
@@ -155,19 +155,19 @@ impl<'a> Checker<'a> {
         for (at, axis) in experiment.vary.iter().enumerate() {
             axes.entry(owner(&axis.path)).or_default().push(at);
         }
-        let whole = Group::new(axes.remove(&None).unwrap_or_default(), points);
+        let global = Group::new(axes.remove(&None).unwrap_or_default(), points);
         let own = axes.into_values().map(|axes| Group::new(axes, points));
         let mut checker = Self {
             experiment,
             template,
             points,
-            whole,
+            global,
             own: own.collect(),
             known: Vec::new(),
         };
         let each: usize = checker.own.iter().map(|group| group.first.len()).sum();
-        if 2 * checker.whole.first.len() * (1 + each) <= points.len() {
-            let bases = checker.whole.first.par_iter();
+        if 2 * checker.global.first.len() * (1 + each) <= points.len() {
+            let bases = checker.global.first.par_iter();
             checker.known = bases.map(|base| checker.changes(*base)).collect();
         }
         checker
@@ -215,7 +215,7 @@ impl<'a> Checker<'a> {
     }
 
     fn composed(&self, cell: usize) -> Option<ModelHashes> {
-        let (base, groups) = self.known.get(self.whole.of_cell[cell])?.as_ref()?;
+        let (base, groups) = self.known.get(self.global.of_cell[cell])?.as_ref()?;
         let mut parts = base.clone();
         for (group, changes) in self.own.iter().zip(groups) {
             match changes[group.of_cell[cell]].as_ref()? {

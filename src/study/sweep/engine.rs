@@ -193,7 +193,6 @@ fn run_cell(
     };
     let spared = u64::from(replications.min) + most_more(replications) - done.len() as u64;
     progress.forget(model.run.duration.saturating_mul(spared));
-
     let within = match &*done {
         [only] => only.within.as_ref(),
         _ => None,

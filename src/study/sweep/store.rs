@@ -59,11 +59,11 @@ impl CellStore {
     pub fn get(&self, key: &str) -> Option<CellResult> {
         let text = fs::read(self.folder.join(file_of_cell(key))).ok()?;
         let result: CellResult = serde_json::from_slice(&text).ok()?;
-        let whole = result
+        let is_complete = result
             .values
             .iter()
             .all(|v| v.len() == result.figures.len());
-        (result.key == key && whole).then_some(result)
+        (result.key == key && is_complete).then_some(result)
     }
 
     /// Stores a result.

@@ -88,7 +88,7 @@ pub fn tasks(outline: &Outline, store: &CellStore, shards: u32) -> String {
             .collect();
         files.push(file_of_shard(shard, shards));
         let record = store.shard(shard, shards);
-        let said = record.is_some_and(|record| record.sweep.plan == outline.plan);
+        let is_recorded = record.is_some_and(|record| record.sweep.plan == outline.plan);
         let which = format!("{shard}/{shards}");
         let file = &*outline.experiment.file;
         Task {
@@ -103,7 +103,7 @@ pub fn tasks(outline: &Outline, store: &CellStore, shards: u32) -> String {
                 "--out",
                 &folder,
             ]),
-            finished: said && cells.iter().all(|cell| there[*cell]),
+            finished: is_recorded && cells.iter().all(|cell| there[*cell]),
             cells,
             files,
         }

@@ -228,10 +228,10 @@ impl Span {
 
     /// Whether its outcome is a failure.
     pub fn failed(&self) -> bool {
-        let well = ["success", "degraded", "cancelled", "stopped"];
+        let not_failures = ["success", "degraded", "cancelled", "stopped"];
         self.outcome
             .as_deref()
-            .is_some_and(|outcome| !well.contains(&outcome))
+            .is_some_and(|outcome| !not_failures.contains(&outcome))
     }
 }
 

@@ -112,10 +112,10 @@ impl Axis {
         let shares = unit == Unit::Ratio;
         if high - low <= high.abs() * 1e-9 {
             // All values are the same: leave some space around them.
-            let air = if high == 0.0 { 1.0 } else { high.abs() * 0.1 };
+            let padding = if high == 0.0 { 1.0 } else { high.abs() * 0.1 };
             let whole = shares && (0.0..=1.0).contains(&high);
-            high = (high + air).min(if whole { 1.0 } else { f64::INFINITY });
-            low = if low == 0.0 { 0.0 } else { low - air };
+            high = (high + padding).min(if whole { 1.0 } else { f64::INFINITY });
+            low = if low == 0.0 { 0.0 } else { low - padding };
         }
         let scale = if shares { 100.0 } else { 1.0 };
         let step = round_step((high - low) * scale, 5.0) / scale;

@@ -12,7 +12,7 @@ pub(super) const HEAD: f64 = 162.0;
 /// The space below the chart for ticks and the name of the axis.
 pub(super) const FOOT: f64 = 96.0;
 /// The smallest space between two labels of an axis.
-const AIR: f64 = 10.0;
+const PADDING: f64 = 10.0;
 /// The space between ticks and the axis.
 const TICK: f64 = 12.0;
 
@@ -97,7 +97,7 @@ impl Frame {
             if middle - half >= free {
                 let soft = text_style(SOFT, size, Anchor::Middle);
                 canvas.text((middle, bottom + 14.0 + size / 2.0), text, soft);
-                free = middle + half + AIR;
+                free = middle + half + PADDING;
             }
         }
     }

@@ -150,8 +150,8 @@ fn left_out(count: usize, what: &str) -> String {
 
 /// The centre of a label, moved so that it does not reach into the next column.
 fn within(x: f64, half: f64, span: (f64, f64)) -> f64 {
-    let air = GAP / 2.0 - 9.0;
-    x.min(span.1 + air - half).max(span.0 - air + half)
+    let padding = GAP / 2.0 - 9.0;
+    x.min(span.1 + padding - half).max(span.0 - padding + half)
 }
 
 /// Grid lines with their values below; a strong line at zero.

@@ -81,7 +81,6 @@ fn bar(canvas: &mut Canvas, key: &Axis, top: f64, bottom: f64) {
 impl Sizes {
     fn of(maps: &Maps, place: Area) -> Self {
         let label = if maps.maps.len() > 2 { 17.0 } else { LABEL };
-
         let most = ((place.right - place.left) * 0.3).min(WIDEST_NAME);
         let names = widest(maps.rows.iter(), label).min(most) + 14.0;
         let (columns, rows) = (maps.columns.len() as f64, maps.rows.len() as f64);

@@ -153,9 +153,9 @@ fn arrow(canvas: &mut Canvas, from: (f64, f64), to: (f64, f64)) {
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     let length = dx.hypot(dy).max(1e-9);
     let (dx, dy) = (dx / length * HEAD, dy / length * HEAD);
-    let side = |way: f64| {
-        let x = to.0 - dx * 1.3 - way * dy * 0.6;
-        (x, to.1 - dy * 1.3 + way * dx * 0.6)
+    let side = |sign: f64| {
+        let x = to.0 - dx * 1.3 - sign * dy * 0.6;
+        (x, to.1 - dy * 1.3 + sign * dx * 0.6)
     };
     canvas.area(&[to, side(1.0), side(-1.0)], TEXT, 0.95);
 }

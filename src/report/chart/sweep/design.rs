@@ -203,12 +203,12 @@ impl Dimension {
         let log = self.is_geometric();
         let axis = match log {
             true => {
-                let air = (last / first).powf(0.02);
-                Axis::log(format, first / air, last * air)
+                let padding = (last / first).powf(0.02);
+                Axis::log(format, first / padding, last * padding)
             }
             false => {
-                let air = (last - first) * 0.02;
-                Axis::linear(format, first - air, last + air)
+                let padding = (last - first) * 0.02;
+                Axis::linear(format, first - padding, last + padding)
             }
         };
         let axis = axis.named(&*self.name);

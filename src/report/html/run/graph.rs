@@ -1,12 +1,12 @@
 //! The call graph of a run, with what was measured.
 
-use crate::html::topology::{Link, NodeBox};
+use crate::html::topology::{Edge, NodeBox};
 use crate::units::{count, percent, rate, three_digits};
 use std::collections::BTreeMap;
 use study::record::{Entry, LinkKind, Node, NodeKind, RunRecord};
 
 /// Boxes and arrows of a run.
-pub(super) fn of(record: &RunRecord) -> (Vec<NodeBox>, Vec<Link>) {
+pub(super) fn of(record: &RunRecord) -> (Vec<NodeBox>, Vec<Edge>) {
     let topology = &record.topology;
     let boxes = topology.nodes.iter().map(|node| node_box(record, node));
     let links = topology.links.iter().map(|link| {
@@ -14,7 +14,7 @@ pub(super) fn of(record: &RunRecord) -> (Vec<NodeBox>, Vec<Link>) {
         let (succeeded, failed) = calls.fold((0, 0), |(good, bad), call| {
             (good + call.count("succeeded"), bad + call.failed())
         });
-        Link {
+        Edge {
             from: link.from,
             to: link.to,
             label: label(link),

@@ -27,8 +27,8 @@ pub(super) fn workloads(record: &RunRecord, plots: &mut Plots) -> Markup {
     workloads.sort_by(|a, b| bad(a).total_cmp(&bad(b)).then(a.name.cmp(b.name)));
     let folded = workloads.split_off(workloads.len().min(MOST));
     html! {
-        @for one in workloads { h3 { (one.name) } (workload(record, one, plots)) }
-        @for one in folded { details { summary { (one.name) } (workload(record, one, plots)) } }
+        @for colored in workloads { h3 { (colored.name) } (workload(record, colored, plots)) }
+        @for colored in folded { details { summary { (colored.name) } (workload(record, colored, plots)) } }
     }
 }
 
@@ -53,8 +53,8 @@ fn workload(record: &RunRecord, colored: ColoredWorkload<'_>, plots: &mut Plots)
 /// The number of requests, and how they ended.
 fn ended(series: &Series, workload: &WorkloadSeries) -> Plot {
     let answered = workload.goodput.iter().zip(&workload.degraded);
-    let whole = answered.map(|(all, part)| all - part).collect();
-    let mut curves = vec![Curve::of(measure::SUCCEEDED, CurveKind::Stack, whole)];
+    let complete = answered.map(|(all, part)| all - part).collect();
+    let mut curves = vec![Curve::of(measure::SUCCEEDED, CurveKind::Stack, complete)];
     let others = [
         (measure::DEGRADED, workload.degraded.clone()),
         (measure::FAILED, failed(workload)),
@@ -140,8 +140,8 @@ fn slower(ccdf: &[(f64, f64)], than: f64) -> f64 {
     let Some(after) = ccdf.get(at) else {
         return before.1;
     };
-    let way = (than - before.0) / (after.0 - before.0).max(f64::MIN_POSITIVE);
-    before.1 + (after.1 - before.1) * way
+    let share = (than - before.0) / (after.0 - before.0).max(f64::MIN_POSITIVE);
+    before.1 + (after.1 - before.1) * share
 }
 
 #[cfg(test)]

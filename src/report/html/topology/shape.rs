@@ -12,13 +12,16 @@ pub(super) struct Shape {
 pub(super) fn curve(path: &[(f64, f64)], wide: f64) -> Shape {
     let last = path.len() - 1;
     let right = path[last].0 > path[0].0;
-    let way = if right { 1.0 } else { -1.0 };
+    let direction = if right { 1.0 } else { -1.0 };
     let middle = |at: usize| {
         let (x, y) = corner(path[at]);
         (x + wide / 2.0, y + HEIGHT / 2.0)
     };
-    let start = (middle(0).0 + way * wide / 2.0, middle(0).1);
-    let end = (middle(last).0 - way * (wide / 2.0 + 6.0), middle(last).1);
+    let start = (middle(0).0 + direction * wide / 2.0, middle(0).1);
+    let end = (
+        middle(last).0 - direction * (wide / 2.0 + 6.0),
+        middle(last).1,
+    );
     let mut line = format!("M{:.0} {:.1}", start.0, start.1);
     let mut from = start;
     let mut longest = (start, end);
@@ -28,7 +31,10 @@ pub(super) fn curve(path: &[(f64, f64)], wide: f64) -> Shape {
             _ if at == last => (end, end),
             _ => {
                 let (x, y) = middle(at);
-                ((x - way * wide / 2.0, y), (x + way * wide / 2.0, y))
+                (
+                    (x - direction * wide / 2.0, y),
+                    (x + direction * wide / 2.0, y),
+                )
             }
         };
         let half = (from.0 + into.0) / 2.0;
@@ -49,7 +55,7 @@ pub(super) fn curve(path: &[(f64, f64)], wide: f64) -> Shape {
         line,
         tip: format!(
             "M{:.0} {y:.1}L{x:.0} {:.1}V{:.1}Z",
-            x + way * 6.0,
+            x + direction * 6.0,
             y - 4.0,
             y + 4.0
         ),
