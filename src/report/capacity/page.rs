@@ -157,8 +157,9 @@ fn bottleneck(bottleneck: &Bottleneck) -> String {
         Resource::Connections => "connections",
     };
     let busy = percent(bottleneck.busy);
-    if let Some(call) = &bottleneck.call {
-        return format!("the connections of `{call}` are the bottleneck: {busy} are in use");
+    let pool = (bottleneck.pool.as_ref()).map(|pool| format!("{}.{pool}", bottleneck.service));
+    if let Some(name) = bottleneck.call.as_ref().or(pool.as_ref()) {
+        return format!("the connections of `{name}` are the bottleneck: {busy} are in use");
     }
     let text = match bottleneck.waiting {
         waiting if waiting >= 1.0 && bottleneck.busy < 0.5 => format!(

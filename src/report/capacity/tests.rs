@@ -73,6 +73,7 @@ fn case(without: &str, scale: f64) -> Case {
             waiting: 1.6,
             is_full: false,
             call: None,
+            pool: None,
         }),
         lost: Vec::new(),
         unaware: Vec::new(),

@@ -82,16 +82,19 @@ pub struct Bottleneck {
     pub service: String,
     /// The resource that is exhausted.
     pub resource: Resource,
-    /// The share of its workers, or cores, that computed, 0..=1; other workers may have waited for an answer. Of
-    /// connections: the share in use.
+    /// The share of the workers, or cores, of running instances that computed, 0..=1; other workers may have waited for
+    /// an answer. Of connections: the share in use.
     pub busy: f64,
     /// Requests that waited for a worker, over all instances.
     pub waiting: f64,
     /// Whether its queue was nearly always full.
     pub is_full: bool,
-    /// For connections: the call whose pool is full.
+    /// For connections: the call whose bulkhead is full.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call: Option<String>,
+    /// For connections: the pool of the service that is full.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pool: Option<String>,
 }
 
 /// A resource that a service can exhaust.
@@ -102,7 +105,7 @@ pub enum Resource {
     Workers,
     /// The workers share them.
     Cores,
-    /// The slots of a `bulkhead` around its calls.
+    /// Those of one of its `pools`, or the slots of a `bulkhead` around its calls.
     Connections,
 }
 

@@ -23,6 +23,16 @@ fn plan() -> CapacityPlan {
     }
 }
 
+fn rough_plan() -> CapacityPlan {
+    CapacityPlan {
+        points: 0,
+        replications: 2,
+        most: 4,
+        within: 0.2,
+        ..plan()
+    }
+}
+
 /// Kleinrock, Queueing Systems vol. 1, 3.2: the time in an M/M/1 queue is exponential with rate
 /// mu - lambda. Its p99, ln(100)/(mu - lambda), is 150 ms at lambda = 100 - 4.60517/0.15 = 69.299/s;
 /// and lambda times (mu - lambda), the power, is highest at mu/2.
@@ -251,27 +261,50 @@ fn a_service_that_is_gone_is_the_reason() {
 /// Four connections with answers after 10 ms allow 400/s; the database itself could serve 5,000/s.
 #[test]
 fn a_full_connection_pool_is_the_bottleneck() {
+    for (step, call, pool) in [
+        ("{call: db.get, policy: pool}", Some("web->db.get"), None),
+        ("{hold: sql, steps: [{call: db.get}]}", None, Some("sql")),
+    ] {
+        let model = testing::model(&format!(
+            "run: {{duration: 30s}}
+slo: {{latency: {{p99: 200ms}}}}
+policies: {{pool: [{{bulkhead: {{max_concurrent: 4, max_wait: 1s}}}}]}}
+services:
+  web: {{workers: 1000, pools: {{sql: {{size: 4, max_wait: 1s}}}}, endpoints: {{page: [{step}]}}}}
+  db: {{workers: 50, endpoints: {{get: [{{compute: {{exponential: {{mean: 10ms}}}}}}]}}}}
+workloads: {{users: {{target: web.page, arrivals: {{poisson: {{rate: 200/s}}}}}}}}"
+        ));
+        let found = capacity(&model, &rough_plan(), &Progress::new()).unwrap();
+        let bottleneck = found.cases[0].bottleneck.as_ref().unwrap();
+        assert_eq!(bottleneck.resource, Resource::Connections);
+        assert_eq!(bottleneck.service, "web");
+        assert_eq!(bottleneck.call.as_deref(), call);
+        assert_eq!(bottleneck.pool.as_deref(), pool);
+        assert!(bottleneck.busy > 0.9, "{bottleneck:?}");
+    }
+}
+
+/// With constant times, requests are late only above the 100/s of the one instance that is left, which then never idles.
+#[test]
+fn instances_that_are_down_do_not_count_as_idle() {
     let model = testing::model(
-        "run: {duration: 30s}\n\
-         slo: {latency: {p99: 200ms}}\n\
-         policies: {pool: [{bulkhead: {max_concurrent: 4, max_wait: 1s}}]}\n\
-         services:\n  \
-         web: {workers: 1000, endpoints: {page: [{call: db.get, policy: pool}]}}\n  \
-         db: {workers: 50, endpoints: {get: [{compute: {exponential: {mean: 10ms}}}]}}\n\
-         workloads: {users: {target: web.page, arrivals: {poisson: {rate: 200/s}}}}\n",
+        "run: {duration: 30s, warmup: 10s}
+slo: {latency: {p99: 100ms}}
+zones: {a: {nodes: 2}}
+services:
+  s:
+    instances: 2
+    discovery: {health_check: {interval: 1s, timeout: 200ms}}
+    endpoints: {get: [{compute: 10ms}]}
+workloads: {users: {target: s.get, arrivals: {deterministic: {rate: 50/s}}}}",
     );
     let plan = CapacityPlan {
-        points: 0,
-        replications: 2,
-        most: 4,
-        within: 0.2,
-        ..plan()
+        without: vec!["node:a-1".parse().unwrap()],
+        ..rough_plan()
     };
     let found = capacity(&model, &plan, &Progress::new()).unwrap();
-    let bottleneck = found.cases[0].bottleneck.as_ref().unwrap();
-    assert_eq!(bottleneck.resource, Resource::Connections);
-    assert_eq!(bottleneck.call.as_deref(), Some("web->db.get"));
-    assert!(bottleneck.busy > 0.9, "{bottleneck:?}");
+    let bottleneck = found.cases[1].bottleneck.as_ref().unwrap();
+    assert!(bottleneck.busy > 0.99, "{bottleneck:?}");
 }
 
 #[test]

@@ -106,7 +106,7 @@ pub(super) fn kind() -> ComponentKind {
 }
 
 /// Whether instances can be down at all, so that something may be sent to them.
-fn can_crash(model: &Model) -> bool {
+pub(super) fn can_crash(model: &Model) -> bool {
     let mut kinds = model.faults.iter().map(|fault| &fault.kind);
     kinds.any(|kind| matches!(kind, Crash { .. } | CrashLeader { .. }))
 }

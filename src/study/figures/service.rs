@@ -1,5 +1,6 @@
 //! Services, over all their instances.
 
+use super::call::can_crash;
 use super::times::{Statistic, Times};
 use super::{ComponentKind, ModelParts, Table, named};
 use crate::counters::counters;
@@ -221,6 +222,11 @@ pub(super) fn kind() -> ComponentKind {
         });
     quota(&mut t);
     restarts(&mut t);
+    t.mean("instances_up", Count, Neither, |s| s.over_time(s.totals.up))
+        .help("Mean number of instances that were up")
+        .only("where faults make instances crash", |parts, _| {
+            can_crash(parts.model)
+        });
     instances(&mut t);
     t.mean("queue_length.mean", Count, Less, |s| {
         s.over_time(s.totals.queue)
