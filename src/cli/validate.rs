@@ -45,16 +45,17 @@ const CASES: &str = include_str!("validation/cases.csv");
 
 /// What stands above the figures in docs/validation.md, which is the output of this command.
 const INTRODUCTION: &str = "\
-# How close the figures are
+# Validation
 
-This page shows simulated figures beside what theory says and what real servers did. `stormglass validate --format
-markdown` prints it anew; without the option, the command prints a shorter table, and it ends with code 1 when a figure is
-out. Models, expected values and sources are in [models/validation](../models/validation/README.md).
+See how close simulated figures are to queueing theory and to measurements of real servers. Models, expected values and
+sources are in [models/validation](../models/validation/README.md). To check your own model against traces, see
+[import](import.md#check-it-against-your-traces).
 
-A figure agrees when it is within the tolerance (1 to 5 % for theory, 10 % for servers) or within the spread of the
-repeats. `±` is half of a 95 % interval of the mean, over repeats of the measurement and over replications.
+A figure agrees if it is within the tolerance (1 to 5 % for theory, 10 % for servers) or within the spread of the repeated
+measurements. `±` is the half-width of a 95 % confidence interval of the mean.
 
-To compare a model of your own with traces of your system, see [import](import.md#check-it-against-your-traces).
+`stormglass validate --format markdown` prints this page; without the option it prints a shorter table. It exits with
+code 1 if a figure disagrees.
 
 ";
 

@@ -256,7 +256,7 @@ mod tests {
 
     #[test]
     fn a_row_without_room_becomes_a_paragraph() {
-        let headings = ["service", "utilisation", "queue mean", "refused"];
+        let headings = ["service", "utilization", "queue mean", "refused"];
         let cells = ["gateway", "9.79 %", "2.35", "1,000"];
         let style = Style {
             width: 40,
@@ -265,7 +265,7 @@ mod tests {
         let out = table(&headings, &[&cells], "a word", &style);
         assert_eq!(
             out,
-            "  gateway\n    utilisation 9.79 %  queue mean 2.35\n    refused 1,000\n    a word\n"
+            "  gateway\n    utilization 9.79 %  queue mean 2.35\n    refused 1,000\n    a word\n"
         );
     }
 

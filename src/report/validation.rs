@@ -32,7 +32,7 @@ pub fn markdown(comparisons: &[CheckedFigure]) -> String {
     let mut text = format!("{}\n", headline(comparisons));
     for group in groups(comparisons) {
         text += &format!("\n## {}\n", title(&group[0].known.group));
-        text += "| figure | expected | simulated | error | | source |\n| --- | ---: | ---: | ---: | --- | --- |\n";
+        text += "| figure | expected | simulated | error | agrees | source |\n| --- | ---: | ---: | ---: | --- | --- |\n";
         for comparison in group {
             let [expected, simulated, error] = cells(comparison);
             let mark = if comparison.agrees() {

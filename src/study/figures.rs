@@ -66,7 +66,7 @@ mod tests {
 
     /// The figures of a kind, as docs/results.md has them.
     fn reference(kind: &ComponentKind) -> String {
-        let mut table = "| key | |\n| --- | --- |\n".to_owned();
+        let mut table = "| key | meaning |\n| --- | --- |\n".to_owned();
         let group = |row: &Row| row.key.rsplit_once('.').map(|(group, _)| group.to_owned());
         let rows = kind.rows.iter().filter(|row| row.is_recorded());
         let rows: Vec<&Row> = rows.collect();
@@ -105,7 +105,7 @@ mod tests {
         for kind in kinds() {
             let title = format!("### {}{}\n", kind.key[..1].to_uppercase(), &kind.key[1..]);
             let section = new.find(&title).unwrap_or_else(|| panic!("no {title}"));
-            let start = section + new[section..].find("| key | |\n").unwrap();
+            let start = section + new[section..].find("| key | meaning |\n").unwrap();
             let end = start + new[start..].find("\n\n").unwrap() + 1;
             new.replace_range(start..end, &reference(kind));
         }

@@ -12,12 +12,12 @@ type Entries = BTreeMap<String, Entry>;
 /// If there are more calls than this, the others are only in the files.
 const MOST_CALLS: usize = 12;
 
-/// The same for services; those with the highest peak of utilisation are shown.
+/// The same for services; those with the highest peak of utilization are shown.
 const MOST_SERVICES: usize = 50;
 
 pub(super) fn services(all: &Entries, page: &mut Page) {
     let columns = [
-        ("utilisation", "utilization"),
+        ("utilization", "utilization"),
         ("peak", "utilization_peak"),
         ("queue mean", "queue_length.mean"),
         ("max", "queue_length.max"),

@@ -1,7 +1,7 @@
 //! Estimates the capacity by a few runs.
 //!
 //! The first load is that of the model. The utilization of its busiest service shows how much higher the load
-//! can be (the utilisation law: P. J. Denning, J. P. Buzen, "The operational analysis of queueing network
+//! can be (the utilization law: P. J. Denning, J. P. Buzen, "The operational analysis of queueing network
 //! models", Computing Surveys 10, 1978), so that one or two steps come close. The rest is the false position
 //! method between loads that look good and loads that do not.
 
