@@ -261,11 +261,11 @@ struct Node {
 }
 
 /// The maximum number of links in a chain, so that a circular chain ends.
-const LONGEST: u32 = 24;
+const MAX_LENGTH: u32 = 24;
 /// The maximum number of chains. Beyond it, links are left out.
-const MOST: usize = 1 << 14;
+const MAX_CHAINS: usize = 1 << 14;
 /// A table that is at most half full.
-const TABLE: usize = 2 * MOST;
+const TABLE_SIZE: usize = 2 * MAX_CHAINS;
 
 impl Default for Chains {
     fn default() -> Self {
@@ -275,7 +275,7 @@ impl Default for Chains {
                 rest: ChainId::EMPTY,
                 length: 0,
             }],
-            table: vec![0; TABLE].into_boxed_slice(),
+            table: vec![0; TABLE_SIZE].into_boxed_slice(),
         }
     }
 }
@@ -288,10 +288,10 @@ impl Chains {
             return rest;
         }
         let length = self.nodes[rest.0 as usize].length + 1;
-        let mut place = hash(link, rest) as usize % TABLE;
+        let mut place = hash(link, rest) as usize % TABLE_SIZE;
         loop {
             match self.table[place] {
-                0 if length > LONGEST || self.nodes.len() == MOST => return rest,
+                0 if length > MAX_LENGTH || self.nodes.len() == MAX_CHAINS => return rest,
                 0 => break,
                 number => {
                     let node = &self.nodes[number as usize];
@@ -300,7 +300,7 @@ impl Chains {
                     }
                 }
             }
-            place = (place + 1) % TABLE;
+            place = (place + 1) % TABLE_SIZE;
         }
         let number = self.nodes.len() as u32;
         self.nodes.push(Node { link, rest, length });
@@ -403,10 +403,10 @@ mod tests {
         for edge in 0..1_000 {
             chain = chains.push(Link::Waiting { edge: edge % 2 }, chain);
         }
-        assert_eq!(chains.links(chain).count(), LONGEST as usize);
-        for edge in 0..3 * MOST {
+        assert_eq!(chains.links(chain).count(), MAX_LENGTH as usize);
+        for edge in 0..3 * MAX_CHAINS {
             chains.push(Link::Limited { edge }, ChainId::EMPTY);
         }
-        assert_eq!(chains.nodes.len(), MOST);
+        assert_eq!(chains.nodes.len(), MAX_CHAINS);
     }
 }

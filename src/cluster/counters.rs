@@ -35,7 +35,7 @@ pub struct Counters {
 #[repr(C)] // in this order: a call changes what comes first, in few cache lines
 pub struct CallCounters {
     /// In nanoseconds: the duration of every call that has ended, minus the start times of those in progress.
-    taken: i128,
+    duration_sum: i128,
     /// Calls that began.
     pub started: u64,
     /// By phase in which the call began.
@@ -192,7 +192,7 @@ impl Counters {
     pub fn call_lost(&mut self, now: Instant, edge: EdgeId, _started: Instant) {
         let calls = &mut self.calls[edge];
         calls.lost += 1;
-        calls.taken += i128::from(now.as_nanos());
+        calls.duration_sum += i128::from(now.as_nanos());
     }
 
     pub fn sent_to_dead(&mut self, now: Instant, edge: EdgeId) {
@@ -318,14 +318,14 @@ impl CallCounters {
     #[inline(always)]
     pub(crate) fn begins(&mut self, now: Instant) {
         self.started += 1;
-        self.taken -= i128::from(now.as_nanos());
+        self.duration_sum -= i128::from(now.as_nanos());
     }
 
     /// A call ends that began in this phase.
     #[inline(always)]
     pub(crate) fn ends(&mut self, now: Instant, phase: usize, outcome: Outcome) {
         self.ended[phase][outcome as usize] += 1;
-        self.taken += i128::from(now.as_nanos());
+        self.duration_sum += i128::from(now.as_nanos());
     }
 
     /// By the number of the outcome, including calls of the warm-up.
@@ -343,6 +343,6 @@ impl CallCounters {
     pub fn time_in_flight(&self, now: Instant) -> i128 {
         let over = self.ended_in_all().iter().sum::<u64>() + self.lost;
         let under_way = i128::from(self.started) - i128::from(over);
-        self.taken + under_way * i128::from(now.as_nanos())
+        self.duration_sum + under_way * i128::from(now.as_nanos())
     }
 }

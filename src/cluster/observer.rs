@@ -16,41 +16,41 @@ use policy::Outcome;
 /// Counts the most frequent facts, and keeps the others until the observer of the run is informed: at the same
 /// instant, before anything else happens.
 #[derive(Debug, Default)]
-pub(crate) struct Monitor {
+pub(crate) struct Reporter {
     pub(crate) counters: Counters,
     /// Whether the observer wants every call and every request.
     pub(crate) details: bool,
     /// The world's time.
     pub(crate) now: Instant,
-    untold: Vec<Fact>,
+    pending: Vec<Fact>,
 }
 
-impl Monitor {
+impl Reporter {
     /// Whether the observer knows all facts.
     #[inline]
     pub(crate) fn is_flushed(&self) -> bool {
-        self.untold.is_empty()
+        self.pending.is_empty()
     }
 
     /// Reports to an observer the facts that it does not know yet.
     #[inline]
-    pub(crate) fn tell(&mut self, observer: &mut dyn Observer) {
-        if !self.untold.is_empty() {
-            self.tell_all(observer);
+    pub(crate) fn flush(&mut self, observer: &mut dyn Observer) {
+        if !self.pending.is_empty() {
+            self.flush_pending(observer);
         }
     }
 
     #[cold]
-    fn tell_all(&mut self, observer: &mut dyn Observer) {
-        for fact in self.untold.drain(..) {
-            fact.tell(self.now, observer, &self.counters);
+    fn flush_pending(&mut self, observer: &mut dyn Observer) {
+        for fact in self.pending.drain(..) {
+            fact.deliver(self.now, observer, &self.counters);
         }
     }
 
     /// Separate, as few observers want single requests.
     #[cold]
-    fn keep(&mut self, fact: Fact) {
-        self.untold.push(fact);
+    fn buffer(&mut self, fact: Fact) {
+        self.pending.push(fact);
     }
 
     /// So many more requests wait in the queues of a service, or fewer.
@@ -74,18 +74,18 @@ impl Monitor {
     }
 
     /// Reports what a task is doing from now on.
-    pub(crate) fn does(&mut self, task: TaskId, what: Doing) {
+    pub(crate) fn activity(&mut self, task: TaskId, what: Doing) {
         self.span(SpanFact::Does { task, what });
     }
 
     /// Ends the reports, and returns the counters.
-    pub(crate) fn end(&mut self) -> Counters {
-        self.untold.clear();
+    pub(crate) fn take_counters(&mut self) -> Counters {
+        self.pending.clear();
         std::mem::take(&mut self.counters)
     }
 
     pub(crate) fn deployment(&mut self, change: usize, fact: DeploymentFact) {
-        self.untold.push(Fact::deployment { change, fact });
+        self.pending.push(Fact::deployment { change, fact });
     }
 }
 
@@ -94,7 +94,7 @@ impl Monitor {
 macro_rules! facts {
     (
         counted: $($(#[$counted_doc:meta])* fn $counted:ident($($counted_name:ident: $counted_type:ty),*);)*
-        told: $($(#[$told_doc:meta])* fn $told:ident($($told_name:ident: $told_type:ty),*);)*
+        buffered: $($(#[$buffered_doc:meta])* fn $buffered:ident($($buffered_name:ident: $buffered_type:ty),*);)*
     ) => {
         /// Receives facts in the order of simulated time. By default, all methods ignore them.
         ///
@@ -123,7 +123,7 @@ macro_rules! facts {
                 /// Counted; reported only if [`Self::wants_details`] returns `true`.
                 fn $counted(&mut self, now: Instant, $($counted_name: $counted_type),*) {}
             )*
-            $($(#[$told_doc])* fn $told(&mut self, now: Instant, $($told_name: $told_type),*) {})*
+            $($(#[$buffered_doc])* fn $buffered(&mut self, now: Instant, $($buffered_name: $buffered_type),*) {})*
             /// A fact about a change: the deployments of the model in their order, then the pushes of
             /// configuration that have a rollback.
             fn deployment(
@@ -136,19 +136,19 @@ macro_rules! facts {
             }
         }
 
-        impl Monitor {
+        impl Reporter {
             $(
                 #[inline]
                 pub(crate) fn $counted(&mut self, $($counted_name: $counted_type),*) {
                     self.counters.$counted(self.now, $($counted_name),*);
                     if self.details {
-                        self.keep(Fact::$counted { $($counted_name),* });
+                        self.buffer(Fact::$counted { $($counted_name),* });
                     }
                 }
             )*
             $(
-                pub(crate) fn $told(&mut self, $($told_name: $told_type),*) {
-                    self.untold.push(Fact::$told { $($told_name),* });
+                pub(crate) fn $buffered(&mut self, $($buffered_name: $buffered_type),*) {
+                    self.pending.push(Fact::$buffered { $($buffered_name),* });
                 }
             )*
         }
@@ -158,15 +158,15 @@ macro_rules! facts {
         #[derive(Clone, Copy, Debug)]
         enum Fact {
             $($counted { $($counted_name: $counted_type),* },)*
-            $($told { $($told_name: $told_type),* },)*
+            $($buffered { $($buffered_name: $buffered_type),* },)*
             deployment { change: usize, fact: DeploymentFact },
         }
 
         impl Fact {
-            fn tell(self, now: Instant, observer: &mut dyn Observer, counters: &Counters) {
+            fn deliver(self, now: Instant, observer: &mut dyn Observer, counters: &Counters) {
                 match self {
                     $(Self::$counted { $($counted_name),* } => observer.$counted(now, $($counted_name),*),)*
-                    $(Self::$told { $($told_name),* } => observer.$told(now, $($told_name),*),)*
+                    $(Self::$buffered { $($buffered_name),* } => observer.$buffered(now, $($buffered_name),*),)*
                     Self::deployment { change, fact } => {
                         observer.deployment(now, change, fact, counters);
                     }
@@ -237,7 +237,7 @@ facts! {
     /// number in [`model::Model::pools`].
     fn pool(pool: usize, fact: BulkheadFact);
 
-    told:
+    buffered:
     /// A fact about a transaction of a `transaction` step, by the number of the step (see
     /// [`crate::World::transactions`]). `started` is when the step was reached.
     fn transaction(step: usize, started: Instant, fact: TransactionFact);

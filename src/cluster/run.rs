@@ -1,6 +1,6 @@
 //! The event loop: takes the next event, handles it, and everything that follows from it at the same instant.
 
-use crate::core::Todo;
+use crate::core::AgendaItem;
 use crate::core::compact::Compact;
 use crate::core::event::{Event, SLOT_BITS};
 use crate::core::fast::Exit;
@@ -15,26 +15,26 @@ impl World {
     /// another call; a stopped one cannot.
     pub fn run(&mut self, observer: &mut dyn Observer, until: Instant, limits: &Limits) -> Ended {
         if observer.wants_causes() {
-            self.core.remember_causes();
+            self.core.track_causes();
         }
-        self.core.observer.details = observer.wants_details();
-        std::mem::swap(&mut self.counters, &mut self.core.observer.counters);
+        self.core.reporter.details = observer.wants_details();
+        std::mem::swap(&mut self.counters, &mut self.core.reporter.counters);
         let ended = self.run_with(observer, until, limits);
-        self.counters = self.core.observer.end();
+        self.counters = self.core.reporter.take_counters();
         ended
     }
 
     fn run_with(&mut self, observer: &mut dyn Observer, until: Instant, limits: &Limits) -> Ended {
         // The number of a timer must fit into an event, and half of the range may be used up between two
         // checks.
-        let most = (1 << (SLOT_BITS - 1)) / self.core.stride;
+        let max = (1 << (SLOT_BITS - 1)) / self.core.stride;
         self.core.limits = Limits {
-            in_flight: limits.in_flight.min(most),
+            in_flight: limits.in_flight.min(max),
             ..*limits
         };
         let alarm = self.core.in_flight_alarm.as_ref();
         let alarm_at = alarm.map_or(usize::MAX, |alarm| alarm.from);
-        self.core.full_at = alarm_at.min(self.core.limits.in_flight);
+        self.core.in_flight_check_at = alarm_at.min(self.core.limits.in_flight);
         let reason = self.events(observer, until);
         // Simulated time advances to the end, even without an event there.
         let at = if reason == Reason::Finished {
@@ -43,11 +43,11 @@ impl World {
             self.core.engine.now()
         };
         if reason == Reason::Finished {
-            let mut tick = observer.tick(at, &mut self.core.observer.counters);
+            let mut tick = observer.tick(at, &mut self.core.reporter.counters);
             while let Tick::At(next) = tick
                 && next <= at
             {
-                tick = observer.tick(at, &mut self.core.observer.counters);
+                tick = observer.tick(at, &mut self.core.reporter.counters);
             }
         }
         Ended {
@@ -57,7 +57,7 @@ impl World {
             reason,
             violations: self
                 .core
-                .found
+                .violations
                 .iter()
                 .cloned()
                 .chain(self.audit())
@@ -66,7 +66,7 @@ impl World {
     }
 
     fn events(&mut self, observer: &mut dyn Observer, until: Instant) -> Reason {
-        let mut tick = match observer.tick(self.core.engine.now(), &mut self.core.observer.counters)
+        let mut tick = match observer.tick(self.core.engine.now(), &mut self.core.reporter.counters)
         {
             Tick::At(at) => at,
             Tick::Stop => return Reason::Stopped,
@@ -87,33 +87,33 @@ impl World {
                 Exit::Finished => return Reason::Finished,
                 Exit::Handled => {}
                 Exit::Event(event, stamp) => {
-                    if let Err(reason) = self.pass_time(observer, &mut tick) {
+                    if let Err(reason) = self.advance_time(observer, &mut tick) {
                         return reason;
                     }
                     self.dispatch(event, stamp);
                     self.core.steps_left = self.core.steps_left.saturating_sub(1);
                 }
             }
-            self.core.observer.tell(observer);
+            self.core.reporter.flush(observer);
             while self.core.steps_left > 0
-                && let Some(todo) = self.next_todo(observer)
+                && let Some(item) = self.next_agenda_item(observer)
             {
-                self.carry_on(todo);
-                self.core.observer.tell(observer);
+                self.run_agenda_item(item);
+                self.core.reporter.flush(observer);
                 self.core.steps_left -= 1;
                 if self.core.steps_left.is_multiple_of(1024) && self.core.is_full() {
-                    return self.overflow();
+                    return self.in_flight_limit_reached();
                 }
             }
             if self.core.steps_left == 0 {
-                return self.standstill();
+                return self.step_limit_reached();
             }
             // Checked before an event is taken, also after the last one, which may have been interrupted.
             if self.core.is_full() {
-                return self.overflow();
+                return self.in_flight_limit_reached();
             }
             if self.core.engine.events() >= self.core.limits.events {
-                return self.too_long();
+                return self.event_limit_reached();
             }
             exit = self.core.run_fast(until, tick);
         }
@@ -142,8 +142,8 @@ impl World {
 
     /// Calls the observer; returns when it wants that again.
     fn tick(&mut self, observer: &mut dyn Observer, now: Instant) -> Result<Instant, Reason> {
-        match observer.tick(now, &mut self.core.observer.counters) {
-            Tick::At(_) if self.core.engine.exhausted() => Err(self.too_long()),
+        match observer.tick(now, &mut self.core.reporter.counters) {
+            Tick::At(_) if self.core.engine.exhausted() => Err(self.event_limit_reached()),
             Tick::At(next) => Ok(next),
             Tick::Stop => Err(Reason::Stopped),
         }
@@ -151,7 +151,11 @@ impl World {
 
     /// Moves to the time of the event that was taken, and calls the observer if its `tick` has come.
     #[inline(always)]
-    fn pass_time(&mut self, observer: &mut dyn Observer, tick: &mut Instant) -> Result<(), Reason> {
+    fn advance_time(
+        &mut self,
+        observer: &mut dyn Observer,
+        tick: &mut Instant,
+    ) -> Result<(), Reason> {
         let now = self.core.engine.now();
         if now > self.core.now {
             self.core.set_time(now);
@@ -165,23 +169,23 @@ impl World {
     #[inline(always)]
     fn dispatch(&mut self, event: Event, stamp: Stamp) {
         match event {
-            Event::Finish(task) => self.core.finish(task, stamp),
+            Event::Finish(task) => self.core.finish_step(task, stamp),
             Event::Arrival(workload) => self.core.arrive(workload, stamp),
             Event::Deliver(task) => self.core.deliver(task),
             Event::Answer(task) => self.core.receive(task),
             Event::Timer(slot) => self.core.timer(slot, stamp),
-            Event::Think(workload) => self.core.request(workload),
-            Event::Shared(instance) => self.core.shared_done(instance, stamp),
-            Event::Ready(instance) => self.core.ready(instance, stamp),
+            Event::Think(workload) => self.core.issue_request(workload),
+            Event::SharedWork(instance) => self.core.shared_work_done(instance, stamp),
+            Event::ProcessStarted(instance) => self.core.process_started(instance, stamp),
             Event::Fault(fault) => self.core.fault(fault),
             Event::Message(message) => self.message(message, stamp),
-            Event::Station(timer) => self.timer(timer, stamp),
+            Event::StationTimer(timer) => self.timer(timer, stamp),
             Event::PoolTimeout(task) => self.core.pool_timeout(task, stamp),
         }
     }
 
     #[inline]
-    fn next_todo(&mut self, observer: &mut dyn Observer) -> Option<Todo> {
+    fn next_agenda_item(&mut self, observer: &mut dyn Observer) -> Option<AgendaItem> {
         if self.core.urgent {
             self.do_urgent(observer);
         }
@@ -192,14 +196,14 @@ impl World {
     fn do_urgent(&mut self, observer: &mut dyn Observer) {
         while self.core.urgent {
             self.core.urgent = false;
-            self.hand_out();
-            self.core.observer.tell(observer);
+            self.dispatch_notices();
+            self.core.reporter.flush(observer);
             // Before anything else of the core, so that nothing reaches a caller that is gone.
             self.core.abandon_calls();
             self.core.wake();
             // What follows from a missed event is done before the next one.
             if self.core.agenda.is_empty()
-                && let Some((event, stamp)) = self.core.replays.pop()
+                && let Some((event, stamp)) = self.core.deferred_events.pop()
             {
                 match event {
                     // The short path would treat it as if it had just arrived.
@@ -207,8 +211,8 @@ impl World {
                     _ => self.dispatch(event, stamp),
                 }
             }
-            self.core.observer.tell(observer);
-            self.core.urgent |= !self.core.replays.is_empty();
+            self.core.reporter.flush(observer);
+            self.core.urgent |= !self.core.deferred_events.is_empty();
             if !self.core.agenda.is_empty() {
                 break;
             }
@@ -216,16 +220,16 @@ impl World {
     }
 
     #[inline]
-    fn carry_on(&mut self, todo: Todo) {
-        match todo {
-            Todo::Deliver(task) => self.core.deliver(task),
-            Todo::Answer(task) => self.core.receive(task),
-            Todo::Resume(task) => self.core.resume(task),
+    fn run_agenda_item(&mut self, item: AgendaItem) {
+        match item {
+            AgendaItem::Deliver(task) => self.core.deliver(task),
+            AgendaItem::Answer(task) => self.core.receive(task),
+            AgendaItem::Resume(task) => self.core.resume(task),
         }
     }
 
     #[cold]
-    fn too_long(&self) -> Reason {
+    fn event_limit_reached(&self) -> Reason {
         Reason::Limit(format!(
             "stopped after {} events, the limit",
             self.core.engine.events()
@@ -233,7 +237,7 @@ impl World {
     }
 
     #[cold]
-    fn overflow(&self) -> Reason {
+    fn in_flight_limit_reached(&self) -> Reason {
         Reason::Limit(format!(
             "stopped at {}: {} requests or calls in flight, the limit for one replication; requests arrive faster than \
              they are served: limit the queues (`queue: {{capacity: …}}`), give retries a `budget`, or lower the load",
@@ -243,7 +247,7 @@ impl World {
     }
 
     #[cold]
-    fn standstill(&self) -> Reason {
+    fn step_limit_reached(&self) -> Reason {
         Reason::Limit(format!(
             "stopped at {}: {} steps without simulated time advancing; look for a loop that takes no time, such as \
              users without think time calling empty handlers",

@@ -30,7 +30,7 @@ use model::{Model, Place};
 use protocol::replication::{Node, Replica};
 
 /// The maximum number of errors in records that are reported.
-const MOST_WRONG: usize = 20;
+const MAX_AUDIT_ERRORS: usize = 20;
 
 /// One replication of a model: its state at the current instant.
 #[allow(missing_debug_implementations)] // a million slots
@@ -70,11 +70,11 @@ impl World {
         };
         world.each_station(|station, core| station.start(core));
         world.core.schedule_all();
-        world.counters = world.core.observer.end();
+        world.counters = world.core.reporter.take_counters();
         world
     }
 
-    fn each_station(&mut self, tell: impl Fn(&mut dyn Station, &mut Core)) {
+    fn each_station(&mut self, notify: impl Fn(&mut dyn Station, &mut Core)) {
         let stations: [&mut dyn Station; 10] = [
             &mut self.groups,
             &mut self.transactions,
@@ -88,7 +88,7 @@ impl World {
             &mut self.startups,
         ];
         for station in stations {
-            tell(station, &mut self.core);
+            notify(station, &mut self.core);
         }
     }
 
@@ -101,38 +101,38 @@ impl World {
     #[cold]
     pub(crate) fn audit(&self) -> Vec<Violation> {
         let stations = self.audited();
-        let knows = |step| stations.iter().any(|station| station.knows(step));
-        let Some(mut wrong) = self.core.audit(&knows) else {
+        let owns_step = |step| stations.iter().any(|station| station.knows(step));
+        let Some(mut errors) = self.core.audit(&owns_step) else {
             return Vec::new();
         };
-        wrong.extend((stations.iter()).flat_map(|station| station.audit(&self.core)));
-        wrong.truncate(MOST_WRONG);
-        let wrong = wrong.into_iter();
-        let wrong = wrong.map(|what| {
+        errors.extend((stations.iter()).flat_map(|station| station.audit(&self.core)));
+        errors.truncate(MAX_AUDIT_ERRORS);
+        let errors = errors.into_iter();
+        let errors = errors.map(|what| {
             self.core
-                .finding("the simulator's state is consistent", what)
+                .new_violation("the simulator's state is consistent", what)
         });
-        wrong
+        errors
             .chain(self.transactions.in_doubt_for_ever(&self.core))
             .collect()
     }
 
     /// Passes the core's notices to the stations.
     #[cold]
-    pub(crate) fn hand_out(&mut self) {
+    pub(crate) fn dispatch_notices(&mut self) {
         while let Some(notice) = self.core.notices.pop_front() {
-            self.hand(notice);
+            self.dispatch_notice(notice);
         }
     }
 
-    fn hand(&mut self, notice: Notice) {
+    fn dispatch_notice(&mut self, notice: Notice) {
         let core = &mut self.core;
         match notice {
             Notice::Crashed(id) => self.each_station(|station, core| station.crashed(core, id)),
             Notice::Started(id) => self.each_station(|station, core| station.started(core, id)),
-            Notice::Paused(id) => self.each_station(|station, core| station.paused(core, id)),
-            Notice::Leaving(id) => self.each_station(|station, core| station.leaving(core, id)),
-            Notice::Closed(id) => self.each_station(|station, core| station.closed(core, id)),
+            Notice::PauseChanged(id) => self.each_station(|station, core| station.paused(core, id)),
+            Notice::Terminating(id) => self.each_station(|station, core| station.leaving(core, id)),
+            Notice::Draining(id) => self.each_station(|station, core| station.closed(core, id)),
             Notice::StepStopped(step) => {
                 self.each_station(|station, core| station.step_stopped(core, step));
             }
@@ -140,7 +140,7 @@ impl World {
                 self.discovery.readiness(core, instance, works);
                 self.deployments.readiness(core, instance, works);
             }
-            Notice::Prepares(id) => {
+            Notice::Initializing(id) => {
                 self.transactions.started(core, id);
                 self.startups.prepares(core, id);
             }
@@ -199,7 +199,7 @@ impl World {
             return;
         };
         let way = (arrived.from, arrived.to);
-        match (arrived.message, arrived.is_read) {
+        match (arrived.message, arrived.is_delivered) {
             (Message::Transaction(message), true) => self.transactions.message(core, way, message),
             (Message::Transaction(message), false) => self.transactions.unread(core, &message),
             (Message::Group(message), true) => self.groups.message(core, way, message),
@@ -271,7 +271,7 @@ impl World {
     ) -> Vec<(usize, Instant, ChainId)> {
         let workloads = self.counters.latencies.len();
         self.core
-            .blame_waiting(|edge, issued| edge < workloads && is_wanted(edge, issued))
+            .causes_of_waiting(|edge, issued| edge < workloads && is_wanted(edge, issued))
     }
 
     /// The `transaction` steps of the model, by number.

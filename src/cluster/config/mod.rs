@@ -69,7 +69,7 @@ impl Config {
         let Propagation::Poll(interval) = self.propagation else {
             return;
         };
-        if !core.editions.concerns(core.instances[id].service) {
+        if !core.revisions.has_revisions(core.instances[id].service) {
             return;
         }
         let mut bits = Keyed::new(Keyed::child(self.key, id.into()));
@@ -83,7 +83,7 @@ impl Config {
     }
 
     fn fetch(&mut self, core: &mut Core, id: InstanceId) {
-        let (newest, pushes) = core.editions.newest();
+        let (newest, pushes) = core.revisions.newest();
         self.heard[id.index()] = pushes;
         core.set_config(id, newest);
     }
@@ -93,10 +93,10 @@ impl Config {
         let Propagation::Watch(latency) = &self.propagation else {
             return;
         };
-        let (config, pushes) = core.editions.newest();
+        let (config, pushes) = core.revisions.newest();
         let key = Keyed::child(self.key, pushes.into());
         for id in core.instances.ids() {
-            if core.editions.concerns(core.instances[id].service) {
+            if core.revisions.has_revisions(core.instances[id].service) {
                 let mut bits = Keyed::new(Keyed::child(key, id.into()));
                 let at = core.now + latency.sample(&mut bits);
                 let timer = crate::events::Timer::Config(Timer::Learn { config, pushes });
@@ -109,7 +109,7 @@ impl Config {
         match (timer, owner) {
             (Timer::Push(number), _) => {
                 let config = self.pushes[number as usize].1;
-                let (before, _) = core.editions.newest();
+                let (before, _) = core.revisions.newest();
                 core.push_config(config);
                 core.notify(Notice::PlannedPush { config, before });
             }

@@ -2,7 +2,7 @@
 
 use super::Core;
 use super::id::{CallId, TaskId};
-use super::state::Doing;
+use super::state::TaskState;
 use crate::span::SpanFact;
 use engine::{Bits, Keyed, Stamp};
 use policy::Outcome;
@@ -19,11 +19,11 @@ impl Core {
         if task.degraded && outcome == Outcome::Success {
             outcome = Outcome::Degraded;
         }
-        if !instance.open || instance.errors > 0.0 || self.observer.details {
+        if !instance.open || instance.error_ratio > 0.0 || self.reporter.details {
             self.served_general(root, outcome);
             return;
         }
-        self.observer.completed(instance.service as usize);
+        self.reporter.completed(instance.service as usize);
         self.answer(root, outcome);
     }
 
@@ -34,17 +34,17 @@ impl Core {
         let task = &self.tasks[root];
         let instance = &self.instances[task.instance];
         let (open, service) = (instance.open, instance.service as usize);
-        if instance.errors > 0.0
+        if instance.error_ratio > 0.0
             && outcome.is_success()
-            && Keyed::new(task.key ^ FAULT).unit() < instance.errors
+            && Keyed::new(task.key ^ FAULT).unit() < instance.error_ratio
         {
             outcome = Outcome::Error;
-            self.blame_failure(root);
+            self.record_failure_cause(root);
         }
-        self.observer.completed(service);
-        if self.observer.details {
+        self.reporter.completed(service);
+        if self.reporter.details {
             let task = root;
-            self.observer.span(SpanFact::Served { task, outcome });
+            self.reporter.span(SpanFact::Served { task, outcome });
         }
         if !open {
             self.detect(root, outcome);
@@ -58,16 +58,16 @@ impl Core {
     fn answer(&mut self, root: TaskId, outcome: Outcome) {
         let task = &self.tasks[root];
         // Branches whose outcome no longer matters still use the worker of a blocking request.
-        if task.has_worker && task.family == 0 {
-            self.release_request(root);
+        if task.has_worker && task.descendants == 0 {
+            self.release_request_worker(root);
         }
         let task = &self.tasks[root];
         let heard_at_once = task.call != CallId::NONE && self.network.is_instant();
-        if heard_at_once && self.paused == 0 && self.may_go_deeper() {
+        if heard_at_once && self.paused == 0 && self.may_recurse() {
             self.attempt_answered(root, outcome);
         } else {
             self.send_answer(root, outcome);
-            if self.observer.details {
+            if self.reporter.details {
                 self.trace_loss(root);
             }
         }
@@ -75,20 +75,20 @@ impl Core {
 
     /// The request or answer that `root` stands for is over: frees the slot, unless branches still run.
     #[inline(always)]
-    pub(crate) fn answered(&mut self, root: TaskId) {
+    pub(crate) fn release_root(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
-        if task.family == 0 {
-            task.doing = Doing::Nothing;
+        if task.descendants == 0 {
+            task.state = TaskState::Free;
             task.stamp = Stamp::NONE;
             self.tasks.remove(root);
         } else {
-            task.doing = Doing::Lingering;
+            task.state = TaskState::Lingering;
         }
     }
 
     #[inline]
-    pub(crate) fn free(&mut self, id: TaskId) {
-        self.tasks[id].doing = Doing::Nothing;
+    pub(crate) fn free_task(&mut self, id: TaskId) {
+        self.tasks[id].state = TaskState::Free;
         self.tasks[id].stamp = Stamp::NONE;
         self.tasks.remove(id);
     }

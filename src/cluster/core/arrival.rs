@@ -21,13 +21,13 @@ impl Core {
             return;
         }
         if task.gave_up != Instant::NEVER && instance.abandoned != Abandoned::Serve {
-            self.answered(root);
+            self.release_root(root);
             return;
         }
         let blocking = instance.blocking;
         self.report_arrival(root);
         if blocking {
-            self.acquire(root);
+            self.acquire_worker(root);
         } else {
             self.continue_task(root, Outcome::Success);
         }
@@ -39,16 +39,16 @@ impl Core {
         let task = &mut self.tasks[root];
         let instance = &mut self.instances[task.instance];
         if !instance.is_up() {
-            if self.blame.is_some() {
-                self.blame_down(root);
+            if self.causes.is_some() {
+                self.record_down_cause(root);
             }
             let task = &self.tasks[root];
             let instance = &self.instances[task.instance];
             // A machine that has vanished does not answer; one that is starting refuses connections.
             if instance.crashes > 0 && instance.crash_mode == CrashMode::Blackhole {
                 self.lose(root);
-            } else if task.moved {
-                self.send_back(root);
+            } else if task.forwarded {
+                self.return_to_forwarder(root);
             } else {
                 self.send_answer(root, Outcome::Unavailable);
             }
@@ -59,14 +59,14 @@ impl Core {
             return;
         }
         if task.gave_up != Instant::NEVER && instance.abandoned != Abandoned::Serve {
-            self.answered(root);
+            self.release_root(root);
             return;
         }
         if instance.pauses > 0 {
             self.arrive_while_paused(root);
             return;
         }
-        if instance.member != NONE && self.needs_leader(root) {
+        if instance.replica != NONE && self.needs_leader(root) {
             self.notify(Notice::AtReplica(root));
             return;
         }
@@ -83,9 +83,9 @@ impl Core {
     /// The first operation of a request, in the program that its instance runs.
     fn entry(&self, root: TaskId) -> Pc {
         let task = &self.tasks[root];
-        match self.instances[task.instance].edition {
+        match self.instances[task.instance].revision {
             NONE => task.pc,
-            edition => self.editions.entry(edition, task.pc),
+            revision => self.revisions.entry(revision, task.pc),
         }
     }
 
@@ -94,19 +94,19 @@ impl Core {
         let entry = self.entry(root);
         let task = &mut self.tasks[root];
         task.pc = entry;
-        let late = task.late;
+        let was_delayed = task.accept_delayed;
         let instance = &self.instances[task.instance];
         let blocking = instance.blocking;
-        if !late || instance.member != NONE {
+        if !was_delayed || instance.replica != NONE {
             self.report_arrival(root);
         }
         if !self.admit(root) {
             return;
         }
-        if late {
-            self.serve_late(root);
+        if was_delayed {
+            self.serve_delayed(root);
         } else if blocking {
-            self.acquire(root);
+            self.acquire_worker(root);
         } else {
             self.continue_task(root, Outcome::Success);
         }
@@ -115,17 +115,17 @@ impl Core {
     /// A request has reached an instance that accepts no new ones.
     #[cold]
     fn refuse_while_stopping(&mut self, root: TaskId) {
-        if self.blame.is_some() {
-            self.blame_down(root);
+        if self.causes.is_some() {
+            self.record_down_cause(root);
         }
         let task = &self.tasks[root];
         // If it was down when the request was sent, that was counted then.
         if task.sent > self.instances[task.instance].up_since {
             let site = &self.sites[self.calls[task.call].site];
-            self.observer.sent_to_dead(site.edge as usize);
+            self.reporter.sent_to_dead(site.edge as usize);
         }
-        if task.moved {
-            self.send_back(root);
+        if task.forwarded {
+            self.return_to_forwarder(root);
         } else {
             self.send_answer(root, Outcome::Unavailable);
         }
@@ -134,8 +134,8 @@ impl Core {
     /// Reports that a request has reached an instance; for a replica, that it accepts the request.
     pub(crate) fn report_arrival(&mut self, root: TaskId) {
         let instance = &self.instances[self.tasks[root].instance];
-        self.observer.arrived(instance.service as usize);
-        if self.observer.details {
+        self.reporter.arrived(instance.service as usize);
+        if self.reporter.details {
             self.trace_arrival(root);
         }
     }
@@ -150,6 +150,6 @@ impl Core {
             self.job_cause(job, endpoint.map(|number| number as u32))
         });
         let task = root;
-        self.observer.span(SpanFact::Arrives { task, at, cause });
+        self.reporter.span(SpanFact::Arrives { task, at, cause });
     }
 }

@@ -7,8 +7,8 @@ use crate::core::id::{CallId, InstanceId, TaskId};
 use crate::core::network::{BY_ZONES, PathId, path_by_zones};
 use crate::core::place::Location;
 use crate::core::slab::{NONE, Slab};
-use crate::core::state::{CallMode, Doing, Instance, ONLY, Site, Task};
-use crate::core::{Core, Todo};
+use crate::core::state::{CallMode, Instance, SINGLE_INSTANCE, Site, Task, TaskState};
+use crate::core::{AgendaItem, Core};
 use crate::span::SpanFact;
 use clock::Duration;
 use engine::{Keyed, Stamp};
@@ -34,18 +34,21 @@ impl Core {
             again => Keyed::child(record.key, u64::from(again)),
         };
         let picked = match record.peers {
-            ONLY => 0,
+            SINGLE_INSTANCE => 0,
             peers => {
                 let peers = &mut self.peers[peers];
                 let picked = match picked {
-                    NONE if site.led && peers.leader != NONE && record.attempts == TaskId::NONE => {
+                    NONE if site.needs_leader
+                        && peers.leader != NONE
+                        && record.attempts == TaskId::NONE =>
+                    {
                         peers.leader
                     }
                     NONE if record.attempts != TaskId::NONE => {
                         // Not an instance with another attempt of this call in flight.
-                        let taken = &mut self.taken;
-                        note_taken(taken, record.attempts, &self.tasks, &self.instances);
-                        peers.pick_apart(self.now, taken, key, record.origin)
+                        let attempted = &mut self.attempted;
+                        list_attempted(attempted, record.attempts, &self.tasks, &self.instances);
+                        peers.pick_other(self.now, attempted, key, record.origin)
                     }
                     NONE => peers.pick(self.now, key, record.origin),
                     picked => picked,
@@ -66,15 +69,15 @@ impl Core {
         }
         let task = &mut self.tasks[slot];
         let first = u32::from(site.first_instance);
-        task.begin(key, first.wrapping_add(picked).into(), site.entry);
+        task.init(key, first.wrapping_add(picked).into(), site.entry);
         task.call = call;
-        task.doing = Doing::Travelling;
+        task.state = TaskState::RequestInTransit;
         task.root = slot;
         task.sent = self.now;
         task.attempt = attempt;
         task.origin = record.origin;
         task.next = others;
-        if self.observer.details {
+        if self.reporter.details {
             let to = (picked != NONE).then(|| self.instances[task.instance].at());
             let fact = SpanFact::Sent {
                 task: slot,
@@ -82,27 +85,27 @@ impl Core {
                 attempt,
                 to,
             };
-            self.observer.span(fact);
+            self.reporter.span(fact);
         }
         if picked == NONE {
             self.find_no_instance(call, slot);
             return;
         }
-        self.observer.attempt_sent(site.edge as usize, started);
+        self.reporter.attempt_sent(site.edge as usize, started);
         if self.down != 0 {
             self.count_if_down(slot);
         }
         if self.network.is_instant() {
-            if at_once && self.may_go_deeper() {
+            if at_once && self.may_recurse() {
                 self.depth += 1;
                 self.deliver(slot);
                 self.depth -= 1;
             } else {
-                self.agenda.push(Todo::Deliver(slot));
+                self.agenda.push(AgendaItem::Deliver(slot));
             }
         } else {
-            self.carry(slot, self.request_time(slot), Event::Deliver(slot));
-            if self.observer.details {
+            self.transmit(slot, self.request_time(slot), Event::Deliver(slot));
+            if self.reporter.details {
                 self.trace_loss(slot);
             }
         }
@@ -113,11 +116,11 @@ impl Core {
     fn find_no_instance(&mut self, call: CallId, slot: TaskId) {
         let task = &mut self.tasks[slot];
         task.instance = InstanceId::NONE;
-        task.doing = Doing::Answering;
+        task.state = TaskState::AnswerInTransit;
         task.outcome = Outcome::Unavailable;
-        self.agenda.push(Todo::Answer(slot));
-        if self.blame.is_some() {
-            self.blame_no_instance(call, slot);
+        self.agenda.push(AgendaItem::Answer(slot));
+        if self.causes.is_some() {
+            self.record_no_instance_cause(call, slot);
         }
     }
 
@@ -126,14 +129,14 @@ impl Core {
         let task = &self.tasks[slot];
         if !self.instances[task.instance].is_up() {
             let site = self.calls[task.call].site;
-            self.observer.sent_to_dead(self.sites[site].edge as usize);
+            self.reporter.sent_to_dead(self.sites[site].edge as usize);
         }
     }
 
     /// Reports the loss of an attempt's message, if it was lost.
     pub(crate) fn trace_loss(&mut self, root: TaskId) {
-        if self.tasks[root].doing == Doing::Lost {
-            self.observer.span(SpanFact::Vanished { task: root });
+        if self.tasks[root].state == TaskState::Lost {
+            self.reporter.span(SpanFact::Vanished { task: root });
         }
     }
 
@@ -142,8 +145,8 @@ impl Core {
         let task = &self.tasks[root];
         let key = task.key ^ purpose::REQUEST;
         match self.paths_of(task) {
-            Some([there, _]) => self.network.carry_on(there, key),
-            None => self.network.carry(
+            Some([request_path, _]) => self.network.latency_on(request_path, key),
+            None => self.network.latency(
                 self.caller_location(task.call),
                 self.instances[task.instance].location,
                 key,
@@ -156,8 +159,8 @@ impl Core {
         let task = &self.tasks[root];
         let key = task.key ^ purpose::ANSWER;
         match self.paths_of(task) {
-            Some([_, back]) => self.network.carry_on(back, key),
-            None => self.network.carry(
+            Some([_, answer_path]) => self.network.latency_on(answer_path, key),
+            None => self.network.latency(
                 self.instances[task.instance].location,
                 self.caller_location(task.call),
                 key,
@@ -184,34 +187,40 @@ impl Core {
         from: InstanceId,
         to: InstanceId,
     ) -> Option<[PathId; 2]> {
-        let Site { there, back, .. } = *site;
-        if there == NONE || back == NONE || self.network.is_disturbed() {
+        let Site {
+            request_path,
+            answer_path,
+            ..
+        } = *site;
+        if request_path == NONE || answer_path == NONE || self.network.is_disturbed() {
             return None;
         }
-        if there != BY_ZONES && back != BY_ZONES {
-            return Some([there, back]);
+        if request_path != BY_ZONES && answer_path != BY_ZONES {
+            return Some([request_path, answer_path]);
         }
         let by_zones = path_by_zones(self.instances[from].location, self.instances[to].location);
         let known = |path| if path == BY_ZONES { by_zones } else { path };
-        Some([known(there), known(back)])
+        Some([known(request_path), known(answer_path)])
     }
 
     /// A request or its answer arrives after this time, or never.
-    pub(super) fn carry(&mut self, root: TaskId, time: Option<Duration>, arrival: Event) {
+    pub(super) fn transmit(&mut self, root: TaskId, time: Option<Duration>, arrival: Event) {
         match (time, arrival) {
-            (Some(Duration::ZERO), Event::Deliver(_)) => self.agenda.push(Todo::Deliver(root)),
-            (Some(Duration::ZERO), _) => self.agenda.push(Todo::Answer(root)),
+            (Some(Duration::ZERO), Event::Deliver(_)) => {
+                self.agenda.push(AgendaItem::Deliver(root))
+            }
+            (Some(Duration::ZERO), _) => self.agenda.push(AgendaItem::Answer(root)),
             (Some(time), _) => {
                 self.tasks[root].stamp = self.engine.schedule(self.now + time, arrival)
             }
-            (None, _) => self.lose_on_the_way(root),
+            (None, _) => self.lose_in_transit(root),
         }
     }
 
     /// The network loses a message.
-    pub(crate) fn lose_on_the_way(&mut self, root: TaskId) {
-        if self.blame.is_some() {
-            self.blame_loss(root);
+    pub(crate) fn lose_in_transit(&mut self, root: TaskId) {
+        if self.causes.is_some() {
+            self.record_loss_cause(root);
         }
         self.lose(root);
     }
@@ -234,16 +243,16 @@ impl Core {
             if task.is_job {
                 self.job_served(root, outcome);
             }
-            self.answered(root);
+            self.release_root(root);
             return;
         }
-        task.doing = Doing::Answering;
+        task.state = TaskState::AnswerInTransit;
         task.outcome = outcome;
         if self.network.is_instant() {
-            self.agenda.push(Todo::Answer(root));
+            self.agenda.push(AgendaItem::Answer(root));
             return;
         }
-        self.carry(root, self.answer_time(root), Event::Answer(root));
+        self.transmit(root, self.answer_time(root), Event::Answer(root));
     }
 
     /// The message that a root task stands for is lost. Its caller does not know, and keeps waiting.
@@ -251,9 +260,9 @@ impl Core {
         let task = &mut self.tasks[root];
         if task.call == CallId::NONE {
             self.lose_job(root);
-            self.answered(root);
+            self.release_root(root);
         } else {
-            task.doing = Doing::Lost;
+            task.state = TaskState::Lost;
         }
     }
 
@@ -267,7 +276,7 @@ impl Core {
             ..
         } = self.tasks[root];
         if call == CallId::NONE {
-            self.answered(root);
+            self.release_root(root);
             return;
         }
         if self.paused != 0 && self.defer_for_caller(call, Event::Answer(root), stamp) {
@@ -278,16 +287,16 @@ impl Core {
 
     /// The caller of an attempt, which still waits for it, gets its outcome.
     pub(crate) fn attempt_answered(&mut self, root: TaskId, outcome: Outcome) {
-        if self.observer.details {
+        if self.reporter.details {
             let task = root;
-            self.observer.span(SpanFact::Heard { task, outcome });
+            self.reporter.span(SpanFact::Heard { task, outcome });
         }
-        if outcome != Outcome::Success && self.blame.is_some() {
-            self.blame_answer(root, outcome);
+        if outcome != Outcome::Success && self.causes.is_some() {
+            self.record_answer_cause(root, outcome);
         }
         let attempt = self.tasks[root].attempt;
         let call = self.detach(root, outcome, true);
-        self.answered(root);
+        self.release_root(root);
         match self.calls[call].mode {
             CallMode::NoPolicy => {}
             CallMode::TimeoutOnly(_) => self.timers[call.index() * self.stride] = Stamp::NONE,
@@ -305,13 +314,13 @@ impl Core {
     /// `judged`, its end counts for or against the instance; otherwise the caller had other reasons to end it.
     /// Returns the call.
     #[inline(always)]
-    fn detach(&mut self, root: TaskId, outcome: Outcome, judged: bool) -> CallId {
+    fn detach(&mut self, root: TaskId, outcome: Outcome, is_conclusive: bool) -> CallId {
         let task = &mut self.tasks[root];
         let (next, prev) = (task.next, task.prev);
         let id = std::mem::replace(&mut task.call, CallId::NONE);
         let call = &mut self.calls[id];
-        let is_balanced = call.peers != ONLY && task.instance != InstanceId::NONE;
-        let tells_peers = is_balanced && self.peers[call.peers].listens;
+        let is_balanced = call.peers != SINGLE_INSTANCE && task.instance != InstanceId::NONE;
+        let is_tracked = is_balanced && self.peers[call.peers].tracks_attempts;
         if prev == TaskId::NONE {
             call.attempts = next;
         } else {
@@ -320,30 +329,36 @@ impl Core {
         if next != TaskId::NONE {
             self.tasks[next].prev = prev;
         }
-        if tells_peers {
-            self.tell_peers(id, root, outcome, judged);
+        if is_tracked {
+            self.report_to_peers(id, root, outcome, is_conclusive);
         }
         id
     }
 
     /// The end of an attempt, for those who choose an instance for the next one.
-    pub(super) fn tell_peers(&mut self, id: CallId, root: TaskId, outcome: Outcome, judged: bool) {
+    pub(super) fn report_to_peers(
+        &mut self,
+        id: CallId,
+        root: TaskId,
+        outcome: Outcome,
+        is_conclusive: bool,
+    ) {
         let (call, task) = (&self.calls[id], &self.tasks[root]);
         let mut local = self.instances[task.instance].local;
         let peers = &mut self.peers[call.peers];
-        if self.sites[call.site].led {
+        if self.sites[call.site].needs_leader {
             let answered = local;
-            if task.moved {
+            if task.forwarded {
                 local = self.instances[self.forwarded[root.index()].asked].local;
             }
-            if judged {
-                peers.learn(local, answered, outcome);
+            if is_conclusive {
+                peers.update_leader(local, answered, outcome);
             }
         }
-        let taken = self.now.since(task.sent);
-        peers.balancer.ended(self.now, local, taken, outcome);
-        if peers.judges {
-            peers.ended(&mut self.observer, local, outcome, judged);
+        let attempted = self.now.since(task.sent);
+        peers.balancer.ended(self.now, local, attempted, outcome);
+        if peers.tracks_outcomes {
+            peers.ended(&mut self.reporter, local, outcome, is_conclusive);
         }
     }
 
@@ -355,26 +370,26 @@ impl Core {
             debug_assert!(false, "a policy cancels attempts that are out");
             return;
         };
-        if self.observer.details {
+        if self.reporter.details {
             let (task, too_slow) = (root, why == GiveUpReason::TooSlow);
-            self.observer.span(SpanFact::GivenUp { task, too_slow });
+            self.reporter.span(SpanFact::GivenUp { task, too_slow });
         }
-        if why == GiveUpReason::TooSlow && self.blame.is_some() {
-            self.blame_wait(root);
+        if why == GiveUpReason::TooSlow && self.causes.is_some() {
+            self.record_timeout_cause(root);
         }
         self.detach(root, Outcome::Timeout, why == GiveUpReason::TooSlow);
         let task = &mut self.tasks[root];
         task.gave_up = self.now;
-        match task.doing {
+        match task.state {
             // When the message arrives, no caller waits for it.
-            Doing::Travelling | Doing::Answering => {}
-            Doing::Lost => self.answered(root),
+            TaskState::RequestInTransit | TaskState::AnswerInTransit => {}
+            TaskState::Lost => self.release_root(root),
             _ => {
                 let instance = &self.instances[task.instance];
-                self.observer.abandoned(instance.service as usize);
+                self.reporter.abandoned(instance.service as usize);
                 let cancels = instance.abandoned == Abandoned::Cancel;
-                if instance.shared.is_some() {
-                    self.give_up_shares(root);
+                if instance.sharing.is_some() {
+                    self.abandon_shared_work(root);
                 }
                 if cancels {
                     self.stop_request(root);
@@ -395,13 +410,13 @@ pub(crate) enum GiveUpReason {
 
 /// Lists the instances with attempts in flight, by their numbers within the service.
 #[cold]
-pub(crate) fn note_taken(
-    taken: &mut Vec<u32>,
+pub(crate) fn list_attempted(
+    attempted: &mut Vec<u32>,
     attempts: TaskId,
     tasks: &Slab<TaskId, Task>,
     instances: &[Instance],
 ) {
     let sent_to = |root: TaskId| instances.get(tasks[root].instance.index());
-    taken.clear();
-    taken.extend(tasks.list(attempts).filter_map(sent_to).map(|i| i.local));
+    attempted.clear();
+    attempted.extend(tasks.list(attempts).filter_map(sent_to).map(|i| i.local));
 }

@@ -7,41 +7,41 @@ use crate::core::Core;
 use crate::core::event::Event;
 use crate::core::id::{CallId, ForkId, InstanceId, StepId, TaskId};
 use crate::core::slab::Slab;
-use crate::core::state::{Doing, Instance};
+use crate::core::state::{Instance, TaskState};
 use engine::Stamp;
 
 impl Core {
     /// What is wrong. `knows` says whether a station will end a step that a task waits for. `None` if nothing
     /// can be said, because a limit stopped the run in the middle of an instant.
     #[cold]
-    pub(crate) fn audit(&self, knows: &dyn Fn(StepId) -> bool) -> Option<Vec<String>> {
+    pub(crate) fn audit(&self, owns_step: &dyn Fn(StepId) -> bool) -> Option<Vec<String>> {
         let is_at_rest = self.agenda.is_empty()
             && self.notices.is_empty()
-            && self.abandoning.is_empty()
+            && self.orphaned_calls.is_empty()
             && self.woken.is_empty()
-            && self.replays.is_empty();
+            && self.deferred_events.is_empty();
         if !is_at_rest {
             return None;
         }
         let mut audit = Audit {
             core: self,
-            knows,
+            owns_step,
             tasks: live(&self.tasks),
             calls: live(&self.calls),
             forks: live(&self.forks),
-            wrong: Vec::new(),
+            errors: Vec::new(),
         };
         audit.check_slabs();
         audit.check_calls();
         audit.check_tasks();
-        audit.check_families();
+        audit.check_descendants();
         audit.check_instances();
         audit.check_guards();
         let tasks = audit.live_tasks();
-        audit.wrong.extend(self.audit_pools(&tasks));
-        audit.wrong.extend(self.audit_misses(&tasks));
-        audit.wrong.extend(self.audit_orders());
-        Some(audit.wrong)
+        audit.errors.extend(self.audit_pools(&tasks));
+        audit.errors.extend(self.audit_misses(&tasks));
+        audit.errors.extend(self.audit_orders());
+        Some(audit.errors)
     }
 }
 
@@ -58,18 +58,18 @@ fn live<K: Copy + From<u32> + Into<u32>, V>(slab: &Slab<K, V>) -> Option<Vec<boo
 
 struct Audit<'a> {
     core: &'a Core,
-    knows: &'a dyn Fn(StepId) -> bool,
+    owns_step: &'a dyn Fn(StepId) -> bool,
     tasks: Option<Vec<bool>>,
     calls: Option<Vec<bool>>,
     forks: Option<Vec<bool>>,
-    wrong: Vec<String>,
+    errors: Vec<String>,
 }
 
 /// Records an error if a condition does not hold.
 macro_rules! expect {
     ($audit:ident, $holds:expr, $($what:tt)*) => {
         if !$holds {
-            $audit.wrong.push(format!($($what)*));
+            $audit.errors.push(format!($($what)*));
         }
     };
 }
@@ -82,7 +82,7 @@ impl Audit<'_> {
         let free = self.core.tasks.free_slots();
         let busy = free
             .iter()
-            .find(|&&slot| self.core.tasks[slot].doing != Doing::Nothing);
+            .find(|&&slot| self.core.tasks[slot].state != TaskState::Free);
         expect!(self, busy.is_none(), "freed task {busy:?} is not idle");
     }
 
@@ -118,23 +118,23 @@ impl Audit<'_> {
                 before = root;
             }
             if record.parent != TaskId::NONE {
-                let parent = core.tasks[record.parent].doing;
+                let parent = core.tasks[record.parent].state;
                 expect!(
                     self,
-                    Self::is_live(&self.tasks, record.parent) && parent == Doing::Calling(call),
+                    Self::is_live(&self.tasks, record.parent) && parent == TaskState::Calling(call),
                     "no task waits for call {call}"
                 );
             }
         }
-        let owned = self.live_tasks();
-        let owned = owned
+        let with_caller = self.live_tasks();
+        let with_caller = with_caller
             .iter()
             .filter(|&&id| core.tasks[id].root == id && core.tasks[id].call != CallId::NONE);
-        let owned = owned.count();
+        let with_caller = with_caller.count();
         expect!(
             self,
-            owned == attempts,
-            "{owned} requests have a caller, but callers have {attempts} attempts out"
+            with_caller == attempts,
+            "{with_caller} requests have a caller, but callers have {attempts} attempts out"
         );
     }
 
@@ -145,49 +145,53 @@ impl Audit<'_> {
         for id in self.live_tasks() {
             let task = &core.tasks[id];
             let is_root = task.root == id;
-            let fits = match task.doing {
-                Doing::Nothing | Doing::Stopped | Doing::Pending => false,
-                Doing::Travelling => is_root && task.family == 0,
-                Doing::Queued | Doing::Dead => true,
-                Doing::Outside => is_root && task.late && core.instances[task.instance].pauses > 0,
-                Doing::Computing(job) => {
+            let fits = match task.state {
+                TaskState::Free | TaskState::Stopped | TaskState::Runnable => false,
+                TaskState::RequestInTransit => is_root && task.descendants == 0,
+                TaskState::Queued | TaskState::Zombie => true,
+                TaskState::Unaccepted => {
+                    is_root && task.accept_delayed && core.instances[task.instance].pauses > 0
+                }
+                TaskState::Computing(job) => {
                     let instance = &core.instances[task.instance];
                     let frozen = instance.frozen.contains_key(&id);
                     let scheduled = task.stamp != Stamp::NONE;
-                    match &instance.shared {
-                        Some(shared) => !scheduled && !frozen && shared.knows(id, job),
+                    match &instance.sharing {
+                        Some(sharing) => !scheduled && !frozen && sharing.contains(id, job),
                         None => scheduled != frozen && frozen == (instance.pauses > 0),
                     }
                 }
-                Doing::Waiting => task.stamp != Stamp::NONE,
-                Doing::WaitingForSibling => {
+                TaskState::Sleeping => task.stamp != Stamp::NONE,
+                TaskState::WaitingForSibling => {
                     waiting_for_siblings += 1;
                     let listed = core.siblings.get(&task.root);
                     listed.is_some_and(|all| all.contains(&id)) && core.tasks[task.root].computing
                 }
-                Doing::AwaitingConnection(turn) => core.awaits_connection(id, turn),
-                Doing::AwaitingLookup(turn) => core.awaits_lookup(id, turn),
-                Doing::AtStation(number) => (self.knows)(StepId { number, task: id }),
-                Doing::Calling(call) => {
+                TaskState::AwaitingConnection(turn) => core.awaits_connection(id, turn),
+                TaskState::AwaitingLookup(turn) => core.awaits_lookup(id, turn),
+                TaskState::AtStation(number) => (self.owns_step)(StepId { number, task: id }),
+                TaskState::Calling(call) => {
                     Self::is_live(&self.calls, call) && core.calls[call].parent == id
                 }
-                Doing::Forked(fork) => self.fork_is_whole(id, fork),
-                Doing::Lingering => is_root && task.call == CallId::NONE && task.family > 0,
-                Doing::Answering => is_root,
-                Doing::Lost => is_root && task.call != CallId::NONE,
+                TaskState::Forked(fork) => self.is_fork_consistent(id, fork),
+                TaskState::Lingering => {
+                    is_root && task.call == CallId::NONE && task.descendants > 0
+                }
+                TaskState::AnswerInTransit => is_root,
+                TaskState::Lost => is_root && task.call != CallId::NONE,
             };
-            expect!(self, fits, "task {id} cannot be {:?}", task.doing);
+            expect!(self, fits, "task {id} cannot be {:?}", task.state);
             let down = task.instance != InstanceId::NONE
                 && core.instances[task.instance].crashes > 0
                 && !matches!(
-                    task.doing,
-                    Doing::Travelling | Doing::Answering | Doing::Lost
+                    task.state,
+                    TaskState::RequestInTransit | TaskState::AnswerInTransit | TaskState::Lost
                 );
             expect!(
                 self,
                 !down,
                 "task {id} is {:?} on a machine that is down",
-                task.doing
+                task.state
             );
         }
         let listed: usize = core.siblings.values().map(|all| all.len()).sum();
@@ -198,7 +202,7 @@ impl Audit<'_> {
         );
     }
 
-    fn fork_is_whole(&self, parent: TaskId, fork: ForkId) -> bool {
+    fn is_fork_consistent(&self, parent: TaskId, fork: ForkId) -> bool {
         let core = self.core;
         if !Self::is_live(&self.forks, fork) {
             return false;
@@ -217,21 +221,22 @@ impl Audit<'_> {
     }
 
     /// A request has as many tasks as it counts, and the worker that it claims.
-    fn check_families(&mut self) {
+    fn check_descendants(&mut self) {
         let core = self.core;
         let slots = core.tasks.slots();
-        let (mut family, mut computing) = (vec![0; slots], vec![0; slots]);
+        let (mut descendants, mut computing) = (vec![0; slots], vec![0; slots]);
         let (mut forks, mut waiting_forks) = (0, 0);
         for id in self.live_tasks() {
             let task = &core.tasks[id];
-            if task.doing == Doing::Dead {
+            if task.state == TaskState::Zombie {
                 continue;
             }
-            forks += usize::from(matches!(task.doing, Doing::Forked(_)));
+            forks += usize::from(matches!(task.state, TaskState::Forked(_)));
             if task.root != id {
-                family[task.root.index()] += 1;
+                descendants[task.root.index()] += 1;
             }
-            computing[task.root.index()] += u32::from(matches!(task.doing, Doing::Computing(_)));
+            computing[task.root.index()] +=
+                u32::from(matches!(task.state, TaskState::Computing(_)));
         }
         let live_forks = core.forks.ids().filter(|&f| Self::is_live(&self.forks, f));
         waiting_forks += live_forks.count();
@@ -242,20 +247,20 @@ impl Audit<'_> {
         );
         for id in self.live_tasks() {
             let task = &core.tasks[id];
-            if task.root != id || task.doing == Doing::Dead {
+            if task.root != id || task.state == TaskState::Zombie {
                 continue;
             }
-            let (counted, there) = (task.family, family[id.index()]);
+            let (counted, actual) = (task.descendants, descendants[id.index()]);
             expect!(
                 self,
-                counted == there,
-                "request {id} counts {counted} tasks below it, and has {there}"
+                counted == actual,
+                "request {id} counts {counted} tasks below it, and has {actual}"
             );
-            let found = core.below(id).len();
+            let found = core.descendants(id).len();
             expect!(
                 self,
-                found == there as usize,
-                "of {there} tasks below request {id}, {found} are found from it"
+                found == actual as usize,
+                "of {actual} tasks below request {id}, {found} are found from it"
             );
             if task.instance == InstanceId::NONE || !core.instances[task.instance].blocking {
                 continue;
@@ -276,30 +281,30 @@ impl Audit<'_> {
         let mut inside = vec![0; core.instances.len()];
         let mut tokens = 0;
         for id in self.live_tasks() {
-            if !core.held.has(id) {
+            if !core.permits.has(id) {
                 continue;
             }
             tokens += 1;
             let task = &core.tasks[id];
             let gone = matches!(
-                task.doing,
-                Doing::Nothing
-                    | Doing::Travelling
-                    | Doing::Outside
-                    | Doing::Lingering
-                    | Doing::Answering
-                    | Doing::Lost
-                    | Doing::Dead
+                task.state,
+                TaskState::Free
+                    | TaskState::RequestInTransit
+                    | TaskState::Unaccepted
+                    | TaskState::Lingering
+                    | TaskState::AnswerInTransit
+                    | TaskState::Lost
+                    | TaskState::Zombie
             );
             expect!(
                 self,
                 task.root == id && !gone,
                 "admission holds task {id}, which is {:?}",
-                task.doing
+                task.state
             );
             inside[task.instance.index()] += 1;
         }
-        let all = core.held.len();
+        let all = core.permits.len();
         expect!(
             self,
             all == tokens,
@@ -320,36 +325,36 @@ impl Audit<'_> {
     /// The counts of workers and queues are right.
     fn check_instances(&mut self) {
         let core = self.core;
-        let mut counts = vec![Counts::default(); core.instances.len()];
+        let mut counts = vec![TaskCounts::default(); core.instances.len()];
         for id in self.live_tasks() {
             let task = &core.tasks[id];
             let Some(count) = counts.get_mut(task.instance.index()) else {
                 continue;
             };
-            count.queued += u32::from(task.doing == Doing::Queued);
-            let is_kept = matches!(task.doing, Doing::AtStation(_)) && task.late;
-            count.outside += usize::from(task.doing == Doing::Outside || is_kept);
-            count.dead += usize::from(task.doing == Doing::Dead);
-            count.computing += u32::from(matches!(task.doing, Doing::Computing(_)));
+            count.queued += u32::from(task.state == TaskState::Queued);
+            let is_held = matches!(task.state, TaskState::AtStation(_)) && task.accept_delayed;
+            count.unaccepted += usize::from(task.state == TaskState::Unaccepted || is_held);
+            count.zombies += usize::from(task.state == TaskState::Zombie);
+            count.computing += u32::from(matches!(task.state, TaskState::Computing(_)));
             count.holding += u32::from(task.root == id && task.has_worker);
         }
         let mut sums = vec![(0, 0, 0); core.services.len()];
         for (id, (instance, count)) in core.instances.iter().zip(&mut counts).enumerate() {
             let sum = &mut sums[instance.service as usize];
-            sum.0 += instance.waiting + instance.outside;
+            sum.0 += instance.waiting + instance.unaccepted;
             let missed = instance.deferred.iter();
-            let dead = missed.filter(|(event, _)| match event {
-                Event::Deliver(root) => core.tasks[*root].doing == Doing::Dead,
+            let zombies = missed.filter(|(event, _)| match event {
+                Event::Deliver(root) => core.tasks[*root].state == TaskState::Zombie,
                 _ => false,
             });
-            count.dead -= dead.count();
+            count.zombies -= zombies.count();
             let cores = instance.cores();
             sum.1 += cores.map_or(instance.busy, |cores| cores.busy());
             sum.2 += cores.map_or(0, |_| instance.busy);
             let what = count.compare(instance);
             expect!(self, what.is_none(), "instance {id}: {what:?}");
         }
-        for (id, (service, sum)) in core.observer.counters.services.iter().zip(sums).enumerate() {
+        for (id, (service, sum)) in core.reporter.counters.services.iter().zip(sums).enumerate() {
             let counted =
                 [service.queue, service.busy, service.held].map(|gauge| gauge.level() as u32);
             expect!(
@@ -370,16 +375,16 @@ impl Audit<'_> {
 
 /// The counts that were found at one instance.
 #[derive(Clone, Default)]
-struct Counts {
+struct TaskCounts {
     queued: u32,
-    outside: usize,
+    unaccepted: usize,
     /// Dead tasks that are still in the queue.
-    dead: usize,
+    zombies: usize,
     computing: u32,
     holding: u32,
 }
 
-impl Counts {
+impl TaskCounts {
     /// The first difference from the instance's own counts.
     fn compare(&self, instance: &Instance) -> Option<String> {
         let held = if instance.blocking {
@@ -388,11 +393,11 @@ impl Counts {
             self.computing
         };
         let idle = instance.workers.saturating_sub(instance.busy);
-        let buried = instance.queue.len() - (instance.waiting as usize).min(instance.queue.len());
-        let wrong = [
+        let stale = instance.queue.len() - (instance.waiting as usize).min(instance.queue.len());
+        let errors = [
             (instance.waiting != self.queued, "wrong queue length"),
             (
-                instance.outside as usize != self.outside,
+                instance.unaccepted as usize != self.unaccepted,
                 "wrong count of requests that wait for admission",
             ),
             (instance.busy != held, "wrong count of busy workers"),
@@ -405,14 +410,14 @@ impl Counts {
                 "requests wait although a worker is idle",
             ),
             (
-                buried != self.dead,
+                stale != self.zombies,
                 "wrong count of cancelled requests in the queue",
             ),
             (
                 instance
-                    .shared
+                    .sharing
                     .as_ref()
-                    .is_some_and(|shared| shared.len() as u32 != self.computing),
+                    .is_some_and(|sharing| sharing.len() as u32 != self.computing),
                 "wrong set of jobs on shared cores",
             ),
             (
@@ -432,7 +437,7 @@ impl Counts {
                 "something was missed without a pause",
             ),
         ];
-        let found = wrong.into_iter().find(|(wrong, _)| *wrong);
+        let found = errors.into_iter().find(|(errors, _)| *errors);
         found.map(|(_, what)| {
             format!(
                 "{what}: {} busy of {}, {} held, {} said to wait, {} wait, {} dead, {} in the queue",
@@ -441,7 +446,7 @@ impl Counts {
                 held,
                 instance.waiting,
                 self.queued,
-                self.dead,
+                self.zombies,
                 instance.queue.len()
             )
         })

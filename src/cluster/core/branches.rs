@@ -3,8 +3,8 @@
 use super::handler::step_key;
 use super::id::TaskId;
 use super::program::{Op, Pc};
-use super::state::{Doing, Fork, Task};
-use super::{Core, Todo};
+use super::state::{Fork, Task, TaskState};
+use super::{AgendaItem, Core};
 use crate::span::{BranchKind, SpanFact};
 use engine::Keyed;
 use policy::Outcome;
@@ -17,32 +17,32 @@ impl Core {
         for number in (0..count).rev() {
             let start = self.program.forks[table as usize][number];
             let branch = self.branch(id, start, number as u64);
-            if self.observer.details {
+            if self.reporter.details {
                 let fact = SpanFact::Branches {
                     task: branch,
                     by: id,
                     what: BranchKind::Branch(number as u32),
                 };
-                self.observer.span(fact);
+                self.reporter.span(fact);
             }
-            self.agenda.push(Todo::Resume(branch));
+            self.agenda.push(AgendaItem::Resume(branch));
         }
     }
 
     /// Runs the rounds of a body one after the other, each as a task of its own.
     pub(super) fn repeat(&mut self, id: TaskId, times: u32, body: Pc) {
-        self.run_below(id, times, body, BranchKind::Repeat);
+        self.run_as_child(id, times, body, BranchKind::Repeat);
     }
 
     /// Runs a body so many times by a task below `id`, which waits for it.
-    pub(super) fn run_below(&mut self, id: TaskId, times: u32, body: Pc, what: BranchKind) {
+    pub(super) fn run_as_child(&mut self, id: TaskId, times: u32, body: Pc, what: BranchKind) {
         self.wait_for_branches(id, 1, 1, times);
         let task = self.branch(id, body, 0);
-        if self.observer.details {
+        if self.reporter.details {
             let fact = SpanFact::Branches { task, by: id, what };
-            self.observer.span(fact);
+            self.reporter.span(fact);
         }
-        self.agenda.push(Todo::Resume(task));
+        self.agenda.push(AgendaItem::Resume(task));
     }
 
     fn wait_for_branches(&mut self, id: TaskId, running: u32, required: u32, rounds: u32) {
@@ -53,7 +53,7 @@ impl Core {
             rounds,
         });
         let task = &mut self.tasks[id];
-        task.doing = Doing::Forked(fork);
+        task.state = TaskState::Forked(fork);
     }
 
     /// A task below `parent`, which begins at `pc`.
@@ -67,7 +67,7 @@ impl Core {
         let (instance, origin) = (above.instance, above.origin);
         let first = std::mem::replace(&mut self.forks[above.fork()].branches, id);
         let task = &mut self.tasks[id];
-        task.begin(key, instance, pc);
+        task.init(key, instance, pc);
         task.parent = parent;
         task.root = root;
         task.origin = origin;
@@ -75,7 +75,7 @@ impl Core {
         if first != TaskId::NONE {
             self.tasks[first].prev = id;
         }
-        self.tasks[root].family += 1;
+        self.tasks[root].descendants += 1;
         id
     }
 
@@ -91,31 +91,31 @@ impl Core {
         if parent != TaskId::NONE && self.next_round(id, parent, outcome) {
             return;
         }
-        if self.observer.details {
+        if self.reporter.details {
             let task = id;
-            self.observer.span(SpanFact::Served { task, outcome });
+            self.reporter.span(SpanFact::Served { task, outcome });
         }
-        if parent != TaskId::NONE && !outcome.is_success() && self.blame.is_some() {
-            self.blame_branch(parent, id);
+        if parent != TaskId::NONE && !outcome.is_success() && self.causes.is_some() {
+            self.record_branch_cause(parent, id);
         }
         self.unlink_branch(id);
-        self.free(id);
+        self.free_task(id);
         if parent != TaskId::NONE {
             self.branch_ended(parent, outcome, degraded);
         }
-        self.leave_family(root);
+        self.descendant_ended(root);
     }
 
     /// Whether the task was a round of a `repeat`, and goes on with the next one. Other bodies release what they held.
     fn next_round(&mut self, id: TaskId, parent: TaskId, outcome: Outcome) -> bool {
         if outcome == Outcome::Success && self.rewind(id) {
-            self.agenda.push(Todo::Resume(id));
+            self.agenda.push(AgendaItem::Resume(id));
             return true;
         }
         let above = &self.tasks[parent];
         match self.program.ops[above.pc as usize] {
-            Op::Hold { pool, .. } => self.give_back(above.instance, pool),
-            Op::Join { .. } => self.miss_ended(parent, id, outcome),
+            Op::Hold { pool, .. } => self.release_connection(above.instance, pool),
+            Op::CoalescedMiss { .. } => self.miss_ended(parent, id, outcome),
             _ => {}
         }
         false
@@ -134,7 +134,7 @@ impl Core {
             fork.rounds -= 1;
             let key = Keyed::child(step_key(above.key, above.pc), (times - fork.rounds).into());
             let task = &mut self.tasks[id];
-            (task.key, task.pc, task.doing) = (key, body, Doing::Pending);
+            (task.key, task.pc, task.state) = (key, body, TaskState::Runnable);
             return true;
         }
         false
@@ -158,7 +158,7 @@ impl Core {
         let mut branch = fork.branches;
         let root = above.root;
         self.forks.remove(number);
-        above.doing = Doing::Pending;
+        above.state = TaskState::Runnable;
         above.outcome = outcome;
         above.pc += 1;
         // The other branches continue, but their outcome no longer matters.
@@ -168,7 +168,7 @@ impl Core {
             branch = task.next;
             (task.parent, task.next, task.prev) = (TaskId::NONE, TaskId::NONE, TaskId::NONE);
         }
-        self.agenda.push(Todo::Resume(parent));
+        self.agenda.push(AgendaItem::Resume(parent));
     }
 
     fn unlink_branch(&mut self, id: TaskId) {
@@ -192,8 +192,8 @@ impl Core {
     }
 
     /// The tasks below the root of a request, by their numbers.
-    pub(crate) fn below(&self, root: TaskId) -> Vec<TaskId> {
-        if self.tasks[root].family == 0 {
+    pub(crate) fn descendants(&self, root: TaskId) -> Vec<TaskId> {
+        if self.tasks[root].descendants == 0 {
             return Vec::new();
         }
         let detached_branches = self
@@ -204,33 +204,33 @@ impl Core {
         let mut looked_at = 0;
         while let Some(&id) = found.get(looked_at) {
             looked_at += 1;
-            if let Doing::Forked(fork) = self.tasks[id].doing {
+            if let TaskState::Forked(fork) = self.tasks[id].state {
                 found.extend(self.tasks.list(self.forks[fork].branches));
             }
         }
-        found.retain(|id| *id != root && self.tasks[*id].doing != Doing::Dead);
+        found.retain(|id| *id != root && self.tasks[*id].state != TaskState::Zombie);
         found.sort_unstable();
         found
     }
 
     /// One task below `root` has ended.
-    fn leave_family(&mut self, root: TaskId) {
+    fn descendant_ended(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
-        task.family -= 1;
-        if task.family > 0
+        task.descendants -= 1;
+        if task.descendants > 0
             || !matches!(
-                task.doing,
-                Doing::Answering | Doing::Lost | Doing::Lingering
+                task.state,
+                TaskState::AnswerInTransit | TaskState::Lost | TaskState::Lingering
             )
         {
             return;
         }
-        let lingering = task.doing == Doing::Lingering;
+        let lingering = task.state == TaskState::Lingering;
         if task.has_worker {
-            self.release_request(root);
+            self.release_request_worker(root);
         }
         if lingering {
-            self.free(root);
+            self.free_task(root);
         }
     }
 }

@@ -18,15 +18,15 @@ const LOOKUP: u64 = 0x6c6f_6f6b_7570_0000;
 /// All caches of a world.
 #[derive(Debug, Default)]
 pub(crate) struct Caches {
-    steps: Vec<Kind>,
+    steps: Vec<CacheConfig>,
     /// By step × instances + instance.
-    held: Vec<Contents>,
+    contents: Vec<Contents>,
     instances: usize,
 }
 
 /// What a step's caches have in common.
 #[derive(Debug)]
-struct Kind {
+struct CacheConfig {
     content: Content,
     ttl: Duration,
     grace: Duration,
@@ -58,26 +58,26 @@ enum Content {
 struct Contents {
     /// Lookups since the start.
     lookups: u32,
-    entries: OrderedMap<u32, Entry>,
+    entries: OrderedMap<u32, CacheEntry>,
     /// The numbers of uses with their keys, the oldest first. Only the last use of an entry counts.
     used: VecDeque<(u64, u32)>,
     uses: u64,
 }
 
 #[derive(Debug)]
-struct Entry {
+struct CacheEntry {
     /// The number of its last use.
     used: u64,
     /// When it expires.
     until: Instant,
-    is_refreshed: bool,
+    is_refreshing: bool,
 }
 
 impl Caches {
     pub(crate) fn new(caches: &[model::Cache], model: &Model) -> Self {
         let instances: u32 = (0..model.services.len()).map(|s| model.slots(s)).sum();
         let instances = instances as usize;
-        let steps = caches.iter().map(|cache| Kind {
+        let steps = caches.iter().map(|cache| CacheConfig {
             content: match cache.content {
                 CacheContent::HitRatio { ratio, warm_after } => {
                     Content::HitRatio { ratio, warm_after }
@@ -91,11 +91,11 @@ impl Caches {
             grace: cache.grace,
         });
         let steps: Vec<_> = steps.collect();
-        let mut held = Vec::new();
-        held.resize_with(steps.len() * instances, Contents::default);
+        let mut contents = Vec::new();
+        contents.resize_with(steps.len() * instances, Contents::default);
         Self {
             steps,
-            held,
+            contents,
             instances,
         }
     }
@@ -111,7 +111,7 @@ impl Caches {
     }
 
     /// Looks up a key; `bits` are the random bits of this lookup.
-    pub(super) fn look(
+    pub(super) fn look_up(
         &mut self,
         now: Instant,
         step: u32,
@@ -120,21 +120,21 @@ impl Caches {
         origin: Origin,
     ) -> Lookup {
         let key = self.key(step, bits, origin);
-        let held = &mut self.held[step as usize * self.instances + instance.index()];
+        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
         if let Content::HitRatio { ratio, warm_after } = self.steps[step as usize].content {
-            held.lookups = held.lookups.saturating_add(1);
+            contents.lookups = contents.lookups.saturating_add(1);
             let warm = match warm_after {
                 0 => 1.0,
-                after => (f64::from(held.lookups - 1) / f64::from(after)).min(1.0),
+                after => (f64::from(contents.lookups - 1) / f64::from(after)).min(1.0),
             };
             let is_hit = Keyed::new(bits).unit() < ratio * warm;
             return if is_hit { Lookup::Hit } else { Lookup::Miss };
         }
-        held.find(now, key, self.steps[step as usize].grace)
+        contents.find(now, key, self.steps[step as usize].grace)
     }
 
     /// Stores what was fetched after a miss.
-    pub(crate) fn keep(
+    pub(crate) fn fill(
         &mut self,
         now: Instant,
         step: u32,
@@ -148,7 +148,7 @@ impl Caches {
 
     /// A key is there from now on.
     pub(super) fn put(&mut self, now: Instant, step: u32, instance: InstanceId, key: u32) {
-        let Kind {
+        let CacheConfig {
             content: Content::Keys { capacity, .. },
             ttl,
             ..
@@ -156,22 +156,22 @@ impl Caches {
         else {
             return;
         };
-        let held = &mut self.held[step as usize * self.instances + instance.index()];
-        held.put(key, now + ttl, capacity);
+        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
+        contents.put(key, now + ttl, capacity);
     }
 
     /// The job that was to refresh an entry has ended. If it has failed, the next lookup begins another.
     pub(super) fn refreshed(&mut self, step: u32, instance: InstanceId, key: u32) {
-        let held = &mut self.held[step as usize * self.instances + instance.index()];
-        if let Some(entry) = held.entries.get_mut(&key) {
-            entry.is_refreshed = false;
+        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
+        if let Some(entry) = contents.entries.get_mut(&key) {
+            entry.is_refreshing = false;
         }
     }
 
     /// Empties the caches of an instance.
-    pub(crate) fn forget(&mut self, instance: InstanceId) {
+    pub(crate) fn clear(&mut self, instance: InstanceId) {
         for step in 0..self.steps.len() {
-            self.held[step * self.instances + instance.index()] = Contents::default();
+            self.contents[step * self.instances + instance.index()] = Contents::default();
         }
     }
 }
@@ -186,8 +186,8 @@ impl Contents {
             return Lookup::Miss;
         }
         entry.used = self.uses;
-        let is_expired = now >= entry.until && !std::mem::replace(&mut entry.is_refreshed, true);
-        self.note_use(key);
+        let is_expired = now >= entry.until && !std::mem::replace(&mut entry.is_refreshing, true);
+        self.record_use(key);
         if is_expired {
             Lookup::Expired
         } else {
@@ -196,13 +196,13 @@ impl Contents {
     }
 
     fn put(&mut self, key: u32, until: Instant, capacity: usize) {
-        let entry = Entry {
+        let entry = CacheEntry {
             used: self.uses,
             until,
-            is_refreshed: false,
+            is_refreshing: false,
         };
         self.entries.insert(key, entry);
-        self.note_use(key);
+        self.record_use(key);
         while self.entries.len() > capacity
             && let Some((used, oldest)) = self.used.pop_front()
         {
@@ -217,7 +217,7 @@ impl Contents {
     }
 
     /// Appends the next use. Uses that no longer count are dropped when they are three quarters of all.
-    fn note_use(&mut self, key: u32) {
+    fn record_use(&mut self, key: u32) {
         self.used.push_back((self.uses, key));
         self.uses += 1;
         if self.used.len() > 4 * self.entries.len() {
@@ -244,51 +244,51 @@ mod tests {
 
     #[test]
     fn the_least_recently_used_leaves_first() {
-        let mut held = Contents::default();
+        let mut contents = Contents::default();
         for key in [1, 2] {
-            held.put(key, Instant::NEVER, 2);
+            contents.put(key, Instant::NEVER, 2);
         }
-        assert!(held.has(at(0), 1));
-        held.put(3, Instant::NEVER, 2);
-        let found = [1, 2, 3].map(|key| held.has(at(0), key));
+        assert!(contents.has(at(0), 1));
+        contents.put(3, Instant::NEVER, 2);
+        let found = [1, 2, 3].map(|key| contents.has(at(0), key));
         assert_eq!(found, [true, false, true]);
     }
 
     #[test]
     fn an_entry_lives_for_its_time_and_is_there_once() {
-        let mut held = Contents::default();
-        held.put(1, at(10), 2);
-        assert!(held.has(at(9), 1));
-        assert!(!held.has(at(10), 1));
-        assert!(!held.has(at(9), 1));
-        held.put(1, at(20), 2);
-        held.put(1, at(30), 2);
-        held.put(2, at(30), 2);
-        assert!(held.has(at(25), 1) && held.has(at(25), 2));
+        let mut contents = Contents::default();
+        contents.put(1, at(10), 2);
+        assert!(contents.has(at(9), 1));
+        assert!(!contents.has(at(10), 1));
+        assert!(!contents.has(at(9), 1));
+        contents.put(1, at(20), 2);
+        contents.put(1, at(30), 2);
+        contents.put(2, at(30), 2);
+        assert!(contents.has(at(25), 1) && contents.has(at(25), 2));
     }
 
     /// Compared with a list of the keys in the order of their last use.
     #[test]
     fn it_keeps_what_a_list_keeps_in_bounded_memory() {
-        let (mut held, mut list) = (Contents::default(), Vec::new());
+        let (mut contents, mut list) = (Contents::default(), Vec::new());
         let mut bits = engine::Stream::new(1);
         for _ in 0..5_000 {
             let key = bits.below(24);
-            assert_eq!(held.has(at(0), key), list.contains(&key));
+            assert_eq!(contents.has(at(0), key), list.contains(&key));
             if !list.contains(&key) {
-                held.put(key, Instant::NEVER, 20);
+                contents.put(key, Instant::NEVER, 20);
             }
             list.retain(|&other| other != key);
             list.insert(0, key);
             list.truncate(20);
-            assert!(held.used.len() <= 4 * 21);
+            assert!(contents.used.len() <= 4 * 21);
         }
     }
 
     #[test]
     fn a_cache_of_nothing_keeps_nothing() {
-        let mut held = Contents::default();
-        held.put(1, Instant::NEVER, 0);
-        assert!(!held.has(at(0), 1));
+        let mut contents = Contents::default();
+        contents.put(1, Instant::NEVER, 0);
+        assert!(!contents.has(at(0), 1));
     }
 }

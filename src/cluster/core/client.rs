@@ -10,8 +10,8 @@ use crate::core::event::Event;
 use crate::core::id::{CallId, ChannelId, SiteId, TaskId};
 use crate::core::program::Op;
 use crate::core::slab::NONE;
-use crate::core::state::{Call, CallMode, Channel, Doing, NO_ORDER, ONLY, Origin};
-use crate::core::{Core, Todo};
+use crate::core::state::{Call, CallMode, Channel, NO_ORDER, Origin, SINGLE_INSTANCE, TaskState};
+use crate::core::{AgendaItem, Core};
 use crate::span::SpanFact;
 use clock::Instant;
 use engine::Stamp;
@@ -39,10 +39,14 @@ pub(crate) struct EndedRequest {
 impl Call {
     /// Fills a slot field by field: copying a value that was just built would stall the processor.
     #[inline(always)]
-    pub(super) fn begin(&mut self, now: Instant, new: NewCall, id: ChannelId, channel: &Channel) {
+    pub(super) fn init(&mut self, now: Instant, new: NewCall, id: ChannelId, channel: &Channel) {
         (self.key, self.started, self.parent) = (new.key, now, new.parent);
         (self.site, self.channel, self.mode) = (new.site, id, channel.mode);
-        self.peers = if channel.only { ONLY } else { channel.peers };
+        self.peers = if channel.single_instance {
+            SINGLE_INSTANCE
+        } else {
+            channel.peers
+        };
         (self.attempts, self.draws, self.origin) = (TaskId::NONE, 0, new.origin);
     }
 }
@@ -53,7 +57,7 @@ impl Core {
         let NewCall {
             site, key, parent, ..
         } = new;
-        self.observer.call_started(self.sites[site].edge as usize);
+        self.reporter.call_started(self.sites[site].edge as usize);
         let call = self.calls.take(Call::blank);
         let end = (call.index() + 1) * self.stride;
         if self.timers.len() < end {
@@ -67,7 +71,7 @@ impl Core {
             let slot = call.index() * self.stride;
             self.timers[slot] = self.engine.arm(class, Event::Timer(slot as u32));
         }
-        if self.observer.details {
+        if self.reporter.details {
             let by = (parent != TaskId::NONE).then_some(parent);
             let edge = self.sites[site].edge;
             let fact = SpanFact::CallBegins {
@@ -76,7 +80,7 @@ impl Core {
                 edge,
                 key,
             };
-            self.observer.span(fact);
+            self.reporter.span(fact);
         }
         match mode {
             CallMode::Pipeline => self.decide(call, PolicyEvent::Start),
@@ -88,9 +92,9 @@ impl Core {
     #[inline(always)]
     pub(super) fn fill_call(&mut self, call: CallId, new: NewCall) -> CallMode {
         let channel = self.sites[new.site].channels + new.local;
-        self.calls[call].begin(self.now, new, channel, &self.channels[channel]);
+        self.calls[call].init(self.now, new, channel, &self.channels[channel]);
         if new.parent != TaskId::NONE {
-            self.tasks[new.parent].doing = Doing::Calling(call);
+            self.tasks[new.parent].state = TaskState::Calling(call);
         }
         self.calls[call].mode
     }
@@ -119,17 +123,17 @@ impl Core {
     pub(crate) fn abandon_call(&mut self, call: CallId) {
         let record = &self.calls[call];
         let edge = self.sites[record.site].edge;
-        self.observer.call_lost(edge as usize, record.started);
-        if self.observer.details {
-            self.observer.span(SpanFact::CallLost { call });
+        self.reporter.call_lost(edge as usize, record.started);
+        if self.reporter.details {
+            self.reporter.span(SpanFact::CallLost { call });
         }
-        self.abandoning.push(call);
+        self.orphaned_calls.push(call);
         self.urgent = true;
     }
 
     /// Ends the calls whose callers are gone. Done later, because giving up may stop further callers.
     pub(crate) fn abandon_calls(&mut self) {
-        while let Some(call) = self.abandoning.pop() {
+        while let Some(call) = self.orphaned_calls.pop() {
             match self.calls[call].mode {
                 CallMode::NoPolicy => self.give_up(call, 0, GiveUpReason::Unwanted),
                 CallMode::TimeoutOnly(_) => {
@@ -144,16 +148,16 @@ impl Core {
 
     /// A call ends: its handler continues, or its request is over.
     pub(crate) fn end_call(&mut self, call: CallId, outcome: Outcome) {
-        if outcome != Outcome::Success && self.blame.is_some() {
-            self.blame_end(call, outcome);
+        if outcome != Outcome::Success && self.causes.is_some() {
+            self.record_call_cause(call, outcome);
         }
         let record = &self.calls[call];
         let site = record.site;
         let (parent, key, order) = (record.parent, record.key, record.origin.order);
-        self.observer
+        self.reporter
             .call_ended(self.sites[site].edge as usize, record.started, outcome);
-        if self.observer.details {
-            self.observer.span(SpanFact::CallEnds { call, outcome });
+        if self.reporter.details {
+            self.reporter.span(SpanFact::CallEnds { call, outcome });
         }
         self.calls.remove(call);
         if parent == TaskId::NONE {
@@ -172,15 +176,15 @@ impl Core {
             self.handler_outcome(parent, outcome)
         };
         let task = &mut self.tasks[parent];
-        task.doing = Doing::Pending;
+        task.state = TaskState::Runnable;
         task.pc += 1;
-        if self.may_go_deeper() {
+        if self.may_recurse() {
             self.depth += 1;
             self.continue_task(parent, outcome);
             self.depth -= 1;
         } else {
             self.tasks[parent].outcome = outcome;
-            self.agenda.push(Todo::Resume(parent));
+            self.agenda.push(AgendaItem::Resume(parent));
         }
     }
 
@@ -199,10 +203,10 @@ impl Core {
     /// Whether what follows can be called directly, rather than put on the agenda: a chain of calls that take
     /// no time must not exhaust the stack, and urgent work comes first.
     #[inline]
-    pub(crate) fn may_go_deeper(&self) -> bool {
-        self.depth < DEPTH_MOST && !self.urgent
+    pub(crate) fn may_recurse(&self) -> bool {
+        self.depth < MAX_DEPTH && !self.urgent
     }
 }
 
 /// The maximum depth of the stack for what follows from one event.
-const DEPTH_MOST: u32 = 12;
+const MAX_DEPTH: u32 = 12;

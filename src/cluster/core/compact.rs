@@ -13,7 +13,7 @@ use super::Core;
 use super::client::NewCall;
 use super::id::{CallId, InstanceId, PeersId, ShareId, SiteId, TaskId};
 use super::program::{Op, Pc};
-use super::state::{Call, CallMode, Doing, Instance, ONLY, Origin, Site, Task};
+use super::state::{Call, CallMode, Instance, Origin, SINGLE_INSTANCE, Site, Task, TaskState};
 use clock::Instant;
 use engine::{Sampler, Stamp, TimerClass};
 
@@ -69,7 +69,7 @@ struct Route {
     edge: u32,
     first_instance: InstanceId,
     entry: Pc,
-    /// Those of the caller's first instance, or [`ONLY`].
+    /// Those of the caller's first instance, or [`SINGLE_INSTANCE`].
     peers: PeersId,
     timeout: Option<TimerClass>,
 }
@@ -77,7 +77,7 @@ struct Route {
 impl Compact {
     /// For a world in which nothing has happened yet; `None` if its model or its observer needs more.
     pub(crate) fn of(core: &Core) -> Option<Self> {
-        let is_simple = |w: usize| core.workloads[w].is_simple() && !core.orders.are_of(w as u32);
+        let is_simple = |w: usize| core.workloads[w].is_simple() && !core.orders.tracks(w as u32);
         let fits = core.tasks.slots() == 0
             && core.calls.slots() == 0
             && core.may_run_fast()
@@ -99,7 +99,7 @@ impl Compact {
         let routes: Vec<Route> = routes.collect::<Option<_>>()?;
         let is_single = |route: &Route| {
             matches!(core.program.ops[route.entry as usize + 1], Op::End)
-                && route.peers == ONLY
+                && route.peers == SINGLE_INSTANCE
                 && route.timeout.is_none()
         };
         Some(Self {
@@ -142,7 +142,7 @@ impl Compact {
             instance.busy = instance.workers - workers.idle;
             for id in self.list(workers.first) {
                 let task = &mut core.tasks[id];
-                (task.doing, task.stamp) = (Doing::Queued, Stamp::NONE);
+                (task.state, task.stamp) = (TaskState::Queued, Stamp::NONE);
                 (task.has_worker, task.computing) = (false, false);
                 instance
                     .queue
@@ -155,15 +155,15 @@ impl Compact {
     fn expand_task(&self, id: TaskId, core: &mut Core) {
         let request = &self.requests[id.index()];
         let task = &mut core.tasks[id];
-        task.begin(request.key, request.instance, request.pc);
-        task.takes_worker(
+        task.init(request.key, request.instance, request.pc);
+        task.take_worker(
             request.since,
             self.workers[request.instance.index()].blocking,
         );
         (task.call, task.root, task.sent) = (call_of(id), id, request.started);
         (task.stamp, task.admitted) = (request.stamp, request.admitted);
         task.due = Instant::from_nanos(request.demand_or_due);
-        task.doing = Doing::Computing(ShareId::NONE);
+        task.state = TaskState::Computing(ShareId::NONE);
     }
 
     fn expand_call(&self, id: TaskId, core: &mut Core) {
@@ -210,7 +210,8 @@ fn call_of(request: TaskId) -> CallId {
 
 impl Workers {
     fn of(instance: &Instance) -> Option<Self> {
-        let fits = instance.plain && instance.queue_capacity == u32::MAX && instance.slow == 1.0;
+        let fits =
+            instance.plain && instance.queue_capacity == u32::MAX && instance.slowdown == 1.0;
         fits.then_some(Self {
             idle: instance.workers,
             first: TaskId::NONE,
@@ -230,7 +231,11 @@ impl Route {
             edge: site.edge,
             first_instance: site.first_instance,
             entry: site.entry,
-            peers: if channel.only { ONLY } else { channel.peers },
+            peers: if channel.single_instance {
+                SINGLE_INSTANCE
+            } else {
+                channel.peers
+            },
             timeout: match channel.mode {
                 CallMode::TimeoutOnly(class) => Some(class),
                 _ => None,

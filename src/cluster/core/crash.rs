@@ -4,7 +4,7 @@ use crate::core::Core;
 use crate::core::event::Event;
 use crate::core::id::{CallId, InstanceId, TaskId};
 use crate::core::notice::Notice;
-use crate::core::state::Doing;
+use crate::core::state::TaskState;
 use clock::{Duration, Instant};
 use engine::{Keyed, Stamp};
 use model::CrashMode;
@@ -16,15 +16,15 @@ impl Core {
         let instance = &mut self.instances[id];
         if instance.is_up() {
             self.down += 1;
-            if std::mem::take(&mut instance.prepares) {
+            if std::mem::take(&mut instance.initializing) {
                 instance.refuses_since = Instant::NEVER;
             } else {
-                self.observer.instance_up(instance.service as usize, false);
+                self.reporter.instance_up(instance.service as usize, false);
             }
         }
         instance.crashes += 1;
         instance.starting = Stamp::NONE;
-        instance.settle();
+        instance.update_flags();
         if instance.crashes > 1 {
             return;
         }
@@ -35,18 +35,18 @@ impl Core {
             .collect();
         instance.queue.forget();
         if let Some(guard) = &mut instance.guard {
-            guard.forget();
+            guard.reset();
         }
         let waiting = std::mem::take(&mut instance.waiting) as i32;
         instance.load_changed(self.now);
-        self.observer.add_queued(instance.service, -waiting);
+        self.reporter.add_queued(instance.service, -waiting);
         self.close_pools(id);
-        self.misses.forget(id);
+        self.misses.clear(id);
         for id in queued {
-            if self.tasks[id].doing == Doing::Dead {
-                self.free(id);
+            if self.tasks[id].state == TaskState::Zombie {
+                self.free_task(id);
             } else {
-                self.tasks[id].doing = Doing::Stopped;
+                self.tasks[id].state = TaskState::Stopped;
             }
         }
         for root in self.tasks.ids() {
@@ -54,25 +54,28 @@ impl Core {
             if task.instance != id
                 || task.root != root
                 || matches!(
-                    task.doing,
-                    Doing::Nothing | Doing::Dead | Doing::Travelling | Doing::Outside
+                    task.state,
+                    TaskState::Free
+                        | TaskState::Zombie
+                        | TaskState::RequestInTransit
+                        | TaskState::Unaccepted
                 )
             {
                 continue;
             }
             self.stop_tasks(root);
-            self.held.forget(root);
-            match self.tasks[root].doing {
+            self.permits.remove(root);
+            match self.tasks[root].state {
                 // The answer was sent before.
-                Doing::Answering | Doing::Lost => {}
+                TaskState::AnswerInTransit | TaskState::Lost => {}
                 _ if self.tasks[root].call == CallId::NONE => {
                     self.lose_job(root);
-                    self.free(root);
+                    self.free_task(root);
                 }
                 // The connection breaks, or the caller gets no answer.
                 _ => {
-                    if self.blame.is_some() {
-                        self.blame_down(root);
+                    if self.causes.is_some() {
+                        self.record_down_cause(root);
                     }
                     match mode {
                         CrashMode::Refuse => self.send_answer(root, Outcome::Unavailable),
@@ -84,9 +87,9 @@ impl Core {
         if mode == CrashMode::Refuse {
             self.disconnect(id);
         }
-        self.caches.forget(id);
+        self.caches.clear(id);
         self.notify(Notice::Crashed(id));
-        self.replay(id);
+        self.release_deferred(id);
     }
 
     /// The crash is over, and the instance starts.
@@ -109,12 +112,12 @@ impl Core {
         self.startups += 1;
         instance.starting = self
             .engine
-            .schedule(self.now + delay + time, Event::Ready(id));
-        instance.settle();
+            .schedule(self.now + delay + time, Event::ProcessStarted(id));
+        instance.update_flags();
     }
 
     /// The instance has started with empty memory: its policies are in their initial state.
-    pub(crate) fn ready(&mut self, id: InstanceId, stamp: Stamp) {
+    pub(crate) fn process_started(&mut self, id: InstanceId, stamp: Stamp) {
         let instance = &mut self.instances[id];
         if instance.starting != stamp {
             return;
@@ -124,34 +127,34 @@ impl Core {
         self.down -= 1;
         let service = instance.service as usize;
         if self.program.startups[service].is_some() {
-            instance.prepares = true;
+            instance.initializing = true;
             // Whenever a request was sent.
             instance.refuses_since = Instant::ZERO;
         }
-        instance.settle();
+        instance.update_flags();
         // It has lost its connections from before.
         self.disconnect(id);
-        self.forget(id);
-        match self.instances[id].prepares {
-            true => self.notify(Notice::Prepares(id)),
-            false => self.has_started(id),
+        self.reset_caller_state(id);
+        match self.instances[id].initializing {
+            true => self.notify(Notice::Initializing(id)),
+            false => self.mark_started(id),
         }
     }
 
     /// The instance has done what its start needs.
-    pub(crate) fn has_prepared(&mut self, id: InstanceId) {
+    pub(crate) fn finish_initializing(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
-        instance.prepares = false;
+        instance.initializing = false;
         instance.refuses_since = Instant::NEVER;
-        instance.settle();
-        self.has_started(id);
+        instance.update_flags();
+        self.mark_started(id);
     }
 
-    fn has_started(&mut self, id: InstanceId) {
+    fn mark_started(&mut self, id: InstanceId) {
         let service = self.instances[id].service as usize;
-        self.observer.instance_up(service, true);
-        self.blame_ready(id);
-        self.calm_since = self.now;
+        self.reporter.instance_up(service, true);
+        self.record_downtime_cause(id);
+        self.healthy_since = self.now;
         self.notify(Notice::Started(id));
     }
 }

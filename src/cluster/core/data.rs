@@ -6,13 +6,13 @@ use super::cache::Lookup;
 use super::handler::step_key;
 use super::id::TaskId;
 use super::program::Pc;
-use super::store::Handler;
+use super::store::RequestId;
 use crate::span::{Note, SpanFact};
 
 impl Core {
     /// The handler of a request, as stores know it.
-    pub(crate) fn handler(&self, root: TaskId) -> Handler {
-        Handler {
+    pub(crate) fn request_id(&self, root: TaskId) -> RequestId {
+        RequestId {
             slot: root,
             key: self.tasks[root].key,
         }
@@ -23,24 +23,25 @@ impl Core {
         let task = &mut self.tasks[id];
         let (root, record) = (task.root, task.origin.record());
         task.pc += 1;
-        self.stores.read(self.handler(root), (table, record));
-        if !self.marks.is_empty() {
-            self.read_marked(root, table);
+        self.stores.read(self.request_id(root), (table, record));
+        if !self.dirty_keys.is_empty() {
+            self.check_dirty_read(root, table);
         }
     }
 
     /// A task reads a record at a copy. The instances of a service are spread over the copies, and each always
     /// reads at the same one.
     #[cold]
-    pub(super) fn read_copy(&mut self, id: TaskId, table: u32) {
+    pub(super) fn read_at_replica(&mut self, id: TaskId, table: u32) {
         let task = &mut self.tasks[id];
         task.pc += 1;
         let (root, record) = (task.root, (table, task.origin.record()));
         let reader = self.instances[task.instance].local;
-        let (version, missed) = self.copies.read(self.now, record, reader);
-        self.stores.remember(self.handler(root), table, version);
-        let store = self.copies.store_of(table);
-        self.observer.copy_read(store, missed);
+        let (version, missed) = self.read_replicas.read(self.now, record, reader);
+        self.stores
+            .record_read(self.request_id(root), table, version);
+        let store = self.read_replicas.store_of(table);
+        self.reporter.copy_read(store, missed);
     }
 
     /// A task writes a record. Returns `false` if the record must be unchanged since it was read, and is not.
@@ -54,17 +55,20 @@ impl Core {
         if once && effect.is_some_and(|effect| self.orders.exists(effect)) {
             return true;
         }
-        if !self.stores.write(self.handler(root), record, if_unchanged) {
-            self.blame_conflict(id);
+        if !self
+            .stores
+            .write(self.request_id(root), record, if_unchanged)
+        {
+            self.record_conflict_cause(id);
             return false;
         }
-        if self.copies.any {
+        if self.read_replicas.any {
             let version = self.stores.version(record);
-            self.copies.written(self.now, record, version);
+            self.read_replicas.written(self.now, record, version);
         }
-        let wrong = self.stores.is_watched() && self.note_write(id, pc, record, effect);
+        let is_corrupt = self.stores.is_logged() && self.log_write(id, pc, record, effect);
         if let Some(effect) = effect {
-            self.effect_done(id, effect, wrong);
+            self.effect_done(id, effect, is_corrupt);
         }
         true
     }
@@ -72,34 +76,34 @@ impl Core {
     /// A task looks up a key in a cache: it continues at `hit` if the key is there, otherwise with the steps
     /// for a miss.
     #[inline(never)]
-    pub(super) fn look_up(&mut self, id: TaskId, cache: u32, hit: Pc) {
+    pub(super) fn look_up_cache(&mut self, id: TaskId, cache: u32, hit: Pc) {
         let task = &mut self.tasks[id];
         let bits = step_key(task.key, task.pc);
         let (instance, origin) = (task.instance, task.origin);
-        let look = task.pc;
-        let found = self.caches.look(self.now, cache, instance, bits, origin);
+        let lookup = task.pc;
+        let found = self.caches.look_up(self.now, cache, instance, bits, origin);
         let is_hit = found != Lookup::Miss;
-        task.pc = if is_hit { hit } else { look + 1 };
+        task.pc = if is_hit { hit } else { lookup + 1 };
         if found == Lookup::Expired {
-            self.refresh(id, cache, look);
+            self.refresh(id, cache, lookup);
         }
         let service = self.instances[instance].service;
-        self.observer.looked_up(service as usize, is_hit);
-        if self.observer.details {
+        self.reporter.looked_up(service as usize, is_hit);
+        if self.reporter.details {
             let what = match is_hit {
                 true => Note::CacheHit,
                 false => Note::CacheMiss,
             };
-            self.observer.span(SpanFact::Notes { task: id, what });
+            self.reporter.span(SpanFact::Notes { task: id, what });
         }
     }
 
     /// Stores what was fetched after a miss.
-    pub(super) fn keep(&mut self, id: TaskId, cache: u32, look: Pc) {
+    pub(super) fn fill_cache(&mut self, id: TaskId, cache: u32, lookup: Pc) {
         let task = &mut self.tasks[id];
-        let bits = step_key(task.key, look);
+        let bits = step_key(task.key, lookup);
         task.pc += 1;
         let (instance, origin) = (task.instance, task.origin);
-        self.caches.keep(self.now, cache, instance, bits, origin);
+        self.caches.fill(self.now, cache, instance, bits, origin);
     }
 }

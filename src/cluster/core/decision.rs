@@ -3,7 +3,7 @@
 //! The policy is the same code as in a live service. Nothing here depends on its layers.
 
 use crate::core::Core;
-use crate::core::attempt::{GiveUpReason, note_taken};
+use crate::core::attempt::{GiveUpReason, list_attempted};
 use crate::core::event::Event;
 use crate::core::id::{CallId, PeersId, SiteId};
 use crate::core::peers::Peers;
@@ -11,7 +11,7 @@ use crate::core::slab::NONE;
 use crate::core::state::{Call, Channel, Site};
 use crate::core::table::Table;
 use crate::facts::BulkheadFact;
-use crate::observer::Monitor;
+use crate::observer::Reporter;
 use crate::span::SpanFact;
 use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp, TimerClass};
@@ -38,20 +38,20 @@ pub(super) struct Decision {
     pub(super) picked: u32,
     pub(super) finish: Option<Outcome>,
     /// The layer that has refused the call last.
-    pub(super) turned_back: Option<TimerId>,
+    pub(super) refused_by: Option<TimerId>,
 }
 
 /// What a policy can ask while it decides about a call. Most decisions ask nothing, so this only refers to the answers.
 struct CallEnv<'a> {
     now: Instant,
     call: &'a mut Call,
-    spans: &'a Vec<Sampler>,
+    samplers: &'a Vec<Sampler>,
     peers: &'a mut Table<PeersId, Peers>,
     /// Those of the call's channel.
-    choice: PeersId,
+    peers_id: PeersId,
     /// The instances with other attempts of the call in flight, or about to be sent; `None` if there cannot be
     /// any.
-    taken: Option<&'a mut Vec<u32>>,
+    attempted: Option<&'a mut Vec<u32>>,
     sites: &'a Table<SiteId, Site>,
     /// The server's pushback with the failure that is reported to the policy.
     pushback: Pushback,
@@ -72,28 +72,28 @@ impl Env for CallEnv<'_> {
 
     fn sample(&mut self, source: u32) -> Duration {
         let mut bits = self.bits();
-        self.spans[source as usize].sample(&mut bits)
+        self.samplers[source as usize].sample(&mut bits)
     }
 
     fn target(&mut self) -> u32 {
         let mut bits = self.bits();
         let key = bits.next_u64();
-        let peers = &mut self.peers[self.choice];
+        let peers = &mut self.peers[self.peers_id];
         let leader = peers.leader;
-        if self.sites[self.call.site].led
+        if self.sites[self.call.site].needs_leader
             && leader != NONE
-            && self.taken.as_ref().is_none_or(|t| !t.contains(&leader))
+            && self.attempted.as_ref().is_none_or(|t| !t.contains(&leader))
         {
-            if let Some(taken) = &mut self.taken {
-                taken.push(leader);
+            if let Some(attempted) = &mut self.attempted {
+                attempted.push(leader);
             }
             return leader;
         }
-        match &mut self.taken {
+        match &mut self.attempted {
             None => peers.pick(self.now, key, self.call.origin),
-            Some(taken) => {
-                let picked = peers.pick_apart(self.now, taken, key, self.call.origin);
-                taken.push(picked);
+            Some(attempted) => {
+                let picked = peers.pick_other(self.now, attempted, key, self.call.origin);
+                attempted.push(picked);
                 picked
             }
         }
@@ -101,11 +101,11 @@ impl Env for CallEnv<'_> {
 
     fn another_target(&mut self, tried: &[u32]) -> u32 {
         // With `taken`, each answer differs from those before.
-        if !self.peers[self.choice].repeats || self.taken.is_some() {
+        if !self.peers[self.peers_id].repeats || self.attempted.is_some() {
             return self.target();
         }
         let key = self.bits().next_u64();
-        self.peers[self.choice].pick_apart(self.now, tried, key, self.call.origin)
+        self.peers[self.peers_id].pick_other(self.now, tried, key, self.call.origin)
     }
 
     fn pushback(&mut self) -> Pushback {
@@ -128,10 +128,10 @@ struct ActionSink<'a> {
     send: Option<u8>,
     finish: Option<Outcome>,
     /// The less frequent actions.
-    rest: &'a mut Vec<Action>,
+    extra_actions: &'a mut Vec<Action>,
     /// The layer that has refused the call last, and the one in which it waits.
-    turned_back: Option<TimerId>,
-    rests: Option<TimerId>,
+    refused_by: Option<TimerId>,
+    waits_in: Option<TimerId>,
 }
 
 impl Sink for ActionSink<'_> {
@@ -149,18 +149,18 @@ impl Sink for ActionSink<'_> {
             Action::CancelTimer(timer) => self.timers[timer as usize] = Stamp::NONE,
             Action::Finish(outcome) => self.finish = Some(outcome),
             Action::Cancel(attempt) => self.cancel(attempt),
-            Action::Send(_) | Action::Wake(_) => self.rest.push(action),
+            Action::Send(_) | Action::Wake(_) => self.extra_actions.push(action),
         }
     }
 
     #[inline(always)]
     fn rests(&mut self, layer: TimerId) {
-        self.rests = Some(layer);
+        self.waits_in = Some(layer);
     }
 
     #[inline(always)]
     fn turned_back(&mut self, layer: TimerId) {
-        self.turned_back = Some(layer);
+        self.refused_by = Some(layer);
     }
 }
 
@@ -173,9 +173,9 @@ impl ActionSink<'_> {
             return;
         }
         let sent = Action::Send(attempt);
-        match self.rest.iter().position(|&action| action == sent) {
-            Some(place) => drop(self.rest.remove(place)),
-            None => self.rest.push(Action::Cancel(attempt)),
+        match self.extra_actions.iter().position(|&action| action == sent) {
+            Some(place) => drop(self.extra_actions.remove(place)),
+            None => self.extra_actions.push(Action::Cancel(attempt)),
         }
     }
 }
@@ -183,31 +183,31 @@ impl ActionSink<'_> {
 /// Reports which layer has refused a call, or makes it wait.
 #[cold]
 fn report_layers(
-    observer: &mut Monitor,
+    reporter: &mut Reporter,
     call: CallId,
     channel: &Channel,
-    [turned_back, rests]: [Option<TimerId>; 2],
+    [refused_by, waits_in]: [Option<TimerId>; 2],
 ) {
     let name = |layer| channel.pipeline.layer_name(layer);
-    if let Some(layer) = turned_back.and_then(name) {
-        observer.span(SpanFact::CallRefused { call, layer });
+    if let Some(layer) = refused_by.and_then(name) {
+        reporter.span(SpanFact::CallRefused { call, layer });
     }
-    if let Some(layer) = rests.and_then(name) {
-        observer.span(SpanFact::CallRests { call, layer });
+    if let Some(layer) = waits_in.and_then(name) {
+        reporter.span(SpanFact::CallRests { call, layer });
     }
 }
 
 /// Reports whether circuit breakers of a caller have changed their state since the last report.
-pub(super) fn report_breakers(observer: &mut Monitor, channel: &mut Channel) {
+pub(super) fn report_breakers(reporter: &mut Reporter, channel: &mut Channel) {
     let state = channel.pipeline.breaker_state().unwrap_or_default();
-    let before = std::mem::replace(&mut channel.reported, state);
+    let before = std::mem::replace(&mut channel.reported_breakers, state);
     if state != before {
-        observer.breakers(channel.edge as usize, before, state);
+        reporter.breakers(channel.edge as usize, before, state);
     }
 }
 
 /// Reports what has changed at the bulkheads of a caller since the last report.
-fn report_bulkheads(observer: &mut Monitor, channel: &mut Channel) {
+fn report_bulkheads(reporter: &mut Reporter, channel: &mut Channel) {
     let counts = channel.pipeline.bulkhead_counts().unwrap_or_default();
     let before = std::mem::replace(&mut channel.reported_bulkheads, counts);
     if counts != before {
@@ -217,7 +217,7 @@ fn report_bulkheads(observer: &mut Monitor, channel: &mut Channel) {
             waited: counts.waited - before.waited,
             refused: counts.refused - before.refused,
         };
-        observer.bulkheads(channel.edge as usize, fact);
+        reporter.bulkheads(channel.edge as usize, fact);
     }
 }
 
@@ -225,7 +225,7 @@ impl Core {
     /// Reports an event of a call to its policy, and carries out what the policy decides.
     pub(crate) fn decide(&mut self, call: CallId, event: PolicyEvent) {
         let decision = self.ask_policy(call, event);
-        self.carry_out(call, event, decision);
+        self.apply_decision(call, event, decision);
     }
 
     /// The first half of that. Timers are set and cancelled at once.
@@ -233,10 +233,10 @@ impl Core {
     pub(super) fn ask_policy(&mut self, call: CallId, event: PolicyEvent) -> Decision {
         let record = &mut self.calls[call];
         let channel = &mut self.channels[record.channel];
-        let taken = if channel.hedged {
-            let taken = &mut self.taken;
-            note_taken(taken, record.attempts, &self.tasks, &self.instances);
-            Some(taken)
+        let attempted = if channel.hedged {
+            let attempted = &mut self.attempted;
+            list_attempted(attempted, record.attempts, &self.tasks, &self.instances);
+            Some(attempted)
         } else {
             None
         };
@@ -245,10 +245,10 @@ impl Core {
         let mut env = CallEnv {
             now: self.now,
             call: record,
-            spans: &self.spans,
+            samplers: &self.policy_samplers,
             peers: &mut self.peers,
-            choice: channel.peers,
-            taken,
+            peers_id: channel.peers,
+            attempted,
             sites: &self.sites,
             pushback: match event {
                 PolicyEvent::Ended(_, Outcome::Rejected) => std::mem::take(&mut self.pushback),
@@ -260,11 +260,11 @@ impl Core {
             timers: &mut self.timers[first..first + channel.timers.len()],
             classes: &channel.timers,
             first: first as u32,
-            rest: &mut self.rest,
+            extra_actions: &mut self.extra_actions,
             send: None,
             finish: None,
-            turned_back: None,
-            rests: None,
+            refused_by: None,
+            waits_in: None,
         };
         let pipeline = &mut channel.pipeline;
         let id = call.into();
@@ -283,38 +283,43 @@ impl Core {
             PolicyEvent::Wake => pipeline.on_wake(self.now, id, frames, &mut env, &mut sink),
             PolicyEvent::Abandon => pipeline.abandon(self.now, id, frames, &mut sink),
         }
-        let (send, finish, turned_back) = (sink.send, sink.finish, sink.turned_back);
-        if self.observer.details {
-            report_layers(&mut self.observer, call, channel, [turned_back, sink.rests]);
+        let (send, finish, refused_by) = (sink.send, sink.finish, sink.refused_by);
+        if self.reporter.details {
+            report_layers(
+                &mut self.reporter,
+                call,
+                channel,
+                [refused_by, sink.waits_in],
+            );
         }
         let picked = send.and_then(|attempt| channel.pipeline.target(frames, attempt));
-        if channel.breakers {
-            report_breakers(&mut self.observer, channel);
+        if channel.has_breakers {
+            report_breakers(&mut self.reporter, channel);
         }
-        if channel.bulkheads {
-            report_bulkheads(&mut self.observer, channel);
+        if channel.has_bulkheads {
+            report_bulkheads(&mut self.reporter, channel);
         }
         Decision {
             send,
             picked: picked.unwrap_or(NONE),
             finish,
-            turned_back,
+            refused_by,
         }
     }
 
     /// The second half.
-    pub(super) fn carry_out(&mut self, call: CallId, event: PolicyEvent, decision: Decision) {
+    pub(super) fn apply_decision(&mut self, call: CallId, event: PolicyEvent, decision: Decision) {
         let Decision {
             send,
             picked,
             finish,
-            turned_back,
+            refused_by,
         } = decision;
         let fails = finish.is_some_and(|outcome| !outcome.is_success());
-        if (fails || turned_back.is_some()) && self.blame.is_some() {
-            self.blame_decision(call, event, turned_back, fails);
+        if (fails || refused_by.is_some()) && self.causes.is_some() {
+            self.record_decision_cause(call, event, refused_by, fails);
         }
-        let rare = !self.rest.is_empty();
+        let rare = !self.extra_actions.is_empty();
         if rare {
             let why = match event {
                 PolicyEvent::Timer(_) => GiveUpReason::TooSlow,
@@ -342,22 +347,22 @@ impl Core {
     /// Gives up the attempts that the policy no longer wants.
     #[cold]
     fn give_up_attempts(&mut self, call: CallId, why: GiveUpReason) {
-        let mut rest = std::mem::take(&mut self.rest);
-        rest.retain(|&action| match action {
+        let mut actions = std::mem::take(&mut self.extra_actions);
+        actions.retain(|&action| match action {
             Action::Cancel(attempt) => {
                 self.give_up(call, attempt, why);
                 false
             }
             _ => true,
         });
-        self.rest = rest;
+        self.extra_actions = actions;
     }
 
     /// Sends the attempts that start together with another one.
     #[cold]
     fn send_more(&mut self, call: CallId) {
-        let mut rest = std::mem::take(&mut self.rest);
-        rest.retain(|&action| match action {
+        let mut actions = std::mem::take(&mut self.extra_actions);
+        actions.retain(|&action| match action {
             Action::Send(attempt) => {
                 let channel = &self.channels[self.calls[call].channel];
                 let frames = &self.frames[call.index() * self.stride..];
@@ -367,13 +372,13 @@ impl Core {
             }
             _ => true,
         });
-        self.rest = rest;
+        self.extra_actions = actions;
     }
 
     /// What was returned may have admitted other calls, which continue at this instant.
     #[cold]
     fn wake_others(&mut self) {
-        for action in self.rest.drain(..) {
+        for action in self.extra_actions.drain(..) {
             if let Action::Wake(other) = action {
                 self.woken.push_back(other.into());
                 self.urgent = true;

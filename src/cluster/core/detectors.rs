@@ -10,7 +10,7 @@ use protocol::deploy::{Signal, Watch};
 
 /// A version or a configuration, by which the instances with a change are recognised.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Changed {
+pub(crate) enum WatchTarget {
     Version { service: u32, version: u32 },
     Config { config: u32 },
 }
@@ -24,7 +24,7 @@ pub(crate) struct Detectors {
 #[derive(Debug)]
 struct WatchedChange {
     change: u32,
-    what: Changed,
+    what: WatchTarget,
     watches: Vec<Watch>,
 }
 
@@ -34,7 +34,7 @@ impl Detectors {
         &mut self,
         now: Instant,
         change: u32,
-        what: Changed,
+        what: WatchTarget,
         signals: &[Signal],
     ) -> Vec<Duration> {
         if signals.is_empty() {
@@ -52,13 +52,13 @@ impl Detectors {
     }
 
     /// Stops watching a change.
-    pub(crate) fn forget(&mut self, change: u32) {
+    pub(crate) fn unwatch(&mut self, change: u32) {
         self.changes.retain(|watched| watched.change != change);
     }
 
     /// Evaluates a detector of a change, which may raise an alarm. Returns when to evaluate it next; `None` if
     /// the change is not watched.
-    pub(crate) fn look(
+    pub(crate) fn evaluate(
         &mut self,
         now: Instant,
         change: u32,
@@ -86,14 +86,16 @@ impl Core {
         let task = &self.tasks[root];
         let service = self.instances[task.instance].service;
         let took = self.now.since(task.sent);
-        let (version, config) = self.editions.of(task.instance);
+        let (version, config) = self.revisions.of(task.instance);
         for watched in &mut self.detectors.changes {
             let has_it = match watched.what {
-                Changed::Version {
+                WatchTarget::Version {
                     service: of,
                     version: new,
                 } => (of, new) == (service, version),
-                Changed::Config { config: new } => new == config && self.editions.concerns(service),
+                WatchTarget::Config { config: new } => {
+                    new == config && self.revisions.has_revisions(service)
+                }
             };
             if has_it {
                 for watch in &mut watched.watches {

@@ -21,13 +21,13 @@ pub(crate) enum Event {
     /// A fault begins or is over.
     Fault(u32),
     /// An instance has started.
-    Ready(InstanceId),
+    ProcessStarted(InstanceId),
     /// The next job of a processor-sharing instance is done.
-    Shared(InstanceId),
+    SharedWork(InstanceId),
     /// A message of a station reaches its address.
     Message(MessageId),
     /// A timer of a station is due.
-    Station(TimerId),
+    StationTimer(TimerId),
     /// A task has waited for a connection as long as it may.
     PoolTimeout(TaskId),
 }
@@ -46,10 +46,10 @@ impl Payload for Event {
             Self::Answer(s) => (4, s.into()),
             Self::Timer(s) => (5, s),
             Self::Fault(s) => (6, s),
-            Self::Ready(s) => (7, s.into()),
-            Self::Shared(s) => (8, s.into()),
+            Self::ProcessStarted(s) => (7, s.into()),
+            Self::SharedWork(s) => (8, s.into()),
             Self::Message(s) => (9, s.into()),
-            Self::Station(s) => (10, s.into()),
+            Self::StationTimer(s) => (10, s.into()),
             Self::PoolTimeout(s) => (11, s.into()),
         };
         debug_assert!(slot < 1 << SLOT_BITS);
@@ -67,10 +67,10 @@ impl Payload for Event {
             4 => Self::Answer(slot.into()),
             5 => Self::Timer(slot),
             6 => Self::Fault(slot),
-            7 => Self::Ready(slot.into()),
-            8 => Self::Shared(slot.into()),
+            7 => Self::ProcessStarted(slot.into()),
+            8 => Self::SharedWork(slot.into()),
             9 => Self::Message(slot.into()),
-            10 => Self::Station(slot.into()),
+            10 => Self::StationTimer(slot.into()),
             _ => Self::PoolTimeout(slot.into()),
         }
     }
@@ -91,10 +91,10 @@ mod tests {
             Event::Answer(4.into()),
             Event::Timer(top),
             Event::Fault(6),
-            Event::Ready(7.into()),
-            Event::Shared(8.into()),
+            Event::ProcessStarted(7.into()),
+            Event::SharedWork(8.into()),
             Event::Message(9.into()),
-            Event::Station(10.into()),
+            Event::StationTimer(10.into()),
             Event::PoolTimeout(11.into()),
         ] {
             assert_eq!(Event::unpack(event.pack()), event);

@@ -13,8 +13,8 @@ use super::event::Event;
 use super::handler::step_bits;
 use super::id::TaskId;
 use super::program::Op;
-use super::state::Doing;
-use super::{Core, Todo};
+use super::state::TaskState;
+use super::{AgendaItem, Core};
 use clock::Instant;
 use engine::{Bits, Engine, Stamp};
 use policy::Outcome;
@@ -35,7 +35,7 @@ enum Next {
     /// Nothing, until another event.
     Wait,
     /// This task runs its next operation.
-    Walk(TaskId),
+    Run(TaskId),
     /// The general code has taken over, and may have left work or facts.
     Check,
 }
@@ -57,7 +57,7 @@ impl Core {
     /// Whether no observer follows single requests, and nothing is paused or urgent.
     #[inline]
     pub(super) fn may_run_fast(&self) -> bool {
-        !self.observer.details
+        !self.reporter.details
             && self.paused == 0
             && !self.urgent
             && self.limits.steps_at_one_instant > 1
@@ -66,7 +66,7 @@ impl Core {
     /// Time has moved on.
     #[inline(always)]
     pub(crate) fn set_time(&mut self, now: Instant) {
-        (self.now, self.observer.now) = (now, now);
+        (self.now, self.reporter.now) = (now, now);
         self.steps_left = self.limits.steps_at_one_instant;
     }
 
@@ -106,21 +106,23 @@ impl Core {
                 Event::Answer(root) if NETWORK => self.fast_receive(root),
                 Event::Arrival(w)
                     if self.workloads[w as usize].has_one_request(stamp)
-                        && !self.orders.are_of(w) =>
+                        && !self.orders.tracks(w) =>
                 {
                     self.fast_arrival::<NETWORK>(w)
                 }
-                Event::Timer(slot) => self.general(|core| core.timer(slot, stamp)),
-                Event::Think(w) => self.general(|core| core.request(w)),
-                Event::Shared(instance) => self.general(|core| core.shared_done(instance, stamp)),
+                Event::Timer(slot) => self.slow_path(|core| core.timer(slot, stamp)),
+                Event::Think(w) => self.slow_path(|core| core.issue_request(w)),
+                Event::SharedWork(instance) => {
+                    self.slow_path(|core| core.shared_work_done(instance, stamp))
+                }
                 _ => return Exit::Event(event, stamp),
             };
             self.steps_left -= 1;
             loop {
                 next = match next {
                     Next::Wait => break,
-                    Next::Walk(task) => self.fast_step::<NETWORK>(task),
-                    Next::Check => match self.take_back() {
+                    Next::Run(task) => self.fast_step::<NETWORK>(task),
+                    Next::Check => match self.resume_fast_path() {
                         Some(next) => next,
                         None => return Exit::Handled,
                     },
@@ -131,7 +133,7 @@ impl Core {
 
     /// Leaves a step to the general code.
     #[inline(always)]
-    fn general(&mut self, step: impl FnOnce(&mut Self)) -> Next {
+    fn slow_path(&mut self, step: impl FnOnce(&mut Self)) -> Next {
         std::hint::cold_path();
         step(self);
         Next::Check
@@ -139,20 +141,20 @@ impl Core {
 
     /// How the fast path goes on after the general code, if that has left nothing, or one task that continues.
     #[inline(always)]
-    fn take_back(&mut self) -> Option<Next> {
-        if self.urgent || !self.observer.is_flushed() || self.steps_left < 2 || self.is_full() {
+    fn resume_fast_path(&mut self) -> Option<Next> {
+        if self.urgent || !self.reporter.is_flushed() || self.steps_left < 2 || self.is_full() {
             return None;
         }
         match self.agenda[..] {
             [] => Some(Next::Wait),
-            [Todo::Resume(id)]
-                if self.tasks[id].doing == Doing::Pending
+            [AgendaItem::Resume(id)]
+                if self.tasks[id].state == TaskState::Runnable
                     && self.tasks[id].outcome == Outcome::Success =>
             {
                 self.agenda.clear();
                 self.steps_left -= 1;
                 self.depth = 0;
-                Some(Next::Walk(id))
+                Some(Next::Run(id))
             }
             _ => None,
         }
@@ -174,10 +176,10 @@ impl Core {
         match self.program.ops[task.pc as usize] {
             Op::End if task.root != id => {
                 if self.steps_left < 2 || !self.rewind(id) {
-                    return self.general(|core| core.task_ended(id, Outcome::Success));
+                    return self.slow_path(|core| core.task_ended(id, Outcome::Success));
                 }
                 (self.steps_left, self.depth) = (self.steps_left - 1, 0);
-                Next::Walk(id)
+                Next::Run(id)
             }
             Op::End => self.fast_end::<NETWORK>(id),
             Op::Call { site, optional } if !optional || self.instances[task.instance].open => {
@@ -185,13 +187,13 @@ impl Core {
             }
             Op::Choose { table } => {
                 self.tasks[id].pc = self.program.alternative(table, step_bits(task).unit());
-                Next::Walk(id)
+                Next::Run(id)
             }
             Op::Jump { to } => {
                 self.tasks[id].pc = to;
-                Next::Walk(id)
+                Next::Run(id)
             }
-            _ => self.general(|core| core.walk(id)),
+            _ => self.slow_path(|core| core.run_program(id)),
         }
     }
 }

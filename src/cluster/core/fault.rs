@@ -9,7 +9,7 @@ use crate::core::messages::Address;
 use crate::core::network::DisturbanceKind;
 use crate::core::place::contains;
 use crate::core::sampler;
-use crate::core::state::{Doing, Instance};
+use crate::core::state::{Instance, TaskState};
 use crate::core::table::Table;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stamp, Stream, stream_key};
@@ -36,12 +36,12 @@ enum Schedule {
 /// The faults of a model, by their numbers.
 pub(crate) fn faults(
     model: &Model,
-    world: &Table<InstanceId, Instance>,
+    all_instances: &Table<InstanceId, Instance>,
     seed: u64,
     replication: u32,
 ) -> Vec<Fault> {
     let located = |place: Place| {
-        let there = world.entries();
+        let there = all_instances.entries();
         let there = there.filter(|(_, i)| contains(place, i.location));
         there.map(|(id, _)| id).collect()
     };
@@ -118,10 +118,10 @@ impl Core {
         if let Some(next) = next {
             self.engine.schedule(next, Event::Fault(number));
         }
-        self.observer.fault(number as usize, active);
+        self.reporter.fault(number as usize, active);
         let kind = fault.kind.clone();
         if !active {
-            self.calm_since = self.now;
+            self.healthy_since = self.now;
         }
         if let FaultKind::CrashLeader { service, .. } = kind
             && active
@@ -139,7 +139,7 @@ impl Core {
             FaultKind::Crash { mode, .. } | FaultKind::CrashLeader { mode, .. } => {
                 for &id in instances {
                     if active {
-                        self.blame_crash(id, number);
+                        self.record_crash_cause(id, number);
                         self.crash(id, *mode);
                     } else {
                         self.restart(id);
@@ -159,7 +159,7 @@ impl Core {
                 return;
             }
             FaultKind::Slow { .. } | FaultKind::Errors { .. } => {
-                self.change_conditions(instances);
+                self.update_conditions(instances);
                 return;
             }
             // A write asks when it begins.
@@ -168,7 +168,7 @@ impl Core {
                 if active {
                     self.push_config(*config);
                 } else {
-                    self.take_config_back();
+                    self.revert_config();
                 }
                 return;
             }
@@ -191,9 +191,9 @@ impl Core {
             },
         };
         if active {
-            self.network.disturb(number, disturbance);
+            self.network.add_disturbance(number, disturbance);
         } else {
-            self.network.calm(number);
+            self.network.remove_disturbance(number);
         }
     }
 
@@ -212,11 +212,11 @@ impl Core {
 
     /// Updates the speed and the errors of instances for the current faults; work in progress changes its
     /// speed, too.
-    pub(crate) fn change_conditions(&mut self, instances: &[InstanceId]) {
+    pub(crate) fn update_conditions(&mut self, instances: &[InstanceId]) {
         let mut changed: Vec<(InstanceId, f64)> = Vec::new();
         for &id in instances {
-            let (mut slow, errors) = self.editions.conditions(self.instances[id].edition);
-            slow *= self.instances[id].cold;
+            let (mut slow, errors) = self.revisions.conditions(self.instances[id].revision);
+            slow *= self.instances[id].cold_slowdown;
             let mut good = 1.0 - errors;
             for fault in &self.faults {
                 let place = match fault.kind {
@@ -233,11 +233,11 @@ impl Core {
                 }
             }
             let instance = &mut self.instances[id];
-            instance.errors = 1.0 - good;
-            instance.settle();
-            if slow != instance.slow {
-                changed.push((id, slow / instance.slow));
-                instance.slow = slow;
+            instance.error_ratio = 1.0 - good;
+            instance.update_flags();
+            if slow != instance.slowdown {
+                changed.push((id, slow / instance.slowdown));
+                instance.slowdown = slow;
             }
         }
         if changed.is_empty() {
@@ -255,7 +255,7 @@ impl Core {
         for id in self.tasks.ids() {
             let task = &mut self.tasks[id];
             // Work that is paused, or shares cores, has no event of its own.
-            if matches!(task.doing, Doing::Computing(_)) && task.stamp != Stamp::NONE {
+            if matches!(task.state, TaskState::Computing(_)) && task.stamp != Stamp::NONE {
                 let ratio = ratios[task.instance.index()];
                 if ratio != 1.0 {
                     task.due = self.now + task.due.since(self.now).mul_f64(ratio);
@@ -284,18 +284,18 @@ impl Core {
 
     pub(crate) fn set_shared_speed(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
-        let Some(shared) = &mut instance.shared else {
+        let Some(sharing) = &mut instance.sharing else {
             return;
         };
-        shared.set_speed(
+        sharing.set_speed(
             self.now,
             if instance.pauses > 0 {
                 0.0
             } else {
-                1.0 / instance.slow
+                1.0 / instance.slowdown
             },
         );
-        self.share_changed(id);
+        self.shared_work_changed(id);
     }
 
     /// How callers find out that an instance is down: while any of its crashes makes the machine vanish, no

@@ -2,8 +2,8 @@
 
 use super::event::Event;
 use super::id::{InstanceId, TaskId};
-use super::state::Doing;
-use super::{Core, Todo};
+use super::state::TaskState;
+use super::{AgendaItem, Core};
 use clock::Duration;
 use engine::Stamp;
 
@@ -24,7 +24,7 @@ pub(crate) struct Forwarded {
 
 impl Core {
     /// Forwards a request to another instance, or refuses it if it was forwarded too often.
-    pub(crate) fn forward(&mut self, root: TaskId, to: InstanceId, most_hops: u32) {
+    pub(crate) fn forward(&mut self, root: TaskId, to: InstanceId, max_hops: u32) {
         let task = &mut self.tasks[root];
         let from = task.instance;
         let new = Forwarded {
@@ -38,22 +38,22 @@ impl Core {
             all.resize(root.index() + 1, new);
         }
         let forwarded = &mut all[root.index()];
-        if !std::mem::replace(&mut task.moved, true) {
+        if !std::mem::replace(&mut task.forwarded, true) {
             *forwarded = new;
         }
         forwarded.by = from;
         forwarded.hops += 1;
         let hops = forwarded.hops;
-        if hops > most_hops {
+        if hops > max_hops {
             self.refuse_leaderless(root);
             return;
         }
-        self.travel(root, to, FORWARD + 2 * u64::from(hops));
+        self.transmit_forwarded(root, to, FORWARD + 2 * u64::from(hops));
     }
 
     /// A request was forwarded to an instance that is down: it returns, unless it comes from there.
     #[cold]
-    pub(super) fn send_back(&mut self, root: TaskId) {
+    pub(super) fn return_to_forwarder(&mut self, root: TaskId) {
         let forwarded = &mut self.forwarded[root.index()];
         if forwarded.refused_at.is_some() {
             self.refuse_leaderless(root);
@@ -61,32 +61,32 @@ impl Core {
         }
         forwarded.refused_at = Some(self.tasks[root].instance);
         let (by, hops) = (forwarded.by, forwarded.hops);
-        self.travel(root, by, FORWARD + 2 * u64::from(hops) + 1);
+        self.transmit_forwarded(root, by, FORWARD + 2 * u64::from(hops) + 1);
     }
 
     /// The instance that was down when a request was forwarded to it; returned only once.
     pub(crate) fn take_refusal(&mut self, root: TaskId) -> Option<InstanceId> {
-        match self.tasks[root].moved {
+        match self.tasks[root].forwarded {
             true => self.forwarded[root.index()].refused_at.take(),
             false => None,
         }
     }
 
-    fn travel(&mut self, root: TaskId, to: InstanceId, purpose: u64) {
+    fn transmit_forwarded(&mut self, root: TaskId, to: InstanceId, purpose: u64) {
         let task = &mut self.tasks[root];
         let from = std::mem::replace(&mut task.instance, to);
-        task.doing = Doing::Travelling;
+        task.state = TaskState::RequestInTransit;
         task.stamp = Stamp::NONE;
         let key = task.key ^ purpose;
         let here = self.instances[from].location;
         let there = self.instances[to].location;
-        match self.network.carry(here, there, key) {
-            Some(Duration::ZERO) => self.agenda.push(Todo::Deliver(root)),
+        match self.network.latency(here, there, key) {
+            Some(Duration::ZERO) => self.agenda.push(AgendaItem::Deliver(root)),
             Some(time) => {
                 let at = self.now + time;
                 self.tasks[root].stamp = self.engine.schedule(at, Event::Deliver(root));
             }
-            None => self.lose_on_the_way(root),
+            None => self.lose_in_transit(root),
         }
     }
 }

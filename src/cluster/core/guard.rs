@@ -41,7 +41,7 @@ impl Guard {
     }
 
     /// The instance has lost its memory and its requests.
-    pub(crate) fn forget(&mut self) {
+    pub(crate) fn reset(&mut self) {
         self.admission = Admission::new(&self.config.0);
         self.degrader = self.config.1.as_ref().map(Degrader::new);
     }
@@ -78,33 +78,33 @@ impl Instance {
 
 /// What is stored with requests, by slot, if there are guards.
 #[derive(Debug, Default)]
-pub(crate) struct HeldRequests {
+pub(crate) struct Permits {
     /// The permit of an admitted request.
-    tokens: Vec<Option<Admitted>>,
+    admitted: Vec<Option<Admitted>>,
     /// The key of the last request that was refused there, and how long its caller should wait. The key tells
     /// whether it belongs to the slot's current owner, so that nothing has to be cleared.
     pushbacks: Vec<(u64, Duration)>,
 }
 
-impl HeldRequests {
+impl Permits {
     pub(crate) fn has(&self, root: TaskId) -> bool {
-        matches!(self.tokens.get(root.index()), Some(Some(_)))
+        matches!(self.admitted.get(root.index()), Some(Some(_)))
     }
 
     /// The number of admitted requests.
     pub(crate) fn len(&self) -> usize {
-        self.tokens.iter().flatten().count()
+        self.admitted.iter().flatten().count()
     }
 
     /// A request is lost with its instance, which forgets it.
-    pub(crate) fn forget(&mut self, root: TaskId) {
-        if let Some(token) = self.tokens.get_mut(root.index()) {
-            *token = None;
+    pub(crate) fn remove(&mut self, root: TaskId) {
+        if let Some(permit) = self.admitted.get_mut(root.index()) {
+            *permit = None;
         }
     }
 
     fn take(&mut self, root: TaskId) -> Option<Admitted> {
-        self.tokens.get_mut(root.index())?.take()
+        self.admitted.get_mut(root.index())?.take()
     }
 }
 
@@ -134,21 +134,21 @@ impl Core {
             .admission
             .admit(self.now, &arriving, &mut || bits.next_u64());
         match asked {
-            Ok(token) => {
-                *entry(&mut self.held.tokens, root) = Some(token);
+            Ok(permit) => {
+                *entry(&mut self.permits.admitted, root) = Some(permit);
                 true
             }
             Err(rejected) => {
                 if let Some(at) = rejected.retry_at {
-                    *entry(&mut self.held.pushbacks, root) = (task.key, at.since(self.now));
+                    *entry(&mut self.permits.pushbacks, root) = (task.key, at.since(self.now));
                 }
-                self.observer.refused(instance.service as usize);
-                if self.observer.details {
+                self.reporter.refused(instance.service as usize);
+                if self.reporter.details {
                     let (task, why) = (root, Refusal::Admission);
-                    self.observer.span(SpanFact::Refused { task, why });
+                    self.reporter.span(SpanFact::Refused { task, why });
                 }
-                if self.blame.is_some() {
-                    self.blame_refusal(root, |service, _| Link::Admission { service });
+                if self.causes.is_some() {
+                    self.record_refusal_cause(root, |service, _| Link::Admission { service });
                 }
                 self.send_answer(root, Outcome::Rejected);
                 false
@@ -168,19 +168,19 @@ impl Core {
     /// up. It has no permit if it was not admitted, or has left before.
     pub(crate) fn release_permit(&mut self, root: TaskId, outcome: Option<Outcome>) {
         let instance = &mut self.instances[self.tasks[root].instance];
-        let (Some(guard), Some(token)) = (&mut instance.guard, self.held.take(root)) else {
+        let (Some(guard), Some(permit)) = (&mut instance.guard, self.permits.take(root)) else {
             return;
         };
         match outcome {
-            Some(outcome) => guard.admission.ended(self.now, token, outcome),
-            None => guard.admission.dropped(self.now, token),
+            Some(outcome) => guard.admission.ended(self.now, permit, outcome),
+            None => guard.admission.dropped(self.now, permit),
         }
     }
 
     /// The pushback in the refusal of a request.
     #[inline(never)]
     pub(crate) fn pushback_of(&self, root: TaskId) -> Pushback {
-        match self.held.pushbacks.get(root.index()) {
+        match self.permits.pushbacks.get(root.index()) {
             Some(&(key, after)) if key == self.tasks[root].key => Pushback::After(after),
             _ => Pushback::None,
         }
@@ -197,11 +197,11 @@ impl Core {
         if degraded {
             task.degraded = true;
             task.pc += 1;
-            self.observer.skipped(instance.service as usize);
-            self.blame_skip(id);
-            if self.observer.details {
+            self.reporter.skipped(instance.service as usize);
+            self.record_skip_cause(id);
+            if self.reporter.details {
                 let (task, what) = (id, Note::SkippedCall);
-                self.observer.span(SpanFact::Notes { task, what });
+                self.reporter.span(SpanFact::Notes { task, what });
             }
         }
         degraded

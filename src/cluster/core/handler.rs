@@ -8,8 +8,8 @@ use crate::core::client::NewCall;
 use crate::core::event::Event;
 use crate::core::id::{ShareId, SiteId, TaskId};
 use crate::core::instance::slowed;
-use crate::core::program::{Demand, Op};
-use crate::core::state::{Doing, Task};
+use crate::core::program::{Op, ServedBy};
+use crate::core::state::{Task, TaskState};
 use engine::{Bits, Keyed, Stamp};
 use policy::Outcome;
 
@@ -30,14 +30,14 @@ impl Core {
         match self.program.ops[task.pc as usize] {
             Op::End => self.task_ended(id, outcome),
             Op::Compute { .. } if !self.instances[task.instance].blocking => {
-                self.acquire(id);
+                self.acquire_worker(id);
             }
-            _ => self.walk(id),
+            _ => self.run_program(id),
         }
     }
 
     /// Runs the program until the task has to wait for something.
-    pub(crate) fn walk(&mut self, id: TaskId) {
+    pub(crate) fn run_program(&mut self, id: TaskId) {
         loop {
             let task = &mut self.tasks[id];
             let pc = task.pc;
@@ -46,14 +46,14 @@ impl Core {
                     if self.instances[task.instance].blocking {
                         self.compute_in_turn(id);
                     } else {
-                        self.acquire(id);
+                        self.acquire_worker(id);
                     }
                     return;
                 }
                 Op::Wait { sampler } => {
                     let time = self.program.samplers[sampler as usize].sample(&mut step_bits(task));
                     task.stamp = self.engine.schedule(self.now + time, Event::Finish(id));
-                    self.observer.begins(id, task, Doing::Waiting);
+                    self.reporter.set_state(id, task, TaskState::Sleeping);
                     return;
                 }
                 Op::Call { site, optional } => {
@@ -82,14 +82,14 @@ impl Core {
                 Op::Jump { to } => task.pc = to,
                 Op::Fail { ratio } => {
                     if step_bits(task).unit() < ratio {
-                        self.blame_failure(id);
+                        self.record_failure_cause(id);
                         self.task_ended(id, Outcome::Error);
                         return;
                     }
                     task.pc += 1;
                 }
                 Op::Read { table } => self.read(id, table),
-                Op::ReadCopy { table } => self.read_copy(id, table),
+                Op::ReadAtReplica { table } => self.read_at_replica(id, table),
                 Op::Write {
                     table,
                     if_unchanged,
@@ -100,19 +100,21 @@ impl Core {
                         return;
                     }
                 }
-                Op::Look { cache, hit } => self.look_up(id, cache, hit),
-                Op::Join { .. } => {
+                Op::CacheLookup { cache, hit } => self.look_up_cache(id, cache, hit),
+                Op::CoalescedMiss { .. } => {
                     self.join_miss(id);
                     return;
                 }
-                Op::Keep { cache, look } => self.keep(id, cache, look),
-                Op::Enter { demand } if demand != Demand::Command => task.pc += 1,
-                Op::Enter { .. }
-                | Op::ReadReplica { .. }
-                | Op::WriteReplica { .. }
+                Op::CacheFill { cache, lookup } => self.fill_cache(id, cache, lookup),
+                Op::EnterGroup { served_by } if served_by != ServedBy::LeaderAfterCommit => {
+                    task.pc += 1
+                }
+                Op::EnterGroup { .. }
+                | Op::ReplicatedRead { .. }
+                | Op::ReplicatedWrite { .. }
                 | Op::Transaction { .. }
                 | Op::Publish { .. } => {
-                    self.hand_over(id);
+                    self.delegate_step(id);
                     return;
                 }
                 Op::End => {
@@ -140,23 +142,23 @@ impl Core {
     #[inline(never)]
     pub(crate) fn resume(&mut self, id: TaskId) {
         let task = &mut self.tasks[id];
-        if task.doing == Doing::Dead {
-            self.free(id);
+        if task.state == TaskState::Zombie {
+            self.free_task(id);
             return;
         }
-        debug_assert_eq!(task.doing, Doing::Pending);
+        debug_assert_eq!(task.state, TaskState::Runnable);
         let outcome = task.outcome;
         self.continue_task(id, outcome);
     }
 
     /// A compute or wait step is over.
     #[inline(never)]
-    pub(crate) fn finish(&mut self, id: TaskId, stamp: Stamp) {
+    pub(crate) fn finish_step(&mut self, id: TaskId, stamp: Stamp) {
         let task = &mut self.tasks[id];
         if task.stamp != stamp {
             return;
         }
-        if task.doing == Doing::Waiting {
+        if task.state == TaskState::Sleeping {
             let instance = task.instance;
             if self.paused != 0 && self.defer(instance, Event::Finish(id), stamp) {
                 return;
@@ -164,7 +166,7 @@ impl Core {
             let task = &mut self.tasks[id];
             task.stamp = Stamp::NONE;
             task.pc += 1;
-            self.walk(id);
+            self.run_program(id);
             return;
         }
         self.computed(id);
@@ -175,7 +177,8 @@ impl Core {
         let root = self.tasks[id].root;
         if self.tasks[root].computing {
             let task = &mut self.tasks[id];
-            self.observer.begins(id, task, Doing::WaitingForSibling);
+            self.reporter
+                .set_state(id, task, TaskState::WaitingForSibling);
             self.siblings.get_or_default(root).push_back(id);
             return;
         }
@@ -191,17 +194,17 @@ impl Core {
             unreachable!("only compute steps need a worker");
         };
         let instance = &mut self.instances[task.instance];
-        let demand = self.program.samplers[sampler as usize].sample(&mut step_bits(task));
-        self.observer
-            .begins(id, task, Doing::Computing(ShareId::NONE));
-        if instance.shared.is_some() {
+        let served_by = self.program.samplers[sampler as usize].sample(&mut step_bits(task));
+        self.reporter
+            .set_state(id, task, TaskState::Computing(ShareId::NONE));
+        if instance.sharing.is_some() {
             // On shared cores, the event is that of the next job to end; the task's previous event is over.
             task.stamp = Stamp::NONE;
             let id_of_instance = task.instance;
-            self.share(id_of_instance, id, demand);
+            self.start_shared_work(id_of_instance, id, served_by);
             return;
         }
-        task.due = self.now + slowed(demand, instance.slow);
+        task.due = self.now + slowed(served_by, instance.slowdown);
         task.stamp = self.engine.schedule(task.due, Event::Finish(id));
     }
 
@@ -219,19 +222,19 @@ impl Core {
                 &mut self.tasks[root]
             };
             task.computing = false;
-            if task.family > 0 {
+            if task.descendants > 0 {
                 self.next_sibling(root);
             }
         } else {
-            task.doing = Doing::Pending;
+            task.state = TaskState::Runnable;
             let gave_up = self.tasks[root].gave_up;
             self.account_waste(instance, since, gave_up);
-            self.release(instance);
+            self.release_worker(instance);
             // The worker may have gone to another task of this request, or a task may have been dropped for
             // having waited too long: either can end the request.
-            match self.tasks[id].doing {
-                Doing::Pending => {}
-                Doing::Dead => return self.free(id),
+            match self.tasks[id].state {
+                TaskState::Runnable => {}
+                TaskState::Zombie => return self.free_task(id),
                 _ => return,
             }
         }

@@ -15,13 +15,13 @@ impl Core {
     pub(crate) fn is_full(&mut self) -> bool {
         // A call that waits in its policy has no request in flight.
         let in_flight = self.tasks.slots().max(self.calls.slots());
-        in_flight >= self.full_at && self.is_full_now(in_flight)
+        in_flight >= self.in_flight_check_at && self.check_in_flight_limit(in_flight)
     }
 
     #[cold]
-    fn is_full_now(&mut self, in_flight: usize) -> bool {
-        self.full_at = self.limits.in_flight;
-        if in_flight < self.full_at {
+    fn check_in_flight_limit(&mut self, in_flight: usize) -> bool {
+        self.in_flight_check_at = self.limits.in_flight;
+        if in_flight < self.in_flight_check_at {
             if let Some(alarm) = self.in_flight_alarm.take() {
                 (alarm.callback)();
             }

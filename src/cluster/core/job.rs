@@ -4,8 +4,8 @@
 
 use super::id::{CallId, InstanceId, JobId, TaskId};
 use super::notice::Notice;
-use super::state::{Doing, Origin, Task};
-use super::{Core, Todo};
+use super::state::{Origin, Task, TaskState};
+use super::{AgendaItem, Core};
 use crate::events::Job;
 use crate::span::Cause;
 use policy::Outcome;
@@ -29,9 +29,9 @@ pub(crate) struct NewJob {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Writes {
     /// They are final.
-    Stand,
+    Final,
     /// They are final if the transaction commits; the number is that of the participant.
-    Within(Txn, u32),
+    Provisional(Txn, u32),
     /// They undo a part of a transaction.
     Undo(Txn),
 }
@@ -40,15 +40,15 @@ impl Writes {
     /// The transaction for which the job runs.
     pub(super) fn txn(self) -> Option<Txn> {
         match self {
-            Self::Stand => None,
-            Self::Within(txn, _) | Self::Undo(txn) => Some(txn),
+            Self::Final => None,
+            Self::Provisional(txn, _) | Self::Undo(txn) => Some(txn),
         }
     }
 }
 
 /// A job in progress, or one that has ended without the station knowing yet.
 #[derive(Debug)]
-pub(crate) struct Running {
+pub(crate) struct RunningJob {
     job: Job,
     cause: Cause,
     writes: Writes,
@@ -58,7 +58,7 @@ pub(crate) struct Running {
 impl Core {
     /// Starts a job. A crash of its instance ends it without an outcome.
     pub(crate) fn run_job(&mut self, new: NewJob) {
-        let running = self.jobs.insert(Running {
+        let running = self.jobs.insert(RunningJob {
             job: new.job,
             cause: new.cause,
             writes: new.writes,
@@ -66,15 +66,15 @@ impl Core {
         });
         let slot = self.tasks.take(Task::blank);
         let task = &mut self.tasks[slot];
-        task.begin(new.key, new.instance, new.entry);
+        task.init(new.key, new.instance, new.entry);
         task.call = CallId::NONE;
-        task.doing = Doing::Travelling;
+        task.state = TaskState::RequestInTransit;
         task.root = slot;
         task.sent = self.now;
         task.attempt = 0;
         task.origin = new.origin;
         task.set_job(running);
-        self.agenda.push(Todo::Deliver(slot));
+        self.agenda.push(AgendaItem::Deliver(slot));
     }
 
     /// The cause of a job, for reports: what it runs for, and its endpoint.
@@ -85,7 +85,7 @@ impl Core {
     /// What happens to the writes of a root task's request.
     pub(super) fn writes_of(&self, root: TaskId) -> Writes {
         let job = self.tasks[root].job();
-        job.map_or(Writes::Stand, |job| self.jobs[job].writes)
+        job.map_or(Writes::Final, |job| self.jobs[job].writes)
     }
 
     /// The handler of a job has ended.
@@ -94,7 +94,7 @@ impl Core {
         // Branches whose outcome no longer matters may continue. They do not belong to the job any more.
         if let Some(running) = self.tasks[root].take_job() {
             if matches!(self.jobs[running].job, Job::Startup(_)) && !outcome.is_success() {
-                self.blame_start(root);
+                self.record_startup_cause(root);
             }
             self.jobs[running].outcome = outcome;
             self.notify(Notice::JobEnded(running));
@@ -110,7 +110,7 @@ impl Core {
 
     /// Removes a job that has ended, and returns it with its outcome.
     pub(crate) fn take_job(&mut self, running: JobId) -> (Job, Outcome) {
-        let Running { job, outcome, .. } = self.jobs[running];
+        let RunningJob { job, outcome, .. } = self.jobs[running];
         self.jobs.remove(running);
         (job, outcome)
     }

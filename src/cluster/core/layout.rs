@@ -42,7 +42,7 @@ struct Layout {
 
 impl Core {
     /// Sites, edges, channels and peers.
-    pub(super) fn lay_out(&mut self, model: &Model, seed: u64, replication: u32) {
+    pub(super) fn build_call_graph(&mut self, model: &Model, seed: u64, replication: u32) {
         let mut layout = Layout::default();
         for (w, workload) in model.workloads.iter().enumerate() {
             self.add_site(
@@ -65,7 +65,7 @@ impl Core {
         self.add_participants(model, &mut layout);
         for (number, peers) in self.peers.iter_mut().enumerate() {
             peers.salt = stream_key(seed, replication, &number.to_string(), "balancer");
-            peers.begin(&self.choices[peers.service as usize], &self.instances);
+            peers.reset(&self.balancing[peers.service as usize], &self.instances);
         }
         self.has_pipelines = self
             .channels
@@ -129,17 +129,17 @@ impl Core {
                 first
             }
         };
-        self.edges[edge as usize].has_breaker |= self.channels[channels].breakers;
+        self.edges[edge as usize].has_breaker |= self.channels[channels].has_breakers;
         let entry = self.program.entries[target.service][target.endpoint];
-        let [there, back] = self.paths(caller, target.service);
+        let [request_path, answer_path] = self.paths(caller, target.service);
         self.sites.push(Site {
             edge,
             first_instance: self.first_instances[target.service],
-            led: self.program.needs_leader(entry),
+            needs_leader: self.program.needs_leader(entry),
             entry,
             channels,
-            there,
-            back,
+            request_path,
+            answer_path,
         });
     }
 
@@ -231,13 +231,14 @@ impl Core {
         Channel {
             shortcut: pipeline.shortcut().and_then(with_class),
             timers,
-            breakers: pipeline.breaker_state().is_some(),
-            bulkheads: pipeline.bulkhead_counts().is_some(),
+            has_breakers: pipeline.breaker_state().is_some(),
+            has_bulkheads: pipeline.bulkhead_counts().is_some(),
             hedged: pipeline.is_hedged(),
-            reported: (0, 0),
+            reported_breakers: (0, 0),
             reported_bulkheads: BulkheadCounts::default(),
             mode,
-            only: self.services[service].instances == 1 && !self.services[service].is_discovered,
+            single_instance: self.services[service].instances == 1
+                && !self.services[service].is_discovered,
             pipeline,
             peers,
             policy: policy.map(|p| p as u32),
@@ -253,7 +254,7 @@ impl Core {
     }
 
     /// An instance has lost its memory: resets its policies and balancers.
-    pub(crate) fn forget(&mut self, id: InstanceId) {
+    pub(crate) fn reset_caller_state(&mut self, id: InstanceId) {
         let instance = &self.instances[id];
         let memory = &self.callers[instance.service as usize];
         for &first in &memory.channels {
@@ -263,10 +264,10 @@ impl Core {
                 let config = &self.policies[policy as usize];
                 channel.pipeline = Pipeline::new(config, self.services[service].instances);
             }
-            if channel.reported != (0, 0) {
-                self.observer
-                    .breakers(channel.edge as usize, channel.reported, (0, 0));
-                channel.reported = (0, 0);
+            if channel.reported_breakers != (0, 0) {
+                self.reporter
+                    .breakers(channel.edge as usize, channel.reported_breakers, (0, 0));
+                channel.reported_breakers = (0, 0);
             }
             let held = std::mem::take(&mut channel.reported_bulkheads);
             if (held.running, held.waiting) != (0, 0) {
@@ -275,15 +276,15 @@ impl Core {
                     waiting: (held.waiting, 0),
                     ..BulkheadFact::default()
                 };
-                self.observer.bulkheads(channel.edge as usize, fact);
+                self.reporter.bulkheads(channel.edge as usize, fact);
             }
         }
         for &first in &memory.peers {
             let peers = &mut self.peers[first + instance.local];
             let service = peers.service as usize;
-            let ejected = peers.begin(&self.choices[service], &self.instances);
+            let ejected = peers.reset(&self.balancing[service], &self.instances);
             if ejected != 0 {
-                self.observer.ejected(service, ejected, 0);
+                self.reporter.ejected(service, ejected, 0);
             }
         }
     }

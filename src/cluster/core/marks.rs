@@ -10,7 +10,7 @@ use protocol::transaction::Txn;
 
 /// A change by an unfinished saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct Mark {
+pub(crate) struct DirtyWrite {
     pub(crate) txn: Txn,
     /// The number of its step, and when that began: they identify the transaction in reports.
     pub(crate) step: u32,
@@ -19,13 +19,13 @@ pub(crate) struct Mark {
 
 /// The marked keys of all services.
 #[derive(Debug)]
-pub(crate) struct Marks {
+pub(crate) struct DirtyKeys {
     /// By service and key: the sagas that have changed it, the latest last. Unchanged keys have no entry.
-    keys: Vec<OrderedMap<u32, Vec<Mark>>>,
+    keys: Vec<OrderedMap<u32, Vec<DirtyWrite>>>,
     count: usize,
 }
 
-impl Marks {
+impl DirtyKeys {
     pub(super) fn new(services: usize) -> Self {
         Self {
             keys: vec![OrderedMap::new(); services],
@@ -34,23 +34,23 @@ impl Marks {
     }
 
     /// A saga has changed a key. It may do so more than once.
-    pub(crate) fn set(&mut self, service: u32, key: u32, mark: Mark) {
-        let marks = self.keys[service as usize].get_or_default(key);
-        marks.push(mark);
+    pub(crate) fn insert(&mut self, service: u32, key: u32, write: DirtyWrite) {
+        let dirty = self.keys[service as usize].get_or_default(key);
+        dirty.push(write);
         self.count += 1;
     }
 
     /// A change of a saga is undone, or final.
-    pub(crate) fn clear(&mut self, service: u32, key: u32, txn: Txn) {
+    pub(crate) fn remove(&mut self, service: u32, key: u32, txn: Txn) {
         let keys = &mut self.keys[service as usize];
-        let Some(marks) = keys.get_mut(&key) else {
+        let Some(dirty) = keys.get_mut(&key) else {
             return;
         };
-        if let Some(place) = marks.iter().rposition(|mark| mark.txn == txn) {
-            marks.remove(place);
+        if let Some(place) = dirty.iter().rposition(|write| write.txn == txn) {
+            dirty.remove(place);
             self.count -= 1;
         }
-        if marks.is_empty() {
+        if dirty.is_empty() {
             keys.remove(&key);
         }
     }
@@ -61,35 +61,35 @@ impl Marks {
     }
 
     /// The change that a reader of a key sees: the latest, except for that of its `own` transaction.
-    pub(crate) fn seen(&self, service: u32, key: u32, own: Option<Txn>) -> Option<Mark> {
-        let marks = self.keys[service as usize].get(&key)?;
-        marks.iter().rfind(|mark| Some(mark.txn) != own).copied()
+    pub(crate) fn visible(&self, service: u32, key: u32, own: Option<Txn>) -> Option<DirtyWrite> {
+        let dirty = self.keys[service as usize].get(&key)?;
+        dirty.iter().rfind(|write| Some(write.txn) != own).copied()
     }
 
     /// All marks of a service, by key.
     pub(crate) fn of(&self, service: usize) -> impl Iterator<Item = (u32, Txn)> {
         let keys = self.keys[service].iter();
-        keys.flat_map(|(&key, marks)| marks.iter().map(move |mark| (key, mark.txn)))
+        keys.flat_map(|(&key, dirty)| dirty.iter().map(move |write| (key, write.txn)))
     }
 }
 
 impl Core {
     /// The request of a root task reads a record that an unfinished saga may have changed.
     #[cold]
-    pub(crate) fn read_marked(&mut self, root: TaskId, table: u32) {
+    pub(crate) fn check_dirty_read(&mut self, root: TaskId, table: u32) {
         let own = self.writes_of(root).txn();
         let service = self.program.table_owners[table as usize];
         let key = self.tasks[root].origin.key;
-        self.touch_marked(service, key, own);
+        self.check_dirty_key(service, key, own);
     }
 
     /// A handler, perhaps of a transaction, uses a key. This is an anomaly if an unfinished saga has changed
     /// the key.
-    pub(crate) fn touch_marked(&mut self, service: u32, key: u32, own: Option<Txn>) {
-        if let Some(mark) = self.marks.seen(service, key, own) {
-            let (step, started) = (mark.step as usize, mark.started);
+    pub(crate) fn check_dirty_key(&mut self, service: u32, key: u32, own: Option<Txn>) {
+        if let Some(write) = self.dirty_keys.visible(service, key, own) {
+            let (step, started) = (write.step as usize, write.started);
             let fact = TransactionFact::Anomaly;
-            self.observer.transaction(step, started, fact);
+            self.reporter.transaction(step, started, fact);
         }
     }
 }
@@ -98,8 +98,8 @@ impl Core {
 mod tests {
     use super::*;
 
-    fn mark(txn: u64) -> Mark {
-        Mark {
+    fn write(txn: u64) -> DirtyWrite {
+        DirtyWrite {
             txn: Txn(txn),
             step: 0,
             started: Instant::ZERO,
@@ -108,29 +108,29 @@ mod tests {
 
     #[test]
     fn the_latest_change_of_another_is_seen() {
-        let mut marks = Marks::new(1);
-        let [a, b] = [mark(1), mark(2)];
-        assert_eq!(marks.seen(0, 7, None), None);
-        marks.set(0, 7, a);
-        marks.set(0, 7, b);
-        assert_eq!(marks.seen(0, 7, None), Some(b));
-        assert_eq!(marks.seen(0, 7, Some(b.txn)), Some(a));
-        assert_eq!(marks.seen(0, 8, None), None);
-        marks.clear(0, 7, b.txn);
-        assert_eq!(marks.seen(0, 7, Some(a.txn)), None);
+        let mut dirty = DirtyKeys::new(1);
+        let [a, b] = [write(1), write(2)];
+        assert_eq!(dirty.visible(0, 7, None), None);
+        dirty.insert(0, 7, a);
+        dirty.insert(0, 7, b);
+        assert_eq!(dirty.visible(0, 7, None), Some(b));
+        assert_eq!(dirty.visible(0, 7, Some(b.txn)), Some(a));
+        assert_eq!(dirty.visible(0, 8, None), None);
+        dirty.remove(0, 7, b.txn);
+        assert_eq!(dirty.visible(0, 7, Some(a.txn)), None);
     }
 
     #[test]
     fn each_change_is_cleared_by_itself() {
-        let mut marks = Marks::new(1);
-        let a = mark(1);
-        marks.set(0, 7, a);
-        marks.set(0, 7, a);
-        marks.clear(0, 7, a.txn);
-        assert_eq!(marks.seen(0, 7, None), Some(a));
-        marks.clear(0, 7, a.txn);
-        marks.clear(0, 7, a.txn);
-        assert!(marks.is_empty());
-        assert_eq!(marks.of(0).count(), 0);
+        let mut dirty = DirtyKeys::new(1);
+        let a = write(1);
+        dirty.insert(0, 7, a);
+        dirty.insert(0, 7, a);
+        dirty.remove(0, 7, a.txn);
+        assert_eq!(dirty.visible(0, 7, None), Some(a));
+        dirty.remove(0, 7, a.txn);
+        dirty.remove(0, 7, a.txn);
+        assert!(dirty.is_empty());
+        assert_eq!(dirty.of(0).count(), 0);
     }
 }

@@ -5,37 +5,39 @@
 /// The requests of one caller, by instance.
 #[derive(Debug)]
 pub(crate) struct MaxPerInstance {
-    most: u32,
-    under_way: Box<[u32]>,
+    max: u32,
+    in_flight: Box<[u32]>,
 }
 
 impl MaxPerInstance {
-    pub(crate) fn new(most: u32, instances: u32) -> Self {
+    pub(crate) fn new(max: u32, instances: u32) -> Self {
         Self {
-            most,
-            under_way: vec![0; instances as usize].into(),
+            max,
+            in_flight: vec![0; instances as usize].into(),
         }
     }
 
     pub(crate) fn sent(&mut self, instance: u32) {
-        self.under_way[instance as usize] += 1;
+        self.in_flight[instance as usize] += 1;
     }
 
     /// A request of the time before its caller restarted is no longer counted.
     pub(crate) fn ended(&mut self, instance: u32) {
-        let under_way = &mut self.under_way[instance as usize];
+        let under_way = &mut self.in_flight[instance as usize];
         *under_way = under_way.saturating_sub(1);
     }
 
     /// Of the instances that can be used, those that the balancer may choose from: with room and not in `taken`, or
     /// else with room, or else all.
-    pub(crate) fn choice(&self, mut usable: Vec<u32>, taken: &[u32]) -> Vec<u32> {
-        let has_room = |instance: &u32| self.under_way[*instance as usize] < self.most;
+    pub(crate) fn candidates(&self, mut usable: Vec<u32>, attempted: &[u32]) -> Vec<u32> {
+        let has_room = |instance: &u32| self.in_flight[*instance as usize] < self.max;
         if !usable.iter().any(has_room) {
             return usable;
         }
         usable.retain(has_room);
-        let others = usable.iter().filter(|instance| !taken.contains(instance));
+        let others = usable
+            .iter()
+            .filter(|instance| !attempted.contains(instance));
         let others: Vec<u32> = others.copied().collect();
         if others.is_empty() { usable } else { others }
     }
@@ -49,17 +51,17 @@ mod tests {
     fn full_instances_are_passed_over() {
         let mut max_per_instance = MaxPerInstance::new(2, 3);
         let all = || vec![0, 1, 2];
-        assert_eq!(max_per_instance.choice(all(), &[0]), [1, 2]);
+        assert_eq!(max_per_instance.candidates(all(), &[0]), [1, 2]);
         for instance in [1, 1, 2, 2] {
             max_per_instance.sent(instance);
         }
         // The other two are full.
-        assert_eq!(max_per_instance.choice(all(), &[0]), [0]);
+        assert_eq!(max_per_instance.candidates(all(), &[0]), [0]);
         max_per_instance.ended(2);
-        assert_eq!(max_per_instance.choice(all(), &[0]), [2]);
+        assert_eq!(max_per_instance.candidates(all(), &[0]), [2]);
         for instance in [0, 0, 2] {
             max_per_instance.sent(instance);
         }
-        assert_eq!(max_per_instance.choice(all(), &[]), all());
+        assert_eq!(max_per_instance.candidates(all(), &[]), all());
     }
 }

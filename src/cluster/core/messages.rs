@@ -39,7 +39,7 @@ struct InFlight {
 }
 
 #[derive(Debug)]
-struct Pending {
+struct PendingTimer {
     owner: Address,
     timer: Timer,
     stamp: Stamp,
@@ -52,14 +52,14 @@ pub(crate) struct Arrived {
     pub(crate) to: Address,
     pub(crate) message: Message,
     /// Whether the receiver is up.
-    pub(crate) is_read: bool,
+    pub(crate) is_delivered: bool,
 }
 
 /// Messages in transit, and timers that are set.
 #[derive(Debug)]
 pub(crate) struct Messages {
     in_flight: Slab<MessageId, InFlight>,
-    timers: Slab<TimerId, Pending>,
+    timers: Slab<TimerId, PendingTimer>,
     /// The number of messages sent, by instance, then by workload; each message has its own draws.
     sent: Vec<u64>,
     instances: u32,
@@ -107,7 +107,7 @@ impl Core {
     pub(crate) fn send(&mut self, from: Address, to: Address, message: Message) -> bool {
         let key = self.messages.next_key(from);
         let (here, there) = (self.location(from), self.location(to));
-        let Some(time) = self.network.carry(here, there, key) else {
+        let Some(time) = self.network.latency(here, there, key) else {
             return false;
         };
         let message = Some(message);
@@ -119,8 +119,8 @@ impl Core {
     /// A message has arrived; `None` if its receiver is paused, and gets it later.
     pub(crate) fn take_message(&mut self, slot: MessageId, stamp: Stamp) -> Option<Arrived> {
         let InFlight { from, to, .. } = self.messages.in_flight[slot];
-        let is_read = self.is_there(to);
-        if is_read && self.is_paused(to, Event::Message(slot), stamp) {
+        let is_delivered = self.is_up(to);
+        if is_delivered && self.is_paused(to, Event::Message(slot), stamp) {
             return None;
         }
         let message = self.messages.in_flight[slot].message.take();
@@ -129,25 +129,25 @@ impl Core {
             from,
             to,
             message: message.expect("a message arrives once"),
-            is_read,
+            is_delivered,
         })
     }
 
     /// Sets a timer. It does not fire if its owner is down at that time, and fires late if its owner is paused.
     pub(crate) fn set_timer(&mut self, at: Instant, owner: Address, timer: Timer) -> TimerHandle {
-        let slot = self.messages.timers.insert(Pending {
+        let slot = self.messages.timers.insert(PendingTimer {
             owner,
             timer,
             stamp: Stamp::NONE,
         });
-        let stamp = self.engine.schedule(at, Event::Station(slot));
+        let stamp = self.engine.schedule(at, Event::StationTimer(slot));
         self.messages.timers[slot].stamp = stamp;
         TimerHandle { slot, stamp }
     }
 
     /// Starts a forced write to the disk of an instance, which takes `time` unless a fault slows it down, and sets a
     /// timer for its end. `None`: it takes no time, and has ended.
-    pub(crate) fn force(
+    pub(crate) fn force_write(
         &mut self,
         time: Duration,
         owner: Address,
@@ -168,22 +168,22 @@ impl Core {
 
     /// A timer is due; `None` if it does not fire, or not yet.
     pub(crate) fn take_timer(&mut self, slot: TimerId, stamp: Stamp) -> Option<(Address, Timer)> {
-        let Pending {
+        let PendingTimer {
             owner,
             timer,
             stamp: set,
         } = self.messages.timers[slot];
-        let is_there = self.is_there(owner);
-        if set != stamp || is_there && self.is_paused(owner, Event::Station(slot), stamp) {
+        let is_up = self.is_up(owner);
+        if set != stamp || is_up && self.is_paused(owner, Event::StationTimer(slot), stamp) {
             return None;
         }
         self.messages.timers[slot].stamp = Stamp::NONE;
         self.messages.timers.remove(slot);
-        is_there.then_some((owner, timer))
+        is_up.then_some((owner, timer))
     }
 
     /// Whether an address can send and receive: clients always can, instances while they are up.
-    pub(crate) fn is_there(&self, address: Address) -> bool {
+    pub(crate) fn is_up(&self, address: Address) -> bool {
         match address {
             Address::Instance(id) => self.instances[id].is_up(),
             Address::Clients(_) | Address::Nowhere => true,

@@ -8,9 +8,9 @@ use clock::Instant;
 pub(crate) struct Meter {
     began: Instant,
     /// Busy workers, or busy cores if work shares them.
-    busy: Gauge,
+    busy: LevelIntegral,
     /// Waiting requests.
-    waiting: Gauge,
+    waiting: LevelIntegral,
 }
 
 /// The mean load of an instance.
@@ -23,7 +23,7 @@ pub(crate) struct MeanLoad {
 
 /// A level, and its integral over time.
 #[derive(Clone, Copy, Debug)]
-struct Gauge {
+struct LevelIntegral {
     /// Since `changed`.
     level: u32,
     changed: Instant,
@@ -31,7 +31,7 @@ struct Gauge {
     sum: u128,
 }
 
-impl Gauge {
+impl LevelIntegral {
     const NEW: Self = Self {
         level: 0,
         changed: Instant::ZERO,
@@ -53,8 +53,8 @@ impl Meter {
     pub(crate) const fn new() -> Self {
         Self {
             began: Instant::ZERO,
-            busy: Gauge::NEW,
-            waiting: Gauge::NEW,
+            busy: LevelIntegral::NEW,
+            waiting: LevelIntegral::NEW,
         }
     }
 }
@@ -83,7 +83,7 @@ impl Instance {
             Some(cores) => cores.busy(),
             None => self.busy,
         };
-        (busy, self.waiting + self.outside)
+        (busy, self.waiting + self.unaccepted)
     }
 
     /// Whether the meter shows the current state.

@@ -8,9 +8,9 @@ use super::handler::step_key;
 use super::id::{CacheKey, InstanceId, TaskId};
 use super::job::{NewJob, Writes};
 use super::program::{Op, Pc, REFRESH};
-use super::state::Doing;
+use super::state::TaskState;
 use super::wait_queue::WaitQueue;
-use super::{Core, Todo};
+use super::{AgendaItem, Core};
 use crate::events::Job;
 use crate::span::{BranchKind, Cause};
 use engine::Stamp;
@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 /// All misses under way for which others wait, or may.
 #[derive(Debug, Default)]
 pub(crate) struct Misses {
-    under_way: BTreeMap<CacheKey, Miss>,
+    in_progress: BTreeMap<CacheKey, Miss>,
     /// Those whose requests are being stopped.
     dropped: Vec<CacheKey>,
 }
@@ -34,8 +34,8 @@ struct Miss {
 
 impl Misses {
     /// An instance has crashed.
-    pub(super) fn forget(&mut self, instance: InstanceId) {
-        self.under_way.retain(|(of, ..), _| *of != instance);
+    pub(super) fn clear(&mut self, instance: InstanceId) {
+        self.in_progress.retain(|(of, ..), _| *of != instance);
     }
 }
 
@@ -43,12 +43,12 @@ impl Core {
     /// What a task at the miss of a cache has looked up.
     fn missed_key(&self, id: TaskId) -> CacheKey {
         let task = &self.tasks[id];
-        let Op::Join { cache, look, .. } = self.program.ops[task.pc as usize] else {
+        let Op::CoalescedMiss { cache, lookup, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only misses that wait for each other ask");
         };
         let key = self
             .caches
-            .key(cache, step_key(task.key, look), task.origin);
+            .key(cache, step_key(task.key, lookup), task.origin);
         (task.instance, cache, key)
     }
 
@@ -56,36 +56,37 @@ impl Core {
     #[cold]
     pub(super) fn join_miss(&mut self, id: TaskId) {
         let key = self.missed_key(id);
-        if let Some(miss) = self.misses.under_way.get_mut(&key) {
+        if let Some(miss) = self.misses.in_progress.get_mut(&key) {
             let turn = miss.wait_queue.push(id);
             let task = &mut self.tasks[id];
             task.stamp = Stamp::NONE;
-            self.observer.begins(id, task, Doing::AwaitingLookup(turn));
+            self.reporter
+                .set_state(id, task, TaskState::AwaitingLookup(turn));
             return;
         }
         let (first, wait_queue) = (id, WaitQueue::default());
         self.misses
-            .under_way
+            .in_progress
             .insert(key, Miss { first, wait_queue });
         self.run_miss(id);
     }
 
     /// A task has found an entry that has expired, in the lookup at `look`.
     #[cold]
-    pub(super) fn refresh(&mut self, id: TaskId, cache: u32, look: Pc) {
+    pub(super) fn refresh(&mut self, id: TaskId, cache: u32, lookup: Pc) {
         let task = &self.tasks[id];
         let (instance, origin) = (task.instance, task.origin);
-        let looked_up = self.caches.key(cache, step_key(task.key, look), origin);
+        let looked_up = self.caches.key(cache, step_key(task.key, lookup), origin);
         // With the random numbers of the task, the job draws the same entry.
         let key = task.key;
         self.run_job(NewJob {
             job: Job::Refresh((instance, cache, looked_up)),
             instance,
-            entry: look + REFRESH,
+            entry: lookup + REFRESH,
             key,
             origin,
             cause: Cause::Refresh,
-            writes: Writes::Stand,
+            writes: Writes::Final,
         });
     }
 
@@ -95,10 +96,10 @@ impl Core {
     }
 
     fn run_miss(&mut self, id: TaskId) {
-        let Op::Join { body, .. } = self.program.ops[self.tasks[id].pc as usize] else {
+        let Op::CoalescedMiss { body, .. } = self.program.ops[self.tasks[id].pc as usize] else {
             unreachable!("only misses that wait for each other run apart");
         };
-        self.run_below(id, 1, body, BranchKind::Miss);
+        self.run_as_child(id, 1, body, BranchKind::Miss);
     }
 
     /// The steps of a miss have ended, run by `below` for `first`: all others get the same answer.
@@ -108,34 +109,34 @@ impl Core {
         if outcome.is_success() {
             self.caches.put(self.now, cache, instance, looked_up);
         }
-        let Some(mut miss) = self.misses.under_way.remove(&key) else {
+        let Some(mut miss) = self.misses.in_progress.remove(&key) else {
             return;
         };
         let degraded = self.tasks[below].degraded && outcome.is_success();
         let waiting: Vec<TaskId> = std::iter::from_fn(|| miss.wait_queue.pop()).collect();
         // The agenda hands out last what was put on it first.
         for id in waiting.into_iter().rev() {
-            if !outcome.is_success() && self.blame.is_some() {
-                self.blame_branch(id, below);
+            if !outcome.is_success() && self.causes.is_some() {
+                self.record_branch_cause(id, below);
             }
             if degraded {
-                self.blame_shared_miss(id, below);
+                self.record_shared_miss_cause(id, below);
             }
             let task = &mut self.tasks[id];
-            (task.doing, task.outcome) = (Doing::Pending, outcome);
+            (task.state, task.outcome) = (TaskState::Runnable, outcome);
             task.degraded |= degraded;
             task.pc += 1;
-            self.agenda.push(Todo::Resume(id));
+            self.agenda.push(AgendaItem::Resume(id));
         }
     }
 
     /// A task that waits for the miss of another one is stopped.
     pub(super) fn leave_miss(&mut self, id: TaskId, turn: u32) {
         let key = self.missed_key(id);
-        if let Some(miss) = self.misses.under_way.get_mut(&key) {
+        if let Some(miss) = self.misses.in_progress.get_mut(&key) {
             miss.wait_queue.remove(turn);
             if miss.first == TaskId::NONE && miss.wait_queue.len() == 0 {
-                self.misses.under_way.remove(&key);
+                self.misses.in_progress.remove(&key);
             }
         }
     }
@@ -147,14 +148,14 @@ impl Core {
     }
 
     /// The requests have been stopped that ran these misses: others run them.
-    pub(super) fn pass_on_dropped(&mut self) {
+    pub(super) fn reassign_dropped_misses(&mut self) {
         while let Some(key) = self.misses.dropped.pop() {
-            self.pass_on(key);
+            self.reassign_miss(key);
         }
     }
 
-    fn pass_on(&mut self, key: CacheKey) {
-        let Some(miss) = self.misses.under_way.get_mut(&key) else {
+    fn reassign_miss(&mut self, key: CacheKey) {
+        let Some(miss) = self.misses.in_progress.get_mut(&key) else {
             return;
         };
         if miss.wait_queue.len() > 0 && self.instances[key.0].pauses > 0 {
@@ -163,28 +164,28 @@ impl Core {
             miss.first = next;
             self.run_miss(next);
         } else {
-            self.misses.under_way.remove(&key);
+            self.misses.in_progress.remove(&key);
         }
     }
 
     /// An instance goes on after a pause, in which requests may have been stopped.
     pub(super) fn resume_misses(&mut self, instance: InstanceId) {
         let own = (instance, 0, 0)..(instance + 1, 0, 0);
-        let left = self.misses.under_way.range(own);
+        let left = self.misses.in_progress.range(own);
         let left = left.filter(|(_, miss)| miss.first == TaskId::NONE);
         let left: Vec<CacheKey> = left.map(|(key, _)| *key).collect();
-        left.into_iter().for_each(|key| self.pass_on(key));
+        left.into_iter().for_each(|key| self.reassign_miss(key));
     }
 
     /// Whether a task waits for a miss, with this turn.
     pub(super) fn awaits_lookup(&self, id: TaskId, turn: u32) -> bool {
-        let miss = self.misses.under_way.get(&self.missed_key(id));
+        let miss = self.misses.in_progress.get(&self.missed_key(id));
         miss.is_some_and(|miss| miss.wait_queue.contains(turn, id))
     }
 
     /// The task that runs the miss for which another one waits.
     pub(super) fn first_to_miss(&self, id: TaskId) -> Option<TaskId> {
-        let miss = self.misses.under_way.get(&self.missed_key(id))?;
+        let miss = self.misses.in_progress.get(&self.missed_key(id))?;
         (miss.first != TaskId::NONE).then_some(miss.first)
     }
 
@@ -192,11 +193,11 @@ impl Core {
     pub(super) fn audit_misses(&self, tasks: &[TaskId]) -> Vec<String> {
         let runs = |id: &&TaskId| {
             let task = &self.tasks[**id];
-            let is_miss = matches!(self.program.ops[task.pc as usize], Op::Join { .. });
-            is_miss && matches!(task.doing, Doing::Forked(_))
+            let is_miss = matches!(self.program.ops[task.pc as usize], Op::CoalescedMiss { .. });
+            is_miss && matches!(task.state, TaskState::Forked(_))
         };
         let mut running: Vec<TaskId> = tasks.iter().filter(runs).copied().collect();
-        let misses = self.misses.under_way.values().map(|miss| miss.first);
+        let misses = self.misses.in_progress.values().map(|miss| miss.first);
         let mut known: Vec<TaskId> = misses.filter(|first| *first != TaskId::NONE).collect();
         running.sort_unstable();
         known.sort_unstable();

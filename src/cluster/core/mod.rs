@@ -62,21 +62,21 @@ mod workload;
 use crate::core::id::{CallId, ChannelId, ForkId, InstanceId, JobId, PeersId, SiteId, TaskId};
 use crate::counters::Counters;
 use crate::limits::{Limits, Violation};
-use crate::observer::Monitor;
-use blame::Blame;
+use crate::observer::Reporter;
+use blame::CauseTracker;
 use cache::Caches;
 use clock::Instant;
-use copies::Copies;
+use copies::ReadReplicas;
 use detectors::Detectors;
-use edition::Editions;
+use edition::Revisions;
 use engine::{Engine, Sampler, Stamp, stream_key};
 use event::Event;
 use fault::Fault;
 use forward::Forwarded;
-use guard::{Guard, HeldRequests};
+use guard::{Guard, Permits};
 use in_flight::InFlightAlarm;
-use job::Running;
-use marks::Marks;
+use job::RunningJob;
+use marks::DirtyKeys;
 use messages::Messages;
 use meter::Meter;
 use miss::Misses;
@@ -84,16 +84,16 @@ use model::{Discovery, Model, Threading};
 use network::Network;
 use notice::Notice;
 use order::Orders;
-use peers::{Choice, Peers};
+use peers::{BalancingConfig, Peers};
 use place::Location;
 use policy::config::PolicyConfig;
 use policy::{Action, Frame, Pushback, Queue};
 use pool::Pools;
 use program::Program;
 use protocol::ordered_map::OrderedMap;
-use shared::Shared;
+use shared::ProcessorSharing;
 use slab::{NONE, Slab};
-use state::{Call, Channel, Doing, Edge, Fork, Instance, ServiceState, Site, Task};
+use state::{Call, Channel, Edge, Fork, Instance, ServiceState, Site, Task, TaskState};
 use std::collections::{BTreeSet, VecDeque};
 use store::Stores;
 use table::Table;
@@ -101,7 +101,7 @@ use workload::{Start, Workload};
 
 /// Work that remains at the current instant.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Todo {
+pub(crate) enum AgendaItem {
     /// A request reaches its instance.
     Deliver(TaskId),
     /// An answer reaches its caller.
@@ -114,10 +114,10 @@ pub(crate) enum Todo {
 pub(crate) struct Core {
     /// The current instant.
     pub(crate) now: Instant,
-    pub(crate) observer: Monitor,
+    pub(crate) reporter: Reporter,
     pub(crate) engine: Engine<Event>,
     /// The work that remains at this instant, the last first.
-    pub(crate) agenda: Vec<Todo>,
+    pub(crate) agenda: Vec<AgendaItem>,
     /// The nesting depth of what follows from the current event.
     pub(crate) depth: u32,
     /// How many more events and entries of the agenda this instant may have.
@@ -129,11 +129,11 @@ pub(crate) struct Core {
     /// Notices that the stations have not got yet.
     pub(crate) notices: VecDeque<Notice>,
     /// Calls whose callers are gone.
-    pub(crate) abandoning: Vec<CallId>,
+    pub(crate) orphaned_calls: Vec<CallId>,
     /// Calls that were admitted because another one has ended.
     pub(crate) woken: VecDeque<CallId>,
     /// Events that a paused instance has missed, the last first.
-    pub(crate) replays: Vec<(Event, Stamp)>,
+    pub(crate) deferred_events: Vec<(Event, Stamp)>,
     pub(crate) calls: Slab<CallId, Call>,
     pub(crate) tasks: Slab<TaskId, Task>,
     pub(crate) forks: Slab<ForkId, Fork>,
@@ -152,24 +152,24 @@ pub(crate) struct Core {
     pub(crate) program: Program,
     pub(crate) stores: Stores,
     pub(crate) orders: Orders,
-    pub(crate) copies: Copies,
+    pub(crate) read_replicas: ReadReplicas,
     pub(crate) messages: Messages,
-    pub(crate) jobs: Slab<JobId, Running>,
+    pub(crate) jobs: Slab<JobId, RunningJob>,
     /// The number of steps that have waited for a station.
-    steps: u32,
+    station_waits: u32,
     pub(crate) forwarded: Vec<Forwarded>,
-    pub(crate) marks: Marks,
+    pub(crate) dirty_keys: DirtyKeys,
     pub(crate) detectors: Detectors,
     pub(crate) caches: Caches,
     pub(crate) pools: Pools,
     pub(crate) misses: Misses,
-    pub(crate) editions: Editions,
+    pub(crate) revisions: Revisions,
     /// What guarded instances store with requests.
-    pub(crate) held: HeldRequests,
+    pub(crate) permits: Permits,
     /// The pushback in the refusal that is about to be reported to a policy.
     pub(crate) pushback: Pushback,
     /// The distributions of the policies.
-    pub(crate) spans: Vec<Sampler>,
+    pub(crate) policy_samplers: Vec<Sampler>,
     pub(crate) network: Network,
     pub(crate) faults: Vec<Fault>,
     /// The number of paused instances.
@@ -179,28 +179,28 @@ pub(crate) struct Core {
     pub(crate) startup_key: u64,
     pub(crate) startups: u64,
     /// Violations that the checkers of protocols have found.
-    pub(crate) found: Vec<Violation>,
+    pub(crate) violations: Vec<Violation>,
     pub(crate) limits: Limits,
     /// When the last fault ended, or the last instance had started.
-    pub(crate) calm_since: Instant,
+    pub(crate) healthy_since: Instant,
     /// The number of requests or calls in flight at which to check the limit, or to call the callback of
     /// [`InFlightAlarm`].
-    pub(crate) full_at: usize,
+    pub(crate) in_flight_check_at: usize,
     pub(crate) in_flight_alarm: Option<InFlightAlarm>,
     /// Why requests fail; only if an observer asks for it.
-    pub(crate) blame: Option<Box<Blame>>,
+    pub(crate) causes: Option<Box<CauseTracker>>,
     // Buffers, empty between events except for the last two.
     /// The less frequent actions of a policy.
-    pub(crate) rest: Vec<Action>,
+    pub(crate) extra_actions: Vec<Action>,
     /// The instances with attempts of a hedged call in flight, by their numbers in the service.
-    pub(crate) taken: Vec<u32>,
+    pub(crate) attempted: Vec<u32>,
     /// By root: tasks that wait for the worker of their request.
     pub(crate) siblings: OrderedMap<TaskId, VecDeque<TaskId>>,
     /// Branches whose outcome no longer matters: (root, task).
     pub(crate) detached_branches: BTreeSet<(TaskId, TaskId)>,
     // To create policies anew.
     policies: Vec<PolicyConfig>,
-    choices: Vec<Choice>,
+    balancing: Vec<BalancingConfig>,
     /// By calling and called service: the peers of the caller's first instance; those of the others follow.
     peers_between: OrderedMap<(u32, u32), PeersId>,
     /// By service: the channels and the peers of its first instance; those of the others follow.
@@ -227,7 +227,7 @@ impl Core {
             .map(|workload| Workload::new(workload, seed, replication))
             .collect();
         let own = model.policies.iter().map(|policy| &policy.config);
-        let policies = own.chain(&program.more_policies).cloned().collect();
+        let policies = own.chain(&program.revision_policies).cloned().collect();
         let messages = Messages::new(
             instances.len() as u32,
             workloads.len() as u32,
@@ -235,7 +235,7 @@ impl Core {
         );
         let mut core = Self {
             now: Instant::ZERO,
-            observer: Monitor::default(),
+            reporter: Reporter::default(),
             engine: Engine::new(),
             agenda: Vec::new(),
             urgent: false,
@@ -243,9 +243,9 @@ impl Core {
             steps_left: 0,
             has_pipelines: false,
             notices: VecDeque::new(),
-            abandoning: Vec::new(),
+            orphaned_calls: Vec::new(),
             woken: VecDeque::new(),
-            replays: Vec::new(),
+            deferred_events: Vec::new(),
             calls: Slab::new(),
             tasks: Slab::new(),
             forks: Slab::new(),
@@ -254,7 +254,7 @@ impl Core {
             stride: 1,
             services: services(model),
             faults: fault::faults(model, &instances, seed, replication),
-            editions: Editions::new(model, &program, instances.len()),
+            revisions: Revisions::new(model, &program, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
             misses: Misses::default(),
@@ -270,48 +270,48 @@ impl Core {
             peers: Table::new(),
             caches: Caches::new(&program.caches, model),
             orders: Orders::new(model, &program),
-            copies: Copies::new(model, seed, replication),
+            read_replicas: ReadReplicas::new(model, seed, replication),
             program,
             stores: Stores::new(model),
             messages,
             jobs: Slab::new(),
-            steps: 0,
+            station_waits: 0,
             forwarded: Vec::new(),
-            marks: Marks::new(model.services.len()),
+            dirty_keys: DirtyKeys::new(model.services.len()),
             detectors: Detectors::default(),
-            held: HeldRequests::default(),
+            permits: Permits::default(),
             pushback: Pushback::None,
-            spans: model.policy_spans.iter().map(sampler::lower).collect(),
+            policy_samplers: model.policy_spans.iter().map(sampler::lower).collect(),
             network: Network::new(model),
             paused: 0,
             startup_key: stream_key(seed, replication, "services", "startup"),
             startups: 0,
-            found: Vec::new(),
+            violations: Vec::new(),
             limits: Limits::default(),
-            calm_since: Instant::ZERO,
-            full_at: 0,
+            healthy_since: Instant::ZERO,
+            in_flight_check_at: 0,
             in_flight_alarm: None,
-            blame: None,
-            rest: Vec::new(),
-            taken: Vec::new(),
+            causes: None,
+            extra_actions: Vec::new(),
+            attempted: Vec::new(),
             siblings: OrderedMap::new(),
             detached_branches: BTreeSet::new(),
             policies,
-            choices: Choice::of(model),
+            balancing: BalancingConfig::of(model),
             peers_between: OrderedMap::new(),
             callers: vec![CallerState::default(); model.services.len()],
             edges: Vec::new(),
             first_instances: first_instances(model),
         };
-        core.lay_out(model, seed, replication);
-        core.observer.counters = core.counters(model);
+        core.build_call_graph(model, seed, replication);
+        core.reporter.counters = core.counters(model);
         core
     }
 
     /// Schedules the first events of faults and workloads, after those of the stations.
     pub(crate) fn schedule_all(&mut self) {
         self.schedule_faults();
-        self.open_workloads();
+        self.start_workloads();
     }
 
     /// The initial counters, with the instances that exist.
@@ -344,13 +344,16 @@ impl Core {
         let mut since = Vec::new();
         for instance in self.instances.iter().filter(|one| one.waiting > 0) {
             let mut queue = instance.queue.clone();
-            let live = |&(_, task): &(Instant, u32)| self.tasks[task.into()].doing == Doing::Queued;
+            let live =
+                |&(_, task): &(Instant, u32)| self.tasks[task.into()].state == TaskState::Queued;
             let tasks = queue.drain().filter(live);
             since.extend(tasks.map(|(since, task)| (self.tasks[task.into()].root, since)));
         }
         for id in self.tasks.ids() {
             let task = &self.tasks[id];
-            if task.late && matches!(task.doing, Doing::Outside | Doing::AtStation(_)) {
+            if task.accept_delayed
+                && matches!(task.state, TaskState::Unaccepted | TaskState::AtStation(_))
+            {
                 since.push((id, task.since));
             }
         }
@@ -378,7 +381,7 @@ impl Core {
     pub(crate) fn live_calls(&self) -> impl Iterator<Item = CallId> {
         let mut live = vec![true; self.calls.slots()];
         // A limit may have stopped the run before the calls were removed whose callers are gone.
-        for &slot in self.calls.free_slots().iter().chain(&self.abandoning) {
+        for &slot in self.calls.free_slots().iter().chain(&self.orphaned_calls) {
             live[slot.index()] = false;
         }
         self.calls.ids().filter(move |&call| live[call.index()])
@@ -416,7 +419,7 @@ fn instances(model: &Model) -> Table<InstanceId, Instance> {
     let places = model.places();
     for (number, service) in model.services.iter().enumerate() {
         for local in 0..model.slots(number) {
-            let stands_by = local >= service.instances;
+            let is_standby = local >= service.instances;
             let places = &places[number];
             // An instance that can replace another one is at the same place.
             let place = places[local as usize % places.len()];
@@ -430,7 +433,7 @@ fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 zone,
                 node,
             };
-            let member = match service.replication {
+            let replica = match service.replication {
                 Some(_) => replicas,
                 None => NONE,
             };
@@ -439,42 +442,42 @@ fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 location,
                 service: service_id,
                 local,
-                member,
+                replica,
                 workers: service.workers,
                 busy: 0,
                 queue: Queue::new(service.discipline),
                 waiting: 0,
-                outside: 0,
-                shared: Shared::of(service),
-                shared_stamp: Stamp::NONE,
+                unaccepted: 0,
+                sharing: ProcessorSharing::of(service),
+                sharing_stamp: Stamp::NONE,
                 blocking: service.threading == Threading::Blocking,
                 queue_capacity: service.queue_capacity.unwrap_or(u32::MAX),
                 abandoned: service.abandoned,
                 is_unhealthy: false,
-                stands_by,
-                crashes: u32::from(stands_by),
+                is_standby,
+                crashes: u32::from(is_standby),
                 crash_mode: model::CrashMode::Refuse,
                 starting: Stamp::NONE,
                 up_since: Instant::ZERO,
-                prepares: false,
+                initializing: false,
                 pauses: 0,
-                cured: 0,
+                pauses_ended_early: 0,
                 deferred: Vec::new(),
                 frozen: OrderedMap::new(),
                 leaving: false,
                 refuses_since: Instant::NEVER,
-                is_current: !stands_by,
+                is_current: !is_standby,
                 replaced_by: None,
-                slow: 1.0,
-                cold: 1.0,
-                errors: 0.0,
-                edition: NONE,
+                slowdown: 1.0,
+                cold_slowdown: 1.0,
+                error_ratio: 0.0,
+                revision: NONE,
                 guard: Guard::new(service),
                 meter: service.autoscale.is_some().then(|| Box::new(Meter::new())),
                 open: false,
                 plain: false,
             });
-            instances[id].settle();
+            instances[id].update_flags();
         }
     }
     instances

@@ -117,24 +117,24 @@ impl Network {
     }
 
     /// Whether no fault disturbs the network, and most messages arrive.
-    pub(crate) fn is_calm(&self) -> bool {
+    pub(crate) fn is_healthy(&self) -> bool {
         let most = |path: &Path| path.loss <= 1 << 52;
         self.disturbances.is_empty() && self.paths.iter().all(most)
     }
 
     /// How long a message takes; `None` if it is lost. `key` is that of the message.
-    pub(crate) fn carry(&self, from: Location, to: Location, key: u64) -> Option<Duration> {
+    pub(crate) fn latency(&self, from: Location, to: Location, key: u64) -> Option<Duration> {
         if let (Location::Instance { id: a, .. }, Location::Instance { id: b, .. }) = (from, to)
             && a == b
         {
             return Some(Duration::ZERO);
         }
-        let (latency, mut bits) = self.pass(self.path(from, to), key)?;
+        let (latency, mut bits) = self.survive(self.path(from, to), key)?;
         let time = latency.sample(&mut bits);
         if self.disturbances.is_empty() {
             return Some(time);
         }
-        self.carry_disturbed(from, to, time, bits)
+        self.disturbed_latency(from, to, time, bits)
     }
 
     /// Whether a fault delays or loses messages.
@@ -145,14 +145,14 @@ impl Network {
 
     /// As [`Self::carry`] where the path is known, and not disturbed.
     #[inline(always)]
-    pub(crate) fn carry_on(&self, path: PathId, key: u64) -> Option<Duration> {
-        let (latency, bits) = self.pass(path, key)?;
+    pub(crate) fn latency_on(&self, path: PathId, key: u64) -> Option<Duration> {
+        let (latency, bits) = self.survive(path, key)?;
         Some(latency.draw(bits))
     }
 
     /// The latency of a path, and the bits to draw it with; `None` if the message is lost.
     #[inline(always)]
-    fn pass(&self, path: PathId, key: u64) -> Option<(&Sampler, Keyed)> {
+    fn survive(&self, path: PathId, key: u64) -> Option<(&Sampler, Keyed)> {
         let mut bits = Keyed::new(key);
         let path = &self.paths[path as usize];
         if self.loses {
@@ -167,7 +167,7 @@ impl Network {
 
     /// The rest of [`Self::carry`] while faults disturb the network. Separate, to keep the common path short.
     #[cold]
-    fn carry_disturbed(
+    fn disturbed_latency(
         &self,
         from: Location,
         to: Location,
@@ -258,18 +258,18 @@ impl Network {
     }
 
     /// A fault that partitions the network.
-    pub(crate) fn divided_by(&self) -> Option<u32> {
+    pub(crate) fn partitioned_by(&self) -> Option<u32> {
         let mut disturbances = self.disturbances.iter();
         let divides = |one: &&Disturbance| matches!(one.kind, DisturbanceKind::Partition { .. });
         disturbances.find(divides).map(|one| one.fault)
     }
 
-    pub(crate) fn disturb(&mut self, fault: u32, kind: DisturbanceKind) {
+    pub(crate) fn add_disturbance(&mut self, fault: u32, kind: DisturbanceKind) {
         self.disturbances.push(Disturbance { fault, kind });
         self.ideal = false;
     }
 
-    pub(crate) fn calm(&mut self, fault: u32) {
+    pub(crate) fn remove_disturbance(&mut self, fault: u32) {
         self.disturbances
             .retain(|disturbance| disturbance.fault != fault);
         self.ideal = self.is_ideal();

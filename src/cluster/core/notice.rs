@@ -13,13 +13,13 @@ pub(crate) enum Notice {
     /// An instance has started.
     Started(InstanceId),
     /// An instance is up, and does what its start needs.
-    Prepares(InstanceId),
+    Initializing(InstanceId),
     /// An instance is paused from now on, or resumes.
-    Paused(InstanceId),
+    PauseChanged(InstanceId),
     /// An instance has begun to stop, and still serves.
-    Leaving(InstanceId),
+    Terminating(InstanceId),
     /// An instance that is about to stop accepts nothing new.
-    Closed(InstanceId),
+    Draining(InstanceId),
     /// The readiness probe of an instance has changed its result.
     Readiness { instance: InstanceId, works: bool },
     /// An instance has failed its liveness probe, and is to restart.

@@ -8,7 +8,7 @@ use crate::core::Core;
 use crate::core::id::TaskId;
 use crate::core::job::Writes;
 use crate::core::program::Program;
-use crate::core::state::{Doing, NO_ORDER};
+use crate::core::state::{NO_ORDER, TaskState};
 use model::Model;
 use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
@@ -86,7 +86,7 @@ pub(crate) struct Orders {
     effects: usize,
     orders: Vec<Order>,
     /// By order and effect.
-    counts: Vec<Count>,
+    counts: Vec<EffectCount>,
     /// The effects of transactions in progress, with the participant that has them.
     provisional: OrderedMap<Txn, Vec<Provisional>>,
 }
@@ -107,16 +107,16 @@ enum ClientAnswer {
 
 /// How often an effect is there.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-struct Count {
-    right: u32,
-    wrong: u32,
+struct EffectCount {
+    correct: u32,
+    corrupt: u32,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Provisional {
     part: u32,
     effect: Effect,
-    wrong: bool,
+    is_corrupt: bool,
 }
 
 impl Orders {
@@ -148,7 +148,7 @@ impl Orders {
 
     /// Whether the requests of a workload are orders.
     #[inline(always)]
-    pub(crate) fn are_of(&self, workload: u32) -> bool {
+    pub(crate) fn tracks(&self, workload: u32) -> bool {
         self.workload == workload
     }
 
@@ -161,7 +161,7 @@ impl Orders {
             undone: false,
         });
         let counts = self.counts.len() + self.effects;
-        self.counts.resize(counts, Count::default());
+        self.counts.resize(counts, EffectCount::default());
         order
     }
 
@@ -184,22 +184,22 @@ impl Orders {
         })
     }
 
-    fn count(&mut self, effect: Effect) -> &mut Count {
+    fn count(&mut self, effect: Effect) -> &mut EffectCount {
         &mut self.counts[effect.order as usize * self.effects + usize::from(effect.number)]
     }
 
     /// Whether an effect is there.
     pub(crate) fn exists(&mut self, effect: Effect) -> bool {
-        *self.count(effect) != Count::default()
+        *self.count(effect) != EffectCount::default()
     }
 
     /// Adds a final effect.
     pub(crate) fn add(&mut self, effect: Effect, wrong: bool) {
         let count = self.count(effect);
         if wrong {
-            count.wrong += 1;
+            count.corrupt += 1;
         } else {
-            count.right += 1;
+            count.correct += 1;
         }
     }
 
@@ -207,9 +207,9 @@ impl Orders {
     pub(crate) fn undo(&mut self, effect: Effect, wrong: bool) {
         let count = self.count(effect);
         let standing = if wrong {
-            &mut count.wrong
+            &mut count.corrupt
         } else {
-            &mut count.right
+            &mut count.correct
         };
         *standing = standing.saturating_sub(1);
         self.orders[effect.order as usize].undone = true;
@@ -217,7 +217,7 @@ impl Orders {
 
     /// Adds the effect of a participant, which is provisional until the transaction is over. Work that is
     /// repeated after a crash has the same effect.
-    pub(crate) fn add_within(&mut self, (txn, part): (Txn, u32), effect: Effect, wrong: bool) {
+    pub(crate) fn add_provisional(&mut self, (txn, part): (Txn, u32), effect: Effect, wrong: bool) {
         let had = self.provisional.get_or_default(txn);
         if had.iter().any(|p| p.part == part && p.effect == effect) {
             return;
@@ -225,29 +225,29 @@ impl Orders {
         had.push(Provisional {
             part,
             effect,
-            wrong,
+            is_corrupt: wrong,
         });
         self.add(effect, wrong);
     }
 
     /// A transaction is over.
-    pub(crate) fn settle(&mut self, txn: Txn, committed: bool) {
+    pub(crate) fn end_transaction(&mut self, txn: Txn, committed: bool) {
         for had in self.provisional.remove(&txn).into_iter().flatten() {
             if !committed {
-                self.undo(had.effect, had.wrong);
+                self.undo(had.effect, had.is_corrupt);
             }
         }
     }
 
-    fn state(&self, number: usize, under_way: bool) -> OrderState {
+    fn state(&self, number: usize, in_progress: bool) -> OrderState {
         let order = self.orders[number];
         let counts = &self.counts[number * self.effects..(number + 1) * self.effects];
-        let times = |count: &Count| count.right + count.wrong;
-        if order.answer == ClientAnswer::None || under_way {
+        let times = |count: &EffectCount| count.correct + count.corrupt;
+        if order.answer == ClientAnswer::None || in_progress {
             OrderState::Open
         } else if counts.iter().any(|count| times(count) > 1) {
             OrderState::Duplicated
-        } else if counts.iter().any(|count| count.wrong > 0) {
+        } else if counts.iter().any(|count| count.corrupt > 0) {
             OrderState::Corrupt
         } else if counts.iter().all(|count| times(count) == 1) {
             match order.answer {
@@ -276,12 +276,12 @@ impl Core {
         if self.orders.effects == 0 {
             return None;
         }
-        let under_way = self.orders_under_way(elsewhere);
+        let in_progress = self.orders_in_progress(elsewhere);
         let mut states = [0; OrderState::ALL.len()];
         for number in 0..self.orders.orders.len() {
             let state = self
                 .orders
-                .state(number, under_way.contains(&(number as u32)));
+                .state(number, in_progress.contains(&(number as u32)));
             states[state as usize] += 1;
         }
         Some(states)
@@ -323,24 +323,31 @@ impl Core {
     }
 
     /// The orders of `elsewhere`, and those with a call or a task in progress.
-    fn orders_under_way(&self, elsewhere: impl Iterator<Item = u32>) -> BTreeSet<u32> {
+    fn orders_in_progress(&self, elsewhere: impl Iterator<Item = u32>) -> BTreeSet<u32> {
         let calls = self.live_calls().map(|call| self.calls[call].origin);
         let tasks = self.tasks.ids().map(|id| &self.tasks[id]);
-        let idle = [Doing::Nothing, Doing::Dead, Doing::Stopped, Doing::Lost];
-        let working = tasks.filter(|task| !idle.contains(&task.doing));
+        let idle = [
+            TaskState::Free,
+            TaskState::Zombie,
+            TaskState::Stopped,
+            TaskState::Lost,
+        ];
+        let working = tasks.filter(|task| !idle.contains(&task.state));
         let working = working.map(|task| task.origin);
         let here = calls.chain(working).map(|origin| origin.order);
-        let mut under_way: BTreeSet<u32> = here.chain(elsewhere).collect();
-        under_way.remove(&NO_ORDER);
-        under_way
+        let mut in_progress: BTreeSet<u32> = here.chain(elsewhere).collect();
+        in_progress.remove(&NO_ORDER);
+        in_progress
     }
 
     /// A task has written a table.
     #[cold]
     pub(crate) fn effect_done(&mut self, id: TaskId, effect: Effect, wrong: bool) {
         match self.writes_of(self.tasks[id].root) {
-            Writes::Stand => self.orders.add(effect, wrong),
-            Writes::Within(txn, part) => self.orders.add_within((txn, part), effect, wrong),
+            Writes::Final => self.orders.add(effect, wrong),
+            Writes::Provisional(txn, part) => {
+                self.orders.add_provisional((txn, part), effect, wrong)
+            }
             Writes::Undo(_) => {}
         }
     }
@@ -423,11 +430,11 @@ mod tests {
             (false, OrderState::Compensated),
         ] {
             let done = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-                orders.add_within((txn, 0), a, false);
+                orders.add_provisional((txn, 0), a, false);
                 // After a crash it does its work again.
-                orders.add_within((txn, 0), a, false);
-                orders.add_within((txn, 1), b, false);
-                orders.settle(txn, committed);
+                orders.add_provisional((txn, 0), a, false);
+                orders.add_provisional((txn, 1), b, false);
+                orders.end_transaction(txn, committed);
             };
             assert_eq!(state(done, Outcome::Aborted), expected);
         }

@@ -10,7 +10,7 @@ use crate::core::id::{CallId, InstanceId, TaskId};
 use crate::core::notice::Notice;
 use crate::core::program::Op;
 use crate::core::slab::NONE;
-use crate::core::state::Doing;
+use crate::core::state::TaskState;
 use crate::span;
 use engine::Stamp;
 use policy::Outcome;
@@ -20,7 +20,7 @@ impl Core {
     pub(crate) fn pause(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         instance.pauses += 1;
-        instance.settle();
+        instance.update_flags();
         if instance.pauses > 1 {
             return;
         }
@@ -28,7 +28,7 @@ impl Core {
         for task_id in self.tasks.ids() {
             let task = &mut self.tasks[task_id];
             if task.instance == id
-                && matches!(task.doing, Doing::Computing(_))
+                && matches!(task.state, TaskState::Computing(_))
                 && task.stamp != Stamp::NONE
             {
                 task.stamp = Stamp::NONE;
@@ -36,14 +36,14 @@ impl Core {
             }
         }
         self.set_shared_speed(id);
-        self.notify(Notice::Paused(id));
+        self.notify(Notice::PauseChanged(id));
     }
 
     /// The instance resumes.
     pub(crate) fn unpause(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         instance.pauses -= 1;
-        instance.settle();
+        instance.update_flags();
         if instance.pauses > 0 {
             return;
         }
@@ -54,16 +54,16 @@ impl Core {
             task.stamp = self.engine.schedule(task.due, Event::Finish(task_id));
         }
         self.set_shared_speed(id);
-        self.notify(Notice::Paused(id));
-        self.replay(id);
-        self.refill(id);
+        self.notify(Notice::PauseChanged(id));
+        self.release_deferred(id);
+        self.assign_free_workers(id);
         self.serve_pools(id);
         self.resume_misses(id);
     }
 
     /// A fault that pauses the instance is over.
     pub(crate) fn end_pause(&mut self, id: InstanceId) {
-        let cured = &mut self.instances[id].cured;
+        let cured = &mut self.instances[id].pauses_ended_early;
         match *cured {
             0 => self.unpause(id),
             _ => *cured -= 1,
@@ -74,25 +74,25 @@ impl Core {
     pub(crate) fn end_pauses(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         if instance.pauses > 0 {
-            instance.cured += std::mem::replace(&mut instance.pauses, 1);
+            instance.pauses_ended_early += std::mem::replace(&mut instance.pauses, 1);
             self.unpause(id);
         }
     }
 
     /// Handles what has reached the instance while it was paused.
-    pub(crate) fn replay(&mut self, id: InstanceId) {
+    pub(crate) fn release_deferred(&mut self, id: InstanceId) {
         let deferred = std::mem::take(&mut self.instances[id].deferred);
         self.urgent = true;
         for (event, stamp) in deferred.into_iter().rev() {
             if let Event::Deliver(root) = event {
-                if self.tasks[root].doing == Doing::Dead {
-                    self.free(root);
+                if self.tasks[root].state == TaskState::Zombie {
+                    self.free_task(root);
                     continue;
                 }
-                self.tasks[root].doing = Doing::Travelling;
-                self.leaves_outside(id);
+                self.tasks[root].state = TaskState::RequestInTransit;
+                self.remove_unaccepted(id);
             }
-            self.replays.push((event, stamp));
+            self.deferred_events.push((event, stamp));
         }
     }
 
@@ -120,76 +120,76 @@ impl Core {
     #[cold]
     pub(crate) fn arrive_while_paused(&mut self, root: TaskId) {
         let task = &self.tasks[root];
-        let member = self.instances[task.instance].member;
-        if !task.late && member == NONE {
+        let replica = self.instances[task.instance].replica;
+        if !task.accept_delayed && replica == NONE {
             self.report_arrival(root);
         }
         let task = &mut self.tasks[root];
         let instance = &mut self.instances[task.instance];
-        if instance.waiting + instance.outside >= instance.queue_capacity {
-            if member != NONE {
+        if instance.waiting + instance.unaccepted >= instance.queue_capacity {
+            if replica != NONE {
                 self.report_arrival(root);
             }
             self.refuse_at_full_queue(root);
             return;
         }
-        let entry = match instance.edition {
+        let entry = match instance.revision {
             NONE => task.pc,
-            edition => self.editions.entry(edition, task.pc),
+            revision => self.revisions.entry(revision, task.pc),
         };
         let needs_worker =
             instance.blocking || matches!(self.program.ops[entry as usize], Op::Compute { .. });
-        if needs_worker && instance.guard.is_none() && member == NONE {
+        if needs_worker && instance.guard.is_none() && replica == NONE {
             task.pc = entry;
-            let was_late = std::mem::take(&mut task.late);
+            let was_late = std::mem::take(&mut task.accept_delayed);
             let since = if was_late { task.since } else { self.now };
             self.enqueue(root, since);
             return;
         }
-        task.doing = Doing::Outside;
+        task.state = TaskState::Unaccepted;
         task.stamp = Stamp::NONE;
         let deferred = (Event::Deliver(root), Stamp::NONE);
         instance.deferred.push(deferred);
-        if self.observer.details && member == NONE {
-            self.observer.does(root, span::Doing::Queued);
+        if self.reporter.details && replica == NONE {
+            self.reporter.activity(root, span::Doing::Queued);
         }
-        self.waits_outside(root);
+        self.add_unaccepted(root);
     }
 
     /// A request waits for its instance to accept it, and counts as queued.
-    pub(crate) fn waits_outside(&mut self, root: TaskId) {
+    pub(crate) fn add_unaccepted(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
-        if !task.late {
-            (task.late, task.since) = (true, self.now);
+        if !task.accept_delayed {
+            (task.accept_delayed, task.since) = (true, self.now);
         }
         let instance = &mut self.instances[task.instance];
-        instance.outside += 1;
+        instance.unaccepted += 1;
         instance.load_changed(self.now);
-        self.observer.add_queued(instance.service, 1);
+        self.reporter.add_queued(instance.service, 1);
     }
 
     /// One request fewer waits outside an instance.
-    pub(crate) fn leaves_outside(&mut self, id: InstanceId) {
+    pub(crate) fn remove_unaccepted(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
-        instance.outside -= 1;
+        instance.unaccepted -= 1;
         instance.load_changed(self.now);
-        self.observer.add_queued(instance.service, -1);
+        self.reporter.add_queued(instance.service, -1);
     }
 
     /// A request that has waited outside is accepted: its wait counts from its arrival.
     #[cold]
-    pub(crate) fn serve_late(&mut self, root: TaskId) {
+    pub(crate) fn serve_delayed(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
-        task.late = false;
+        task.accept_delayed = false;
         let since = task.since;
         let instance = &self.instances[task.instance];
         let first = self.program.ops[task.pc as usize];
         if instance.blocking || matches!(first, Op::Compute { .. }) {
-            self.acquire_since(root, since);
+            self.acquire_worker_since(root, since);
             return;
         }
         task.admitted = true;
-        self.observer.served(instance.service as usize, since);
+        self.reporter.served(instance.service as usize, since);
         self.served_after(root, self.now.since(since));
         self.continue_task(root, Outcome::Success);
     }

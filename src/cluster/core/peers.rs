@@ -10,7 +10,7 @@ use crate::core::place::Location;
 use crate::core::slab::NONE;
 use crate::core::slow_start::SlowStart;
 use crate::core::state::{Instance, NO_KEY, Origin};
-use crate::observer::Monitor;
+use crate::observer::Reporter;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 use model::Model;
@@ -27,11 +27,11 @@ const BALANCER: u64 = 0x6261_6c61_6e63_6572;
 pub(crate) struct Peers {
     /// Whether some instances cannot be picked: there are connections or a detector, or the caller does not
     /// know all instances.
-    choosy: bool,
+    is_filtered: bool,
     /// Whether anything here needs to know that an attempt ends.
-    pub(crate) listens: bool,
+    pub(crate) tracks_attempts: bool,
     /// Whether the connections or the detector need to know how attempts end.
-    pub(crate) judges: bool,
+    pub(crate) tracks_outcomes: bool,
     /// The balancer picks the same instance again if it is asked again at once.
     pub(crate) repeats: bool,
     /// The number of instances; a single one needs no balancing.
@@ -40,7 +40,7 @@ pub(crate) struct Peers {
     pub(crate) leader: u32,
     pub(crate) service: u32,
     /// If the balancer hashes: the number of keys over which requests without a key are spread.
-    hashed: Option<u64>,
+    hash_keys: Option<u64>,
     pub(crate) balancer: Balancer,
     /// If requests follow connections: these pick the instances, with a balancer of their own.
     connections: Option<Box<Connections>>,
@@ -48,9 +48,9 @@ pub(crate) struct Peers {
     pub(crate) detector: Option<Box<OutlierDetector>>,
     /// The instances that it knows of and that are in the rotation, ascending, by their numbers in the
     /// service; `None`: all.
-    known: Option<Vec<u32>>,
+    candidates: Option<Vec<u32>>,
     /// The same, according to the caller's knowledge alone, and to the rotation alone.
-    believed: Option<Vec<u32>>,
+    discovered: Option<Vec<u32>>,
     serving: Option<Vec<u32>>,
     /// The number of excluded instances, as last reported.
     ejected: u32,
@@ -66,24 +66,24 @@ pub(crate) struct Peers {
 
 /// How the callers of a service choose among its instances.
 #[derive(Debug)]
-pub(crate) struct Choice {
+pub(crate) struct BalancingConfig {
     balancer: BalancerConfig,
     connections: Option<ConnectionConfig>,
     priority: Option<PriorityLevels>,
-    hashed: Option<u64>,
+    hash_keys: Option<u64>,
     ejection: Option<OutlierConfig>,
     slow_start: Option<Duration>,
     max_per_instance: Option<u32>,
 }
 
-impl Choice {
+impl BalancingConfig {
     /// By service.
     pub(crate) fn of(model: &Model) -> Vec<Self> {
         let services = model.services.iter().map(|service| Self {
             balancer: with_every_key(&service.balancer),
             connections: service.connections,
             priority: service.priority,
-            hashed: hashed(&service.balancer),
+            hash_keys: hashed(&service.balancer),
             slow_start: service.slow_start,
             max_per_instance: service.max_per_instance,
             // A single instance has no substitute.
@@ -94,20 +94,20 @@ impl Choice {
 }
 
 impl Peers {
-    /// Not yet configured by the service's [`Choice`]: see [`Self::begin`].
+    /// Not yet configured by the service's [`BalancingConfig`]: see [`Self::begin`].
     pub(crate) fn new(service: u32, instances: u32, caller: InstanceId) -> Self {
         Self {
             balancer: Balancer::new(&BalancerConfig::Random, instances, 0),
             connections: None,
             detector: None,
-            listens: false,
-            judges: false,
-            known: None,
-            believed: None,
+            tracks_attempts: false,
+            tracks_outcomes: false,
+            candidates: None,
+            discovered: None,
             serving: None,
-            choosy: false,
+            is_filtered: false,
             ejected: 0,
-            hashed: None,
+            hash_keys: None,
             instances,
             service,
             caller,
@@ -120,15 +120,15 @@ impl Peers {
     }
 
     /// Resets them to their initial state; returns how many instances were excluded before.
-    pub(crate) fn begin(&mut self, choice: &Choice, world: &[Instance]) -> u32 {
+    pub(crate) fn reset(&mut self, choice: &BalancingConfig, all_instances: &[Instance]) -> u32 {
         self.leader = NONE;
-        self.hashed = choice.hashed;
+        self.hash_keys = choice.hash_keys;
         let (config, instances, salt) = (&choice.balancer, self.instances, self.salt);
         self.balancer = match (&choice.priority, config) {
-            (Some(priority), _) => self.by_zone(world, &|zones| {
+            (Some(priority), _) => self.by_zone(all_instances, &|zones| {
                 Balancer::with_priority(priority, config, instances, salt, zones)
             }),
-            (None, BalancerConfig::ZoneAware { .. }) => self.by_zone(world, &|zones| {
+            (None, BalancerConfig::ZoneAware { .. }) => self.by_zone(all_instances, &|zones| {
                 Balancer::with_zones(config, instances, salt, zones)
             }),
             _ => Balancer::new(config, instances, salt),
@@ -153,34 +153,37 @@ impl Peers {
             with_replacement: false,
         };
         self.repeats = choice.balancer == all;
-        let most = choice.max_per_instance;
-        self.max_per_instance = most.map(|most| Box::new(MaxPerInstance::new(most, instances)));
-        self.judges = self.detector.is_some()
+        let max = choice.max_per_instance;
+        self.max_per_instance = max.map(|max| Box::new(MaxPerInstance::new(max, instances)));
+        self.tracks_outcomes = self.detector.is_some()
             || self.connections.is_some()
             || self.max_per_instance.is_some();
-        let first = world.partition_point(|instance| instance.service < self.service);
-        let has_leader = world.get(first).is_some_and(|first| first.member != NONE);
-        self.listens = self.judges || self.balancer.watches() || has_leader;
+        let first = all_instances.partition_point(|instance| instance.service < self.service);
+        let has_leader = all_instances
+            .get(first)
+            .is_some_and(|first| first.replica != NONE);
+        self.tracks_attempts = self.tracks_outcomes || self.balancer.watches() || has_leader;
         self.slow_start = choice
             .slow_start
             .map(|window| Box::new(SlowStart::new(window, &choice.balancer, self.instances)));
-        self.choosy = self.judges || self.known.is_some() || self.slow_start.is_some();
+        self.is_filtered =
+            self.tracks_outcomes || self.candidates.is_some() || self.slow_start.is_some();
         self.set_members();
         std::mem::take(&mut self.ejected)
     }
 
     /// The caller knows only these instances from now on, by their numbers in the service, ascending; `None`:
     /// all.
-    pub(crate) fn know(&mut self, now: Instant, known: Option<Vec<u32>>) {
-        self.believed = known;
-        self.narrow(now);
+    pub(crate) fn set_discovered(&mut self, now: Instant, known: Option<Vec<u32>>) {
+        self.discovered = known;
+        self.update_candidates(now);
     }
 
     /// From now on these instances are in the rotation; `None`: all.
-    pub(crate) fn rotate(&mut self, now: Instant, serving: Option<Vec<u32>>) {
+    pub(crate) fn set_rotation(&mut self, now: Instant, serving: Option<Vec<u32>>) {
         self.serving = serving;
         self.set_members();
-        self.narrow(now);
+        self.update_candidates(now);
     }
 
     fn set_members(&mut self) {
@@ -191,10 +194,10 @@ impl Peers {
         }
     }
 
-    fn narrow(&mut self, now: Instant) {
-        let known = match (&self.believed, &self.serving) {
-            (Some(believed), Some(serving)) => {
-                let both = believed.iter().filter(|local| serving.contains(local));
+    fn update_candidates(&mut self, now: Instant) {
+        let known = match (&self.discovered, &self.serving) {
+            (Some(discovered), Some(serving)) => {
+                let both = discovered.iter().filter(|local| serving.contains(local));
                 Some(both.copied().collect())
             }
             (one, other) => one.as_ref().or(other.as_ref()).cloned(),
@@ -206,10 +209,11 @@ impl Peers {
             self.leader = NONE;
         }
         if let Some(slow_start) = &mut self.slow_start {
-            slow_start.learn(now, self.known.as_deref(), known.as_deref());
+            slow_start.learn(now, self.candidates.as_deref(), known.as_deref());
         }
-        self.known = known;
-        self.choosy = self.judges || self.known.is_some() || self.slow_start.is_some();
+        self.candidates = known;
+        self.is_filtered =
+            self.tracks_outcomes || self.candidates.is_some() || self.slow_start.is_some();
     }
 
     /// The calling instance; none for a workload's clients.
@@ -218,11 +222,15 @@ impl Peers {
     }
 
     /// A balancer that knows the zones.
-    fn by_zone(&self, world: &[Instance], make: &dyn Fn(&Zones<'_>) -> Balancer) -> Balancer {
+    fn by_zone(
+        &self,
+        all_instances: &[Instance],
+        make: &dyn Fn(&Zones<'_>) -> Balancer,
+    ) -> Balancer {
         // Instances are in the order of their services.
         let zones_of = |service: u32| {
-            let first = world.partition_point(|i| i.service < service);
-            let theirs = world[first..].iter();
+            let first = all_instances.partition_point(|i| i.service < service);
+            let theirs = all_instances[first..].iter();
             let theirs = theirs.take_while(move |i| i.service == service);
             theirs.map(|instance| zone(instance.location))
         };
@@ -232,7 +240,7 @@ impl Peers {
         let mut callers = Vec::new();
         let mut own = None;
         if self.caller != InstanceId::NONE {
-            let caller = &world[self.caller.index()];
+            let caller = &all_instances[self.caller.index()];
             own = zone(caller.location);
             for zone in zones_of(caller.service).flatten() {
                 let zone = usize::from(zone);
@@ -258,20 +266,20 @@ impl Peers {
             &mut self.balancer,
             now,
             Usable::All,
-            Hashed(None, key, origin),
+            HashInput(None, key, origin),
         )
     }
 
     /// Whether it picks among all instances, at random or in turn.
     #[inline(always)]
     pub(crate) fn is_simple(&self) -> bool {
-        !self.choosy && matches!(self.balancer, Balancer::Random(_) | Balancer::RoundRobin(_))
+        !self.is_filtered && matches!(self.balancer, Balancer::Random(_) | Balancer::RoundRobin(_))
     }
 
     /// The same with any balancer, and where not all instances can be picked.
     #[inline(never)]
     fn pick_general(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
-        let usable = if self.choosy {
+        let usable = if self.is_filtered {
             if self.connections.is_some() {
                 return self.pick_connection(now, &[], key);
             }
@@ -281,24 +289,24 @@ impl Peers {
             if self.max_per_instance.is_some() {
                 return self.pick_below_max(now, &[], key, origin);
             }
-            usable(&mut self.detector, &self.known, now)
+            usable(&mut self.detector, &self.candidates, now)
         } else {
             Usable::All
         };
-        let key = Hashed(self.hashed, key, origin);
+        let key = HashInput(self.hash_keys, key, origin);
         balance(&mut self.balancer, now, usable, key)
     }
 
     /// The same among the instances with room.
     #[cold]
-    fn pick_below_max(&mut self, now: Instant, taken: &[u32], key: u64, origin: Origin) -> u32 {
-        let usable = usable(&mut self.detector, &self.known, now);
+    fn pick_below_max(&mut self, now: Instant, attempted: &[u32], key: u64, origin: Origin) -> u32 {
+        let usable = usable(&mut self.detector, &self.candidates, now);
         let all = without(usable, self.instances, &[]);
         let choice = match &self.max_per_instance {
-            Some(max_per_instance) => max_per_instance.choice(all, taken),
+            Some(max_per_instance) => max_per_instance.candidates(all, attempted),
             None => all,
         };
-        let hashed = Hashed(self.hashed, key, origin);
+        let hashed = HashInput(self.hash_keys, key, origin);
         balance(&mut self.balancer, now, Usable::Some(&choice), hashed)
     }
 
@@ -306,7 +314,7 @@ impl Peers {
     #[inline]
     pub(crate) fn sent(&mut self, now: Instant, instance: u32) {
         self.balancer.sent(now, instance);
-        if self.judges {
+        if self.tracks_outcomes {
             if let Some(max_per_instance) = &mut self.max_per_instance {
                 max_per_instance.sent(instance);
             }
@@ -323,8 +331,8 @@ impl Peers {
             return NONE;
         };
         let picked = slow_start.pick(now, key, |key, refused| {
-            let hashed = Hashed(self.hashed, key, origin);
-            let usable = usable(&mut self.detector, &self.known, now);
+            let hashed = HashInput(self.hash_keys, key, origin);
+            let usable = usable(&mut self.detector, &self.candidates, now);
             if refused.is_empty() {
                 return balance(&mut self.balancer, now, usable, hashed);
             }
@@ -340,34 +348,34 @@ impl Peers {
 
     /// The instance of one of the connections; one in `taken` only if there is no other.
     #[cold]
-    fn pick_connection(&mut self, now: Instant, taken: &[u32], key: u64) -> u32 {
-        let usable = usable(&mut self.detector, &self.known, now);
+    fn pick_connection(&mut self, now: Instant, attempted: &[u32], key: u64) -> u32 {
+        let usable = usable(&mut self.detector, &self.candidates, now);
         let mut random = Keyed::new(key ^ BALANCER);
         let connections = self.connections.as_mut();
         let picked = connections.and_then(|connections| {
-            connections.pick(now, usable, taken, &mut || random.next_u64())
+            connections.pick(now, usable, attempted, &mut || random.next_u64())
         });
         picked.unwrap_or(NONE)
     }
 
     /// The same; an instance in `taken` only if there is no other.
     #[cold]
-    pub(crate) fn pick_apart(
+    pub(crate) fn pick_other(
         &mut self,
         now: Instant,
-        taken: &[u32],
+        attempted: &[u32],
         key: u64,
         origin: Origin,
     ) -> u32 {
         if self.connections.is_some() {
-            return self.pick_connection(now, taken, key);
+            return self.pick_connection(now, attempted, key);
         }
         if self.max_per_instance.is_some() {
-            return self.pick_below_max(now, taken, key, origin);
+            return self.pick_below_max(now, attempted, key, origin);
         }
-        let usable = usable(&mut self.detector, &self.known, now);
-        let others = without(usable, self.instances, taken);
-        let hashed = Hashed(self.hashed, key, origin);
+        let usable = usable(&mut self.detector, &self.candidates, now);
+        let others = without(usable, self.instances, attempted);
+        let hashed = HashInput(self.hash_keys, key, origin);
         let picked = match &others[..] {
             [] => NONE,
             others => balance(&mut self.balancer, now, Usable::Some(others), hashed),
@@ -381,7 +389,7 @@ impl Peers {
 
     /// An answer that only a leader gives has come from `answered`, after `asked` was asked, or has not come.
     /// An instance that does not answer is no longer considered the leader.
-    pub(crate) fn learn(&mut self, asked: u32, answered: u32, outcome: Outcome) {
+    pub(crate) fn update_leader(&mut self, asked: u32, answered: u32, outcome: Outcome) {
         match outcome {
             Outcome::Unavailable | Outcome::Timeout if self.leader == asked => self.leader = NONE,
             Outcome::Unavailable | Outcome::Timeout => {}
@@ -401,27 +409,27 @@ impl Peers {
     #[inline(never)]
     pub(crate) fn ended(
         &mut self,
-        observer: &mut Monitor,
+        reporter: &mut Reporter,
         instance: u32,
         outcome: Outcome,
-        judged: bool,
+        is_conclusive: bool,
     ) {
         if let Some(max_per_instance) = &mut self.max_per_instance {
             max_per_instance.ended(instance);
         }
-        if !judged {
+        if !is_conclusive {
             return;
         }
         if outcome == Outcome::Unavailable {
-            self.disconnect(observer.now, instance);
+            self.disconnect(reporter.now, instance);
         }
         let Some(detector) = &mut self.detector else {
             return;
         };
-        detector.record(observer.now, instance, outcome);
+        detector.record(reporter.now, instance, outcome);
         let before = std::mem::replace(&mut self.ejected, detector.ejected());
         if before != self.ejected {
-            observer.ejected(self.service as usize, before, self.ejected);
+            reporter.ejected(self.service as usize, before, self.ejected);
         }
     }
 }
@@ -434,9 +442,9 @@ impl Core {
         let up: Vec<u32> = up.filter(|i| i.has_started()).map(|i| i.local).collect();
         let mut callers = self.peers.iter().filter(|peers| peers.service == service);
         callers.all(|peers| {
-            let is_there = peers.caller == InstanceId::NONE || self.instances[peers.caller].is_up();
-            let believed = peers.believed.as_ref();
-            !is_there || believed.is_none_or(|known| up.iter().all(|local| known.contains(local)))
+            let is_up = peers.caller == InstanceId::NONE || self.instances[peers.caller].is_up();
+            let discovered = peers.discovered.as_ref();
+            !is_up || discovered.is_none_or(|known| up.iter().all(|local| known.contains(local)))
         })
     }
 
@@ -453,10 +461,10 @@ impl Core {
     }
 
     /// All callers of a service can choose among these instances, by their numbers in it; `None`: all.
-    pub(crate) fn rotate(&mut self, service: u32, serving: Option<&Vec<u32>>) {
+    pub(crate) fn set_rotation(&mut self, service: u32, serving: Option<&Vec<u32>>) {
         let callers = self.peers.iter_mut();
         for peers in callers.filter(|peers| peers.service == service) {
-            peers.rotate(self.now, serving.cloned());
+            peers.set_rotation(self.now, serving.cloned());
         }
     }
 }
@@ -488,11 +496,11 @@ fn without(usable: Usable<'_>, instances: u32, some: &[u32]) -> Vec<u32> {
 /// The input of a balancer that hashes: the number of keys over which requests without a key are spread, random
 /// bits of the attempt, and the origin of the request.
 #[derive(Clone, Copy)]
-struct Hashed(Option<u64>, u64, Origin);
+struct HashInput(Option<u64>, u64, Origin);
 
 #[inline(always)]
-fn balance(balancer: &mut Balancer, now: Instant, usable: Usable<'_>, by: Hashed) -> u32 {
-    let Hashed(hashed, bits, origin) = by;
+fn balance(balancer: &mut Balancer, now: Instant, usable: Usable<'_>, by: HashInput) -> u32 {
+    let HashInput(hashed, bits, origin) = by;
     let key = match hashed {
         None => bits,
         Some(_) if origin.key != NO_KEY => u64::from(origin.key),

@@ -7,7 +7,7 @@ use super::Core;
 use super::event::Event;
 use super::id::{InstanceId, TaskId};
 use super::program::Op;
-use super::state::{Doing, Instance};
+use super::state::{Instance, TaskState};
 use super::table::Table;
 use super::wait_queue::WaitQueue;
 use crate::facts::BulkheadFact;
@@ -36,7 +36,7 @@ struct Pool {
     number: usize,
     size: u32,
     max_wait: Duration,
-    taken: u32,
+    in_use: u32,
     wait_queue: WaitQueue,
     race: Option<Race>,
 }
@@ -75,7 +75,7 @@ impl Pools {
                     number,
                     size: pool.size,
                     max_wait: pool.max_wait,
-                    taken: 0,
+                    in_use: 0,
                     wait_queue: WaitQueue::default(),
                     race: (pool.order == PoolOrder::Race).then(|| Race {
                         draws: Keyed::new(key),
@@ -89,7 +89,7 @@ impl Pools {
     }
 
     /// The place in the list of a pool of an instance.
-    pub(super) fn place(&self, instance: InstanceId, pool: u32) -> u32 {
+    pub(super) fn index(&self, instance: InstanceId, pool: u32) -> u32 {
         self.first[instance.index()] + pool
     }
 
@@ -98,8 +98,8 @@ impl Pools {
     }
 
     /// The number of a pool for observers.
-    pub(super) fn number(&self, place: u32) -> u32 {
-        self.list[place as usize].number as u32
+    pub(super) fn number(&self, index: u32) -> u32 {
+        self.list[index as usize].number as u32
     }
 
     fn of(&self, instance: InstanceId) -> std::ops::Range<u32> {
@@ -111,20 +111,20 @@ impl Core {
     /// A task has come to a `hold`: it gets a connection, waits for one, or fails.
     #[cold]
     pub(super) fn hold(&mut self, id: TaskId, pool: u32) {
-        let place = self.pools.place(self.tasks[id].instance, pool);
-        let pool = &mut self.pools.list[place as usize];
-        if pool.taken < pool.size && pool.wait_queue.len() == 0 {
-            pool.taken += 1;
-            self.report_pool(place, (1, 0), [0, 0]);
-            self.run_held(id);
+        let index = self.pools.index(self.tasks[id].instance, pool);
+        let pool = &mut self.pools.list[index as usize];
+        if pool.in_use < pool.size && pool.wait_queue.len() == 0 {
+            pool.in_use += 1;
+            self.report_pool(index, (1, 0), [0, 0]);
+            self.run_hold_body(id);
             return;
         }
         let max_wait = pool.max_wait;
         let turn = pool.wait_queue.push(id);
-        self.report_pool(place, (0, 1), [1, 0]);
+        self.report_pool(index, (0, 1), [1, 0]);
         let task = &mut self.tasks[id];
-        self.observer
-            .begins(id, task, Doing::AwaitingConnection(turn));
+        self.reporter
+            .set_state(id, task, TaskState::AwaitingConnection(turn));
         task.stamp = match max_wait {
             Duration::MAX => Stamp::NONE,
             time => self
@@ -134,27 +134,27 @@ impl Core {
     }
 
     /// Runs the steps for which a task has its connection.
-    fn run_held(&mut self, id: TaskId) {
+    fn run_hold_body(&mut self, id: TaskId) {
         let task = &mut self.tasks[id];
         task.stamp = Stamp::NONE;
         let Op::Hold { body, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only a `hold` takes connections");
         };
-        self.run_below(id, 1, body, BranchKind::Hold);
+        self.run_as_child(id, 1, body, BranchKind::Hold);
     }
 
     /// Tells what has changed at a pool: connections that are held and tasks that wait, then how many tasks began to
     /// wait and how many were refused.
-    fn report_pool(&mut self, place: u32, (held, waiting): (i32, i32), counts: [u64; 2]) {
-        let pool = &self.pools.list[place as usize];
+    fn report_pool(&mut self, index: u32, (held, waiting): (i32, i32), counts: [u64; 2]) {
+        let pool = &self.pools.list[index as usize];
         let change = |now: u32, by: i32| (now.wrapping_add_signed(-by), now);
         let fact = BulkheadFact {
-            running: change(pool.taken, held),
+            running: change(pool.in_use, held),
             waiting: change(pool.wait_queue.len() as u32, waiting),
             waited: counts[0],
             refused: counts[1],
         };
-        self.observer.pool(pool.number, fact);
+        self.reporter.pool(pool.number, fact);
     }
 
     /// A task has waited for a connection as long as it may.
@@ -164,28 +164,28 @@ impl Core {
         if task.stamp != stamp || self.defer(task.instance, Event::PoolTimeout(id), stamp) {
             return;
         }
-        if let Some(end) = self.waits_anew(id) {
+        if let Some(end) = self.extended_deadline(id) {
             self.tasks[id].stamp = self.engine.schedule(end, Event::PoolTimeout(id));
             return;
         }
-        if self.blame.is_some() {
-            self.blame_pool(id);
+        if self.causes.is_some() {
+            self.record_pool_cause(id);
         }
-        let Doing::AwaitingConnection(turn) = self.tasks[id].doing else {
+        let TaskState::AwaitingConnection(turn) = self.tasks[id].state else {
             unreachable!("it waits for a connection");
         };
-        let place = self.leave_pool(id, turn);
-        self.report_pool(place, (0, 0), [0, 1]);
+        let index = self.leave_pool(id, turn);
+        self.report_pool(index, (0, 0), [0, 1]);
         self.task_ended(id, Outcome::Error);
     }
 
     /// The end of a task's waiting time, if it began anew with the last race that the task lost.
-    fn waits_anew(&self, id: TaskId) -> Option<Instant> {
+    fn extended_deadline(&self, id: TaskId) -> Option<Instant> {
         let task = &self.tasks[id];
         let Op::Hold { pool, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only a `hold` waits for a connection");
         };
-        let pool = &self.pools.list[self.pools.place(task.instance, pool) as usize];
+        let pool = &self.pools.list[self.pools.index(task.instance, pool) as usize];
         let end = pool.race.as_ref()?.last + pool.max_wait;
         (end > self.now).then_some(end)
     }
@@ -197,19 +197,19 @@ impl Core {
         let Op::Hold { pool, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only a `hold` waits for a connection");
         };
-        let place = self.pools.place(task.instance, pool);
-        if self.pools.list[place as usize].wait_queue.remove(turn) {
-            self.report_pool(place, (0, -1), [0, 0]);
+        let index = self.pools.index(task.instance, pool);
+        if self.pools.list[index as usize].wait_queue.remove(turn) {
+            self.report_pool(index, (0, -1), [0, 0]);
         }
-        place
+        index
     }
 
     /// A task that holds a connection has run its steps.
-    pub(super) fn give_back(&mut self, instance: InstanceId, pool: u32) {
-        let place = self.pools.place(instance, pool);
-        self.pools.list[place as usize].taken -= 1;
-        self.report_pool(place, (-1, 0), [0, 0]);
-        self.serve_pool(place);
+    pub(super) fn release_connection(&mut self, instance: InstanceId, pool: u32) {
+        let index = self.pools.index(instance, pool);
+        self.pools.list[index as usize].in_use -= 1;
+        self.report_pool(index, (-1, 0), [0, 0]);
+        self.serve_pool(index);
     }
 
     /// The request of a task that holds a connection is being stopped.
@@ -218,50 +218,50 @@ impl Core {
     }
 
     /// The requests have been stopped that held these connections.
-    pub(super) fn free_dropped(&mut self) {
+    pub(super) fn release_dropped_connections(&mut self) {
         while let Some((instance, pool)) = self.pools.dropped.pop() {
-            self.give_back(instance, pool);
+            self.release_connection(instance, pool);
         }
     }
 
     /// Gives free connections to those that wait for them.
-    fn serve_pool(&mut self, place: u32) {
+    fn serve_pool(&mut self, index: u32) {
         loop {
-            let pool = &mut self.pools.list[place as usize];
-            if pool.taken == pool.size || self.instances[pool.instance].pauses > 0 {
+            let pool = &mut self.pools.list[index as usize];
+            if pool.in_use == pool.size || self.instances[pool.instance].pauses > 0 {
                 return;
             }
             let next = match &mut pool.race {
                 None => pool.wait_queue.pop(),
                 Some(race) => {
                     race.last = self.now;
-                    let place = race.draws.below(pool.wait_queue.len() as u32);
-                    pool.wait_queue.take(place)
+                    let index = race.draws.below(pool.wait_queue.len() as u32);
+                    pool.wait_queue.take(index)
                 }
             };
             let Some(id) = next else {
                 return;
             };
-            pool.taken += 1;
-            self.report_pool(place, (1, -1), [0, 0]);
-            self.run_held(id);
+            pool.in_use += 1;
+            self.report_pool(index, (1, -1), [0, 0]);
+            self.run_hold_body(id);
         }
     }
 
     /// The same for all pools of an instance that goes on after a pause.
     pub(super) fn serve_pools(&mut self, instance: InstanceId) {
-        for place in self.pools.of(instance) {
-            self.serve_pool(place);
+        for index in self.pools.of(instance) {
+            self.serve_pool(index);
         }
     }
 
     /// An instance has crashed: its waiting tasks get no connection.
     pub(super) fn close_pools(&mut self, instance: InstanceId) {
-        for place in self.pools.of(instance) {
-            let wait_queue = &mut self.pools.list[place as usize].wait_queue;
+        for index in self.pools.of(instance) {
+            let wait_queue = &mut self.pools.list[index as usize].wait_queue;
             let waiting = wait_queue.len() as i32;
             wait_queue.clear();
-            self.report_pool(place, (0, -waiting), [0, 0]);
+            self.report_pool(index, (0, -waiting), [0, 0]);
         }
     }
 
@@ -271,8 +271,8 @@ impl Core {
         let Op::Hold { pool, .. } = self.program.ops[task.pc as usize] else {
             return false;
         };
-        let place = self.pools.place(task.instance, pool);
-        self.pools.list[place as usize]
+        let index = self.pools.index(task.instance, pool);
+        self.pools.list[index as usize]
             .wait_queue
             .contains(turn, id)
     }
@@ -286,15 +286,17 @@ impl Core {
                 && let Some(first) = self.pools.first.get(task.instance.index())
             {
                 let (held, waiting) = &mut counts[(first + pool) as usize];
-                *held += u32::from(matches!(task.doing, Doing::Forked(_)));
-                *waiting += usize::from(matches!(task.doing, Doing::AwaitingConnection(_)));
+                *held += u32::from(matches!(task.state, TaskState::Forked(_)));
+                *waiting += usize::from(matches!(task.state, TaskState::AwaitingConnection(_)));
             }
         }
         let wrong = self.pools.list.iter().zip(counts);
         let wrong = wrong.filter(|(pool, (held, waiting))| {
             let is_paused = self.instances[pool.instance].pauses > 0;
             let is_idle = *held < pool.size && *waiting > 0 && !is_paused;
-            (pool.taken, pool.wait_queue.len()) != (*held, *waiting) || *held > pool.size || is_idle
+            (pool.in_use, pool.wait_queue.len()) != (*held, *waiting)
+                || *held > pool.size
+                || is_idle
         });
         wrong
             .map(|(pool, (held, waiting))| {

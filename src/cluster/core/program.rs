@@ -15,13 +15,13 @@ pub(crate) type Pc = u32;
 
 /// Which replicas may serve an endpoint of a replicated service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Demand {
+pub(crate) enum ServedBy {
     /// All of them: it only reads, and may see less than was acknowledged.
-    Anyone,
+    AnyReplica,
     /// The leader.
     Leader,
     /// The leader, after one entry is committed that stands for the whole handler.
-    Command,
+    LeaderAfterCommit,
 }
 
 /// One operation. Samplers, sites and tables are indices into the program's lists.
@@ -48,7 +48,7 @@ pub(crate) enum Op {
     /// Reads a record of this table (counted over all stores).
     Read { table: u32 },
     /// Reads a record at a copy of its store.
-    ReadCopy { table: u32 },
+    ReadAtReplica { table: u32 },
     /// Writes a record.
     Write {
         table: u32,
@@ -56,12 +56,12 @@ pub(crate) enum Op {
         once: bool,
     },
     /// The beginning of an endpoint of a replicated service, or a command within it.
-    Enter { demand: Demand },
+    EnterGroup { served_by: ServedBy },
     /// Reads a record of the own store of a replicated service; `anywhere`: as far as the replica
     /// that is asked has applied the log.
-    ReadReplica { table: u32, anywhere: bool },
+    ReplicatedRead { table: u32, anywhere: bool },
     /// Replicates the write of a record.
-    WriteReplica {
+    ReplicatedWrite {
         table: u32,
         if_unchanged: bool,
         once: bool,
@@ -71,11 +71,11 @@ pub(crate) enum Op {
     /// Publishes a message.
     Publish { queue: u32 },
     /// Looks up a key in a cache: continues at `hit` if it is there, otherwise with the steps for a miss.
-    Look { cache: u32, hit: Pc },
+    CacheLookup { cache: u32, hit: Pc },
     /// A miss of the [`Op::Look`] at `look` that others wait for: its steps begin at `body`.
-    Join { cache: u32, look: Pc, body: Pc },
+    CoalescedMiss { cache: u32, lookup: Pc, body: Pc },
     /// The end of a miss of the [`Op::Look`] at `look`.
-    Keep { cache: u32, look: Pc },
+    CacheFill { cache: u32, lookup: Pc },
     /// The end of a handler, of a branch, of a round.
     End,
 }
@@ -113,19 +113,19 @@ pub(crate) struct Program {
     /// By service: what an instance does before it is ready.
     pub(crate) startups: Vec<Option<Pc>>,
     /// By edition, by endpoint.
-    pub(crate) editions: Vec<Vec<Pc>>,
+    pub(crate) revisions: Vec<Vec<Pc>>,
     /// Policies that differ in an edition; they are numbered after those of the model.
-    pub(crate) more_policies: Vec<PolicyConfig>,
+    pub(crate) revision_policies: Vec<PolicyConfig>,
     /// While an edition is compiled: the number of each policy there.
     policies: Vec<PolicyId>,
     /// By store: the number of its first table, and its owner.
     stores: Vec<(u32, ServiceId)>,
     /// By store: whether services other than its owner read at copies.
-    copied: Vec<bool>,
+    has_read_replicas: Vec<bool>,
     /// By service: which replicas answer reads, where it is replicated.
     reads: Vec<Option<Reads>>,
     /// Which replicas may serve the endpoint that is being compiled, if its service is replicated.
-    demand: Option<Demand>,
+    served_by: Option<ServedBy>,
     /// The steps for each cache miss: from after the lookup to the storing of the entry.
     pub(crate) misses: Vec<std::ops::RangeInclusive<Pc>>,
     /// By table: the service that owns it.
@@ -144,7 +144,7 @@ impl Program {
         let mut tables = 0;
         for store in &model.stores {
             program.stores.push((tables, store.owner));
-            program.copied.push(store.replicas > 0);
+            program.has_read_replicas.push(store.replicas > 0);
             tables += store.tables.len() as u32;
             let owner = store.owner as u32;
             program.table_owners.resize(tables as usize, owner);
@@ -160,10 +160,10 @@ impl Program {
             program.number_policies(model, edition);
             let endpoints = &edition.shape.endpoints;
             let entries = program.endpoints(edition.service, endpoints);
-            program.editions.push(entries);
+            program.revisions.push(entries);
         }
         program.policies.clear();
-        program.demand = None;
+        program.served_by = None;
         for (service, shape) in model.services.iter().enumerate() {
             let steps = shape.startup_steps.as_ref();
             // Only a transaction would ask for the endpoint, and there is none.
@@ -181,9 +181,9 @@ impl Program {
     fn endpoints(&mut self, service: usize, endpoints: &[Endpoint]) -> Vec<Pc> {
         let entries = endpoints.iter().enumerate().map(|(endpoint, what)| {
             let entry = self.here();
-            self.demand = self.demand_of(service, what);
-            if let Some(demand) = self.demand {
-                self.ops.push(Op::Enter { demand });
+            self.served_by = self.served_by(service, what);
+            if let Some(served_by) = self.served_by {
+                self.ops.push(Op::EnterGroup { served_by });
             }
             self.body(Target { service, endpoint }, &what.steps);
             entry
@@ -199,7 +199,7 @@ impl Program {
                 if own.config == here.config {
                     return number;
                 }
-                let more = &mut self.more_policies;
+                let more = &mut self.revision_policies;
                 let known = more.iter().position(|config| *config == here.config);
                 let known = known.unwrap_or_else(|| {
                     more.push(here.config.clone());
@@ -212,7 +212,7 @@ impl Program {
 
     /// Which replicas may serve an endpoint of a replicated service, by what its steps do to the stores that the
     /// service owns.
-    fn demand_of(&self, service: ServiceId, endpoint: &Endpoint) -> Option<Demand> {
+    fn served_by(&self, service: ServiceId, endpoint: &Endpoint) -> Option<ServedBy> {
         let from = self.reads[service]?;
         let (mut reads, mut writes) = (false, false);
         Step::walk(&endpoint.steps, &mut |step| match step {
@@ -221,17 +221,17 @@ impl Program {
             _ => {}
         });
         Some(match (writes, reads) {
-            (true, _) => Demand::Leader,
-            (false, false) => Demand::Command,
-            (false, true) if from == Reads::Any => Demand::Anyone,
-            (false, true) => Demand::Leader,
+            (true, _) => ServedBy::Leader,
+            (false, false) => ServedBy::LeaderAfterCommit,
+            (false, true) if from == Reads::Any => ServedBy::AnyReplica,
+            (false, true) => ServedBy::Leader,
         })
     }
 
     /// Whether an endpoint that begins at `entry` is for the leader of a group.
     pub(crate) fn needs_leader(&self, entry: Pc) -> bool {
         match self.ops[entry as usize] {
-            Op::Enter { demand } => demand != Demand::Anyone,
+            Op::EnterGroup { served_by } => served_by != ServedBy::AnyReplica,
             _ => false,
         }
     }
@@ -290,7 +290,7 @@ impl Program {
                 self.ops.push(Op::Repeat { times, body });
                 let skip = self.jump_later();
                 self.body(caller, steps);
-                self.land(skip);
+                self.patch_jump(skip);
             }
             Step::Hold { pool, steps } => {
                 let body = self.here() + 2;
@@ -298,7 +298,7 @@ impl Program {
                 self.ops.push(Op::Hold { pool, body });
                 let skip = self.jump_later();
                 self.body(caller, steps);
-                self.land(skip);
+                self.patch_jump(skip);
             }
             Step::Fail(ratio) => self.ops.push(Op::Fail { ratio: *ratio }),
             Step::Transaction(transaction) => {
@@ -310,8 +310,9 @@ impl Program {
                 queue: *queue as u32,
             }),
             Step::Replicate(entries) => {
-                let demand = Demand::Command;
-                self.ops.extend((0..*entries).map(|_| Op::Enter { demand }));
+                let served_by = ServedBy::LeaderAfterCommit;
+                self.ops
+                    .extend((0..*entries).map(|_| Op::EnterGroup { served_by }));
             }
             Step::Cache(step) => self.cache(caller, step),
             Step::Read { table, fresh } => {
@@ -324,8 +325,8 @@ impl Program {
                 once,
             } => {
                 let (table, if_unchanged, once) = (self.table(*table), *if_unchanged, *once);
-                self.ops.push(match self.demand {
-                    Some(_) => Op::WriteReplica {
+                self.ops.push(match self.served_by {
+                    Some(_) => Op::ReplicatedWrite {
                         table,
                         if_unchanged,
                         once,
@@ -343,42 +344,52 @@ impl Program {
     fn cache(&mut self, caller: Target, step: &Cache) {
         let cache = self.caches.len() as u32;
         self.caches.push(step.clone());
-        let look = self.here();
-        self.ops.push(Op::Look { cache, hit: 0 });
+        let lookup = self.here();
+        self.ops.push(Op::CacheLookup { cache, hit: 0 });
         if step.coalesce {
             let refreshes = !step.grace.is_zero();
             let body = if refreshes {
-                look + REFRESH + 2
+                lookup + REFRESH + 2
             } else {
-                look + 3
+                lookup + 3
             };
-            self.ops.push(Op::Join { cache, look, body });
+            self.ops.push(Op::CoalescedMiss {
+                cache,
+                lookup,
+                body,
+            });
             let skip = self.jump_later();
             if refreshes {
-                self.ops.push(Op::Join { cache, look, body });
+                self.ops.push(Op::CoalescedMiss {
+                    cache,
+                    lookup,
+                    body,
+                });
                 self.ops.push(Op::End);
             }
             self.body(caller, &step.miss);
-            self.land(skip);
-            self.misses.push(look + 1..=self.here() - 1);
+            self.patch_jump(skip);
+            self.misses.push(lookup + 1..=self.here() - 1);
         } else {
             self.steps(caller, &step.miss);
-            self.misses.push(look + 1..=self.here());
-            self.ops.push(Op::Keep { cache, look });
+            self.misses.push(lookup + 1..=self.here());
+            self.ops.push(Op::CacheFill { cache, lookup });
         }
         let hit = self.here();
-        self.ops[look as usize] = Op::Look { cache, hit };
+        self.ops[lookup as usize] = Op::CacheLookup { cache, hit };
     }
 
     fn read(&self, reader: ServiceId, read: model::Table, fresh: bool) -> Op {
         let table = self.table(read);
         let is_owners = self.stores[read.store].1 == reader;
-        match self.demand {
-            Some(demand) if is_owners => Op::ReadReplica {
+        match self.served_by {
+            Some(served_by) if is_owners => Op::ReplicatedRead {
                 table,
-                anywhere: demand == Demand::Anyone,
+                anywhere: served_by == ServedBy::AnyReplica,
             },
-            _ if self.copied[read.store] && !is_owners && !fresh => Op::ReadCopy { table },
+            _ if self.has_read_replicas[read.store] && !is_owners && !fresh => {
+                Op::ReadAtReplica { table }
+            }
             _ => Op::Read { table },
         }
     }
@@ -399,7 +410,7 @@ impl Program {
         let starts = branches.iter().map(|steps| self.body(caller, steps));
         let starts: Vec<Pc> = starts.collect();
         self.forks[table as usize] = starts.into();
-        self.land(skip);
+        self.patch_jump(skip);
     }
 
     fn choose(&mut self, caller: Target, alternatives: &[(f64, Vec<Step>)]) {
@@ -425,7 +436,7 @@ impl Program {
         }
         self.choices[table as usize] = choices.into();
         for end in ends {
-            self.land(end);
+            self.patch_jump(end);
         }
     }
 
@@ -435,7 +446,7 @@ impl Program {
         self.ops.len() - 1
     }
 
-    fn land(&mut self, jump: usize) {
+    fn patch_jump(&mut self, jump: usize) {
         self.ops[jump] = Op::Jump { to: self.here() };
     }
 }

@@ -24,12 +24,12 @@ pub(crate) struct Quota {
     /// Whether this period was counted already.
     is_counted: bool,
     /// The counts since the last report.
-    counts: Counts,
+    counts: QuotaPeriods,
 }
 
 /// The numbers of periods of a quota.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Counts {
+pub(crate) struct QuotaPeriods {
     /// Periods with work.
     pub(crate) worked: u32,
     /// Periods in which the quota was used up.
@@ -47,7 +47,7 @@ impl Quota {
             is_used_up: false,
             used_up_at: None,
             is_counted: false,
-            counts: Counts::default(),
+            counts: QuotaPeriods::default(),
         }
     }
 
@@ -68,7 +68,7 @@ impl Quota {
     }
 
     /// Accounts for the time since `since`, in which this many cores worked.
-    pub(crate) fn pass(&mut self, since: Instant, now: Instant, cores: f64) {
+    pub(crate) fn advance(&mut self, since: Instant, now: Instant, cores: f64) {
         if self.began == Instant::NEVER || now == since {
             return;
         }
@@ -98,7 +98,7 @@ impl Quota {
     }
 
     /// The time at which it will be used up, or available again, if this many cores work from now on.
-    pub(crate) fn changes(&self, now: Instant, cores: f64) -> Option<Instant> {
+    pub(crate) fn next_change(&self, now: Instant, cores: f64) -> Option<Instant> {
         let end = self.began + self.period;
         if self.is_used_up {
             return Some(end);
@@ -112,7 +112,7 @@ impl Quota {
     }
 
     /// Stops work if less is left than these cores use in a nanosecond, the unit of time.
-    pub(crate) fn stop(&mut self, now: Instant, cores: f64) {
+    pub(crate) fn throttle_if_used_up(&mut self, now: Instant, cores: f64) {
         if self.left < cores && !self.is_used_up {
             self.is_used_up = true;
             self.used_up_at = Some(now);
@@ -121,7 +121,7 @@ impl Quota {
     }
 
     /// Returns the counts since the last report, and resets them.
-    pub(crate) fn take_counts(&mut self) -> Counts {
+    pub(crate) fn take_counts(&mut self) -> QuotaPeriods {
         std::mem::take(&mut self.counts)
     }
 }

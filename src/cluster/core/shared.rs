@@ -6,7 +6,7 @@
 //! jobs use is stored in the same way. It differs from the received service if the cores are slow, or paused.
 
 use crate::core::id::{ShareId, TaskId};
-use crate::core::quota::{Counts, Quota};
+use crate::core::quota::{Quota, QuotaPeriods};
 use crate::core::slab::Slab;
 use clock::{Duration, Instant};
 use model::{Contention, Scheduling, Service};
@@ -14,11 +14,11 @@ use std::collections::BTreeMap;
 
 /// The jobs of one instance.
 #[derive(Debug)]
-pub(crate) struct Shared {
+pub(crate) struct ProcessorSharing {
     /// The average number of cores.
     cores: f64,
     /// The number of cores that can work at the same time: more than `cores` if a quota limits them.
-    at_once: f64,
+    max_parallel: f64,
     quota: Option<Box<Quota>>,
     /// How much jobs slow each other down; not at all by default.
     contention: Contention,
@@ -35,9 +35,9 @@ pub(crate) struct Shared {
     /// The core time that such a job has used, in nanoseconds.
     used: f64,
     at: Instant,
-    jobs: Slab<ShareId, Job>,
+    jobs: Slab<ShareId, Work>,
     /// The numbers of all jobs, the next one to end first.
-    ends: BTreeMap<End, ShareId>,
+    ends: BTreeMap<VirtualEnd, ShareId>,
     started: u64,
 }
 
@@ -52,15 +52,15 @@ pub(crate) struct CoreUsage {
 
 /// A job that is over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Ended {
+pub(crate) struct EndedWork {
     pub(crate) task: TaskId,
     /// Core time since its start, or since its caller gave up.
     pub(crate) used: Duration,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Job {
-    end: End,
+struct Work {
+    end: VirtualEnd,
     task: TaskId,
     /// The core time used at its start, or when its caller gave up.
     since: f64,
@@ -68,12 +68,12 @@ struct Job {
 
 /// The order of jobs: by their end in virtual time, then by their start.
 #[derive(Clone, Copy, Debug)]
-struct End {
+struct VirtualEnd {
     at: f64,
     number: u64,
 }
 
-impl Ord for End {
+impl Ord for VirtualEnd {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
         #[cfg(test)]
         tests::COMPARED.with(|count| count.set(count.get() + 1));
@@ -83,24 +83,24 @@ impl Ord for End {
     }
 }
 
-impl PartialOrd for End {
+impl PartialOrd for VirtualEnd {
     fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl PartialEq for End {
+impl PartialEq for VirtualEnd {
     fn eq(&self, other: &Self) -> bool {
         self.cmp(other).is_eq()
     }
 }
 
-impl Eq for End {}
+impl Eq for VirtualEnd {}
 
-impl Shared {
+impl ProcessorSharing {
     /// `None` if the speed of work does not depend on other work.
     pub(crate) fn of(service: &Service) -> Option<Box<Self>> {
-        let mut shared = match service.scheduling {
+        let mut sharing = match service.scheduling {
             Scheduling::ProcessorSharing { cores } => Self::new(cores),
             // Each job has a worker, and so a core, of its own.
             Scheduling::Fcfs => Self {
@@ -108,22 +108,22 @@ impl Shared {
                 ..Self::new(f64::INFINITY)
             },
         };
-        if !shared.counts_cores && service.contention.is_none() {
+        if !sharing.counts_cores && service.contention.is_none() {
             return None;
         }
-        shared.contention = service.contention.unwrap_or_default();
-        shared.parts = f64::from(service.core_parts());
+        sharing.contention = service.contention.unwrap_or_default();
+        sharing.parts = f64::from(service.core_parts());
         if let Some(quota) = service.quota {
-            shared.at_once = quota.node_cores.map_or(f64::INFINITY, f64::from);
-            shared.quota = Some(Box::new(Quota::new(shared.cores, quota.period)));
+            sharing.max_parallel = quota.node_cores.map_or(f64::INFINITY, f64::from);
+            sharing.quota = Some(Box::new(Quota::new(sharing.cores, quota.period)));
         }
-        Some(Box::new(shared))
+        Some(Box::new(sharing))
     }
 
     fn new(cores: f64) -> Self {
         Self {
             cores,
-            at_once: cores,
+            max_parallel: cores,
             quota: None,
             contention: Contention::default(),
             counts_cores: true,
@@ -157,7 +157,7 @@ impl Shared {
     fn working(&self) -> f64 {
         match &self.quota {
             Some(quota) if quota.is_used_up() => 0.0,
-            _ => (self.len() as f64).min(self.at_once),
+            _ => (self.len() as f64).min(self.max_parallel),
         }
     }
 
@@ -172,9 +172,9 @@ impl Shared {
     }
 
     /// The counts of its quota since the last report.
-    pub(crate) fn take_periods(&mut self) -> Counts {
+    pub(crate) fn take_periods(&mut self) -> QuotaPeriods {
         let quota = self.quota.as_mut();
-        quota.map_or_else(Counts::default, |quota| quota.take_counts())
+        quota.map_or_else(QuotaPeriods::default, |quota| quota.take_counts())
     }
 
     /// Whether there is work that waits because of its quota.
@@ -192,12 +192,12 @@ impl Shared {
     fn share(&self) -> f64 {
         match &self.quota {
             Some(quota) if quota.is_used_up() => 0.0,
-            _ => (self.at_once / self.len().max(1) as f64).min(1.0),
+            _ => (self.max_parallel / self.len().max(1) as f64).min(1.0),
         }
     }
 
     /// The number of cores that use the quota: those of a paused instance do not.
-    fn using(&self) -> f64 {
+    fn cores_using_quota(&self) -> f64 {
         if self.speed > 0.0 {
             self.working()
         } else {
@@ -214,9 +214,9 @@ impl Shared {
         let passed = now.since(self.at).as_nanos() as f64;
         self.attained += passed * self.rate();
         self.used += passed * self.share();
-        let using = self.using();
+        let using = self.cores_using_quota();
         if let Some(quota) = &mut self.quota {
-            quota.pass(self.at, now, using);
+            quota.advance(self.at, now, using);
         }
         self.at = now;
     }
@@ -227,13 +227,13 @@ impl Shared {
         if let Some(quota) = &mut self.quota {
             quota.begin(now);
         }
-        let end = End {
+        let end = VirtualEnd {
             at: self.attained + demand.as_nanos() as f64,
             number: self.started,
         };
         self.started += 1;
         let since = self.used;
-        let job = self.jobs.insert(Job { end, task, since });
+        let job = self.jobs.insert(Work { end, task, since });
         self.ends.insert(end, job);
         job
     }
@@ -246,7 +246,7 @@ impl Shared {
         let done = (rate > 0.0).then(|| self.at + Duration::from_nanos_f64((left / rate).max(0.0)));
         match &self.quota {
             Some(quota) if self.speed > 0.0 => {
-                let changes = quota.changes(self.at, self.using());
+                let changes = quota.next_change(self.at, self.cores_using_quota());
                 done.into_iter().chain(changes).min()
             }
             _ => done,
@@ -254,13 +254,13 @@ impl Shared {
     }
 
     /// Handles the event of [`Self::due`]: removes the job that has ended, or stops all if the quota is used up.
-    pub(crate) fn finish(&mut self, now: Instant) -> Option<Ended> {
+    pub(crate) fn finish(&mut self, now: Instant) -> Option<EndedWork> {
         self.advance(now);
-        let using = self.using();
+        let using = self.cores_using_quota();
         if let (Some(quota), Some((next, _))) = (&mut self.quota, self.ends.first_key_value()) {
             // Times are whole nanoseconds, so that this much may be left of a finished job.
             if next.at - self.attained > self.speed.max(1.0) {
-                quota.stop(now, using);
+                quota.throttle_if_used_up(now, using);
                 return None;
             }
         }
@@ -270,42 +270,42 @@ impl Shared {
     }
 
     /// Removes the unfinished job of a task; `None` if it is finished.
-    pub(crate) fn remove(&mut self, now: Instant, task: TaskId, job: ShareId) -> Option<Ended> {
+    pub(crate) fn remove(&mut self, now: Instant, task: TaskId, job: ShareId) -> Option<EndedWork> {
         self.advance(now);
-        if !self.knows(task, job) {
+        if !self.contains(task, job) {
             return None;
         }
         self.ends.remove(&self.jobs[job].end);
         Some(self.close(job))
     }
 
-    fn close(&mut self, job: ShareId) -> Ended {
-        let Job { task, since, .. } = self.jobs[job];
+    fn close(&mut self, job: ShareId) -> EndedWork {
+        let Work { task, since, .. } = self.jobs[job];
         self.jobs.remove(job);
         let used = Duration::from_nanos_f64(self.used - since);
         if self.ends.is_empty() {
             // Reset while there is no job, so that the numbers do not lose precision.
             (self.attained, self.used) = (0.0, 0.0);
         }
-        Ended { task, used }
+        EndedWork { task, used }
     }
 
     /// The caller of these tasks, each with its job, has given up.
-    pub(crate) fn give_up(
+    pub(crate) fn abandon(
         &mut self,
         now: Instant,
         jobs: impl IntoIterator<Item = (TaskId, ShareId)>,
     ) {
         self.advance(now);
         for (task, job) in jobs {
-            if self.knows(task, job) {
+            if self.contains(task, job) {
                 self.jobs[job].since = self.used;
             }
         }
     }
 
     /// Whether a task has an unfinished job with this number.
-    pub(crate) fn knows(&self, task: TaskId, job: ShareId) -> bool {
+    pub(crate) fn contains(&self, task: TaskId, job: ShareId) -> bool {
         job.index() < self.jobs.slots()
             && self.jobs[job].task == task
             && self.ends.get(&self.jobs[job].end) == Some(&job)
@@ -333,92 +333,92 @@ mod tests {
     }
 
     /// A job of 100 ns starts.
-    fn add(shared: &mut Shared, ns: u64, task: u32) -> ShareId {
-        shared.add(at(ns), task.into(), Duration::from_nanos(100))
+    fn add(sharing: &mut ProcessorSharing, ns: u64, task: u32) -> ShareId {
+        sharing.add(at(ns), task.into(), Duration::from_nanos(100))
     }
 
     /// The task whose job ends, and how much core time it used.
-    fn finish(shared: &mut Shared, ns: u64) -> Option<(u32, u64)> {
-        let ended = shared.finish(at(ns))?;
+    fn finish(sharing: &mut ProcessorSharing, ns: u64) -> Option<(u32, u64)> {
+        let ended = sharing.finish(at(ns))?;
         Some((ended.task.into(), ended.used.as_nanos()))
     }
 
     #[test]
     fn the_time_of_cores_counts_from_when_the_caller_gave_up() {
-        let mut shared = Shared::new(1.0);
-        let jobs = [1, 2].map(|task| add(&mut shared, 0, task));
-        shared.give_up(at(120), [(TaskId::new(1), jobs[0])]);
-        shared.set_speed(at(160), 0.5);
+        let mut sharing = ProcessorSharing::new(1.0);
+        let jobs = [1, 2].map(|task| add(&mut sharing, 0, task));
+        sharing.abandon(at(120), [(TaskId::new(1), jobs[0])]);
+        sharing.set_speed(at(160), 0.5);
         // 80 each by 160; 20 each at a quarter of the speed: 80 more. Half a core all the time.
-        assert_eq!(shared.due(), Some(at(240)));
-        assert_eq!(finish(&mut shared, 240), Some((1, 60)));
-        assert_eq!(finish(&mut shared, 240), Some((2, 120)));
+        assert_eq!(sharing.due(), Some(at(240)));
+        assert_eq!(finish(&mut sharing, 240), Some((1, 60)));
+        assert_eq!(finish(&mut sharing, 240), Some((2, 120)));
     }
 
     #[test]
     fn two_jobs_on_one_core_run_at_half_speed() {
-        let mut shared = Shared::new(1.0);
-        add(&mut shared, 0, 1);
-        add(&mut shared, 50, 2);
+        let mut sharing = ProcessorSharing::new(1.0);
+        add(&mut sharing, 0, 1);
+        add(&mut sharing, 50, 2);
         // Job 1 has 50 left, at half speed: done at 150; job 2 then has 50 left: done at 200.
-        assert_eq!(shared.due(), Some(at(150)));
-        assert_eq!(finish(&mut shared, 150), Some((1, 100)));
-        assert_eq!(shared.due(), Some(at(200)));
-        assert_eq!(finish(&mut shared, 200), Some((2, 100)));
-        assert_eq!(shared.due(), None);
+        assert_eq!(sharing.due(), Some(at(150)));
+        assert_eq!(finish(&mut sharing, 150), Some((1, 100)));
+        assert_eq!(sharing.due(), Some(at(200)));
+        assert_eq!(finish(&mut sharing, 200), Some((2, 100)));
+        assert_eq!(sharing.due(), None);
     }
 
     #[test]
     fn jobs_beyond_the_cores_share_them_and_a_pause_adds_its_length() {
-        let mut shared = Shared::new(2.0);
+        let mut sharing = ProcessorSharing::new(2.0);
         for task in 0..4 {
-            add(&mut shared, 0, task);
+            add(&mut sharing, 0, task);
         }
-        assert_eq!(shared.busy(), 2);
-        assert_eq!(shared.due(), Some(at(200)));
-        shared.set_speed(at(100), 0.0);
-        assert_eq!(shared.due(), None);
-        shared.set_speed(at(1000), 1.0);
-        assert_eq!(shared.due(), Some(at(1100)));
+        assert_eq!(sharing.busy(), 2);
+        assert_eq!(sharing.due(), Some(at(200)));
+        sharing.set_speed(at(100), 0.0);
+        assert_eq!(sharing.due(), None);
+        sharing.set_speed(at(1000), 1.0);
+        assert_eq!(sharing.due(), Some(at(1100)));
     }
 
     #[test]
     fn a_cancelled_job_leaves_its_share_to_the_others() {
-        let mut shared = Shared::new(1.0);
-        let jobs = [1, 2, 3].map(|task| add(&mut shared, 0, task));
+        let mut sharing = ProcessorSharing::new(1.0);
+        let jobs = [1, 2, 3].map(|task| add(&mut sharing, 0, task));
         // 20 each by 60. Then two share the core: 80 more each take 160.
         let used = Duration::from_nanos(20);
-        let left = shared.remove(at(60), TaskId::new(1), jobs[0]);
+        let left = sharing.remove(at(60), TaskId::new(1), jobs[0]);
         assert_eq!(
             left,
-            Some(Ended {
+            Some(EndedWork {
                 task: TaskId::new(1),
                 used,
             })
         );
-        assert_eq!(shared.remove(at(60), TaskId::new(1), jobs[0]), None);
-        assert_eq!((shared.len(), shared.due()), (2, Some(at(220))));
-        assert_eq!(finish(&mut shared, 220), Some((2, 100)));
-        assert_eq!(finish(&mut shared, 220), Some((3, 100)));
+        assert_eq!(sharing.remove(at(60), TaskId::new(1), jobs[0]), None);
+        assert_eq!((sharing.len(), sharing.due()), (2, Some(at(220))));
+        assert_eq!(finish(&mut sharing, 220), Some((2, 100)));
+        assert_eq!(finish(&mut sharing, 220), Some((3, 100)));
     }
 
     /// In an overload whose callers give up, nearly every job leaves early, or its caller does.
     #[test]
     fn the_effort_for_a_job_does_not_grow_with_their_number() {
         let effort = |count: u64| {
-            let mut shared = Shared::new(1.0);
+            let mut sharing = ProcessorSharing::new(1.0);
             COMPARED.set(0);
             let hour = Duration::from_secs(3600);
             let tasks = 0..count as u32;
             let jobs = tasks.map(|task| {
                 let (now, task) = (at(task.into()), task.into());
-                (task, shared.add(now, task, hour))
+                (task, sharing.add(now, task, hour))
             });
             for (task, job) in jobs.collect::<Vec<_>>() {
-                shared.give_up(at(count), [(task, job)]);
-                shared.remove(at(count), task, job);
+                sharing.abandon(at(count), [(task, job)]);
+                sharing.remove(at(count), task, job);
             }
-            assert_eq!(shared.len(), 0);
+            assert_eq!(sharing.len(), 0);
             COMPARED.get() / count
         };
         // Searches take a time that grows with the logarithm: 5/3 as long in a crowd of 100,000 as in

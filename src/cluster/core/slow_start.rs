@@ -9,10 +9,10 @@ use engine::{Bits, Keyed};
 use policy::config::BalancerConfig;
 
 /// Envoy's `min_weight_percent`.
-const LEAST_WEIGHT: f64 = 0.1;
+const MIN_WEIGHT: f64 = 0.1;
 
 /// The largest number of picks for one attempt. Several are needed if all instances are new.
-const MOST_PICKS: u64 = 100;
+const MAX_PICKS: u64 = 100;
 
 /// Separates these random numbers from the others of an attempt.
 const NEWCOMER: u64 = 0x6e65_7763_6f6d_6572;
@@ -53,7 +53,7 @@ impl SlowStart {
             return 1.0;
         }
         let time = now.since(since).as_secs_f64() / self.window.as_secs_f64();
-        time.clamp(LEAST_WEIGHT, 1.0)
+        time.clamp(MIN_WEIGHT, 1.0)
     }
 
     /// Lets a balancer pick until a pick is accepted. `balance` gets a key, and the new instances that it must
@@ -66,7 +66,7 @@ impl SlowStart {
     ) -> u32 {
         let mut refused = Vec::new();
         let mut last = NONE;
-        for number in 0..MOST_PICKS {
+        for number in 0..MAX_PICKS {
             let key = match number {
                 0 => key,
                 again => Keyed::child(key, again),

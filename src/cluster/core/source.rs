@@ -60,18 +60,23 @@ impl Source {
 
     /// The surge factor changed at `now` from `old` to `new`: when the next request comes instead. `None` if a
     /// surge does not move it; `Some(None)` if it does not come before the next change.
-    pub(crate) fn resurge(&mut self, now: Instant, old: f64, new: f64) -> Option<Option<Instant>> {
+    pub(crate) fn surge_changed(
+        &mut self,
+        now: Instant,
+        old: f64,
+        new: f64,
+    ) -> Option<Option<Instant>> {
         match self {
             Self::Rate(process) => {
-                process.flow(now, old);
+                process.advance(now, old);
                 Some(process.due(new))
             }
             Self::Renewal(process) => {
-                process.flow(now, old);
+                process.advance(now, old);
                 Some(process.due(new))
             }
             Self::Mmpp(process) => {
-                process.flow(now, old);
+                process.advance(now, old);
                 Some(process.due(new))
             }
             _ => None,
@@ -80,8 +85,8 @@ impl Source {
 
     /// Whether the last returned time is not that of a request, but a time to ask again.
     #[inline]
-    pub(crate) fn only_asks_again(&self) -> bool {
-        matches!(self, Self::Mmpp(process) if process.asks_again)
+    pub(crate) fn is_wake_up(&self) -> bool {
+        matches!(self, Self::Mmpp(process) if process.is_wake_up)
     }
 }
 
@@ -114,7 +119,7 @@ impl Renewal {
         self.due(surge)
     }
 
-    fn flow(&mut self, now: Instant, surge: f64) {
+    fn advance(&mut self, now: Instant, surge: f64) {
         let passed = surge * now.since(self.since).as_nanos() as f64;
         self.left = (self.left - passed).max(0.0);
         self.since = now;
@@ -195,7 +200,7 @@ impl RateProcess {
     }
 
     /// Does the work until `now`.
-    fn flow(&mut self, now: Instant, surge: f64) {
+    fn advance(&mut self, now: Instant, surge: f64) {
         let mut at = self.since;
         while at < now {
             self.segment = self.segment_at(self.segment, at);
@@ -303,7 +308,7 @@ pub(crate) struct Mmpp {
     /// The rate and the end of the current state, and of those drawn in advance.
     holds: VecDeque<(f64, Instant)>,
     /// Whether the states change so often that the next request comes after all that were drawn.
-    asks_again: bool,
+    is_wake_up: bool,
     left: f64,
     since: Instant,
     stream: Stream,
@@ -320,7 +325,7 @@ impl Mmpp {
             states,
             state,
             holds: VecDeque::new(),
-            asks_again: false,
+            is_wake_up: false,
             left: 0.0,
             since: Instant::ZERO,
             stream,
@@ -339,14 +344,14 @@ impl Mmpp {
     }
 
     fn next(&mut self, now: Instant, surge: f64, stream: &mut Stream) -> Option<Instant> {
-        self.flow(now, surge);
-        if !std::mem::take(&mut self.asks_again) {
+        self.advance(now, surge);
+        if !std::mem::take(&mut self.is_wake_up) {
             self.left = standard_exponential(stream);
         }
         self.due(surge)
     }
 
-    fn flow(&mut self, now: Instant, surge: f64) {
+    fn advance(&mut self, now: Instant, surge: f64) {
         while let Some(&(rate, end)) = self.holds.front()
             && self.since < now
         {
@@ -365,7 +370,7 @@ impl Mmpp {
 
     /// When the next request comes with this surge, or when to ask again.
     fn due(&mut self, surge: f64) -> Option<Instant> {
-        self.asks_again = false;
+        self.is_wake_up = false;
         if surge <= 0.0 || self.states.iter().all(|(rate, _)| *rate <= 0.0) {
             return None;
         }
@@ -382,7 +387,7 @@ impl Mmpp {
                 return None;
             }
             if index == LOOK_AHEAD {
-                self.asks_again = true;
+                self.is_wake_up = true;
                 return Some(state_end);
             }
             left -= rate * surge * state_end.since(at).as_secs_f64();
@@ -439,7 +444,7 @@ mod tests {
         let at = process.next(Instant::from_nanos(2 * SECOND), 1.0, &mut stream);
         assert_eq!(at, Some(Instant::from_nanos(3 * SECOND)));
         let half = Instant::from_nanos(2 * SECOND + SECOND / 2);
-        process.flow(half, 1.0);
+        process.advance(half, 1.0);
         assert_eq!(
             process.due(2.0),
             Some(Instant::from_nanos(2 * SECOND + 3 * SECOND / 4))

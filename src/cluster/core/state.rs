@@ -8,9 +8,9 @@ use crate::core::id::{
 use crate::core::meter::Meter;
 use crate::core::network::PathId;
 use crate::core::place::Location;
-use crate::core::shared::Shared;
+use crate::core::shared::ProcessorSharing;
 use crate::core::slab::{NONE, Slab};
-use crate::observer::Monitor;
+use crate::observer::Reporter;
 use crate::span::{self, At};
 use clock::{Duration, Instant};
 use engine::{Sampler, Stamp, TimerClass};
@@ -62,7 +62,7 @@ pub(crate) struct Call {
     pub(crate) parent: TaskId,
     pub(crate) site: SiteId,
     pub(crate) channel: ChannelId,
-    /// Those of its channel, or [`ONLY`] if there is nothing to balance.
+    /// Those of its channel, or [`SINGLE_INSTANCE`] if there is nothing to balance.
     pub(crate) peers: PeersId,
     pub(crate) mode: CallMode,
     /// The attempts in flight, as a list of tasks linked by [`Task::next`].
@@ -81,7 +81,7 @@ impl Call {
             parent: TaskId::NONE,
             site: SiteId::NONE,
             channel: ChannelId::NONE,
-            peers: ONLY,
+            peers: SINGLE_INSTANCE,
             mode: CallMode::NoPolicy,
             attempts: TaskId::NONE,
             draws: 0,
@@ -91,7 +91,7 @@ impl Call {
 }
 
 /// Stands for the peers of a service with a single instance, where nothing has to be balanced.
-pub(crate) const ONLY: PeersId = PeersId::NONE;
+pub(crate) const SINGLE_INSTANCE: PeersId = PeersId::NONE;
 
 /// How the outcome of a call is decided. For the first two, the decisions of the policy are known without asking it; a
 /// test compares them with the policy.
@@ -108,19 +108,19 @@ pub(crate) enum CallMode {
 /// What a task is doing, with what it waits for. Reports about single requests, causes of failures and the
 /// audit are based on it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Doing {
+pub(crate) enum TaskState {
     /// The slot is free.
-    Nothing,
+    Free,
     /// A request in transit to the instance.
-    Travelling,
+    RequestInTransit,
     /// Waits in the instance's queue for a worker.
     Queued,
     /// Waits for a paused instance to accept it, which refers to it in its missed events.
-    Outside,
+    Unaccepted,
     /// Computes with a worker. On shared cores with the number of its job, else none.
     Computing(ShareId),
     /// A wait step.
-    Waiting,
+    Sleeping,
     /// Waits for the worker of its own (blocking) request, which another branch uses.
     WaitingForSibling,
     /// Waits for a connection of a pool; this is the number of its turn.
@@ -135,37 +135,37 @@ pub(crate) enum Doing {
     /// Waits for the branches or rounds of this fork.
     Forked(ForkId),
     /// About to continue, on the agenda.
-    Pending,
+    Runnable,
     /// Has answered, and waits for branches whose outcome no longer matters.
     Lingering,
     /// The answer is in transit to the caller.
-    Answering,
+    AnswerInTransit,
     /// The request or its answer was lost; the caller still waits.
     Lost,
     /// Stopped; the code that stopped it decides what happens to the slot.
     Stopped,
     /// Stopped; the queue or the agenda still refers to it, and frees it.
-    Dead,
+    Zombie,
 }
 
-impl Monitor {
+impl Reporter {
     /// Sets what a task is doing, and reports it if single requests are followed.
     #[inline(always)]
-    pub(crate) fn begins(&mut self, id: TaskId, task: &mut Task, doing: Doing) {
-        task.doing = doing;
+    pub(crate) fn set_state(&mut self, id: TaskId, task: &mut Task, state: TaskState) {
+        task.state = state;
         if self.details {
-            self.does(id, doing.as_fact());
+            self.activity(id, state.activity());
         }
     }
 }
 
-impl Doing {
+impl TaskState {
     /// The same for reports: only what takes time at the instance.
-    fn as_fact(self) -> span::Doing {
+    fn activity(self) -> span::Doing {
         match self {
-            Self::Queued | Self::Outside => span::Doing::Queued,
+            Self::Queued | Self::Unaccepted => span::Doing::Queued,
             Self::Computing(_) => span::Doing::Computing,
-            Self::Waiting => span::Doing::Waiting,
+            Self::Sleeping => span::Doing::Waiting,
             Self::WaitingForSibling => span::Doing::WaitingForSibling,
             Self::AwaitingConnection(_) => span::Doing::AwaitingConnection,
             Self::AwaitingLookup(_) => span::Doing::AwaitingLookup,
@@ -201,10 +201,10 @@ pub(crate) struct Task {
     pub(crate) next: TaskId,
     pub(crate) prev: TaskId,
     /// For a root: the number of live tasks below it.
-    pub(crate) family: u32,
+    pub(crate) descendants: u32,
     pub(crate) pc: u32,
     pub(crate) instance: InstanceId,
-    pub(crate) doing: Doing,
+    pub(crate) state: TaskState,
     pub(crate) attempt: u8,
     pub(crate) outcome: Outcome,
     /// Of a root: a worker is held.
@@ -218,13 +218,13 @@ pub(crate) struct Task {
     /// Of a root without a caller: it is a job of a station.
     pub(crate) is_job: bool,
     /// For a root: it was forwarded by the instance that its caller had chosen.
-    pub(crate) moved: bool,
+    pub(crate) forwarded: bool,
     /// For a root that no instance has accepted yet: it has been waiting for that since `since`.
-    pub(crate) late: bool,
+    pub(crate) accept_delayed: bool,
     /// Of a root: what the fast path has drawn ahead, together with the time of the request in the network. That is the
     /// demand of its first step, and the time of its answer; zero if they were not drawn.
     pub(crate) first_demand: Duration,
-    pub(crate) way_back: Duration,
+    pub(crate) answer_latency: Duration,
     pub(crate) origin: Origin,
 }
 
@@ -232,16 +232,16 @@ impl Task {
     /// Initialises a task in a slot that may have been used before. The caller sets the fields that are written
     /// before they are read (`root`, `call` or `parent`, `origin`, `sent`, `since`, `due`).
     #[inline]
-    pub(crate) fn begin(&mut self, key: u64, instance: InstanceId, pc: u32) {
+    pub(crate) fn init(&mut self, key: u64, instance: InstanceId, pc: u32) {
         (self.key, self.instance, self.pc) = (key, instance, pc);
         (self.stamp, self.gave_up) = (Stamp::NONE, Instant::NEVER);
-        (self.next, self.prev, self.family) = (TaskId::NONE, TaskId::NONE, 0);
-        (self.doing, self.outcome) = (Doing::Pending, Outcome::Success);
+        (self.next, self.prev, self.descendants) = (TaskId::NONE, TaskId::NONE, 0);
+        (self.state, self.outcome) = (TaskState::Runnable, Outcome::Success);
         (self.has_worker, self.admitted) = (false, false);
         (self.computing, self.degraded) = (false, false);
-        (self.is_job, self.moved) = (false, false);
-        self.late = false;
-        (self.first_demand, self.way_back) = (Duration::ZERO, Duration::ZERO);
+        (self.is_job, self.forwarded) = (false, false);
+        self.accept_delayed = false;
+        (self.first_demand, self.answer_latency) = (Duration::ZERO, Duration::ZERO);
     }
 
     /// The contents of a new slot.
@@ -258,10 +258,10 @@ impl Task {
             root: TaskId::NONE,
             next: TaskId::NONE,
             prev: TaskId::NONE,
-            family: 0,
+            descendants: 0,
             pc: 0,
             instance: InstanceId::NONE,
-            doing: Doing::Nothing,
+            state: TaskState::Free,
             attempt: 0,
             outcome: Outcome::Success,
             has_worker: false,
@@ -269,10 +269,10 @@ impl Task {
             computing: false,
             degraded: false,
             is_job: false,
-            moved: false,
-            late: false,
+            forwarded: false,
+            accept_delayed: false,
             first_demand: Duration::ZERO,
-            way_back: Duration::ZERO,
+            answer_latency: Duration::ZERO,
             origin: Origin::new(0),
         }
     }
@@ -281,16 +281,16 @@ impl Task {
 impl Task {
     /// It gets a worker, which a blocking request keeps until it ends.
     #[inline(always)]
-    pub(crate) fn takes_worker(&mut self, now: Instant, blocking: bool) {
+    pub(crate) fn take_worker(&mut self, now: Instant, blocking: bool) {
         self.since = now;
         (self.has_worker, self.computing) = (blocking, blocking);
     }
 
     /// The fork whose branches it waits for.
     pub(crate) fn fork(&self) -> ForkId {
-        match self.doing {
-            Doing::Forked(fork) => fork,
-            doing => unreachable!("a task with branches is {doing:?}"),
+        match self.state {
+            TaskState::Forked(fork) => fork,
+            state => unreachable!("a task with branches is {state:?}"),
         }
     }
 
@@ -357,20 +357,20 @@ pub(crate) struct Instance {
     /// If an autoscaler measures it.
     pub(crate) meter: Option<Box<Meter>>,
     /// Present where the speed of work depends on other work: it shares the cores, or gets in its way.
-    pub(crate) shared: Option<Box<Shared>>,
+    pub(crate) sharing: Option<Box<ProcessorSharing>>,
     /// The product of the current factors.
-    pub(crate) slow: f64,
+    pub(crate) slowdown: f64,
     /// The share of requests that fail in addition to failures of their handlers.
-    pub(crate) errors: f64,
+    pub(crate) error_ratio: f64,
     pub(crate) queue: Queue,
     pub(crate) location: Location,
     /// Its number among the instances of its service, from 0.
     pub(crate) local: u32,
     /// Its number among all replicas, where its service is replicated; else [`NONE`].
-    pub(crate) member: u32,
+    pub(crate) replica: u32,
     /// The number of requests that wait to be accepted: for the end of a pause, or for a leader.
-    pub(crate) outside: u32,
-    pub(crate) shared_stamp: Stamp,
+    pub(crate) unaccepted: u32,
+    pub(crate) sharing_stamp: Stamp,
     /// Whether it serves requests, or will once it is ready; otherwise it is on standby, or about to replace
     /// others.
     pub(crate) is_current: bool,
@@ -381,7 +381,7 @@ pub(crate) struct Instance {
     /// It restarts because it has failed its liveness probe.
     pub(crate) is_unhealthy: bool,
     /// It was stopped on purpose, which counts as one crash.
-    pub(crate) stands_by: bool,
+    pub(crate) is_standby: bool,
     /// The number of crashes that keep it down, and how callers find out.
     pub(crate) crashes: u32,
     pub(crate) crash_mode: CrashMode,
@@ -390,11 +390,11 @@ pub(crate) struct Instance {
     /// When it last came up.
     pub(crate) up_since: Instant,
     /// It is up and does what its start needs, but serves no request yet.
-    pub(crate) prepares: bool,
+    pub(crate) initializing: bool,
     /// The number of faults that pause it.
     pub(crate) pauses: u32,
     /// Of the faults that pause it, those that a restart has ended before their time.
-    pub(crate) cured: u32,
+    pub(crate) pauses_ended_early: u32,
     /// Events that have reached it while it was paused.
     pub(crate) deferred: Vec<(crate::core::event::Event, Stamp)>,
     /// Work that a pause has stopped, by task, and how much of it is left.
@@ -402,18 +402,18 @@ pub(crate) struct Instance {
     /// It is about to stop, and refuses what is sent to it after this time.
     pub(crate) refuses_since: Instant,
     /// One of these factors: how much longer work takes because the instance has just started.
-    pub(crate) cold: f64,
+    pub(crate) cold_slowdown: f64,
     /// The edition that it runs; [`NONE`]: the model's own.
-    pub(crate) edition: u32,
+    pub(crate) revision: u32,
 }
 
 impl Instance {
     /// Updates `open` and `plain`, after any change that may affect them.
-    pub(crate) fn settle(&mut self) {
+    pub(crate) fn update_flags(&mut self) {
         self.open = self.is_open();
         self.plain = self.open
-            && self.errors == 0.0
-            && self.shared.is_none()
+            && self.error_ratio == 0.0
+            && self.sharing.is_none()
             && self.queue.as_fifo().is_some();
     }
 
@@ -422,8 +422,8 @@ impl Instance {
             && self.pauses == 0
             && self.refuses_since == Instant::NEVER
             && self.guard.is_none()
-            && self.edition == NONE
-            && self.member == NONE
+            && self.revision == NONE
+            && self.replica == NONE
     }
 
     /// Its name in reports.
@@ -435,10 +435,10 @@ impl Instance {
     }
 
     /// Its cores, where those at work are counted, and not the workers.
-    pub(crate) fn cores(&self) -> Option<&Shared> {
-        self.shared
+    pub(crate) fn cores(&self) -> Option<&ProcessorSharing> {
+        self.sharing
             .as_deref()
-            .filter(|shared| shared.counts_cores())
+            .filter(|sharing| sharing.counts_cores())
     }
 
     /// Whether its process runs.
@@ -448,7 +448,7 @@ impl Instance {
 
     /// Whether its start is over, too, so that it accepts requests.
     pub(crate) fn has_started(&self) -> bool {
-        self.is_up() && !self.prepares
+        self.is_up() && !self.initializing
     }
 }
 
@@ -476,10 +476,10 @@ pub(crate) struct Site {
     /// The channel of caller instance 0; the others follow.
     pub(crate) channels: ChannelId,
     /// Whether only the leader of a group can serve what it calls.
-    pub(crate) led: bool,
+    pub(crate) needs_leader: bool,
     /// The paths of its requests and of their answers.
-    pub(crate) there: PathId,
-    pub(crate) back: PathId,
+    pub(crate) request_path: PathId,
+    pub(crate) answer_path: PathId,
 }
 
 /// What one caller instance holds towards one service under one policy.
@@ -494,17 +494,17 @@ pub(crate) struct Channel {
     /// Index into the world's peers.
     pub(crate) peers: PeersId,
     /// Whether the service has a single instance.
-    pub(crate) only: bool,
+    pub(crate) single_instance: bool,
     /// Index into the model's policies, to create it anew after a crash.
     pub(crate) policy: Option<u32>,
     /// The first edge that uses it, at which its breakers are reported.
     pub(crate) edge: u32,
-    pub(crate) breakers: bool,
-    pub(crate) bulkheads: bool,
+    pub(crate) has_breakers: bool,
+    pub(crate) has_bulkheads: bool,
     /// Whether several attempts of a call can be in flight at once.
     pub(crate) hedged: bool,
     /// Open and half-open breakers, as last reported.
-    pub(crate) reported: (u32, u32),
+    pub(crate) reported_breakers: (u32, u32),
     /// The state and the events of its bulkheads, as last reported.
     pub(crate) reported_bulkheads: BulkheadCounts,
 }

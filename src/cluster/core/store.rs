@@ -14,7 +14,7 @@ pub(crate) type Record = (u32, u32);
 
 /// One run of a handler: the slot of its root task, and its unique key.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Handler {
+pub(crate) struct RequestId {
     pub(crate) slot: TaskId,
     pub(crate) key: u64,
 }
@@ -25,20 +25,20 @@ pub(crate) struct Stores {
     /// Records that were never written have version 0, and no entry.
     versions: OrderedMap<Record, u64>,
     /// By slot of the handler.
-    seen: Vec<ReadSet>,
+    read_sets: Vec<ReadSet>,
     /// What may have to be undone, or may be wrong.
-    log: Log,
+    log: UndoLog,
 }
 
 /// Writes since a change began that may have to be undone.
 #[derive(Debug, Default)]
-struct Log {
+struct UndoLog {
     /// Whether a version of a service writes wrong data, or a rollback restores a store.
-    watched: bool,
-    kept: bool,
+    is_enabled: bool,
+    is_retained: bool,
     /// By store: its first table; and the number of all tables.
     tables: Vec<u32>,
-    entries: Vec<Entry>,
+    entries: Vec<UndoEntry>,
     /// By store.
     snapshots: Vec<Snapshots>,
 }
@@ -61,7 +61,7 @@ impl Snapshots {
         at.since(Instant::ZERO).as_nanos() / self.config.every.as_nanos()
     }
 
-    fn note(&mut self, at: Instant) {
+    fn count_write(&mut self, at: Instant) {
         let taken = self.taken_at(at);
         if taken > self.taken {
             (self.taken, self.since) = (taken, 0);
@@ -69,7 +69,7 @@ impl Snapshots {
         self.since += 1;
     }
 
-    fn hold(&mut self, at: Instant) {
+    fn freeze(&mut self, at: Instant) {
         self.before = if self.taken_at(at) > self.taken {
             0
         } else {
@@ -79,10 +79,10 @@ impl Snapshots {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Entry {
+struct UndoEntry {
     at: Instant,
     record: Record,
-    wrong: bool,
+    is_corrupt: bool,
     /// Its effect on an order.
     effect: Option<Effect>,
 }
@@ -109,11 +109,11 @@ impl Stores {
             tables.push(before + store.tables.len() as u32);
         }
         Self {
-            log: Log {
-                watched: corrupt || restores.any(|restores| restores),
+            log: UndoLog {
+                is_enabled: corrupt || restores.any(|restores| restores),
                 tables,
                 snapshots: model.stores.iter().map(snapshots).collect(),
-                ..Log::default()
+                ..UndoLog::default()
             },
             ..Self::default()
         }
@@ -121,45 +121,45 @@ impl Stores {
 
     /// Whether every write has to be logged.
     #[inline]
-    pub(crate) fn is_watched(&self) -> bool {
-        self.log.watched
+    pub(crate) fn is_logged(&self) -> bool {
+        self.log.is_enabled
     }
 
     /// Starts or stops logging writes.
-    pub(crate) fn keep_log(&mut self, now: Instant, kept: bool) {
-        if kept && !self.log.kept {
+    pub(crate) fn set_log_retained(&mut self, now: Instant, is_retained: bool) {
+        if is_retained && !self.log.is_retained {
             for store in &mut self.log.snapshots {
-                store.hold(now);
+                store.freeze(now);
             }
         }
-        self.log.kept = kept;
-        if !kept {
+        self.log.is_retained = is_retained;
+        if !is_retained {
             self.log.entries = Vec::new();
         }
     }
 
     /// A record was written.
-    pub(crate) fn note(
+    pub(crate) fn log_write(
         &mut self,
         at: Instant,
         record: Record,
-        wrong: bool,
+        is_corrupt: bool,
         effect: Option<Effect>,
     ) {
         let store = self.log.tables.partition_point(|&first| first <= record.0) - 1;
-        self.log.snapshots[store].note(at);
-        if self.log.kept {
-            self.log.entries.push(Entry {
+        self.log.snapshots[store].count_write(at);
+        if self.log.is_retained {
+            self.log.entries.push(UndoEntry {
                 at,
                 record,
-                wrong,
+                is_corrupt,
                 effect,
             });
         }
     }
 
     /// The time to restore a store from its snapshot to the time at which the log began to be kept.
-    pub(crate) fn replaying(&self, store: u32) -> Duration {
+    pub(crate) fn restore_time(&self, store: u32) -> Duration {
         let store = &self.log.snapshots[store as usize];
         let nanos = store.config.apply.as_nanos().saturating_mul(store.before);
         Duration::from_nanos(nanos)
@@ -171,33 +171,33 @@ impl Stores {
     pub(crate) fn restore(&mut self, store: u32, from: Instant, orders: &mut Orders) -> (u64, u64) {
         let tables = self.log.tables[store as usize]..self.log.tables[store as usize + 1];
         let versions = &mut self.versions;
-        let (mut undone, mut wrong) = (0, 0);
+        let (mut undone, mut is_corrupt) = (0, 0);
         self.log.entries.retain(|entry| {
             let concerned = entry.at >= from && tables.contains(&entry.record.0);
             if concerned {
                 undone += 1;
-                wrong += u64::from(entry.wrong);
+                is_corrupt += u64::from(entry.is_corrupt);
                 if let Some(effect) = entry.effect {
-                    orders.undo(effect, entry.wrong);
+                    orders.undo(effect, entry.is_corrupt);
                 }
                 *versions.get_or_default(entry.record) += 1;
             }
             !concerned
         });
-        (undone, wrong)
+        (undone, is_corrupt)
     }
 
     /// Reads a record; the handler remembers its version.
-    pub(crate) fn read(&mut self, handler: Handler, record: Record) {
+    pub(crate) fn read(&mut self, request: RequestId, record: Record) {
         let version = self.version(record);
-        self.remember(handler, record.0, version);
+        self.record_read(request, record.0, version);
     }
 
     /// Writes a record; returns `false` if it must be unchanged since the handler has read it, and is not. A
     /// handler that has not read it has nothing to compare, and writes.
-    pub(crate) fn write(&mut self, handler: Handler, record: Record, if_unchanged: bool) -> bool {
+    pub(crate) fn write(&mut self, request: RequestId, record: Record, if_unchanged: bool) -> bool {
         let version = self.version(record);
-        let seen = self.seen(handler);
+        let seen = self.read_set(request);
         let seen = seen.iter_mut().find(|(table, _)| *table == record.0);
         if let Some((_, seen)) = seen {
             if *seen == version {
@@ -212,8 +212,8 @@ impl Stores {
     }
 
     /// A handler has read a version of a record that is stored elsewhere.
-    pub(crate) fn remember(&mut self, handler: Handler, table: u32, version: u64) {
-        let seen = self.seen(handler);
+    pub(crate) fn record_read(&mut self, request: RequestId, table: u32, version: u64) {
+        let seen = self.read_set(request);
         match seen.iter_mut().find(|(known, _)| *known == table) {
             Some((_, before)) => *before = version,
             None => seen.push((table, version)),
@@ -221,8 +221,8 @@ impl Stores {
     }
 
     /// The version of a table's record that a handler has read last.
-    pub(crate) fn seen_version(&mut self, handler: Handler, table: u32) -> Option<u64> {
-        let seen = self.seen(handler);
+    pub(crate) fn read_version(&mut self, request: RequestId, table: u32) -> Option<u64> {
+        let seen = self.read_set(request);
         seen.iter()
             .find(|(known, _)| *known == table)
             .map(|(_, version)| *version)
@@ -233,14 +233,14 @@ impl Stores {
         self.versions.get(&record).copied().unwrap_or(0)
     }
 
-    fn seen(&mut self, handler: Handler) -> &mut Vec<(u32, u64)> {
-        let slot = handler.slot.index();
-        if self.seen.len() <= slot {
-            self.seen.resize_with(slot + 1, ReadSet::default);
+    fn read_set(&mut self, request: RequestId) -> &mut Vec<(u32, u64)> {
+        let slot = request.slot.index();
+        if self.read_sets.len() <= slot {
+            self.read_sets.resize_with(slot + 1, ReadSet::default);
         }
-        let seen = &mut self.seen[slot];
-        if seen.by != handler.key {
-            seen.by = handler.key;
+        let seen = &mut self.read_sets[slot];
+        if seen.by != request.key {
+            seen.by = request.key;
             seen.tables.clear();
         }
         &mut seen.tables
@@ -273,21 +273,21 @@ mod tests {
             before: 0,
         };
         for second in [3, 7, 12, 14, 19] {
-            store.note(at(second));
+            store.count_write(at(second));
         }
-        store.hold(at(19));
+        store.freeze(at(19));
         assert_eq!(store.before, 3);
-        store.hold(at(20));
+        store.freeze(at(20));
         assert_eq!(store.before, 0);
         store.config.every = Duration::MAX;
         assert_eq!(store.taken_at(at(100)), 0);
     }
 
-    const A: Handler = Handler {
+    const A: RequestId = RequestId {
         slot: TaskId::new(0),
         key: 7,
     };
-    const B: Handler = Handler {
+    const B: RequestId = RequestId {
         slot: TaskId::new(1),
         key: 8,
     };
@@ -328,7 +328,7 @@ mod tests {
         let mut stores = Stores::default();
         stores.read(A, (0, 0));
         assert!(stores.write(B, (0, 0), false));
-        let next = Handler { key: 9, ..A };
+        let next = RequestId { key: 9, ..A };
         assert!(stores.write(next, (0, 0), true));
     }
 }

@@ -23,7 +23,7 @@ pub(crate) struct Workload {
     batch: u32,
     surge: f64,
     /// Users that began to think while a surge factor of 0 kept them from finishing, with their think times.
-    held: Vec<Duration>,
+    stalled_users: Vec<Duration>,
     stamp: Stamp,
     origin: Origin,
     keys: Option<Box<Keys>>,
@@ -64,7 +64,7 @@ impl Workload {
             issued: 0,
             batch,
             surge: 1.0,
-            held: Vec::new(),
+            stalled_users: Vec::new(),
             stamp: Stamp::NONE,
             origin: Origin::new(workload.priority),
             keys: workload.keys.map(|keys| Box::new(Keys::new(keys))),
@@ -74,7 +74,7 @@ impl Workload {
     /// Whether the event with this stamp is the arrival of one request.
     #[inline(always)]
     pub(super) fn has_one_request(&self, stamp: Stamp) -> bool {
-        self.stamp == stamp && self.batch == 1 && !self.source.only_asks_again()
+        self.stamp == stamp && self.batch == 1 && !self.source.is_wake_up()
     }
 
     /// Whether its requests follow its answers.
@@ -142,7 +142,7 @@ impl Workload {
 
 impl Core {
     /// Schedules the first event of every workload.
-    pub(crate) fn open_workloads(&mut self) {
+    pub(crate) fn start_workloads(&mut self) {
         for w in 0..self.workloads.len() {
             match self.starts[w] {
                 Start::Users(users) => {
@@ -167,7 +167,7 @@ impl Core {
             return;
         }
         // The source only wants to be asked again: there is no request yet.
-        let requests = if workload.source.only_asks_again() {
+        let requests = if workload.source.is_wake_up() {
             0
         } else {
             workload.batch
@@ -177,15 +177,15 @@ impl Core {
             if number > 0 && self.is_full() {
                 return;
             }
-            self.request(w);
+            self.issue_request(w);
         }
         self.workloads[w as usize].schedule_arrival(w, &mut self.engine);
     }
 
     /// One request of a workload.
-    pub(crate) fn request(&mut self, w: u32) {
+    pub(crate) fn issue_request(&mut self, w: u32) {
         let mut new = self.workloads[w as usize].next_request(w);
-        if self.orders.are_of(w) {
+        if self.orders.tracks(w) {
             new.origin.order = self.orders.begin();
         }
         self.start_call(new);
@@ -211,7 +211,7 @@ impl Core {
             let time = time.mul_f64(1.0 / workload.surge);
             self.engine.schedule(self.now + time, Event::Think(w));
         } else {
-            workload.held.push(time);
+            workload.stalled_users.push(time);
         }
     }
 
@@ -219,7 +219,7 @@ impl Core {
     pub(crate) fn surge(&mut self, w: usize, surge: f64) {
         let workload = &mut self.workloads[w];
         let old = std::mem::replace(&mut workload.surge, surge);
-        if let Some(at) = workload.source.resurge(self.now, old, surge) {
+        if let Some(at) = workload.source.surge_changed(self.now, old, surge) {
             workload.stamp = match at {
                 Some(at) => self
                     .engine
@@ -227,7 +227,7 @@ impl Core {
                 None => Stamp::NONE,
             };
         } else if surge > 0.0 {
-            for time in std::mem::take(&mut workload.held) {
+            for time in std::mem::take(&mut workload.stalled_users) {
                 let at = self.now + time.mul_f64(1.0 / surge);
                 self.engine.schedule(at, Event::Think(w as u32));
             }

@@ -49,7 +49,7 @@ impl Deployments {
                 let key = self.next_key();
                 let change = &self.list[number as usize];
                 let time = change.restore_time.sample(&mut engine::Keyed::new(key));
-                let applying = core.stores.replaying(change.restore[place as usize]);
+                let applying = core.stores.restore_time(change.restore[place as usize]);
                 self.set_timer(
                     core,
                     core.now + time + applying,
@@ -110,7 +110,7 @@ impl Deployments {
                 core.stores
                     .restore(stores[place as usize], from, &mut core.orders);
             let restored = &core.stores;
-            core.copies
+            core.read_replicas
                 .restored(stores[place as usize], |record| restored.version(record));
             let fact = DeploymentFact::Restored { undone, wrong };
             self.state(core, number, fact);
@@ -125,7 +125,7 @@ impl Deployments {
         let before = change.before;
         match change.target {
             Target::Push { config } => {
-                if core.editions.newest().0 == config {
+                if core.revisions.newest().0 == config {
                     core.push_config(before);
                 }
                 self.await_spread(core, number);
@@ -194,13 +194,16 @@ impl Deployments {
     pub(super) fn await_spread(&mut self, core: &mut Core, number: u32) {
         let change = &self.list[number as usize];
         let round = change.round;
-        let (newest, _) = core.editions.newest();
+        let (newest, _) = core.revisions.newest();
         let instances = core.instances.entries();
         let concerned = instances
-            .filter(|(_, i)| core.editions.concerns(i.service) && i.is_up())
+            .filter(|(_, i)| core.revisions.has_revisions(i.service) && i.is_up())
             .map(|(id, _)| id);
         let concerned: Vec<InstanceId> = concerned.collect();
-        if concerned.iter().any(|&id| core.editions.of(id).1 != newest) {
+        if concerned
+            .iter()
+            .any(|&id| core.revisions.of(id).1 != newest)
+        {
             let change = number;
             self.set_timer(core, core.now + SPREAD, Timer::Spread { change, round });
             return;
@@ -280,7 +283,7 @@ impl Deployments {
             !change.restore.is_empty() && !matches!(change.phase, Phase::Ahead | Phase::Over)
         };
         let kept = self.list.iter().any(needs_log);
-        core.stores.keep_log(core.now, kept);
+        core.stores.set_log_retained(core.now, kept);
     }
 
     fn is_back(&mut self, core: &mut Core, number: u32, end: End) {

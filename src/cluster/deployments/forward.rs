@@ -3,7 +3,7 @@
 use super::back::SPREAD;
 use super::{Deployments, Phase, Target, Timer, current, others};
 use crate::core::Core;
-use crate::core::detectors::Changed;
+use crate::core::detectors::WatchTarget;
 use crate::core::id::InstanceId;
 use crate::core::notice::QueueControl;
 use crate::facts::DeploymentFact;
@@ -109,8 +109,8 @@ impl Deployments {
         let changed = match change.target {
             Target::Version {
                 service, version, ..
-            } => Changed::Version { service, version },
-            Target::Push { config } => Changed::Config { config },
+            } => WatchTarget::Version { service, version },
+            Target::Push { config } => WatchTarget::Config { config },
         };
         let signals = &change.signals;
         let intervals = core.detectors.watch(core.now, number, changed, signals);

@@ -143,7 +143,7 @@ impl Deployments {
                 strategy: deployment.strategy,
             };
             let harmless = core
-                .editions
+                .revisions
                 .is_harmless(deployment.service as u32, deployment.version);
             let change = Change::new(model, target, &deployment.rollback, harmless);
             Change {
@@ -287,7 +287,7 @@ impl Change {
 impl Deployments {
     /// Reports a fact about a change.
     fn state(&self, core: &mut Core, change: u32, fact: DeploymentFact) {
-        core.observer.deployment(change as usize, fact);
+        core.reporter.deployment(change as usize, fact);
     }
 
     fn set_timer(&self, core: &mut Core, at: Instant, timer: Timer) {
@@ -302,7 +302,7 @@ impl Deployments {
     fn set_phase(&mut self, core: &mut Core, number: u32, phase: Phase) {
         self.list[number as usize].phase = phase;
         if phase != Phase::Out {
-            core.detectors.forget(number);
+            core.detectors.unwatch(number);
         }
         self.tell_service(core, number);
     }

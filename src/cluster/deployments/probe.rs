@@ -68,7 +68,7 @@ impl Deployments {
                 key: self.next_key(),
                 origin: Origin::new(0),
                 cause: Cause::Probe,
-                writes: Writes::Stand,
+                writes: Writes::Final,
             });
         }
         probes.unanswered = probes.instances.len() as u32;

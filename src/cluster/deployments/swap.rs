@@ -61,7 +61,7 @@ impl Deployments {
                 };
                 self.set_fate(core, id, leaves);
                 if core.instances[id].has_started() {
-                    core.notify(Notice::Leaving(id));
+                    core.notify(Notice::Terminating(id));
                 }
                 self.drain(core, id);
             }
@@ -75,7 +75,7 @@ impl Deployments {
 
     /// What will happen to an instance. One that the model created on standby has no entry.
     pub(super) fn action(&self, core: &Core, id: InstanceId) -> Option<InstanceAction> {
-        let stands_by = core.instances[id].stands_by;
+        let stands_by = core.instances[id].is_standby;
         stands_by
             .then_some(InstanceAction::Down)
             .or(self.actions[id.index()])
@@ -86,7 +86,7 @@ impl Deployments {
         match self.action(core, id) {
             Some(InstanceAction::Leaves { version, .. }) => version == Some(wanted),
             Some(InstanceAction::Down) => false,
-            Some(InstanceAction::Starts) | None => core.editions.version(id) == wanted,
+            Some(InstanceAction::Starts) | None => core.revisions.version(id) == wanted,
         }
     }
 
@@ -123,9 +123,9 @@ impl Deployments {
     fn take_nothing_new(&mut self, core: &mut Core, id: InstanceId) {
         let instance = &mut core.instances[id];
         instance.refuses_since = core.now;
-        instance.settle();
+        instance.update_flags();
         core.disconnect(id);
-        core.notify(Notice::Closed(id));
+        core.notify(Notice::Draining(id));
     }
 
     fn take_down(&mut self, core: &mut Core, id: InstanceId) {
@@ -135,13 +135,13 @@ impl Deployments {
             core.end_pauses(id);
         }
         let instance = &mut core.instances[id];
-        instance.stands_by = true;
+        instance.is_standby = true;
         core.instances[id].crash_mode = core.crash_mode(id);
     }
 
     fn start(&mut self, core: &mut Core, id: InstanceId, version: u32) {
         core.set_version(id, version);
-        core.instances[id].stands_by = false;
+        core.instances[id].is_standby = false;
         self.set_fate(core, id, InstanceAction::Starts);
         let delay = self.back_off(core, id);
         core.restart_after(id, delay);
@@ -167,6 +167,6 @@ impl Deployments {
             let locals = (0..).zip(serving).filter(|(_, serves)| **serves);
             locals.map(|(local, _)| local).collect()
         });
-        core.rotate(service, serving.as_ref());
+        core.set_rotation(service, serving.as_ref());
     }
 }

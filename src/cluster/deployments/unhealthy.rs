@@ -30,10 +30,10 @@ impl Deployments {
         }
         instance.is_unhealthy = true;
         let service = instance.service as usize;
-        core.observer.restarted(service);
+        core.reporter.restarted(service);
         let shutdown = self.shutdown[service];
         self.actions[id.index()] = Some(InstanceAction::Leaves {
-            version: Some(core.editions.version(id)),
+            version: Some(core.revisions.version(id)),
             refuses: core.now + shutdown.pre_stop,
             by: core.now + shutdown.grace,
         });

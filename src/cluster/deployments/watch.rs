@@ -9,7 +9,7 @@ impl Deployments {
     /// A detector is evaluated.
     pub(super) fn look(&mut self, core: &mut Core, number: u32, watch: u32) {
         let healthy = self.is_healthy(core, number);
-        let look = core.detectors.look(core.now, number, watch, healthy);
+        let look = core.detectors.evaluate(core.now, number, watch, healthy);
         let Some((is_alarmed, interval)) = look else {
             return;
         };
@@ -23,7 +23,7 @@ impl Deployments {
         self.state(core, number, DeploymentFact::Alarm { harmless });
         if let Mode::None = change.mode {
             // An alarm without consequences is reported only once.
-            core.detectors.forget(number);
+            core.detectors.unwatch(number);
             return;
         }
         let plan = Plan {
@@ -44,12 +44,12 @@ impl Deployments {
             Target::Version {
                 service, version, ..
             } => !instances.any(|(id, instance)| {
-                let has_it = instance.service == service && core.editions.version(id) == version;
-                has_it && !instance.stands_by && !instance.has_started()
+                let has_it = instance.service == service && core.revisions.version(id) == version;
+                has_it && !instance.is_standby && !instance.has_started()
             }),
             Target::Push { config } => !instances.any(|(id, instance)| {
-                let concerned = core.editions.concerns(instance.service);
-                concerned && core.editions.of(id).1 == config && !instance.has_started()
+                let concerned = core.revisions.has_revisions(instance.service);
+                concerned && core.revisions.of(id).1 == config && !instance.has_started()
             }),
         }
     }

@@ -131,7 +131,7 @@ impl Directory {
         }
         *heard = (change, state);
         let service = view.service as usize;
-        core.observer.discovery(service, DiscoveryFact::Message);
+        core.reporter.discovery(service, DiscoveryFact::Message);
         self.set_alive(core, watch, local, state == State::Ready);
         self.show(core, watch);
     }

@@ -218,7 +218,7 @@ impl Directory {
                     self.send(core, service, way, message);
                 }
                 None => {
-                    core.observer
+                    core.reporter
                         .discovery(service as usize, DiscoveryFact::Message);
                     match message {
                         Message::Register { .. } => self.registers(core, holder),
@@ -302,7 +302,7 @@ impl Directory {
                             self.send(core, service, way, message);
                         }
                         None => {
-                            core.observer
+                            core.reporter
                                 .discovery(service as usize, DiscoveryFact::Message);
                             if let Some(list) = self.list(core, host, service) {
                                 self.has_list(core, watch, number, &list);

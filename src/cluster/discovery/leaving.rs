@@ -23,7 +23,7 @@ impl Directory {
                     self.send(core, service, way, Message::Deregister { holder });
                 }
                 None => {
-                    core.observer
+                    core.reporter
                         .discovery(service as usize, DiscoveryFact::Message);
                     self.deregisters(holder);
                 }

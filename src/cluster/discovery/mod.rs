@@ -89,7 +89,7 @@ impl Directory {
         message: Message,
     ) {
         let fact = DiscoveryFact::Message;
-        core.observer.discovery(service as usize, fact);
+        core.reporter.discovery(service as usize, fact);
         core.send(from, to, crate::events::Message::Discovery(message));
     }
 

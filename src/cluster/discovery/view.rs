@@ -56,17 +56,17 @@ impl Directory {
         let after = view.left_out();
         let service = view.service as usize;
         let overlooked = std::mem::take(&mut view.overlooked[local as usize]);
-        core.observer
+        core.reporter
             .discovery(service, DiscoveryFact::LeftOut { before, after });
         if !alive {
             let id = core.first_instances[service] + local;
             if core.instances[id].leaving {
                 // It has announced its stop.
             } else if core.instances[id].has_started() {
-                core.observer.discovery(service, DiscoveryFact::FalseAlarm);
+                core.reporter.discovery(service, DiscoveryFact::FalseAlarm);
             } else if overlooked {
                 let after = core.now.since(self.down_since[id.index()]);
-                core.observer
+                core.reporter
                     .discovery(service, DiscoveryFact::Noticed { after });
             }
         }
@@ -84,7 +84,7 @@ impl Directory {
             known.extend(leaving.map(|(local, _)| local));
         }
         let all = known.len() == view.known.len();
-        core.peers[view.peers].know(core.now, (!all).then_some(known));
+        core.peers[view.peers].set_discovered(core.now, (!all).then_some(known));
     }
 
     /// An instance is down: callers that know it have not noticed yet, and its own knowledge is lost.
@@ -101,7 +101,7 @@ impl Directory {
                 view.overlooked.fill(false);
                 if before > 0 {
                     let fact = DiscoveryFact::LeftOut { before, after: 0 };
-                    core.observer.discovery(view.service as usize, fact);
+                    core.reporter.discovery(view.service as usize, fact);
                     self.show(core, watch as u32);
                 }
                 continue;

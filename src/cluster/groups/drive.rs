@@ -127,10 +127,10 @@ impl Groups {
         let time = self.groups[replica.group as usize]
             .force
             .sample(&mut replica.costs);
-        core.observer.group(service, GroupFact::Forced);
+        core.reporter.group(service, GroupFact::Forced);
         let tokens = std::mem::take(&mut replica.disk.next);
         let owner = Address::Instance(self.instance(member));
-        let timer = core.force(time, owner, crate::events::Timer::Group(Timer::Disk));
+        let timer = core.force_write(time, owner, crate::events::Timer::Group(Timer::Disk));
         let replica = &mut self.members[member as usize];
         replica.disk.timer = timer;
         if timer.is_some() {
@@ -157,7 +157,7 @@ impl Groups {
 
     /// Sends a message, which waits until those before it have left.
     fn send_to_replica(&mut self, core: &mut Core, member: u32, to: Node, message: Message) {
-        core.observer
+        core.reporter
             .group(self.group(member).service as usize, GroupFact::Message);
         let time = self.time_on_link(member, &message);
         let replica = &mut self.members[member as usize];
@@ -357,7 +357,7 @@ impl Groups {
                 }
                 group.checker.acknowledged(core.now, Entry(placed.entry));
                 let fact = GroupFact::Acknowledged;
-                core.observer.group(group.service as usize, fact);
+                core.reporter.group(group.service as usize, fact);
                 Outcome::Success
             }
         };
@@ -376,7 +376,7 @@ impl Groups {
         group.reported += found.len();
         let name = group.name.clone();
         for found in found {
-            core.violation(CHECKER, format!("{name}: {found}"));
+            core.report_violation(CHECKER, format!("{name}: {found}"));
         }
     }
 }

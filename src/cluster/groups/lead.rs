@@ -70,14 +70,14 @@ impl Groups {
         match role {
             Role::Candidate(term) => {
                 if election.pass_to(term) {
-                    core.observer.group(service, GroupFact::SplitVote);
+                    core.reporter.group(service, GroupFact::SplitVote);
                 }
                 election.candidates += u32::from(term == election.term);
-                core.observer.group(service, GroupFact::Candidate);
+                core.reporter.group(service, GroupFact::Candidate);
             }
             Role::Leader(term) => {
                 if election.pass_to(term) {
-                    core.observer.group(service, GroupFact::SplitVote);
+                    core.reporter.group(service, GroupFact::SplitVote);
                 }
                 election.won |= term == election.term;
                 group.checker.leads(replica.node, term);
@@ -114,7 +114,7 @@ impl Groups {
             },
         };
         let service = group.service as usize;
-        core.observer.group(service, fact);
+        core.reporter.group(service, fact);
         core.services[service].leader = leader.map(|(member, _)| self.instance(member));
     }
 }

@@ -145,7 +145,7 @@ impl Groups {
     pub(crate) fn message(&mut self, core: &mut Core, way: (Address, Address), message: Message) {
         if let (Address::Instance(from), Address::Instance(to)) = way {
             let from = Node(core.instances[from].local);
-            let member = core.instances[to].member;
+            let member = core.instances[to].replica;
             self.tell_replica(core, member, Input::Message(from, message.0));
         }
     }
@@ -154,7 +154,7 @@ impl Groups {
         let Address::Instance(instance) = owner else {
             return;
         };
-        let member = core.instances[instance].member;
+        let member = core.instances[instance].replica;
         match timer {
             Timer::Start => self.tell_replica(core, member, Input::Start),
             Timer::Protocol(timer) => {
@@ -203,7 +203,7 @@ impl Station for Groups {
 
     /// A replica keeps what it has forced to its disk, and nothing else.
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
-        let member = core.instances[id].member;
+        let member = core.instances[id].replica;
         // It may have crashed again while it was starting.
         if member == NONE || !self.members[member as usize].running {
             return;
@@ -218,7 +218,7 @@ impl Station for Groups {
     }
 
     fn started(&mut self, core: &mut Core, id: InstanceId) {
-        let member = core.instances[id].member;
+        let member = core.instances[id].replica;
         if member == NONE {
             return;
         }
@@ -230,7 +230,7 @@ impl Station for Groups {
 
     /// A paused replica does not lead.
     fn paused(&mut self, core: &mut Core, id: InstanceId) {
-        let member = core.instances[id].member;
+        let member = core.instances[id].replica;
         if member != NONE {
             self.find_leader(core, member);
         }

@@ -22,12 +22,12 @@ impl Groups {
     /// A request that only the leader can serve has reached a replica.
     pub(crate) fn request(&mut self, core: &mut Core, root: TaskId) {
         let instance = core.tasks[root].instance;
-        let member = core.instances[instance].member;
+        let member = core.instances[instance].replica;
         debug_assert_ne!(member, NONE);
         if let Some(refused_at) = core.take_refusal(root) {
             if !self.group(member).buffer.forwarded {
                 // The replica only learns of its leader's failure by the next election.
-                core.lose_on_the_way(root);
+                core.lose_in_transit(root);
                 return;
             }
             self.forget_leader(member, Node(core.instances[refused_at].local));
@@ -68,15 +68,15 @@ impl Groups {
         let group = self.group(member);
         let (service, buffer) = (group.service as usize, group.buffer);
         if self.members[member as usize].buffer.len() >= buffer.capacity as usize {
-            core.observer.group(service, GroupFact::Refused);
+            core.reporter.group(service, GroupFact::Refused);
             core.refuse_leaderless(root);
             return;
         }
-        core.observer.group(service, GroupFact::Buffered);
-        if core.observer.details {
-            core.observer.does(root, span::Doing::AwaitingLeader);
+        core.reporter.group(service, GroupFact::Buffered);
+        if core.reporter.details {
+            core.reporter.activity(root, span::Doing::AwaitingLeader);
         }
-        let step = core.keep_outside(root);
+        let step = core.hold_request(root);
         let owner = Address::Instance(core.tasks[root].instance);
         let timer = crate::events::Timer::Group(Timer::BufferTimeout(step));
         let timer = core.set_timer(core.now + buffer.wait, owner, timer);
@@ -98,8 +98,8 @@ impl Groups {
         let replica = &mut self.members[member as usize];
         replica.buffer.retain(|held| *held != step);
         let service = self.group(member).service as usize;
-        core.observer.group(service, GroupFact::Refused);
-        core.refuse_outside(step);
+        core.reporter.group(service, GroupFact::Refused);
+        core.refuse_held_request(step);
     }
 
     /// Once there is a leader, requests that have waited for one reach their replica again, in the order of
@@ -120,7 +120,7 @@ impl Groups {
             {
                 core.cancel_timer(timer);
             }
-            core.deliver_again(step);
+            core.deliver_held_request(step);
         }
     }
 }

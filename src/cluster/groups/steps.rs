@@ -19,16 +19,16 @@ impl Groups {
     pub(crate) fn step(&mut self, core: &mut Core, step: StepId) {
         let task = &core.tasks[step.task];
         match core.program.ops[task.pc as usize] {
-            Op::ReadReplica { anywhere, .. } => self.read(core, step, anywhere),
-            Op::WriteReplica {
+            Op::ReplicatedRead { anywhere, .. } => self.read(core, step, anywhere),
+            Op::ReplicatedWrite {
                 table,
                 if_unchanged,
                 once,
             } => {
                 let effect = core.orders.effect(task.origin.order, table);
                 let (root, record) = (task.root, (table, task.origin.record()));
-                let handler = core.handler(root);
-                let seen = core.stores.seen_version(handler, table);
+                let handler = core.request_id(root);
+                let seen = core.stores.read_version(handler, table);
                 let write = Change::Write {
                     record,
                     by: handler.key,
@@ -43,7 +43,7 @@ impl Groups {
 
     fn read(&mut self, core: &mut Core, step: StepId, anywhere: bool) {
         let instance = core.tasks[step.task].instance;
-        let member = &self.members[core.instances[instance].member as usize];
+        let member = &self.members[core.instances[instance].replica as usize];
         let is_leader = !anywhere && member.serves() && member.replica.may_read(core.now);
         if !anywhere && !is_leader {
             // A replica that only believes to lead finds out by proposing an entry.
@@ -63,17 +63,17 @@ impl Groups {
     /// see what was acknowledged during the read.
     pub(super) fn read_here(&mut self, core: &mut Core, id: TaskId, since: Instant) {
         let task = &core.tasks[id];
-        let Op::ReadReplica { table, anywhere } = core.program.ops[task.pc as usize] else {
+        let Op::ReplicatedRead { table, anywhere } = core.program.ops[task.pc as usize] else {
             return;
         };
         let (root, record) = (task.root, (table, task.origin.record()));
-        let member = core.instances[task.instance].member;
+        let member = core.instances[task.instance].replica;
         let version = self.members[member as usize].applied.version(record);
-        if !core.marks.is_empty() {
-            core.read_marked(root, table);
+        if !core.dirty_keys.is_empty() {
+            core.check_dirty_read(root, table);
         }
-        let handler = core.handler(root);
-        core.stores.remember(handler, table, version);
+        let handler = core.request_id(root);
+        core.stores.record_read(handler, table, version);
         let (now, group) = (core.now, self.group(member));
         let missed = group.log.first_missed(record, version);
         let Some(missed) = missed.filter(|missed| *missed < since || since == now) else {
@@ -81,21 +81,21 @@ impl Groups {
         };
         let behind = now.since(missed);
         let fact = GroupFact::StaleRead(behind);
-        core.observer.group(group.service as usize, fact);
+        core.reporter.group(group.service as usize, fact);
         if !anywhere || group.staleness.is_some_and(|bound| behind > bound) {
             let reader = format!("{}-{}", group.name, member - group.first_member + 1);
             let what = format!(
                 "{reader} read version {version} of a record at {now}, after a later one had been \
                  acknowledged {behind} before"
             );
-            core.violation(READS, what);
+            core.report_violation(READS, what);
         }
     }
 
     /// Proposes an entry at the task's replica. The task waits for it, or fails if that replica does not lead.
     fn replicate(&mut self, core: &mut Core, step: StepId, change: Change) {
         let instance = core.tasks[step.task].instance;
-        let member = core.instances[instance].member;
+        let member = core.instances[instance].replica;
         let replica = &mut self.members[member as usize];
         let group = &mut self.groups[replica.group as usize];
         let term = match replica.role {
@@ -111,8 +111,8 @@ impl Groups {
         };
         replica.proposed.insert(entry, step);
         self.waits.insert(step, wait);
-        if core.observer.details {
-            core.observer.does(step.task, span::Doing::Replicating);
+        if core.reporter.details {
+            core.reporter.activity(step.task, span::Doing::Replicating);
         }
         if self.propose_entry(core, member, entry).is_err() {
             self.forget(core, step);

@@ -142,7 +142,7 @@ impl Probes {
                 key: Keyed::child(Keyed::child(self.key, number.into()), job.number.into()),
                 origin: Origin::new(0),
                 cause: Cause::Probe,
-                writes: Writes::Stand,
+                writes: Writes::Final,
             }),
             None if core.instances[instance].pauses == 0 => self.answered(core, job, true),
             None => {}

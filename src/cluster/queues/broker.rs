@@ -73,7 +73,7 @@ impl Queues {
         let hosted = &mut self.hosted[queue as usize];
         let depth: u64 = hosted.brokers.iter().map(|b| b.machine.depth()).sum();
         if std::mem::replace(&mut hosted.depth, depth) != depth {
-            core.observer.queue_depth(queue as usize, depth);
+            core.reporter.queue_depth(queue as usize, depth);
         }
         let host = &mut hosted.brokers[broker as usize];
         let found = host.checker.take_violations();
@@ -91,7 +91,7 @@ impl Queues {
         for violation in found {
             let name = &self.hosted[queue as usize].name;
             let what = format!("queue {name}: {violation}");
-            core.violation(CHECKER, what);
+            core.report_violation(CHECKER, what);
         }
     }
 
@@ -103,13 +103,13 @@ impl Queues {
             Action::Gone(message) => self.ledger.let_go(message),
             Action::Accepted { origin, place, .. } => {
                 if place.is_some() {
-                    core.observer
+                    core.reporter
                         .message(number, core.now, MessageFact::Published);
                 }
                 self.confirm(core, queue, broker, origin, true);
             }
             Action::Refused { origin, .. } => {
-                core.observer
+                core.reporter
                     .message(number, core.now, MessageFact::Refused);
                 self.confirm(core, queue, broker, origin, false);
             }
@@ -121,7 +121,7 @@ impl Queues {
                 published,
             } => {
                 let again = deliveries > 1;
-                core.observer
+                core.reporter
                     .message(number, published, MessageFact::Delivered { again });
                 let delivery = Delivery {
                     broker,
@@ -167,7 +167,7 @@ impl Queues {
                     End::Dropped if expires <= core.now => MessageFact::Expired,
                     End::Dropped => MessageFact::Dropped,
                 };
-                core.observer.message(number, published, fact);
+                core.reporter.message(number, published, fact);
                 if matches!(fact, MessageFact::DeadLettered | MessageFact::Expired) {
                     self.dead_letter(core, queue, message);
                 }
@@ -181,7 +181,7 @@ impl Queues {
             } => {
                 let Group(group) = group;
                 if was_over {
-                    core.observer
+                    core.reporter
                         .message(number, published, MessageFact::Replayed);
                 }
                 self.ledger.replayed(message, group);
@@ -196,7 +196,7 @@ impl Queues {
         let time = hosted.force();
         let host = &mut hosted.brokers[broker as usize];
         let timer = crate::events::Timer::Queue(Timer::Forced { queue, broker });
-        host.disk_timer = core.force(time, host.address(), timer);
+        host.disk_timer = core.force_write(time, host.address(), timer);
         if host.disk_timer.is_none() {
             let now = core.now;
             self.ask_broker(core, queue, broker, |machine, out| machine.forced(now, out));
@@ -239,9 +239,9 @@ impl Queues {
         let key = Keyed::child(held.key ^ DEAD, target.into());
         let own = self.hosted[target as usize].is_poison(key);
         let letter = self.ledger.begin(key, held.origin, held.is_poison || own);
-        if core.observer.details {
+        if core.reporter.details {
             let (message, letter) = (message.0, letter.0);
-            core.observer.span(SpanFact::DeadLetter { message, letter });
+            core.reporter.span(SpanFact::DeadLetter { message, letter });
         }
         self.store_dead_letter(core, target, letter);
     }

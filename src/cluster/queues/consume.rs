@@ -46,7 +46,7 @@ impl Queues {
         };
         if plan.seen.knows(core.now, delivery.message) {
             let fact = MessageFact::Recognized;
-            core.observer
+            core.reporter
                 .message(queue as usize, delivery.published, fact);
             return false;
         }
@@ -69,7 +69,7 @@ impl Queues {
                 delivery: delivery.deliveries,
                 endpoint: None,
             },
-            writes: Writes::Stand,
+            writes: Writes::Final,
         });
         true
     }
@@ -86,7 +86,7 @@ impl Queues {
             let group = delivery.receipt.group.0;
             if self.ledger.handled(message, group) {
                 let fact = MessageFact::Duplicate;
-                core.observer
+                core.reporter
                     .message(queue as usize, delivery.published, fact);
             }
             let plan = &mut self.hosted[queue as usize].groups[group as usize];

@@ -83,7 +83,7 @@ impl Queues {
             return;
         };
         // The steps of a start may publish, but broker and consumers start after them.
-        if core.instances[to].prepares && !matches!(packet.body, Body::Confirm { .. }) {
+        if core.instances[to].initializing && !matches!(packet.body, Body::Confirm { .. }) {
             return self.unread(&packet);
         }
         let queue = packet.queue;

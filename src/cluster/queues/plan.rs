@@ -80,7 +80,7 @@ impl HostedQueue {
             None => vec![None],
             Some(service) => {
                 let all = core.instances.entries();
-                let own = all.filter(|(_, i)| i.service as usize == service && !i.stands_by);
+                let own = all.filter(|(_, i)| i.service as usize == service && !i.is_standby);
                 own.map(|(id, _)| Some(id)).collect()
             }
         };

@@ -55,10 +55,10 @@ impl Queues {
             timer: None,
         };
         self.sendings.insert(step, sending);
-        if core.observer.details {
+        if core.reporter.details {
             let message = message.0;
             let what = span::Doing::Publishing { queue, message };
-            core.observer.does(step.task, what);
+            core.reporter.activity(step.task, what);
         }
         self.publish(core, step);
         if !producer.wait {

@@ -138,7 +138,7 @@ impl Autoscaler {
             self.stabilizer.scaled(core.now, before, after);
             let instances = after;
             core.notify(Notice::Scale { service, instances });
-            core.observer.scaled(service as usize, before, after);
+            core.reporter.scaled(service as usize, before, after);
         }
     }
 }

@@ -64,7 +64,7 @@ impl Startups {
             key: Keyed::child(self.key, self.attempts),
             origin: Origin::new(0),
             cause: Cause::Startup,
-            writes: Writes::Stand,
+            writes: Writes::Final,
         });
     }
 
@@ -74,7 +74,7 @@ impl Startups {
             return;
         }
         if outcome.is_success() {
-            core.has_prepared(instance);
+            core.finish_initializing(instance);
             return;
         }
         let service = core.instances[instance].service as usize;

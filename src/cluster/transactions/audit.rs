@@ -63,7 +63,7 @@ impl Transactions {
             .chain(saga.map(ToString::to_string))
             .chain(tcc.map(ToString::to_string));
         for what in new.collect::<Vec<String>>() {
-            core.violation("transactions are atomic", what);
+            core.report_violation("transactions are atomic", what);
         }
     }
 
@@ -71,9 +71,9 @@ impl Transactions {
     /// nothing is in transit.
     pub(crate) fn in_doubt_for_ever(&self, core: &Core) -> Vec<Violation> {
         let now = core.engine.now();
-        let calm = core.calm_since;
+        let calm = core.healthy_since;
         let disturbed = core.instances.iter().any(|i| !i.is_up() || i.pauses > 0);
-        if disturbed || !core.network.is_calm() {
+        if disturbed || !core.network.is_healthy() {
             return Vec::new();
         }
         let mut found = Vec::new();
@@ -93,7 +93,7 @@ impl Transactions {
                 {
                     let txn = transaction.txn;
                     let what = format!("{txn}: site {site} has been in doubt since {voted}");
-                    found.push(core.finding("participants in doubt learn the outcome", what));
+                    found.push(core.new_violation("participants in doubt learn the outcome", what));
                 }
             }
         }
@@ -141,7 +141,7 @@ impl Transactions {
         }
         let mut wrong = Vec::new();
         for (service, mut expected) in expected.into_iter().enumerate() {
-            let mut there: Vec<_> = core.marks.of(service).collect();
+            let mut there: Vec<_> = core.dirty_keys.of(service).collect();
             there.sort_unstable();
             expected.sort_unstable();
             if there != expected {

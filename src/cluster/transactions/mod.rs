@@ -90,12 +90,12 @@ impl Transactions {
     pub(crate) fn step(&mut self, core: &mut Core, waiting: StepId, step: u32) {
         let now = core.now;
         let (handler, key, origin) = core.step_context(waiting);
-        if core.observer.details {
+        if core.reporter.details {
             let what = span::Doing::Transaction { step };
-            core.observer.does(waiting.task, what);
+            core.reporter.activity(waiting.task, what);
         }
         let number = step as usize;
-        core.observer
+        core.reporter
             .transaction(number, now, TransactionFact::Started);
         let plan = &self.plans[number];
         let coordinator = match plan.coordinator {
@@ -110,7 +110,7 @@ impl Transactions {
         let (Some(coordinator), Some(parts)) = (coordinator, parts) else {
             // The handler's instance knows of no instance for one of them.
             let fact = TransactionFact::Ended { committed: false };
-            core.observer.transaction(number, now, fact);
+            core.reporter.transaction(number, now, fact);
             core.end_step(waiting, Outcome::Aborted);
             return;
         };
@@ -135,9 +135,9 @@ impl Transactions {
             progress: Progress::default(),
             sites,
         });
-        if core.observer.details {
+        if core.reporter.details {
             let (task, what) = (waiting.task, Note::Transaction(txn.0));
-            core.observer.span(SpanFact::Notes { task, what });
+            core.reporter.span(SpanFact::Notes { task, what });
         }
         self.begin(core, txn);
         self.settle(core, txn);
@@ -230,7 +230,7 @@ impl Transactions {
         let plan = &self.plans[transaction.step as usize];
         let disk = &mut self.disks[site.index()];
         if let Some(time) = disk.force(transaction.txn, forced, plan.force.sample(&mut bits)) {
-            disk.timer = core.force(time, Address::Instance(site), WRITTEN);
+            disk.timer = core.force_write(time, Address::Instance(site), WRITTEN);
             if disk.timer.is_none() {
                 self.disk_done(core, site);
             }
@@ -255,7 +255,7 @@ impl Transactions {
         let (forced, next) = disk.done()?;
         if let Some(time) = next {
             let owner = Address::Instance(site);
-            let timer = core.force(time, owner, WRITTEN);
+            let timer = core.force_write(time, owner, WRITTEN);
             // One that takes no time ends after what follows from this one.
             disk.timer = Some(timer.unwrap_or_else(|| core.set_timer(core.now, owner, WRITTEN)));
         }
@@ -294,7 +294,7 @@ impl Transactions {
         }
         self.checkers.forget(txn);
         let committed = transaction.progress.outcome == Some(Agreed::Commit);
-        core.orders.settle(txn, committed);
+        core.orders.end_transaction(txn, committed);
         self.ongoing.remove(txn);
     }
 }

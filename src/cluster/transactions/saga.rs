@@ -10,7 +10,7 @@ use super::machines::{self, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::Core;
 use crate::core::id::InstanceId;
-use crate::core::marks::Mark;
+use crate::core::marks::DirtyWrite;
 use crate::facts::TransactionFact;
 use clock::Instant;
 use protocol::saga::{
@@ -140,8 +140,10 @@ impl Transactions {
         let is_change = std::mem::replace(&mut part.marked, marked) != marked;
         for &key in part.keys.iter().filter(|_| is_change) {
             match marked {
-                true => core.marks.set(service, key, Mark { txn, step, started }),
-                false => core.marks.clear(service, key, txn),
+                true => core
+                    .dirty_keys
+                    .insert(service, key, DirtyWrite { txn, step, started }),
+                false => core.dirty_keys.remove(service, key, txn),
             }
         }
         is_change

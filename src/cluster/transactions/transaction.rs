@@ -218,7 +218,7 @@ impl Transaction {
     }
 
     pub(crate) fn report(&self, core: &mut Core, fact: TransactionFact) {
-        (core.observer).transaction(self.step as usize, self.started, fact);
+        (core.reporter).transaction(self.step as usize, self.started, fact);
     }
 
     /// Removes a timer from the list.

@@ -80,9 +80,9 @@ impl Transactions {
             part.has_key(core.now);
         }
         part.stage = Stage::Working;
-        if !core.marks.is_empty() {
+        if !core.dirty_keys.is_empty() {
             for &key in &part.keys {
-                core.touch_marked(place.service, key, Some(txn));
+                core.check_dirty_key(place.service, key, Some(txn));
             }
         }
         let key = Keyed::child(transaction.key ^ purpose::WORK, number.into());
@@ -106,7 +106,7 @@ impl Transactions {
             },
             writes: match undoes {
                 true => Writes::Undo(txn),
-                false => Writes::Within(txn, part),
+                false => Writes::Provisional(txn, part),
             },
         });
     }

@@ -50,8 +50,8 @@ impl WarmUps {
             STEPS.. => 0.0,
             _ => 1.0 - (f64::from(step) + 0.5) / f64::from(STEPS),
         };
-        core.instances[instance].cold = 1.0 + (warm_up.slow - 1.0) * left;
-        core.change_conditions(&[instance]);
+        core.instances[instance].cold_slowdown = 1.0 + (warm_up.slow - 1.0) * left;
+        core.update_conditions(&[instance]);
         if step < STEPS {
             let at = core.now + warm_up.lasts.mul_f64(1.0 / f64::from(STEPS));
             let next = Timer {

@@ -5,84 +5,94 @@
 //! one only when as many events have passed as there are requests; in between, its results are reported again.
 //! Only instances with waiting requests are inspected.
 
-use super::Blame;
-use super::waits::QUEUES;
+use super::CauseTracker;
+use super::waits::MAX_QUEUES;
 use crate::cause::{ChainId, Link};
 use crate::core::Core;
 use crate::core::id::{CallId, ChannelId, InstanceId, TaskId};
 use crate::core::program::Op;
-use crate::core::state::Doing;
+use crate::core::state::TaskState;
 use clock::Instant;
 use engine::{Bits, Keyed};
 
 /// How many workers of an instance, and calls of a channel, are kept from one inspection.
-const SEEN: usize = 6;
+const SAMPLE_SIZE: usize = 6;
 
 /// The results of the last inspection.
 #[derive(Debug, Default)]
 pub(super) struct Samples {
     /// By instance, then by channel, then by pool of connections.
-    places: Vec<Place>,
+    resources: Vec<Resource>,
     /// The number of events at the last inspection.
-    at: u64,
+    inspected_at: u64,
     /// The number of inspections.
-    number: u64,
+    inspections: u64,
     /// An inspection is in progress: the tasks found are followed, instead of using what was recorded about
     /// them.
-    under_way: bool,
+    in_progress: bool,
 }
 
 #[derive(Clone, Debug, Default)]
-struct Place {
+struct Resource {
     wanted: bool,
     /// Tasks that were found, during an inspection.
     found: Vec<TaskId>,
     /// The number of tasks to choose from.
-    of: u64,
+    candidates: u64,
     causes: Vec<ChainId>,
     /// The next one to be sampled.
     next: usize,
 }
 
-impl Blame {
+impl CauseTracker {
     /// What one of the workers of an instance is doing. `queues` is the number of queues that lead there.
-    pub(super) fn work_at(&mut self, core: &Core, instance: InstanceId, queues: u32) -> ChainId {
-        self.work(core, instance.index(), queues)
+    pub(super) fn sample_worker(
+        &mut self,
+        core: &Core,
+        instance: InstanceId,
+        queues: u32,
+    ) -> ChainId {
+        self.sample(core, instance.index(), queues)
     }
 
     /// What one of the calls is waiting for that a channel has sent. `queues` is the number of queues that lead
     /// there.
-    pub(super) fn work_behind(&mut self, core: &Core, channel: ChannelId, queues: u32) -> ChainId {
-        if queues == QUEUES {
+    pub(super) fn sample_channel(
+        &mut self,
+        core: &Core,
+        channel: ChannelId,
+        queues: u32,
+    ) -> ChainId {
+        if queues == MAX_QUEUES {
             return ChainId::EMPTY;
         }
-        self.work(core, core.instances.len() + channel.index(), queues)
+        self.sample(core, core.instances.len() + channel.index(), queues)
     }
 
     /// What one of the tasks does that hold a connection of a pool. `queues` is how many queues lead there.
-    pub(super) fn work_with(&mut self, core: &Core, pool: u32, queues: u32) -> ChainId {
-        self.work(core, first_pool(core) + pool as usize, queues)
+    pub(super) fn sample_pool(&mut self, core: &Core, pool: u32, queues: u32) -> ChainId {
+        self.sample(core, first_pool(core) + pool as usize, queues)
     }
 
-    fn work(&mut self, core: &Core, place: usize, queues: u32) -> ChainId {
+    fn sample(&mut self, core: &Core, resource: usize, queues: u32) -> ChainId {
         let all = first_pool(core) + core.pools.len();
-        self.samples.places.resize_with(all, Place::default);
-        if self.samples.under_way {
-            let one = &mut self.samples.places[place];
+        self.samples.resources.resize_with(all, Resource::default);
+        if self.samples.in_progress {
+            let one = &mut self.samples.resources[resource];
             one.wanted = true;
             if one.found.is_empty() {
                 return ChainId::EMPTY;
             }
             one.next = (one.next + 1) % one.found.len();
             let id = one.found[one.next];
-            return self.work_of(core, id, queues + 1);
+            return self.cause_of_sampled(core, id, queues + 1);
         }
-        let new = !std::mem::replace(&mut self.samples.places[place].wanted, true);
+        let new = !std::mem::replace(&mut self.samples.resources[resource].wanted, true);
         let events = core.engine.events();
-        if new || events >= self.samples.at + core.tasks.slots() as u64 {
+        if new || events >= self.samples.inspected_at + core.tasks.slots() as u64 {
             self.inspect(core);
         }
-        let one = &mut self.samples.places[place];
+        let one = &mut self.samples.resources[resource];
         if one.causes.is_empty() {
             return ChainId::EMPTY;
         }
@@ -90,8 +100,8 @@ impl Blame {
         one.causes[one.next]
     }
 
-    fn work_of(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
-        let chain = self.wait_of(core, id, queues);
+    fn cause_of_sampled(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
+        let chain = self.wait_cause(core, id, queues);
         let task = &core.tasks[id];
         if core.tasks[task.root].gave_up == Instant::NEVER {
             return chain;
@@ -102,15 +112,15 @@ impl Blame {
 
     #[cold]
     fn inspect(&mut self, core: &Core) {
-        self.samples.at = core.engine.events();
-        self.samples.number += 1;
-        for place in &mut self.samples.places {
-            place.found.clear();
-            place.of = 0;
+        self.samples.inspected_at = core.engine.events();
+        self.samples.inspections += 1;
+        for resource in &mut self.samples.resources {
+            resource.found.clear();
+            resource.candidates = 0;
         }
         for id in core.tasks.ids() {
             let task = &core.tasks[id];
-            if matches!(task.doing, Doing::Nothing | Doing::Dead) {
+            if matches!(task.state, TaskState::Free | TaskState::Zombie) {
                 continue;
             }
             if task.instance == InstanceId::NONE {
@@ -119,34 +129,34 @@ impl Blame {
             let works = if core.instances[task.instance].blocking {
                 task.root == id && task.has_worker
             } else {
-                matches!(task.doing, Doing::Computing(_))
+                matches!(task.state, TaskState::Computing(_))
             };
             if works {
-                self.samples.find(task.instance.index(), id);
+                self.samples.offer(task.instance.index(), id);
             }
-            if let (Op::Hold { pool, .. }, Doing::Forked(_)) =
-                (core.program.ops[task.pc as usize], task.doing)
+            if let (Op::Hold { pool, .. }, TaskState::Forked(_)) =
+                (core.program.ops[task.pc as usize], task.state)
             {
-                let pool = core.pools.place(task.instance, pool);
-                self.samples.find(first_pool(core) + pool as usize, id);
+                let pool = core.pools.index(task.instance, pool);
+                self.samples.offer(first_pool(core) + pool as usize, id);
             }
             if task.root == id && task.call != CallId::NONE {
                 let channel = core.calls[task.call].channel;
                 self.samples
-                    .find(core.instances.len() + channel.index(), id);
+                    .offer(core.instances.len() + channel.index(), id);
             }
         }
-        self.samples.under_way = true;
-        for place in 0..self.samples.places.len() {
-            let found = std::mem::take(&mut self.samples.places[place].found);
-            let mut causes = std::mem::take(&mut self.samples.places[place].causes);
+        self.samples.in_progress = true;
+        for resource in 0..self.samples.resources.len() {
+            let found = std::mem::take(&mut self.samples.resources[resource].found);
+            let mut causes = std::mem::take(&mut self.samples.resources[resource].causes);
             causes.clear();
             // A queue that leads back here finds no task, which ends the chain.
-            causes.extend(found.iter().map(|id| self.work_of(core, *id, 1)));
-            self.samples.places[place].causes = causes;
-            self.samples.places[place].found = found;
+            causes.extend(found.iter().map(|id| self.cause_of_sampled(core, *id, 1)));
+            self.samples.resources[resource].causes = causes;
+            self.samples.resources[resource].found = found;
         }
-        self.samples.under_way = false;
+        self.samples.in_progress = false;
     }
 }
 
@@ -157,19 +167,19 @@ fn first_pool(core: &Core) -> usize {
 
 impl Samples {
     /// Keeps a sample of the tasks found, each with the same probability.
-    fn find(&mut self, place: usize, id: TaskId) {
-        let of = self.number;
-        let place = &mut self.places[place];
-        if !place.wanted {
+    fn offer(&mut self, resource: usize, id: TaskId) {
+        let of = self.inspections;
+        let resource = &mut self.resources[resource];
+        if !resource.wanted {
             return;
         }
-        place.of += 1;
-        if place.found.len() < SEEN {
-            place.found.push(id);
+        resource.candidates += 1;
+        if resource.found.len() < SAMPLE_SIZE {
+            resource.found.push(id);
             return;
         }
-        let drawn = Keyed::new(Keyed::child(of, u64::from(id))).next_u64() % place.of;
-        if let Some(kept) = place.found.get_mut(drawn as usize) {
+        let drawn = Keyed::new(Keyed::child(of, u64::from(id))).next_u64() % resource.candidates;
+        if let Some(kept) = resource.found.get_mut(drawn as usize) {
             *kept = id;
         }
     }

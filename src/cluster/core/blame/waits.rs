@@ -1,96 +1,99 @@
 //! What a request is waiting for: from its root task down to the last cause.
 
-use super::Blame;
+use super::CauseTracker;
 use crate::cause::{ChainId, Link, RootCause};
 use crate::core::Core;
 use crate::core::id::{CallId, InstanceId, TaskId};
 use crate::core::program::Op;
 use crate::core::slab::NONE;
-use crate::core::state::Doing;
+use crate::core::state::TaskState;
 use clock::Instant;
 use model::ServiceId;
 use policy::Outcome;
 
 /// The maximum number of queues and limits to follow, one behind the other.
-pub(super) const QUEUES: u32 = 4;
+pub(super) const MAX_QUEUES: u32 = 4;
 /// The maximum number of nested tasks to follow: a model can nest them as deeply as it likes.
-const DEEPEST: u32 = 64;
+const MAX_DEPTH: u32 = 64;
 
-impl Blame {
+impl CauseTracker {
     /// What a task is waiting for. `queues` is the number of queues and limits that lead to it.
-    pub(super) fn wait_of(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
-        if self.depth == DEEPEST {
+    pub(super) fn wait_cause(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
+        if self.depth == MAX_DEPTH {
             return ChainId::EMPTY;
         }
         self.depth += 1;
-        let chain = self.wait_at(core, id, queues);
+        let chain = self.wait_cause_unchecked(core, id, queues);
         self.depth -= 1;
         chain
     }
 
-    fn wait_at(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
+    fn wait_cause_unchecked(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
         let task = &core.tasks[id];
         let root = &core.tasks[task.root];
         if task.instance == InstanceId::NONE {
-            return self.of_task(core, id);
+            return self.task_cause(core, id);
         }
         let instance = &core.instances[task.instance];
         let service = instance.service;
-        let on_the_way = matches!(task.doing, Doing::Travelling | Doing::Answering);
-        if instance.pauses > 0 && task.doing != Doing::Lost {
+        let on_the_way = matches!(
+            task.state,
+            TaskState::RequestInTransit | TaskState::AnswerInTransit
+        );
+        if instance.pauses > 0 && task.state != TaskState::Lost {
             let why = core.paused_by(task.instance);
-            return self.one(Link::Paused { service, why });
+            return self.single(Link::Paused { service, why });
         }
-        if on_the_way || task.doing == Doing::Lost {
-            return match self.of_task(core, id) {
+        if on_the_way || task.state == TaskState::Lost {
+            return match self.task_cause(core, id) {
                 // It has answered, and keeps its worker for branches whose outcome no longer matters.
                 ChainId::EMPTY if root.has_worker => {
                     let why = core.slowed_by(task.instance);
-                    self.one(Link::Computing { service, why })
+                    self.single(Link::Computing { service, why })
                 }
-                ChainId::EMPTY if root.call == CallId::NONE => self.one(Link::Unknown),
+                ChainId::EMPTY if root.call == CallId::NONE => self.single(Link::Unknown),
                 ChainId::EMPTY => {
-                    let (edge, why) = (core.edge_of(root.call), core.disturbed(id, false));
-                    self.one(Link::Travelling { edge, why })
+                    let (edge, why) = (core.edge_of(root.call), core.disturbed_by(id, false));
+                    self.single(Link::Travelling { edge, why })
                 }
                 chain => chain,
             };
         }
-        let chain = match task.doing {
-            Doing::Queued => {
-                if queues == QUEUES {
+        let chain = match task.state {
+            TaskState::Queued => {
+                if queues == MAX_QUEUES {
                     return ChainId::EMPTY;
                 }
-                let why = self.why_down_at(core, service);
-                let work = self.work_at(core, task.instance, queues);
+                let why = self.why_any_down(core, service);
+                let work = self.sample_worker(core, task.instance, queues);
                 return self.chains.push(Link::Queued { service, why }, work);
             }
-            Doing::Calling(call) => self.wait_of_call(core, call, queues),
-            Doing::AtStation(_) => {
-                let link = self.agreement(core, id, false);
-                self.one(link)
+            TaskState::Calling(call) => self.call_wait_cause(core, call, queues),
+            TaskState::AtStation(_) => {
+                let link = self.station_step_link(core, id, false);
+                self.single(link)
             }
-            Doing::AwaitingConnection(_) => {
-                if queues == QUEUES {
+            TaskState::AwaitingConnection(_) => {
+                if queues == MAX_QUEUES {
                     return ChainId::EMPTY;
                 }
-                return self.without_connection(core, id, queues, false);
+                return self.connection_wait_cause(core, id, queues, false);
             }
-            Doing::AwaitingLookup(_) => match core.first_to_miss(id) {
-                None => self.one(Link::Unknown),
-                Some(first) => self.wait_of(core, first, queues),
+            TaskState::AwaitingLookup(_) => match core.first_to_miss(id) {
+                None => self.single(Link::Unknown),
+                Some(first) => self.wait_cause(core, first, queues),
             },
-            Doing::Forked(fork) => match core.tasks.list(core.forks[fork].branches).last() {
-                None => self.one(Link::Unknown),
-                Some(first) => self.wait_of(core, first, queues),
+            TaskState::Forked(fork) => match core.tasks.list(core.forks[fork].branches).last() {
+                None => self.single(Link::Unknown),
+                Some(first) => self.wait_cause(core, first, queues),
             },
-            Doing::Waiting => {
-                let why = core.faulty_edition(task.instance);
-                self.one(Link::Sleeping { service, why })
+            TaskState::Sleeping => {
+                let why = core.faulty_revision(task.instance);
+                self.single(Link::Sleeping { service, why })
             }
             _ => {
                 let why = core.slowed_by(task.instance);
-                self.one(Link::Computing { service, why })
+                self.single(Link::Computing { service, why })
             }
         };
         if core.is_miss(task.pc) {
@@ -100,7 +103,7 @@ impl Blame {
     }
 
     /// Why a task has no connection: what one does that holds one.
-    pub(super) fn without_connection(
+    pub(super) fn connection_wait_cause(
         &mut self,
         core: &Core,
         id: TaskId,
@@ -109,23 +112,23 @@ impl Blame {
     ) -> ChainId {
         let task = &core.tasks[id];
         let Op::Hold { pool, .. } = core.program.ops[task.pc as usize] else {
-            return self.one(Link::Unknown);
+            return self.single(Link::Unknown);
         };
-        let place = core.pools.place(task.instance, pool);
-        let work = self.work_with(core, place, queues);
-        let pool = core.pools.number(place);
+        let resource = core.pools.index(task.instance, pool);
+        let work = self.sample_pool(core, resource, queues);
+        let pool = core.pools.number(resource);
         self.chains.push(Link::Connection { pool, refused }, work)
     }
 
     /// What a call of a handler is waiting for.
-    fn wait_of_call(&mut self, core: &Core, call: CallId, queues: u32) -> ChainId {
+    fn call_wait_cause(&mut self, core: &Core, call: CallId, queues: u32) -> ChainId {
         let record = &core.calls[call];
         let mut chain = match core.tasks.list(record.attempts).last() {
             None => self.between_attempts(core, call, queues),
-            Some(first) => self.wait_of(core, first, queues),
+            Some(first) => self.wait_cause(core, first, queues),
         };
         let instance = core.tasks[record.parent].instance;
-        let why = core.faulty_edition(instance);
+        let why = core.faulty_revision(instance);
         if why != RootCause::Nothing {
             let service = core.instances[instance].service;
             chain = self.chains.push(Link::Changed { service, why }, chain);
@@ -137,9 +140,9 @@ impl Blame {
     /// A call without an attempt in flight waits for its next attempt, or for a limit.
     pub(super) fn between_attempts(&mut self, core: &Core, call: CallId, queues: u32) -> ChainId {
         let edge = core.edge_of(call);
-        match self.of_call(core, call) {
+        match self.call_cause(core, call) {
             ChainId::EMPTY => {
-                let work = self.work_behind(core, core.calls[call].channel, queues);
+                let work = self.sample_channel(core, core.calls[call].channel, queues);
                 self.chains.push(Link::Limited { edge }, work)
             }
             before => self.chains.push(Link::BackingOff { edge }, before),
@@ -147,10 +150,10 @@ impl Blame {
     }
 
     /// What a task is waiting for while a station does its step, or was waiting for if that failed.
-    pub(super) fn agreement(&self, core: &Core, id: TaskId, over: bool) -> Link {
+    pub(super) fn station_step_link(&self, core: &Core, id: TaskId, over: bool) -> Link {
         let task = &core.tasks[id];
         let service = core.instances[task.instance].service;
-        let why = || self.why_no_agreement(core, service);
+        let why = || self.why_unavailable(core, service);
         match core.program.ops[task.pc as usize] {
             _ if over && task.outcome == Outcome::Conflict => Link::Conflict { service },
             Op::Transaction { number } => {
@@ -159,13 +162,17 @@ impl Blame {
                 Link::Transaction {
                     service,
                     aborted: over,
-                    why: self.why_without(core, id, parts.map(|part| part.work.service)),
+                    why: self.why_any_unavailable(core, id, parts.map(|part| part.work.service)),
                 }
             }
             Op::Publish { queue } => Link::Publishing {
                 queue,
                 full: over,
-                why: self.why_without(core, id, core.program.brokers[queue as usize].into_iter()),
+                why: self.why_any_unavailable(
+                    core,
+                    id,
+                    core.program.brokers[queue as usize].into_iter(),
+                ),
             },
             _ if core.services[service as usize].leader.is_none() => Link::Leaderless {
                 service,
@@ -179,7 +186,7 @@ impl Blame {
     }
 
     /// Why one of the services that a task needs is missing, now or since its request was sent.
-    fn why_without(
+    fn why_any_unavailable(
         &self,
         core: &Core,
         task: TaskId,
@@ -188,7 +195,7 @@ impl Blame {
         let sent = core.tasks[core.tasks[task].root].sent;
         let services = services.map(|service| service as u32);
         let now = services.clone();
-        let now = now.map(|service| self.why_no_agreement(core, service));
+        let now = now.map(|service| self.why_unavailable(core, service));
         let own = services.flat_map(|service| core.instances_of(service));
         let since = own.map(|id| self.was_down_by(id, sent));
         let mut all = now.chain(since);
@@ -197,10 +204,10 @@ impl Blame {
     }
 
     /// Why an instance of a service is down.
-    pub(super) fn why_down_at(&self, core: &Core, service: u32) -> RootCause {
+    pub(super) fn why_any_down(&self, core: &Core, service: u32) -> RootCause {
         let down = core.instances_of(service).find_map(|id| {
             let instance = &core.instances[id];
-            let down = !instance.is_up() && !instance.stands_by || instance.leaving;
+            let down = !instance.is_up() && !instance.is_standby || instance.leaving;
             let why = match down && instance.is_current {
                 true => self.why_down(core, id),
                 false => RootCause::Nothing,
@@ -211,8 +218,11 @@ impl Blame {
     }
 
     /// The same for the replicas of a group, which a network partition can make unavailable, too.
-    pub(super) fn why_apart(&self, core: &Core, service: u32) -> RootCause {
-        match (self.why_down_at(core, service), core.network.divided_by()) {
+    pub(super) fn why_down_or_partitioned(&self, core: &Core, service: u32) -> RootCause {
+        match (
+            self.why_any_down(core, service),
+            core.network.partitioned_by(),
+        ) {
             (RootCause::Nothing, Some(fault)) => RootCause::Fault(fault),
             (why, _) => why,
         }
@@ -220,8 +230,8 @@ impl Blame {
 
     /// Why the instances of a service do not agree with others, or are late: what has made them unavailable, or
     /// delays them.
-    pub(super) fn why_no_agreement(&self, core: &Core, service: u32) -> RootCause {
-        let apart = std::iter::once_with(|| self.why_apart(core, service));
+    pub(super) fn why_unavailable(&self, core: &Core, service: u32) -> RootCause {
+        let apart = std::iter::once_with(|| self.why_down_or_partitioned(core, service));
         let own = core.instances_of(service);
         let mut all = apart.chain(own.map(|id| core.delayed_by(id)));
         all.find(|why| *why != RootCause::Nothing)
@@ -243,12 +253,12 @@ impl Blame {
 
     /// Why a caller knows of no instance of a service: what has stopped, paused or isolated them; or what did so
     /// last, if callers have not noticed yet that it is over.
-    pub(super) fn why_unknown(&self, core: &Core, service: u32) -> RootCause {
+    pub(super) fn why_no_instance(&self, core: &Core, service: u32) -> RootCause {
         let own = core.instances_of(service);
         let paused = || own.clone().map(|id| core.paused_by(id));
         let before = || own.clone().map(|id| self.was_down_by(id, Instant::ZERO));
         let known = |why: &RootCause| *why != RootCause::Nothing;
-        let now = std::iter::once(self.why_apart(core, service));
+        let now = std::iter::once(self.why_down_or_partitioned(core, service));
         let all = now.chain(paused()).chain(before());
         all.into_iter().find(known).unwrap_or(RootCause::Nothing)
     }
@@ -273,10 +283,10 @@ impl Core {
     }
 
     /// The link for an instance that is down.
-    pub(super) fn down(&self, blame: &Blame, root: TaskId) -> Link {
+    pub(super) fn down_link(&self, tracker: &CauseTracker, root: TaskId) -> Link {
         let instance = self.tasks[root].instance;
         let service = self.instances[instance].service;
-        let why = blame.why_down(self, instance);
+        let why = tracker.why_down(self, instance);
         Link::Down { service, why }
     }
 }

@@ -15,16 +15,16 @@ impl Core {
             _ => None,
         };
         let fault = self.fault_at(instance, acts);
-        match fault.unwrap_or_else(|| self.faulty_edition(instance)) {
+        match fault.unwrap_or_else(|| self.faulty_revision(instance)) {
             RootCause::Nothing if self.lacks_quota(instance) => RootCause::Quota,
-            RootCause::Nothing if self.instances[instance].cold > 1.0 => RootCause::Cold,
+            RootCause::Nothing if self.instances[instance].cold_slowdown > 1.0 => RootCause::Cold,
             why => why,
         }
     }
 
     fn lacks_quota(&self, instance: InstanceId) -> bool {
-        let shared = self.instances[instance].shared.as_ref();
-        shared.is_some_and(|shared| shared.lacks_quota(self.now))
+        let sharing = self.instances[instance].sharing.as_ref();
+        sharing.is_some_and(|sharing| sharing.lacks_quota(self.now))
     }
 
     /// What makes requests fail at an instance.
@@ -34,7 +34,7 @@ impl Core {
             _ => None,
         };
         let fault = self.fault_at(instance, acts);
-        fault.unwrap_or_else(|| self.faulty_edition(instance))
+        fault.unwrap_or_else(|| self.faulty_revision(instance))
     }
 
     /// What pauses an instance.
@@ -54,7 +54,7 @@ impl Core {
 
     /// What affects the message of a root task between its caller and its instance; nothing if its caller is
     /// gone.
-    pub(super) fn disturbed(&self, root: TaskId, lost: bool) -> RootCause {
+    pub(super) fn disturbed_by(&self, root: TaskId, lost: bool) -> RootCause {
         let task = &self.tasks[root];
         if task.call == CallId::NONE {
             return RootCause::Nothing;
@@ -68,16 +68,16 @@ impl Core {
     }
 
     /// The version or the configuration of an instance, if that makes something worse.
-    pub(super) fn faulty_edition(&self, instance: InstanceId) -> RootCause {
-        let (version, config) = self.editions.of(instance);
+    pub(super) fn faulty_revision(&self, instance: InstanceId) -> RootCause {
+        let (version, config) = self.revisions.of(instance);
         if (version, config) == (0, 0) {
             return RootCause::Nothing;
         }
         let service = self.instances[instance].service;
-        if version != 0 && !self.editions.is_harmless(service, version) {
+        if version != 0 && !self.revisions.is_harmless(service, version) {
             return RootCause::Version(version);
         }
-        if config != 0 && self.editions.is_changed(service, config) {
+        if config != 0 && self.revisions.is_changed(service, config) {
             return RootCause::Config(config);
         }
         RootCause::Nothing

@@ -8,7 +8,7 @@ use crate::core::handler::step_key;
 use crate::core::id::{InstanceId, SiteId, TaskId};
 use crate::core::peers::Peers;
 use crate::core::program::{Op, Program};
-use crate::core::state::{ONLY, Origin};
+use crate::core::state::{Origin, SINGLE_INSTANCE};
 use crate::core::workload::Workload;
 use crate::counters::{CallCounters, Latencies, ServiceCounters};
 use clock::{Duration, Instant};
@@ -46,7 +46,7 @@ impl Compact {
         loop {
             // An event needs at most one new slot.
             if self.free == TaskId::NONE {
-                if self.requests.len() + 1 >= core.full_at {
+                if self.requests.len() + 1 >= core.in_flight_check_at {
                     return Exit::Handled;
                 }
                 self.add_slot(core);
@@ -88,7 +88,7 @@ impl Compact {
         until: Instant,
     ) -> Exit {
         let (limits, mut steps_left) = (core.limits, core.steps_left);
-        let counters = &mut core.observer.counters;
+        let counters = &mut core.reporter.counters;
         let mut run = Loop::<ANY> {
             engine: &mut core.engine,
             now: core.now,
@@ -178,7 +178,7 @@ impl<const ANY: bool> Loop<'_, ANY> {
             self.timers[slot] = self.engine.arm(class, Event::Timer(slot as u32));
         }
         let mut on = route.first_instance;
-        if ANY && route.peers != ONLY {
+        if ANY && route.peers != SINGLE_INSTANCE {
             on = on + self.peers[(route.peers + local).index()].pick(self.now, key, Origin::new(0));
         }
         let request = &mut self.requests[id.index()];

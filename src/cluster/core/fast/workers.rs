@@ -7,7 +7,7 @@ use crate::core::handler::step_bits;
 use crate::core::id::{CallId, InstanceId, ShareId, TaskId};
 use crate::core::instance::slowed;
 use crate::core::program::Op;
-use crate::core::state::{Doing, Instance, Task};
+use crate::core::state::{Instance, Task, TaskState};
 use clock::{Duration, Instant};
 use engine::{Engine, Stamp};
 use policy::Outcome;
@@ -21,7 +21,7 @@ impl Core {
         let instance = &mut self.instances[task.instance];
         let is_usual = instance.plain && (!NETWORK || task.gave_up == Instant::NEVER);
         let service = instance.service as usize;
-        let counters = &mut self.observer.counters.services[service];
+        let counters = &mut self.reporter.counters.services[service];
         match self.program.ops[task.pc as usize] {
             Op::Compute { sampler } if is_usual && instance.busy < instance.workers => {
                 let demand = match NETWORK && !task.first_demand.is_zero() {
@@ -33,16 +33,16 @@ impl Core {
                 counters.busy.rise(now.as_nanos());
                 instance.busy += 1;
                 task.admitted = true;
-                counters.served(now, now, self.observer.counters.from);
+                counters.served(now, now, self.reporter.counters.from);
             }
             Op::Compute { .. } if is_usual && instance.waiting < instance.queue_capacity => {
                 counters.arrived += 1;
                 counters.queue.rise(now.as_nanos());
                 instance.waiting += 1;
-                task.doing = Doing::Queued;
+                task.state = TaskState::Queued;
                 instance.queue.push(now, root.into(), 0);
             }
-            _ => return self.general(|core| core.deliver(root)),
+            _ => return self.slow_path(|core| core.deliver(root)),
         }
         instance.load_changed(now);
         Next::Wait
@@ -53,20 +53,20 @@ impl Core {
     pub(super) fn fast_finish(&mut self, id: TaskId, stamp: Stamp) -> Next {
         let task = &self.tasks[id];
         let is_usual = task.stamp == stamp
-            && matches!(task.doing, Doing::Computing(_))
+            && matches!(task.state, TaskState::Computing(_))
             && task.root == id
-            && task.family == 0
+            && task.descendants == 0
             && task.gave_up == Instant::NEVER;
         // A blocking request keeps its worker.
         if !(is_usual && (task.has_worker || self.fast_release(task.instance))) {
-            return self.general(|core| core.finish(id, stamp));
+            return self.slow_path(|core| core.finish_step(id, stamp));
         }
         let task = &mut self.tasks[id];
         task.stamp = Stamp::NONE;
         task.pc += 1;
         task.computing = false;
-        task.doing = Doing::Pending;
-        Next::Walk(id)
+        task.state = TaskState::Runnable;
+        Next::Run(id)
     }
 
     /// As [`Self::release`]. Returns `false`, with nothing done, if the instance or the next request is not a usual one.
@@ -74,7 +74,7 @@ impl Core {
     fn fast_release(&mut self, on: InstanceId) -> bool {
         let now = self.now;
         let instance = &mut self.instances[on];
-        let counters = &mut self.observer.counters.services[instance.service as usize];
+        let counters = &mut self.reporter.counters.services[instance.service as usize];
         if !instance.plain {
             return false;
         }
@@ -97,7 +97,7 @@ impl Core {
             compute(&mut self.engine, (next.into(), task), instance, demand);
             counters.queue.fall(now.as_nanos());
             if is_first {
-                counters.served(now, since, self.observer.counters.from);
+                counters.served(now, since, self.reporter.counters.from);
             }
         } else {
             return false;
@@ -112,16 +112,16 @@ impl Core {
         let task = &self.tasks[id];
         let instance = &self.instances[task.instance];
         let service = instance.service as usize;
-        let is_usual = task.family == 0
+        let is_usual = task.descendants == 0
             && task.call != CallId::NONE
             && !task.degraded
             && instance.plain
-            && (NETWORK || self.may_go_deeper());
+            && (NETWORK || self.may_recurse());
         if !(is_usual && (!task.has_worker || self.fast_release(task.instance))) {
-            return self.general(|core| core.task_ended(id, Outcome::Success));
+            return self.slow_path(|core| core.task_ended(id, Outcome::Success));
         }
         self.tasks[id].has_worker = false;
-        self.observer.counters.completed(self.now, service);
+        self.reporter.counters.completed(self.now, service);
         match NETWORK {
             true => self.fast_answer(id),
             false => self.fast_answered(id),
@@ -137,10 +137,10 @@ fn compute(
     instance: &Instance,
     demand: Duration,
 ) {
-    let time = slowed(demand, instance.slow);
+    let time = slowed(demand, instance.slowdown);
     let now = engine.now();
     task.stamp = engine.schedule_in(time, Event::Finish(root));
     task.due = now + time;
-    task.takes_worker(now, instance.blocking);
-    task.doing = Doing::Computing(ShareId::NONE);
+    task.take_worker(now, instance.blocking);
+    task.state = TaskState::Computing(ShareId::NONE);
 }
