@@ -41,8 +41,8 @@ pub(crate) enum Timer {
 pub(crate) enum Job {
     Transaction(transactions::Job),
     Message(queues::Job),
-    Probe(deployments::Job),
-    Health(probes::Job),
+    Verification(deployments::Job),
+    Probe(probes::Job),
     Startup(startup::Attempt),
     /// Of the core itself: an entry of a cache is refreshed.
     Refresh(CacheKey),

@@ -17,15 +17,15 @@ pub(crate) trait Station {
     /// An instance has started.
     fn started(&mut self, core: &mut Core, instance: InstanceId) {}
     /// An instance is paused from now on, or resumes.
-    fn paused(&mut self, core: &mut Core, instance: InstanceId) {}
+    fn pause_changed(&mut self, core: &mut Core, instance: InstanceId) {}
     /// An instance has begun to stop, and still serves.
-    fn leaving(&mut self, core: &mut Core, instance: InstanceId) {}
+    fn terminating(&mut self, core: &mut Core, instance: InstanceId) {}
     /// An instance that is about to stop accepts nothing new.
-    fn closed(&mut self, core: &mut Core, instance: InstanceId) {}
+    fn draining(&mut self, core: &mut Core, instance: InstanceId) {}
     /// The task that waited for a step was stopped.
     fn step_stopped(&mut self, core: &mut Core, step: StepId) {}
     /// Whether it will end a step that a task waits for.
-    fn knows(&self, step: StepId) -> bool {
+    fn owns_step(&self, step: StepId) -> bool {
         false
     }
     /// The orders for which it has work in progress.

@@ -3,7 +3,7 @@
 //! Everything that arrives for a station is handed to it here.
 
 use crate::cause::{ChainId, Chains};
-use crate::config::Config;
+use crate::config::ConfigServer;
 use crate::core::Core;
 use crate::core::id::{MessageId, StepId, TimerId};
 use crate::core::in_flight::InFlightAlarm;
@@ -13,7 +13,7 @@ use crate::core::program::Op;
 use crate::core::state::Edge;
 use crate::counters::Counters;
 use crate::deployments::Deployments;
-use crate::discovery::Directory;
+use crate::discovery::ServiceDiscovery;
 use crate::events::{Job, Message, Timer};
 use crate::groups::Groups;
 use crate::limits::Violation;
@@ -40,8 +40,8 @@ pub struct World {
     pub(crate) core: Core,
     groups: Groups,
     transactions: Transactions,
-    discovery: Directory,
-    config: Config,
+    discovery: ServiceDiscovery,
+    config: ConfigServer,
     queues: Queues,
     deployments: Deployments,
     scaling: Scaling,
@@ -58,8 +58,8 @@ impl World {
             counters: Counters::default(),
             groups: Groups::new(model, seed, replication),
             transactions: Transactions::new(model, &core),
-            discovery: Directory::new(model, &core, seed, replication),
-            config: Config::new(model, &core, seed, replication),
+            discovery: ServiceDiscovery::new(model, &core, seed, replication),
+            config: ConfigServer::new(model, &core, seed, replication),
             queues: Queues::new(model, &core, seed, replication),
             deployments: Deployments::new(model, &core, seed, replication),
             scaling: Scaling::new(model),
@@ -101,7 +101,7 @@ impl World {
     #[cold]
     pub(crate) fn audit(&self) -> Vec<Violation> {
         let stations = self.audited();
-        let owns_step = |step| stations.iter().any(|station| station.knows(step));
+        let owns_step = |step| stations.iter().any(|station| station.owns_step(step));
         let Some(mut errors) = self.core.audit(&owns_step) else {
             return Vec::new();
         };
@@ -113,7 +113,7 @@ impl World {
                 .new_violation("the simulator's state is consistent", what)
         });
         errors
-            .chain(self.transactions.in_doubt_for_ever(&self.core))
+            .chain(self.transactions.stuck_in_doubt(&self.core))
             .collect()
     }
 
@@ -130,19 +130,23 @@ impl World {
         match notice {
             Notice::Crashed(id) => self.each_station(|station, core| station.crashed(core, id)),
             Notice::Started(id) => self.each_station(|station, core| station.started(core, id)),
-            Notice::PauseChanged(id) => self.each_station(|station, core| station.paused(core, id)),
-            Notice::Terminating(id) => self.each_station(|station, core| station.leaving(core, id)),
-            Notice::Draining(id) => self.each_station(|station, core| station.closed(core, id)),
+            Notice::PauseChanged(id) => {
+                self.each_station(|station, core| station.pause_changed(core, id))
+            }
+            Notice::Terminating(id) => {
+                self.each_station(|station, core| station.terminating(core, id))
+            }
+            Notice::Draining(id) => self.each_station(|station, core| station.draining(core, id)),
             Notice::StepStopped(step) => {
                 self.each_station(|station, core| station.step_stopped(core, step));
             }
-            Notice::Readiness { instance, works } => {
-                self.discovery.readiness(core, instance, works);
-                self.deployments.readiness(core, instance, works);
+            Notice::Readiness { instance, is_ready } => {
+                self.discovery.readiness(core, instance, is_ready);
+                self.deployments.readiness(core, instance, is_ready);
             }
             Notice::Initializing(id) => {
                 self.transactions.started(core, id);
-                self.startups.prepares(core, id);
+                self.startups.initialize(core, id);
             }
             Notice::Unhealthy(id) => self.deployments.restart(core, id),
             Notice::Step(step) => self.step(step),
@@ -151,9 +155,9 @@ impl World {
                 let (job, outcome) = core.take_job(job);
                 match job {
                     Job::Transaction(job) => self.transactions.job_ended(core, job, outcome),
-                    Job::Probe(job) => self.deployments.job_ended(core, job, outcome),
+                    Job::Verification(job) => self.deployments.job_ended(core, job, outcome),
                     Job::Startup(attempt) => self.startups.job_ended(core, attempt, outcome),
-                    Job::Health(job) => self.probes.job_ended(core, job, outcome),
+                    Job::Probe(job) => self.probes.job_ended(core, job, outcome),
                     Job::Message(job) => self.queues.job_ended(core, job, outcome),
                     Job::Refresh(entry) => core.refreshed(entry),
                 }
@@ -198,16 +202,20 @@ impl World {
         let Some(arrived) = core.take_message(slot, stamp) else {
             return;
         };
-        let way = (arrived.from, arrived.to);
+        let route = (arrived.from, arrived.to);
         match (arrived.message, arrived.is_delivered) {
-            (Message::Transaction(message), true) => self.transactions.message(core, way, message),
-            (Message::Transaction(message), false) => self.transactions.unread(core, &message),
-            (Message::Group(message), true) => self.groups.message(core, way, message),
+            (Message::Transaction(message), true) => {
+                self.transactions.message(core, route, message)
+            }
+            (Message::Transaction(message), false) => self.transactions.undelivered(core, &message),
+            (Message::Group(message), true) => self.groups.message(core, route, message),
             (Message::Group(_), false) => {}
-            (Message::Discovery(message), true) => self.discovery.message(core, way, message),
-            (Message::Discovery(message), false) => self.discovery.unread(core, way, &message),
-            (Message::Queue(message), true) => self.queues.message(core, way, message),
-            (Message::Queue(message), false) => self.queues.unread(&message),
+            (Message::Discovery(message), true) => self.discovery.message(core, route, message),
+            (Message::Discovery(message), false) => {
+                self.discovery.undelivered(core, route, &message)
+            }
+            (Message::Queue(message), true) => self.queues.message(core, route, message),
+            (Message::Queue(message), false) => self.queues.undelivered(&message),
         }
     }
 

@@ -18,12 +18,12 @@ use model::Model;
 
 /// The configuration centre, and what instances know.
 #[derive(Debug)]
-pub(crate) struct Config {
+pub(crate) struct ConfigServer {
     propagation: Propagation,
     /// The time and the configuration of each; faults make their own pushes.
     pushes: Vec<(Option<Instant>, u32)>,
     /// By instance: the number of the newest push that it knows, and the time of its next poll.
-    heard: Vec<u32>,
+    known_pushes: Vec<u32>,
     polls: Vec<Option<TimerHandle>>,
     key: u64,
 }
@@ -37,7 +37,7 @@ enum Propagation {
     Poll(Duration),
 }
 
-impl Config {
+impl ConfigServer {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
         let centre = model.config.as_ref();
         let pushes = centre.map_or(&[][..], |centre| &centre.pushes);
@@ -53,7 +53,7 @@ impl Config {
             pushes: pushes
                 .map(|push| (push.fault.is_none().then_some(push.at), push.config))
                 .collect(),
-            heard: vec![0; core.instances.len()],
+            known_pushes: vec![0; core.instances.len()],
             polls: vec![None; core.instances.len()],
             key: stream_key(seed, replication, "config", "propagation"),
         }
@@ -84,7 +84,7 @@ impl Config {
 
     fn fetch(&mut self, core: &mut Core, id: InstanceId) {
         let (newest, pushes) = core.revisions.newest();
-        self.heard[id.index()] = pushes;
+        self.known_pushes[id.index()] = pushes;
         core.set_config(id, newest);
     }
 
@@ -115,7 +115,7 @@ impl Config {
             }
             (Timer::Learn { config, pushes }, Address::Instance(id)) => {
                 // A later push may arrive first.
-                let heard = &mut self.heard[id.index()];
+                let heard = &mut self.known_pushes[id.index()];
                 if *heard < pushes {
                     *heard = pushes;
                     core.set_config(id, config);
@@ -131,7 +131,7 @@ impl Config {
     }
 }
 
-impl Station for Config {
+impl Station for ConfigServer {
     /// Schedules the planned pushes and the first polls.
     fn start(&mut self, core: &mut Core) {
         for (number, (at, _)) in (0..).zip(&self.pushes) {

@@ -464,7 +464,7 @@ fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 pauses_ended_early: 0,
                 deferred: Vec::new(),
                 frozen: OrderedMap::new(),
-                leaving: false,
+                terminating: false,
                 refuses_since: Instant::NEVER,
                 is_current: !is_standby,
                 replaced_by: None,

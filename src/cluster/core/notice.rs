@@ -21,7 +21,10 @@ pub(crate) enum Notice {
     /// An instance that is about to stop accepts nothing new.
     Draining(InstanceId),
     /// The readiness probe of an instance has changed its result.
-    Readiness { instance: InstanceId, works: bool },
+    Readiness {
+        instance: InstanceId,
+        is_ready: bool,
+    },
     /// An instance has failed its liveness probe, and is to restart.
     Unhealthy(InstanceId),
     /// A request that only the leader of a group may serve has reached one of its replicas.

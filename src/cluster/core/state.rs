@@ -377,7 +377,7 @@ pub(crate) struct Instance {
     /// The deployment that is replacing it.
     pub(crate) replaced_by: Option<u32>,
     /// Whether it has begun to stop, and still runs.
-    pub(crate) leaving: bool,
+    pub(crate) terminating: bool,
     /// It restarts because it has failed its liveness probe.
     pub(crate) is_unhealthy: bool,
     /// It was stopped on purpose, which counts as one crash.

@@ -12,17 +12,17 @@ pub(crate) enum Timer {
     /// The pause before the next batch is over.
     Batch { change: u32, round: u32 },
     /// A detector is evaluated.
-    Look { change: u32, watch: u32 },
+    Evaluate { change: u32, watch: u32 },
     /// A person is ready for the next step.
-    Wake { change: u32 },
+    OperatorReady { change: u32 },
     /// A store is restored.
     Restored { change: u32 },
     /// Probes are due.
     Probe { change: u32, round: u32 },
     /// Checks whether all instances have a restored configuration.
-    Spread { change: u32, round: u32 },
+    CheckPropagation { change: u32, round: u32 },
     /// Checks whether callers know the instances to which they are to switch.
-    Turn { change: u32, round: u32 },
+    CheckDiscovered { change: u32, round: u32 },
     /// A new instance may now have been ready for the required time.
     Available { change: u32, round: u32 },
 }

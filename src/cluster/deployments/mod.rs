@@ -1,19 +1,19 @@
 //! Deployments, configuration pushes with a rollback, and autoscaling in the simulated world.
 //!
-//! `swap` stops and starts instances, `forward` deploys a version, `back` rolls a change back, `probe` checks what
-//! was restored, `watch` raises alarms, `surge` replaces instances by new ones beside them, `number` starts and stops
+//! `lifecycle` stops and starts instances, `rollout` deploys a version, `rollback` rolls a change back, `verification` checks what
+//! was restored, `alarms` raises alarms, `rolling_update` replaces instances by new ones beside them, `scale` starts and stops
 //! instances for an autoscaler. The decisions are made by the state machines of [`protocol::deploy`]. The people,
 //! balancers and pipelines involved never fail.
 
-mod back;
+mod alarms;
 pub(crate) mod events;
-mod forward;
-mod number;
-mod probe;
-mod surge;
-mod swap;
-mod unhealthy;
-mod watch;
+mod lifecycle;
+mod restarts;
+mod rollback;
+mod rolling_update;
+mod rollout;
+mod scale;
+mod verification;
 
 use crate::core::Core;
 use crate::core::id::InstanceId;
@@ -25,25 +25,25 @@ use crate::stations::Station;
 use clock::{Duration, Instant};
 use engine::{Keyed, Sampler, stream_key};
 use events::{Job, Timer};
+use lifecycle::Lifecycle;
 use model::{Detector, Discovery, Model, RollbackMode, Service, Shutdown, Strategy, Verify};
-use probe::Probes;
 use protocol::deploy::{Delay, Roll, Rollback, Signal};
+use restarts::Restarts;
+use rolling_update::Update;
 use std::collections::BTreeMap;
-use surge::Update;
-use swap::InstanceAction;
-use unhealthy::Restarts;
+use verification::Verification;
 
 /// All deployments, and all configuration pushes with a rollback.
 #[derive(Debug, Default)]
 pub(crate) struct Deployments {
     /// Deployments in their order, then the pushes of configuration that have a rollback.
-    list: Vec<Change>,
+    changes: Vec<Change>,
     /// By instance: what will happen to it.
-    actions: Vec<Option<InstanceAction>>,
+    lifecycles: Vec<Option<Lifecycle>>,
     /// By instance: whether its readiness probe succeeds; always true without a probe.
-    works: Vec<bool>,
+    passes_probe: Vec<bool>,
     /// By service: whether it has a readiness probe.
-    probed: Vec<bool>,
+    has_probe: Vec<bool>,
     /// Instances that have failed their liveness probe.
     restarts: BTreeMap<InstanceId, Restarts>,
     /// By service: the instances that callers may choose, by their numbers in it.
@@ -61,10 +61,10 @@ pub(crate) struct Deployments {
 /// A deployment or a configuration push.
 #[derive(Debug)]
 struct Change {
-    target: Target,
+    target: ChangeTarget,
     /// When it begins, if that is planned.
     at: Option<Instant>,
-    mode: Mode,
+    mode: Operator,
     signals: Vec<Signal>,
     /// The queues to stop and replay, and the stores to restore.
     replay: Vec<u32>,
@@ -77,9 +77,9 @@ struct Change {
     /// Whether it keeps the version.
     restart: bool,
     phase: Phase,
-    begun: Instant,
+    began_at: Instant,
     /// The version, or the configuration, that it replaces.
-    before: u32,
+    previous: u32,
     /// Counts up to make earlier timers invalid.
     round: u32,
     /// The order in which instances are being replaced.
@@ -88,16 +88,16 @@ struct Change {
     update: Option<Update>,
     /// The number of instances outside of updates.
     desired: u32,
-    way: Option<Rollback>,
-    probes: Option<Probes>,
+    rollback: Option<Rollback>,
+    verification: Option<Verification>,
     /// Restored instances that have not passed their probes.
-    unproven: Vec<InstanceId>,
+    unverified: Vec<InstanceId>,
     /// Whether they have failed the probes in the last attempt.
     failed: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
-enum Target {
+enum ChangeTarget {
     Version {
         service: u32,
         version: u32,
@@ -109,7 +109,7 @@ enum Target {
 }
 
 #[derive(Clone, Debug)]
-enum Mode {
+enum Operator {
     None,
     Automatic,
     Manual { notice: Sampler, per_step: Sampler },
@@ -119,21 +119,21 @@ enum Mode {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Phase {
     /// It has not begun.
-    Ahead,
+    Pending,
     /// It is being deployed, or is deployed, and is watched.
-    Out,
+    Active,
     /// There was an alarm, but the rollback has not begun.
     Alarmed,
     /// It is being rolled back.
-    Returning,
+    RollingBack,
     /// Nothing more happens to it.
-    Over,
+    Finished,
 }
 
 impl Deployments {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
         let versions = model.deployments.iter().map(|deployment| {
-            let target = Target::Version {
+            let target = ChangeTarget::Version {
                 service: deployment.service as u32,
                 // The version of a restart is determined when it begins.
                 version: match deployment.restart {
@@ -154,7 +154,7 @@ impl Deployments {
         });
         let pushes = model.config.iter().flat_map(|centre| &centre.pushes);
         let pushes = pushes.filter_map(|push| {
-            let target = Target::Push {
+            let target = ChangeTarget::Push {
                 config: push.config,
             };
             Some(Change::new(model, target, push.rollback.as_ref()?, false))
@@ -173,10 +173,10 @@ impl Deployments {
                 .collect()
         });
         Self {
-            actions: vec![None; core.instances.len()],
+            lifecycles: vec![None; core.instances.len()],
             restarts: BTreeMap::new(),
-            works: vec![true; core.instances.len()],
-            probed: model.services.iter().map(is_probed).collect(),
+            passes_probe: vec![true; core.instances.len()],
+            has_probe: model.services.iter().map(is_probed).collect(),
             serving: serving.collect(),
             discovered: (model.services.iter())
                 .map(|service| service.discovery != Discovery::Static)
@@ -185,7 +185,7 @@ impl Deployments {
             stable: vec![0; model.services.len()],
             key: stream_key(seed, replication, "deployments", "times"),
             draws: 0,
-            list,
+            changes: list,
         }
     }
 
@@ -198,10 +198,12 @@ impl Deployments {
     /// The delay of the operator, if the rollback is manual.
     fn delay(&mut self, change: u32, what: Delay) -> Duration {
         let key = self.next_key();
-        match (&self.list[change as usize].mode, what) {
-            (Mode::Manual { notice, .. }, Delay::Notice) => notice.sample(&mut Keyed::new(key)),
-            (Mode::Manual { per_step, .. }, Delay::Step) => per_step.sample(&mut Keyed::new(key)),
-            (Mode::None | Mode::Automatic, _) => Duration::ZERO,
+        match (&self.changes[change as usize].mode, what) {
+            (Operator::Manual { notice, .. }, Delay::Notice) => notice.sample(&mut Keyed::new(key)),
+            (Operator::Manual { per_step, .. }, Delay::Step) => {
+                per_step.sample(&mut Keyed::new(key))
+            }
+            (Operator::None | Operator::Automatic, _) => Duration::ZERO,
         }
     }
 }
@@ -209,10 +211,15 @@ impl Deployments {
 impl Change {
     /// Whether it deploys a version of this service.
     fn is_of(&self, service: u32) -> bool {
-        matches!(self.target, Target::Version { service: of, .. } if of == service)
+        matches!(self.target, ChangeTarget::Version { service: of, .. } if of == service)
     }
 
-    fn new(model: &Model, target: Target, rollback: &model::Rollback, harmless: bool) -> Self {
+    fn new(
+        model: &Model,
+        target: ChangeTarget,
+        rollback: &model::Rollback,
+        harmless: bool,
+    ) -> Self {
         // Without an objective, all failures are allowed and nothing burns. The reader of models refuses that.
         let budget = 1.0 - model.slo.availability.unwrap_or(0.0);
         let signals = rollback.detect.iter().map(|detector| match *detector {
@@ -254,9 +261,9 @@ impl Change {
             target,
             at: None,
             mode: match &rollback.mode {
-                RollbackMode::None => Mode::None,
-                RollbackMode::Automatic => Mode::Automatic,
-                RollbackMode::Manual { notice, per_step } => Mode::Manual {
+                RollbackMode::None => Operator::None,
+                RollbackMode::Automatic => Operator::Automatic,
+                RollbackMode::Manual { notice, per_step } => Operator::Manual {
                     notice: sampler::lower(notice),
                     per_step: sampler::lower(per_step),
                 },
@@ -269,16 +276,16 @@ impl Change {
             attempts: rollback.attempts,
             harmless,
             restart: false,
-            phase: Phase::Ahead,
-            begun: Instant::ZERO,
-            before: 0,
+            phase: Phase::Pending,
+            began_at: Instant::ZERO,
+            previous: 0,
             round: 0,
             roll: None,
             update: None,
             desired: 0,
-            way: None,
-            probes: None,
-            unproven: Vec::new(),
+            rollback: None,
+            verification: None,
+            unverified: Vec::new(),
             failed: false,
         }
     }
@@ -286,7 +293,7 @@ impl Change {
 
 impl Deployments {
     /// Reports a fact about a change.
-    fn state(&self, core: &mut Core, change: u32, fact: DeploymentFact) {
+    fn report(&self, core: &mut Core, change: u32, fact: DeploymentFact) {
         core.reporter.deployment(change as usize, fact);
     }
 
@@ -300,60 +307,60 @@ impl Deployments {
 
     /// Sets the phase of a change.
     fn set_phase(&mut self, core: &mut Core, number: u32, phase: Phase) {
-        self.list[number as usize].phase = phase;
-        if phase != Phase::Out {
+        self.changes[number as usize].phase = phase;
+        if phase != Phase::Active {
             core.detectors.unwatch(number);
         }
-        self.tell_service(core, number);
+        self.update_is_changing(core, number);
     }
 
     /// Sets the order in which a change replaces instances; `None`: it replaces none.
     fn set_roll(&mut self, core: &mut Core, number: u32, roll: Option<Roll<InstanceId>>) {
-        let before = std::mem::replace(&mut self.list[number as usize].roll, roll);
+        let before = std::mem::replace(&mut self.changes[number as usize].roll, roll);
         for &id in before.iter().flat_map(Roll::outstanding) {
             core.instances[id].replaced_by = None;
         }
-        self.tell_service(core, number);
+        self.update_is_changing(core, number);
     }
 
     /// Suspends autoscaling of a service while a version of it is rolled out or back.
-    fn tell_service(&self, core: &mut Core, number: u32) {
-        let Target::Version { service, .. } = self.list[number as usize].target else {
+    fn update_is_changing(&self, core: &mut Core, number: u32) {
+        let ChangeTarget::Version { service, .. } = self.changes[number as usize].target else {
             return;
         };
         let is_busy = |change: &Change| match change.phase {
-            Phase::Out => change.roll.is_some() || change.update.is_some(),
-            Phase::Alarmed | Phase::Returning => true,
-            Phase::Ahead | Phase::Over => false,
+            Phase::Active => change.roll.is_some() || change.update.is_some(),
+            Phase::Alarmed | Phase::RollingBack => true,
+            Phase::Pending | Phase::Finished => false,
         };
-        let mut changes = self.list.iter();
+        let mut changes = self.changes.iter();
         core.services[service as usize].is_changing =
             changes.any(|change| change.is_of(service) && is_busy(change));
     }
 
     pub(crate) fn timer(&mut self, core: &mut Core, timer: Timer) {
-        let is_stale = |change: u32, round: u32| self.list[change as usize].round != round;
+        let is_stale = |change: u32, round: u32| self.changes[change as usize].round != round;
         match timer {
             Timer::Batch { change, round }
             | Timer::Probe { change, round }
-            | Timer::Spread { change, round }
-            | Timer::Turn { change, round }
+            | Timer::CheckPropagation { change, round }
+            | Timer::CheckDiscovered { change, round }
             | Timer::Available { change, round }
                 if is_stale(change, round) => {}
             Timer::Begin(change) => self.begin_deployment(core, change),
             Timer::Drain(instance) => self.drain(core, instance),
             Timer::Batch { change, .. } => self.next_batch(core, change),
-            Timer::Look { change, watch } => self.look(core, change, watch),
-            Timer::Wake { change } => {
-                let way = self.list[change as usize].way.as_mut();
-                if let Some(next) = way.map(Rollback::wake) {
-                    self.go_back(core, change, next);
+            Timer::Evaluate { change, watch } => self.evaluate_detector(core, change, watch),
+            Timer::OperatorReady { change } => {
+                let rollback = self.changes[change as usize].rollback.as_mut();
+                if let Some(next) = rollback.map(Rollback::wake) {
+                    self.continue_rollback(core, change, next);
                 }
             }
-            Timer::Restored { change } => self.store_is_restored(core, change),
-            Timer::Probe { change, .. } => self.probe_again(core, change),
-            Timer::Spread { change, .. } => self.await_spread(core, change),
-            Timer::Turn { change, .. } => self.turn_when_known(core, change),
+            Timer::Restored { change } => self.store_restored(core, change),
+            Timer::Probe { change, .. } => self.send_probes(core, change),
+            Timer::CheckPropagation { change, .. } => self.await_propagation(core, change),
+            Timer::CheckDiscovered { change, .. } => self.switch_when_discovered(core, change),
             Timer::Available { change, .. } => self.continue_update(core, change),
         }
     }
@@ -362,28 +369,28 @@ impl Deployments {
 impl Station for Deployments {
     /// Schedules deployments; no caller chooses an instance on standby.
     fn start(&mut self, core: &mut Core) {
-        for (number, change) in (0..).zip(&self.list) {
+        for (number, change) in (0..).zip(&self.changes) {
             if let Some(at) = change.at {
                 self.set_timer(core, at, Timer::Begin(number));
             }
         }
         for service in 0..self.serving.len() {
             if self.serving[service].contains(&false) {
-                self.show_serving(core, service as u32);
+                self.publish_rotation(core, service as u32);
             }
         }
     }
 
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
-        if !self.actions.is_empty() {
-            self.works[id.index()] = !self.is_probed(core, id);
+        if !self.lifecycles.is_empty() {
+            self.passes_probe[id.index()] = !self.is_probed(core, id);
             self.readiness_changed(core, id);
         }
     }
 
     fn started(&mut self, core: &mut Core, id: InstanceId) {
         core.instances[id].is_unhealthy = false;
-        if !self.actions.is_empty() && !self.is_probed(core, id) {
+        if !self.lifecycles.is_empty() && !self.is_probed(core, id) {
             self.readiness(core, id, true);
         }
     }
@@ -391,18 +398,18 @@ impl Station for Deployments {
 
 impl Deployments {
     fn is_probed(&self, core: &Core, id: InstanceId) -> bool {
-        self.probed[core.instances[id].service as usize]
+        self.has_probe[core.instances[id].service as usize]
     }
 
     /// An instance has become ready, or not ready.
-    pub(crate) fn readiness(&mut self, core: &mut Core, id: InstanceId, works: bool) {
-        if self.actions.is_empty() {
+    pub(crate) fn readiness(&mut self, core: &mut Core, id: InstanceId, is_ready: bool) {
+        if self.lifecycles.is_empty() {
             return;
         }
-        self.works[id.index()] = works;
-        if works && self.actions[id.index()] == Some(InstanceAction::Starts) {
-            self.actions[id.index()] = None;
-            self.has_version(core, id);
+        self.passes_probe[id.index()] = is_ready;
+        if is_ready && self.lifecycles[id.index()] == Some(Lifecycle::Starting) {
+            self.lifecycles[id.index()] = None;
+            self.instance_updated(core, id);
         }
         self.readiness_changed(core, id);
     }
@@ -419,7 +426,7 @@ fn current(core: &Core, service: u32) -> Vec<InstanceId> {
 }
 
 /// Its other instances: they are on standby, or were last.
-fn others(core: &Core, service: u32) -> Vec<InstanceId> {
+fn standby(core: &Core, service: u32) -> Vec<InstanceId> {
     with(core, service, false)
 }
 

@@ -1,7 +1,7 @@
 //! The response cache of a registry: callers get a copy of its list that is updated from time to time, as by Eureka
 //! (`ResponseCacheImpl`, `response-cache-update-interval-ms`).
 
-use super::{Directory, Reason, purpose};
+use super::{ServiceDiscovery, TimerKind, purpose};
 use crate::core::Core;
 use clock::Duration;
 use protocol::discovery::Registry;
@@ -32,7 +32,7 @@ impl ResponseCache {
     }
 }
 
-impl Directory {
+impl ServiceDiscovery {
     /// A registry starts.
     pub(super) fn start_cache(&mut self, core: &mut Core, number: u32) {
         let cache = &mut self.hosts[number as usize].cache;
@@ -40,12 +40,12 @@ impl Directory {
         let interval = cache.interval;
         if !interval.is_zero() {
             // Eureka updates at multiples of the interval, whenever it has started.
-            let first = self.span(purpose::CACHE, number.into(), interval);
+            let first = self.jitter(purpose::CACHE, number.into(), interval);
             self.set_cache_timer(core, number, first);
         }
     }
 
-    pub(super) fn cache_is_due(&mut self, core: &mut Core, number: u32) {
+    pub(super) fn on_cache_timer(&mut self, core: &mut Core, number: u32) {
         let host = &mut self.hosts[number as usize];
         if let (Some(registry), Some(instances)) = (&host.registry, &mut host.cache.instances) {
             *instances = registry.instances().collect();
@@ -56,6 +56,11 @@ impl Directory {
 
     fn set_cache_timer(&mut self, core: &mut Core, host: u32, after: Duration) {
         let owner = self.hosts[host as usize].owner();
-        self.set_timer(core, core.now + after, owner, Reason::UpdateCache { host });
+        self.set_timer(
+            core,
+            core.now + after,
+            owner,
+            TimerKind::UpdateCache { host },
+        );
     }
 }

@@ -2,9 +2,9 @@
 //! caller learns of a change after its own delay. The control plane never fails, and is reachable from
 //! everywhere.
 
-use super::events::State;
-use super::view::Source;
-use super::{Directory, Reason, purpose};
+use super::events::EndpointState;
+use super::view::ViewSource;
+use super::{ServiceDiscovery, TimerKind, purpose};
 use crate::core::id::InstanceId;
 use crate::core::messages::Address;
 use crate::core::{Core, sampler};
@@ -18,9 +18,9 @@ use model::{CrashMode, Kubernetes};
 pub(super) struct Endpoints {
     service: u32,
     /// By instance.
-    states: Box<[State]>,
+    states: Box<[EndpointState]>,
     /// By instance: whether its readiness probe succeeds; always `true` without one.
-    works: Box<[bool]>,
+    is_ready: Box<[bool]>,
     is_probed: bool,
     changes: u32,
     propagation: Sampler,
@@ -31,8 +31,8 @@ impl Endpoints {
     pub(super) fn new(service: usize, instances: u32, settings: &Kubernetes) -> Self {
         Self {
             service: service as u32,
-            states: vec![State::Ready; instances as usize].into(),
-            works: vec![true; instances as usize].into(),
+            states: vec![EndpointState::Ready; instances as usize].into(),
+            is_ready: vec![true; instances as usize].into(),
             is_probed: settings.readiness.is_some(),
             changes: 0,
             propagation: sampler::lower(&settings.propagation),
@@ -41,19 +41,19 @@ impl Endpoints {
     }
 
     /// The view of a caller that knows every change.
-    pub(super) fn known_to_all(&self) -> Source {
+    pub(super) fn current_view(&self) -> ViewSource {
         let states = self.states.iter();
-        Source::Endpoints(states.map(|state| (self.changes, *state)).collect())
+        ViewSource::Endpoints(states.map(|state| (self.changes, *state)).collect())
     }
 }
 
-impl Directory {
+impl ServiceDiscovery {
     /// Instances on standby are no endpoints yet.
     pub(super) fn start_endpoints(&mut self, core: &mut Core) {
         for service in 0..self.endpoints.len() {
             for id in core.instances_of(self.endpoints[service].service) {
                 if !core.instances[id].is_up() {
-                    self.tell_callers(core, id, State::Unready, true);
+                    self.propagate_endpoint(core, id, EndpointState::Unready, true);
                 }
             }
         }
@@ -73,17 +73,23 @@ impl Directory {
             return;
         };
         let instance = &core.instances[id];
-        let state = match instance.has_started() && endpoints.works[local] {
-            true if instance.leaving => State::Leaving,
-            true => State::Ready,
-            false => State::Unready,
+        let state = match instance.has_started() && endpoints.is_ready[local] {
+            true if instance.terminating => EndpointState::Terminating,
+            true => EndpointState::Ready,
+            false => EndpointState::Unready,
         };
         if endpoints.states[local] != state {
-            self.tell_callers(core, id, state, false);
+            self.propagate_endpoint(core, id, state, false);
         }
     }
 
-    fn tell_callers(&mut self, core: &mut Core, id: InstanceId, state: State, at_once: bool) {
+    fn propagate_endpoint(
+        &mut self,
+        core: &mut Core,
+        id: InstanceId,
+        state: EndpointState,
+        at_once: bool,
+    ) {
         let Some((endpoints, local)) = self.endpoints_of(core, id) else {
             return;
         };
@@ -95,21 +101,21 @@ impl Directory {
         let mut all = self.endpoints.iter();
         let of = all.find(|endpoints| endpoints.service == service);
         let propagation = &of.expect("found above").propagation;
-        for (watch, view) in (0..).zip(&self.watches) {
+        for (view_id, view) in (0..).zip(&self.views) {
             if view.service != service {
                 continue;
             }
             let time = match at_once {
                 true => Duration::ZERO,
-                false => propagation.sample(&mut Keyed::new(Keyed::child(key, watch.into()))),
+                false => propagation.sample(&mut Keyed::new(Keyed::child(key, view_id.into()))),
             };
-            let reason = Reason::Endpoint {
-                watch,
+            let kind = TimerKind::Endpoint {
+                view_id,
                 local: local as u32,
                 change,
                 state,
             };
-            self.set_timer(core, core.now + time, view.address, reason);
+            self.set_timer(core, core.now + time, view.address, kind);
         }
     }
 
@@ -117,12 +123,12 @@ impl Directory {
     pub(super) fn endpoint_changed(
         &mut self,
         core: &mut Core,
-        watch: u32,
+        view_id: u32,
         local: u32,
-        (change, state): (u32, State),
+        (change, state): (u32, EndpointState),
     ) {
-        let view = &mut self.watches[watch as usize];
-        let Source::Endpoints(heard) = &mut view.source else {
+        let view = &mut self.views[view_id as usize];
+        let ViewSource::Endpoints(heard) = &mut view.source else {
             return;
         };
         let heard = &mut heard[local as usize];
@@ -132,8 +138,8 @@ impl Directory {
         *heard = (change, state);
         let service = view.service as usize;
         core.reporter.discovery(service, DiscoveryFact::Message);
-        self.set_alive(core, watch, local, state == State::Ready);
-        self.show(core, watch);
+        self.set_alive(core, view_id, local, state == EndpointState::Ready);
+        self.update_balancer(core, view_id);
     }
 
     /// The end of a process is noticed at once, that of a machine only after it has been silent for some time.
@@ -142,19 +148,22 @@ impl Directory {
         let Some((endpoints, local)) = self.endpoints_of(core, id) else {
             return;
         };
-        endpoints.works[local] = !endpoints.is_probed;
+        endpoints.is_ready[local] = !endpoints.is_probed;
         if vanished {
             let at = core.now + endpoints.node_timeout;
-            let life = self.lives[id.index()];
-            let reason = Reason::NodeLost { instance: id, life };
-            self.set_timer(core, at, Address::Nowhere, reason);
+            let incarnation = self.incarnations[id.index()];
+            let kind = TimerKind::NodeLost {
+                instance: id,
+                incarnation,
+            };
+            self.set_timer(core, at, Address::Nowhere, kind);
         } else {
             self.update_endpoint(core, id);
         }
     }
 
-    pub(super) fn node_is_lost(&mut self, core: &mut Core, id: InstanceId, life: u32) {
-        if self.lives[id.index()] == life {
+    pub(super) fn on_node_timeout(&mut self, core: &mut Core, id: InstanceId, incarnation: u32) {
+        if self.incarnations[id.index()] == incarnation {
             self.update_endpoint(core, id);
         }
     }
@@ -167,9 +176,9 @@ impl Directory {
         {
             self.update_endpoint(core, id);
         }
-        for watch in 0..self.watches.len() as u32 {
-            let view = &mut self.watches[watch as usize];
-            let Source::Endpoints(heard) = &mut view.source else {
+        for view_id in 0..self.views.len() as u32 {
+            let view = &mut self.views[view_id as usize];
+            let ViewSource::Endpoints(heard) = &mut view.source else {
                 continue;
             };
             if view.address != Address::Instance(id) {
@@ -182,16 +191,16 @@ impl Directory {
                 *heard = (of.changes, *state);
             }
             for (local, state) in (0..).zip(of.states.clone()) {
-                self.set_alive(core, watch, local, state == State::Ready);
+                self.set_alive(core, view_id, local, state == EndpointState::Ready);
             }
-            self.show(core, watch);
+            self.update_balancer(core, view_id);
         }
     }
 
     /// The readiness probe of an instance has changed its result.
-    pub(crate) fn readiness(&mut self, core: &mut Core, id: InstanceId, works: bool) {
+    pub(crate) fn readiness(&mut self, core: &mut Core, id: InstanceId, is_ready: bool) {
         if let Some((endpoints, local)) = self.endpoints_of(core, id) {
-            endpoints.works[local] = works;
+            endpoints.is_ready[local] = is_ready;
             self.update_endpoint(core, id);
         }
     }

@@ -7,13 +7,13 @@ use protocol::discovery::{GossipTimer, HealthTimer, SubscriberTimer};
 #[derive(Debug)]
 pub(crate) enum Message {
     Probe {
-        watch: u32,
+        view_id: u32,
         number: u64,
     },
-    Probed {
-        watch: u32,
+    ProbeAnswer {
+        view_id: u32,
         number: u64,
-        is_good: bool,
+        is_healthy: bool,
     },
     Register {
         holder: u32,
@@ -21,23 +21,23 @@ pub(crate) enum Message {
     Renew {
         holder: u32,
     },
-    Unknown {
+    UnknownLease {
         holder: u32,
     },
     Deregister {
         holder: u32,
     },
     Fetch {
-        watch: u32,
+        view_id: u32,
         number: u64,
     },
     List {
-        watch: u32,
+        view_id: u32,
         number: u64,
         instances: Box<[u32]>,
     },
     NoList {
-        watch: u32,
+        view_id: u32,
         number: u64,
     },
     Gossip {
@@ -49,23 +49,23 @@ pub(crate) enum Message {
 /// What a timer is for. One from before a crash of its owner is ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Timer {
-    pub(super) life: u32,
-    pub(super) reason: Reason,
+    pub(super) incarnation: u32,
+    pub(super) kind: TimerKind,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Reason {
+pub(super) enum TimerKind {
     /// A caller checks an instance, by its number in the service.
     Check {
-        watch: u32,
+        view_id: u32,
         local: u32,
         timer: HealthTimer,
     },
     Fetch {
-        watch: u32,
+        view_id: u32,
         timer: SubscriberTimer,
     },
-    Beat {
+    Heartbeat {
         holder: u32,
     },
     Evict {
@@ -75,7 +75,7 @@ pub(super) enum Reason {
         host: u32,
     },
     /// A member joins at the start of the run.
-    Begin {
+    Join {
         member: u32,
     },
     Gossip {
@@ -84,24 +84,24 @@ pub(super) enum Reason {
     },
     /// A caller reacts to the change of an endpoint, by the instance's number in the service.
     Endpoint {
-        watch: u32,
+        view_id: u32,
         local: u32,
         change: u32,
-        state: State,
+        state: EndpointState,
     },
     /// The machine of an instance has been silent for too long, since the end of the given life of the
     /// instance.
     NodeLost {
         instance: InstanceId,
-        life: u32,
+        incarnation: u32,
     },
 }
 
 /// The state of an instance, as callers are told.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum State {
+pub(super) enum EndpointState {
     Ready,
     /// It serves, but has begun to stop.
-    Leaving,
+    Terminating,
     Unready,
 }

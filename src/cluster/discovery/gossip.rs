@@ -1,7 +1,7 @@
 //! Gossip: the instances of a service and its callers form one group, in which each is a member once.
 
-use super::view::Source;
-use super::{Directory, Message, Reason, purpose};
+use super::view::ViewSource;
+use super::{Message, ServiceDiscovery, TimerKind, purpose};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::messages::Address;
@@ -11,7 +11,7 @@ use protocol::discovery::{Gossip, GossipAction, GossipConfig, GossipTimer};
 
 /// One member of the group of a service.
 #[derive(Debug)]
-pub(super) struct Member {
+pub(super) struct GossipMember {
     pub(super) address: Address,
     pub(super) service: u32,
     /// The first member of the group, and how many there are; instances come first, so that an
@@ -23,51 +23,51 @@ pub(super) struct Member {
     /// It has found the others, so that callers use what the state machine knows.
     pub(super) has_joined: bool,
     /// Its view of the service, if it calls the service.
-    pub(super) watch: Option<u32>,
+    pub(super) view_id: Option<u32>,
 }
 
-impl Directory {
+impl ServiceDiscovery {
     /// The members at an instance are down.
-    pub(super) fn silence(&mut self, id: InstanceId) {
-        let mine = |member: &&mut Member| member.address == Address::Instance(id);
+    pub(super) fn stop_gossip(&mut self, id: InstanceId) {
+        let mine = |member: &&mut GossipMember| member.address == Address::Instance(id);
         for member in self.members.iter_mut().filter(mine) {
             member.machine = None;
         }
     }
 
     fn new_member(&mut self, now: Instant, number: u32) {
-        let life = self.life(self.members[number as usize].address);
+        let incarnation = self.incarnation(self.members[number as usize].address);
         let key = Keyed::child(Keyed::child(self.key, purpose::MEMBER), number.into());
         let member = &mut self.members[number as usize];
         let (first, count) = member.group;
         let address = number - first;
         // Each starts with the member after itself, so that not all contact the same one.
         let seeds: Vec<u32> = (1..count).map(|step| (address + step) % count).collect();
-        let seed = Keyed::child(key, life.into());
+        let seed = Keyed::child(key, incarnation.into());
         let machine = Gossip::new(&member.config, address, &seeds, now, seed);
         member.machine = Some(machine.expect("a model states spans that fit"));
     }
 }
 
-impl Directory {
+impl ServiceDiscovery {
     pub(super) fn start_gossip(&mut self, core: &mut Core) {
         for member in 0..self.members.len() as u32 {
             self.new_member(Instant::ZERO, member);
             let mine = &mut self.members[member as usize];
             mine.has_joined = true;
             let (address, period) = (mine.address, mine.config.probe_interval);
-            let first = self.span(purpose::BEGIN, member.into(), period);
+            let first = self.jitter(purpose::BEGIN, member.into(), period);
             self.set_timer(
                 core,
                 Instant::ZERO + first,
                 address,
-                Reason::Begin { member },
+                TimerKind::Join { member },
             );
         }
     }
 
     /// A member starts among the others, as if it had been there for long.
-    pub(super) fn begins_gossip(&mut self, core: &mut Core, member: u32) {
+    pub(super) fn start_member(&mut self, core: &mut Core, member: u32) {
         let now = core.now;
         self.with_member(core, member, |machine, out| machine.start_among(now, out));
     }
@@ -85,7 +85,7 @@ impl Directory {
         }
     }
 
-    pub(super) fn gossip_is_due(&mut self, core: &mut Core, member: u32, timer: GossipTimer) {
+    pub(super) fn on_gossip_timer(&mut self, core: &mut Core, member: u32, timer: GossipTimer) {
         let now = core.now;
         self.with_member(core, member, |machine, out| {
             machine.on_timer(now, timer, out);
@@ -118,43 +118,43 @@ impl Directory {
             match action {
                 GossipAction::Send(address, bytes) => {
                     let to = first + address;
-                    let way = (own, self.members[to as usize].address);
+                    let route = (own, self.members[to as usize].address);
                     let message = Message::Gossip { member: to, bytes };
-                    self.send(core, service, way, message);
+                    self.send(core, service, route, message);
                 }
                 GossipAction::SetTimer(timer, at) => {
                     let member = number;
-                    self.set_timer(core, at, own, Reason::Gossip { member, timer });
+                    self.set_timer(core, at, own, TimerKind::Gossip { member, timer });
                 }
                 GossipAction::Changed { address, alive } => {
                     let member = &mut self.members[number as usize];
                     finds_others |= !std::mem::replace(&mut member.has_joined, true);
-                    if let Some(watch) = member.watch {
-                        self.member_changed(core, watch, address, alive);
+                    if let Some(view_id) = member.view_id {
+                        self.member_changed(core, view_id, address, alive);
                     }
                 }
             }
         }
         if finds_others {
-            self.set_machine_alive(core, number);
+            self.adopt_membership(core, number);
         }
     }
 
-    fn member_changed(&mut self, core: &mut Core, watch: u32, address: u32, alive: bool) {
+    fn member_changed(&mut self, core: &mut Core, view_id: u32, address: u32, alive: bool) {
         // The other members of the group are only callers.
-        if (address as usize) < self.watches[watch as usize].known.len() {
-            self.set_alive(core, watch, address, alive);
+        if (address as usize) < self.views[view_id as usize].known.len() {
+            self.set_alive(core, view_id, address, alive);
         }
     }
 
     /// A member that has just found the others knows the live ones, and itself.
-    fn set_machine_alive(&mut self, core: &mut Core, number: u32) {
+    fn adopt_membership(&mut self, core: &mut Core, number: u32) {
         let member = &self.members[number as usize];
-        let (Some(watch), Some(machine)) = (member.watch, &member.machine) else {
+        let (Some(view_id), Some(machine)) = (member.view_id, &member.machine) else {
             return;
         };
-        let view = &self.watches[watch as usize];
-        debug_assert!(matches!(view.source, Source::Gossip(own) if own == number));
+        let view = &self.views[view_id as usize];
+        debug_assert!(matches!(view.source, ViewSource::Gossip(own) if own == number));
         let mut alive = vec![false; view.known.len()];
         let own = number - member.group.0;
         for address in machine.alive().chain([own]) {
@@ -163,7 +163,7 @@ impl Directory {
             }
         }
         for (local, alive) in (0..).zip(alive) {
-            self.set_alive(core, watch, local, alive);
+            self.set_alive(core, view_id, local, alive);
         }
     }
 }

@@ -3,8 +3,8 @@
 //! location, never fails, and answers at the same instant.
 
 use super::cache::ResponseCache;
-use super::view::Source;
-use super::{Directory, Message, Reason, purpose};
+use super::view::ViewSource;
+use super::{Message, ServiceDiscovery, TimerKind, purpose};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::messages::Address;
@@ -37,7 +37,7 @@ impl RegistryHost {
 
 /// An instance as the client of one registry.
 #[derive(Debug)]
-pub(super) struct Holder {
+pub(super) struct LeaseClient {
     pub(super) instance: InstanceId,
     pub(super) service: u32,
     pub(super) host: u32,
@@ -46,9 +46,9 @@ pub(super) struct Holder {
 }
 
 /// Separates the fetch numbers of a caller from those before its restart.
-const LIFE: u32 = 32;
+const INCARNATION_SHIFT: u32 = 32;
 
-impl Directory {
+impl ServiceDiscovery {
     /// A registry is down, and loses its leases.
     pub(super) fn stop_registries(&mut self, id: InstanceId) {
         for host in self.hosts.iter_mut().filter(|host| host.at == Some(id)) {
@@ -57,16 +57,16 @@ impl Directory {
     }
 }
 
-impl Directory {
+impl ServiceDiscovery {
     pub(super) fn start_leases(&mut self, core: &mut Core) {
         let now = Instant::ZERO;
         for number in 0..self.hosts.len() as u32 {
             let period = self.hosts[number as usize].config.eviction;
-            let first = self.span(purpose::EVICTION, number.into(), period);
+            let first = self.jitter(purpose::EVICTION, number.into(), period);
             self.start_registry(core, number, first, true);
         }
         for holder in 0..self.holders.len() as u32 {
-            let Holder {
+            let LeaseClient {
                 host,
                 instance,
                 terms,
@@ -78,7 +78,7 @@ impl Directory {
             {
                 registry.register(now, instance.into(), terms);
             }
-            let span = self.span(purpose::BEAT, holder.into(), terms.heartbeat);
+            let span = self.jitter(purpose::HEARTBEAT, holder.into(), terms.heartbeat);
             let mut actions = Vec::new();
             let machine = &self.holders[holder as usize].machine;
             machine.go_on(now, span, &mut actions);
@@ -88,31 +88,31 @@ impl Directory {
                         core,
                         at,
                         Address::Instance(instance),
-                        Reason::Beat { holder },
+                        TimerKind::Heartbeat { holder },
                     );
                 }
             }
         }
-        for watch in 0..self.watches.len() as u32 {
-            let Source::Leases { subscriber, .. } = &self.watches[watch as usize].source else {
+        for view_id in 0..self.views.len() as u32 {
+            let ViewSource::Leases { subscriber, .. } = &self.views[view_id as usize].source else {
                 continue;
             };
             let refresh = subscriber.config().refresh;
-            let first = self.span(purpose::FETCH, watch.into(), refresh);
-            self.start_fetching(core, watch, first);
+            let first = self.jitter(purpose::FETCH, view_id.into(), refresh);
+            self.start_fetching(core, view_id, first);
         }
     }
 
-    fn start_fetching(&mut self, core: &mut Core, watch: u32, first: Duration) {
+    fn start_fetching(&mut self, core: &mut Core, view_id: u32, first: Duration) {
         let mut actions = Vec::new();
-        let view = &mut self.watches[watch as usize];
+        let view = &mut self.views[view_id as usize];
         let address = view.address;
-        if let Source::Leases { subscriber, .. } = &mut view.source {
+        if let ViewSource::Leases { subscriber, .. } = &mut view.source {
             subscriber.start(core.now, first, &mut actions);
         }
         for action in actions {
             if let SubscriberAction::SetTimer(timer, at) = action {
-                self.set_timer(core, at, address, Reason::Fetch { watch, timer });
+                self.set_timer(core, at, address, TimerKind::Fetch { view_id, timer });
             }
         }
     }
@@ -131,10 +131,10 @@ impl Directory {
 
     fn set_eviction(&mut self, core: &mut Core, due: Instant, host: u32) {
         let owner = self.hosts[host as usize].owner();
-        self.set_timer(core, due, owner, Reason::Evict { host });
+        self.set_timer(core, due, owner, TimerKind::Evict { host });
     }
 
-    pub(super) fn eviction_is_due(&mut self, core: &mut Core, number: u32) {
+    pub(super) fn on_eviction_timer(&mut self, core: &mut Core, number: u32) {
         let key = Keyed::child(self.key, purpose::VICTIMS);
         let host = &mut self.hosts[number as usize];
         let Some(registry) = &mut host.registry else {
@@ -162,51 +162,56 @@ impl Directory {
     }
 
     /// An instance that restarts requests its leases; as a caller, it fetches the list at once.
-    pub(super) fn take_leases(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn restart_leases(&mut self, core: &mut Core, id: InstanceId) {
         for holder in 0..self.holders.len() as u32 {
             let mine = &self.holders[holder as usize];
             if mine.instance == id {
                 let mut actions = Vec::new();
                 mine.machine.start(core.now, &mut actions);
-                self.do_lease(core, holder, actions);
+                self.apply_lease_actions(core, holder, actions);
             }
         }
-        let first_number = u64::from(self.lives[id.index()]) << LIFE;
-        for watch in 0..self.watches.len() as u32 {
-            let view = &mut self.watches[watch as usize];
+        let first_number = u64::from(self.incarnations[id.index()]) << INCARNATION_SHIFT;
+        for view_id in 0..self.views.len() as u32 {
+            let view = &mut self.views[view_id as usize];
             if view.address != Address::Instance(id) {
                 continue;
             }
-            if let Source::Leases { subscriber, .. } = &mut view.source {
+            if let ViewSource::Leases { subscriber, .. } = &mut view.source {
                 *subscriber = Subscriber::new(subscriber.config(), first_number)
                     .expect("this configuration was accepted before");
-                self.start_fetching(core, watch, Duration::ZERO);
+                self.start_fetching(core, view_id, Duration::ZERO);
             }
         }
     }
 
-    pub(super) fn beat_is_due(&mut self, core: &mut Core, holder: u32) {
-        if core.instances[self.holders[holder as usize].instance].leaving {
+    pub(super) fn on_heartbeat_timer(&mut self, core: &mut Core, holder: u32) {
+        if core.instances[self.holders[holder as usize].instance].terminating {
             return;
         }
         let mut actions = Vec::new();
         let machine = &self.holders[holder as usize].machine;
         machine.on_timer(core.now, &mut actions);
-        self.do_lease(core, holder, actions);
+        self.apply_lease_actions(core, holder, actions);
     }
 
-    fn do_lease(&mut self, core: &mut Core, holder: u32, actions: Vec<LeaseAction>) {
+    fn apply_lease_actions(&mut self, core: &mut Core, holder: u32, actions: Vec<LeaseAction>) {
         for action in actions {
             let message = match action {
                 LeaseAction::Register => Message::Register { holder },
                 LeaseAction::Renew => Message::Renew { holder },
                 LeaseAction::SetTimer(at) => {
-                    let whose = self.holders[holder as usize].instance;
-                    self.set_timer(core, at, Address::Instance(whose), Reason::Beat { holder });
+                    let instance = self.holders[holder as usize].instance;
+                    self.set_timer(
+                        core,
+                        at,
+                        Address::Instance(instance),
+                        TimerKind::Heartbeat { holder },
+                    );
                     continue;
                 }
             };
-            let Holder {
+            let LeaseClient {
                 instance,
                 service,
                 host,
@@ -214,23 +219,23 @@ impl Directory {
             } = self.holders[holder as usize];
             match self.hosts[host as usize].at {
                 Some(id) => {
-                    let way = (Address::Instance(instance), Address::Instance(id));
-                    self.send(core, service, way, message);
+                    let route = (Address::Instance(instance), Address::Instance(id));
+                    self.send(core, service, route, message);
                 }
                 None => {
                     core.reporter
                         .discovery(service as usize, DiscoveryFact::Message);
                     match message {
-                        Message::Register { .. } => self.registers(core, holder),
-                        _ => self.renews(core, holder),
+                        Message::Register { .. } => self.on_register(core, holder),
+                        _ => self.on_renew(core, holder),
                     }
                 }
             }
         }
     }
 
-    pub(super) fn registers(&mut self, core: &mut Core, holder: u32) {
-        let Holder {
+    pub(super) fn on_register(&mut self, core: &mut Core, holder: u32) {
+        let LeaseClient {
             instance,
             host,
             terms,
@@ -241,8 +246,8 @@ impl Directory {
         }
     }
 
-    pub(super) fn renews(&mut self, core: &mut Core, holder: u32) {
-        let Holder {
+    pub(super) fn on_renew(&mut self, core: &mut Core, holder: u32) {
+        let LeaseClient {
             instance,
             service,
             host,
@@ -257,55 +262,60 @@ impl Directory {
         }
         match host.at {
             Some(id) => {
-                let way = (Address::Instance(id), Address::Instance(instance));
-                self.send(core, service, way, Message::Unknown { holder });
+                let route = (Address::Instance(id), Address::Instance(instance));
+                self.send(core, service, route, Message::UnknownLease { holder });
             }
-            None => self.is_unknown(core, holder),
+            None => self.on_unknown_lease(core, holder),
         }
     }
 
-    pub(super) fn is_unknown(&mut self, core: &mut Core, holder: u32) {
-        if core.instances[self.holders[holder as usize].instance].leaving {
+    pub(super) fn on_unknown_lease(&mut self, core: &mut Core, holder: u32) {
+        if core.instances[self.holders[holder as usize].instance].terminating {
             return;
         }
         let mut actions = Vec::new();
         let machine = &self.holders[holder as usize].machine;
         machine.on_unknown(&mut actions);
-        self.do_lease(core, holder, actions);
+        self.apply_lease_actions(core, holder, actions);
     }
 
-    pub(super) fn fetch_is_due(&mut self, core: &mut Core, watch: u32, timer: SubscriberTimer) {
+    pub(super) fn on_fetch_timer(&mut self, core: &mut Core, view_id: u32, timer: SubscriberTimer) {
         let mut actions = Vec::new();
-        if let Source::Leases { subscriber, .. } = &mut self.watches[watch as usize].source {
+        if let ViewSource::Leases { subscriber, .. } = &mut self.views[view_id as usize].source {
             subscriber.on_timer(core.now, timer, &mut actions);
         }
-        self.do_fetch(core, watch, actions);
+        self.apply_fetch_actions(core, view_id, actions);
     }
 
-    fn do_fetch(&mut self, core: &mut Core, watch: u32, actions: Vec<SubscriberAction>) {
-        let view = &self.watches[watch as usize];
+    fn apply_fetch_actions(
+        &mut self,
+        core: &mut Core,
+        view_id: u32,
+        actions: Vec<SubscriberAction>,
+    ) {
+        let view = &self.views[view_id as usize];
         let (address, service) = (view.address, view.service);
-        let Source::Leases { hosts, .. } = view.source else {
+        let ViewSource::Leases { hosts, .. } = view.source else {
             return;
         };
         for action in actions {
             match action {
                 SubscriberAction::SetTimer(timer, at) => {
-                    self.set_timer(core, at, address, Reason::Fetch { watch, timer });
+                    self.set_timer(core, at, address, TimerKind::Fetch { view_id, timer });
                 }
                 SubscriberAction::Fetch { registry, number } => {
                     let host = hosts.0 + registry;
                     match self.hosts[host as usize].at {
                         Some(id) => {
-                            let message = Message::Fetch { watch, number };
-                            let way = (address, Address::Instance(id));
-                            self.send(core, service, way, message);
+                            let message = Message::Fetch { view_id, number };
+                            let route = (address, Address::Instance(id));
+                            self.send(core, service, route, message);
                         }
                         None => {
                             core.reporter
                                 .discovery(service as usize, DiscoveryFact::Message);
                             if let Some(list) = self.list(core, host, service) {
-                                self.has_list(core, watch, number, &list);
+                                self.on_list(core, view_id, number, &list);
                             }
                         }
                     }
@@ -331,10 +341,10 @@ impl Directory {
         Some(theirs.filter(|local| *local < count).collect())
     }
 
-    pub(super) fn asked_for_list(&mut self, core: &mut Core, at: Address, watch: u32, number: u64) {
-        let view = &self.watches[watch as usize];
+    pub(super) fn on_fetch(&mut self, core: &mut Core, at: Address, view_id: u32, number: u64) {
+        let view = &self.views[view_id as usize];
         let (caller, service) = (view.address, view.service);
-        let Source::Leases { hosts, .. } = view.source else {
+        let ViewSource::Leases { hosts, .. } = view.source else {
             return;
         };
         let mut theirs = hosts.0..hosts.0 + hosts.1;
@@ -347,40 +357,40 @@ impl Directory {
         };
         let message = match self.list(core, host, service) {
             Some(instances) => Message::List {
-                watch,
+                view_id,
                 number,
                 instances,
             },
-            None => Message::NoList { watch, number },
+            None => Message::NoList { view_id, number },
         };
         self.send(core, service, (at, caller), message);
     }
 
-    pub(super) fn has_list(&mut self, core: &mut Core, watch: u32, number: u64, list: &[u32]) {
-        let view = &mut self.watches[watch as usize];
+    pub(super) fn on_list(&mut self, core: &mut Core, view_id: u32, number: u64, list: &[u32]) {
+        let view = &mut self.views[view_id as usize];
         let count = view.known.len() as u32;
-        let Source::Leases { subscriber, .. } = &mut view.source else {
+        let ViewSource::Leases { subscriber, .. } = &mut view.source else {
             return;
         };
         if subscriber.on_list(number) {
             for local in 0..count {
                 let alive = list.binary_search(&local).is_ok();
-                self.set_alive(core, watch, local, alive);
+                self.set_alive(core, view_id, local, alive);
             }
         }
     }
 
-    pub(super) fn has_no_list(&mut self, core: &mut Core, watch: u32, number: u64) {
+    pub(super) fn on_no_list(&mut self, core: &mut Core, view_id: u32, number: u64) {
         let mut actions = Vec::new();
-        if let Source::Leases { subscriber, .. } = &mut self.watches[watch as usize].source {
+        if let ViewSource::Leases { subscriber, .. } = &mut self.views[view_id as usize].source {
             subscriber.on_failed(core.now, number, &mut actions);
         }
-        self.do_fetch(core, watch, actions);
+        self.apply_fetch_actions(core, view_id, actions);
     }
 }
 
 /// The settings for fetches: Eureka's client waits five seconds for a connection.
-pub(super) fn fetching(refresh: Duration, registries: u32) -> SubscriberConfig {
+pub(super) fn subscriber_config(refresh: Duration, registries: u32) -> SubscriberConfig {
     SubscriberConfig {
         refresh,
         timeout: Duration::from_secs(5).min(refresh),

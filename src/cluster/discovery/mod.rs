@@ -6,13 +6,13 @@
 //! learns otherwise.
 
 mod cache;
-mod checks;
 mod endpoints;
 pub(crate) mod events;
 mod gossip;
-mod layout;
+mod health_checks;
 mod leases;
-mod leaving;
+mod setup;
+mod termination;
 mod view;
 
 use crate::core::Core;
@@ -23,41 +23,41 @@ use crate::stations::Station;
 use clock::{Duration, Instant};
 use endpoints::Endpoints;
 use engine::{Bits, Keyed};
-use events::{Message, Reason, Timer};
-use gossip::Member;
-use leases::{Holder, RegistryHost};
-use view::Watch;
+use events::{Message, Timer, TimerKind};
+use gossip::GossipMember;
+use leases::{LeaseClient, RegistryHost};
+use view::View;
 
 /// What all callers know.
 #[derive(Debug, Default)]
-pub(crate) struct Directory {
+pub(crate) struct ServiceDiscovery {
     /// Separates the draws of discovery from all others.
     key: u64,
-    watches: Vec<Watch>,
-    holders: Vec<Holder>,
+    views: Vec<View>,
+    holders: Vec<LeaseClient>,
     hosts: Vec<RegistryHost>,
-    members: Vec<Member>,
+    members: Vec<GossipMember>,
     endpoints: Vec<Endpoints>,
     /// By service: how many callers have a view of it.
     watchers: Vec<u32>,
     /// By instance: when it last went down.
     down_since: Vec<Instant>,
     /// By instance: the number of its restarts.
-    lives: Vec<u32>,
+    incarnations: Vec<u32>,
 }
 
-impl Directory {
-    fn life(&self, address: Address) -> u32 {
+impl ServiceDiscovery {
+    fn incarnation(&self, address: Address) -> u32 {
         match address {
-            Address::Instance(id) => self.lives[id.index()],
+            Address::Instance(id) => self.incarnations[id.index()],
             Address::Clients(_) | Address::Nowhere => 0,
         }
     }
 
     /// A random duration below `most`, drawn for `purpose` and `number`.
-    fn span(&self, purpose: u64, number: u64, most: Duration) -> Duration {
+    fn jitter(&self, purpose: u64, number: u64, max: Duration) -> Duration {
         let key = Keyed::child(Keyed::child(self.key, purpose), number);
-        most.mul_f64(Keyed::new(key).unit())
+        max.mul_f64(Keyed::new(key).unit())
     }
 }
 
@@ -65,7 +65,7 @@ impl Directory {
 mod purpose {
     pub(super) const CHECK: u64 = 0;
     pub(super) const FETCH: u64 = 1;
-    pub(super) const BEAT: u64 = 2;
+    pub(super) const HEARTBEAT: u64 = 2;
     pub(super) const EVICTION: u64 = 3;
     pub(super) const VICTIMS: u64 = 4;
     pub(super) const MEMBER: u64 = 5;
@@ -74,7 +74,7 @@ mod purpose {
     pub(super) const CACHE: u64 = 8;
 }
 
-impl Directory {
+impl ServiceDiscovery {
     /// How many callers have a view of a service.
     pub(crate) fn watchers(&self, service: usize) -> u32 {
         self.watchers.get(service).copied().unwrap_or(0)
@@ -93,9 +93,9 @@ impl Directory {
         core.send(from, to, crate::events::Message::Discovery(message));
     }
 
-    fn set_timer(&self, core: &mut Core, at: Instant, owner: Address, reason: Reason) {
-        let life = self.life(owner);
-        let timer = crate::events::Timer::Discovery(Timer { life, reason });
+    fn set_timer(&self, core: &mut Core, at: Instant, owner: Address, kind: TimerKind) {
+        let incarnation = self.incarnation(owner);
+        let timer = crate::events::Timer::Discovery(Timer { incarnation, kind });
         core.set_timer(at, owner, timer);
     }
 
@@ -106,30 +106,30 @@ impl Directory {
         message: Message,
     ) {
         match message {
-            Message::Probe { watch, number } => {
+            Message::Probe { view_id, number } => {
                 let leaves = |id: InstanceId| {
                     let instance = &core.instances[id];
-                    instance.leaving || instance.refuses_since != Instant::NEVER
+                    instance.terminating || instance.refuses_since != Instant::NEVER
                 };
                 let stays = !matches!(to, Address::Instance(id) if leaves(id));
-                self.probed(core, (to, from), watch, number, stays);
+                self.answer_probe(core, (to, from), view_id, number, stays);
             }
-            Message::Probed {
-                watch,
+            Message::ProbeAnswer {
+                view_id,
                 number,
-                is_good,
-            } => self.probe_answered(core, from, watch, number, is_good),
-            Message::Register { holder } => self.registers(core, holder),
-            Message::Renew { holder } => self.renews(core, holder),
-            Message::Unknown { holder } => self.is_unknown(core, holder),
-            Message::Deregister { holder } => self.deregisters(holder),
-            Message::Fetch { watch, number } => self.asked_for_list(core, to, watch, number),
+                is_healthy,
+            } => self.probe_answered(core, from, view_id, number, is_healthy),
+            Message::Register { holder } => self.on_register(core, holder),
+            Message::Renew { holder } => self.on_renew(core, holder),
+            Message::UnknownLease { holder } => self.on_unknown_lease(core, holder),
+            Message::Deregister { holder } => self.on_deregister(holder),
+            Message::Fetch { view_id, number } => self.on_fetch(core, to, view_id, number),
             Message::List {
-                watch,
+                view_id,
                 number,
                 instances,
-            } => self.has_list(core, watch, number, &instances),
-            Message::NoList { watch, number } => self.has_no_list(core, watch, number),
+            } => self.on_list(core, view_id, number, &instances),
+            Message::NoList { view_id, number } => self.on_no_list(core, view_id, number),
             Message::Gossip { member, bytes } => self.receive_gossip(core, member, &bytes),
         }
     }
@@ -137,7 +137,7 @@ impl Directory {
     /// A message has reached a machine that is down and refuses connections: a caller that waits for an answer
     /// notices this at once. A machine that has vanished does not even refuse.
     #[cold]
-    pub(crate) fn unread(
+    pub(crate) fn undelivered(
         &mut self,
         core: &mut Core,
         (from, to): (Address, Address),
@@ -148,12 +148,12 @@ impl Directory {
             return;
         }
         match *message {
-            Message::Probe { watch, number } => {
-                self.probed(core, (to, from), watch, number, false);
+            Message::Probe { view_id, number } => {
+                self.answer_probe(core, (to, from), view_id, number, false);
             }
-            Message::Fetch { watch, number } => {
-                let service = self.watches[watch as usize].service;
-                let message = Message::NoList { watch, number };
+            Message::Fetch { view_id, number } => {
+                let service = self.views[view_id as usize].service;
+                let message = Message::NoList { view_id, number };
                 self.send(core, service, (to, from), message);
             }
             _ => {}
@@ -161,37 +161,40 @@ impl Directory {
     }
 
     pub(crate) fn timer(&mut self, core: &mut Core, owner: Address, timer: Timer) {
-        if timer.life != self.life(owner) {
+        if timer.incarnation != self.incarnation(owner) {
             return;
         }
-        match timer.reason {
-            Reason::Check {
-                watch,
+        match timer.kind {
+            TimerKind::Check {
+                view_id,
                 local,
                 timer,
-            } => self.check_is_due(core, watch, local, timer),
-            Reason::Fetch { watch, timer } => self.fetch_is_due(core, watch, timer),
-            Reason::Beat { holder } => self.beat_is_due(core, holder),
-            Reason::Evict { host } => self.eviction_is_due(core, host),
-            Reason::UpdateCache { host } => self.cache_is_due(core, host),
-            Reason::Begin { member } => self.begins_gossip(core, member),
-            Reason::Gossip { member, timer } => self.gossip_is_due(core, member, timer),
-            Reason::Endpoint {
-                watch,
+            } => self.on_check_timer(core, view_id, local, timer),
+            TimerKind::Fetch { view_id, timer } => self.on_fetch_timer(core, view_id, timer),
+            TimerKind::Heartbeat { holder } => self.on_heartbeat_timer(core, holder),
+            TimerKind::Evict { host } => self.on_eviction_timer(core, host),
+            TimerKind::UpdateCache { host } => self.on_cache_timer(core, host),
+            TimerKind::Join { member } => self.start_member(core, member),
+            TimerKind::Gossip { member, timer } => self.on_gossip_timer(core, member, timer),
+            TimerKind::Endpoint {
+                view_id,
                 local,
                 change,
                 state,
-            } => self.endpoint_changed(core, watch, local, (change, state)),
-            Reason::NodeLost { instance, life } => self.node_is_lost(core, instance, life),
+            } => self.endpoint_changed(core, view_id, local, (change, state)),
+            TimerKind::NodeLost {
+                instance,
+                incarnation,
+            } => self.on_node_timeout(core, instance, incarnation),
         }
     }
 
     fn is_static(&self) -> bool {
-        self.watches.is_empty() && self.hosts.is_empty()
+        self.views.is_empty() && self.hosts.is_empty()
     }
 }
 
-impl Station for Directory {
+impl Station for ServiceDiscovery {
     fn start(&mut self, core: &mut Core) {
         self.start_checks(core);
         self.start_leases(core);
@@ -203,11 +206,11 @@ impl Station for Directory {
         if self.is_static() {
             return;
         }
-        self.lives[id.index()] += 1;
+        self.incarnations[id.index()] += 1;
         self.down_since[id.index()] = core.now;
         self.instance_went_down(core, id);
         self.stop_registries(id);
-        self.silence(id);
+        self.stop_gossip(id);
         self.endpoint_crashed(core, id);
     }
 
@@ -217,14 +220,14 @@ impl Station for Directory {
         }
         self.instance_came_up(core, id);
         self.start_registries(core, id);
-        self.take_leases(core, id);
+        self.restart_leases(core, id);
         self.join_gossip(core, id);
         self.restart_checks(core, id);
         self.endpoint_started(core, id);
     }
 
-    fn leaving(&mut self, core: &mut Core, id: InstanceId) {
-        self.leaves(core, id);
+    fn terminating(&mut self, core: &mut Core, id: InstanceId) {
+        self.announce_termination(core, id);
         self.update_endpoint(core, id);
     }
 }

@@ -1,7 +1,7 @@
 //! What one caller knows of one service, and what is reported when this changes.
 
-use super::Directory;
-use super::events::State;
+use super::ServiceDiscovery;
+use super::events::EndpointState;
 use crate::core::Core;
 use crate::core::id::{InstanceId, PeersId};
 use crate::core::messages::Address;
@@ -10,21 +10,21 @@ use protocol::discovery::{HealthChecker, Subscriber};
 
 /// A caller's view of a service.
 #[derive(Debug)]
-pub(super) struct Watch {
+pub(super) struct View {
     pub(super) address: Address,
     pub(super) service: u32,
     /// The peers that use it.
     pub(super) peers: PeersId,
-    pub(super) source: Source,
+    pub(super) source: ViewSource,
     /// By instance of the service: whether the caller considers it alive.
     pub(super) known: Box<[bool]>,
     /// By instance: it went down while this caller knew it, and the caller has not noticed yet.
-    pub(super) overlooked: Box<[bool]>,
+    pub(super) undetected: Box<[bool]>,
 }
 
 /// The source of a view.
 #[derive(Debug)]
-pub(super) enum Source {
+pub(super) enum ViewSource {
     /// By instance.
     Checks(Box<[HealthChecker]>),
     /// The list of one of these registries (the first one, and their number).
@@ -35,52 +35,54 @@ pub(super) enum Source {
     /// The caller's membership in the group, by the number of the member.
     Gossip(u32),
     /// By instance: the last change that the caller knows, and the state since then.
-    Endpoints(Box<[(u32, State)]>),
+    Endpoints(Box<[(u32, EndpointState)]>),
 }
 
-impl Watch {
-    fn left_out(&self) -> u32 {
+impl View {
+    fn excluded(&self) -> u32 {
         self.known.iter().filter(|known| !**known).count() as u32
     }
 }
 
-impl Directory {
+impl ServiceDiscovery {
     /// A caller considers an instance, by its number in the service, alive or not from now on.
-    pub(super) fn set_alive(&mut self, core: &mut Core, watch: u32, local: u32, alive: bool) {
-        let view = &mut self.watches[watch as usize];
+    pub(super) fn set_alive(&mut self, core: &mut Core, view_id: u32, local: u32, alive: bool) {
+        let view = &mut self.views[view_id as usize];
         if view.known[local as usize] == alive {
             return;
         }
-        let before = view.left_out();
+        let before = view.excluded();
         view.known[local as usize] = alive;
-        let after = view.left_out();
+        let after = view.excluded();
         let service = view.service as usize;
-        let overlooked = std::mem::take(&mut view.overlooked[local as usize]);
+        let was_undetected = std::mem::take(&mut view.undetected[local as usize]);
         core.reporter
             .discovery(service, DiscoveryFact::LeftOut { before, after });
         if !alive {
             let id = core.first_instances[service] + local;
-            if core.instances[id].leaving {
+            if core.instances[id].terminating {
                 // It has announced its stop.
             } else if core.instances[id].has_started() {
                 core.reporter.discovery(service, DiscoveryFact::FalseAlarm);
-            } else if overlooked {
+            } else if was_undetected {
                 let after = core.now.since(self.down_since[id.index()]);
                 core.reporter
                     .discovery(service, DiscoveryFact::Noticed { after });
             }
         }
-        self.show(core, watch);
+        self.update_balancer(core, view_id);
     }
 
     /// Updates the balancer of a caller with its view.
-    pub(super) fn show(&mut self, core: &mut Core, watch: u32) {
-        let view = &self.watches[watch as usize];
+    pub(super) fn update_balancer(&mut self, core: &mut Core, view_id: u32) {
+        let view = &self.views[view_id as usize];
         let known = (0..).zip(&view.known).filter(|(_, known)| **known);
         let mut known: Vec<u32> = known.map(|(local, _)| local).collect();
-        if let (Source::Endpoints(heard), true) = (&view.source, known.is_empty()) {
+        if let (ViewSource::Endpoints(heard), true) = (&view.source, known.is_empty()) {
             // As kube-proxy does: an instance that is about to stop is better than none.
-            let leaving = (0..).zip(heard).filter(|(_, (_, s))| *s == State::Leaving);
+            let leaving = (0..)
+                .zip(heard)
+                .filter(|(_, (_, s))| *s == EndpointState::Terminating);
             known.extend(leaving.map(|(local, _)| local));
         }
         let all = known.len() == view.known.len();
@@ -93,25 +95,25 @@ impl Directory {
             let instance = &core.instances[id];
             (instance.service, instance.local as usize)
         };
-        for watch in 0..self.watches.len() {
-            let view = &mut self.watches[watch];
+        for view_id in 0..self.views.len() {
+            let view = &mut self.views[view_id];
             if view.address == Address::Instance(id) {
-                let before = view.left_out();
+                let before = view.excluded();
                 view.known.fill(true);
-                view.overlooked.fill(false);
+                view.undetected.fill(false);
                 if before > 0 {
                     let fact = DiscoveryFact::LeftOut { before, after: 0 };
                     core.reporter.discovery(view.service as usize, fact);
-                    self.show(core, watch as u32);
+                    self.update_balancer(core, view_id as u32);
                 }
                 continue;
             }
             if view.service == service {
-                let is_there = match view.address {
+                let is_up = match view.address {
                     Address::Instance(id) => core.instances[id].is_up(),
                     Address::Clients(_) | Address::Nowhere => true,
                 };
-                view.overlooked[local] = view.known[local] && is_there;
+                view.undetected[local] = view.known[local] && is_up;
             }
         }
     }
@@ -119,9 +121,9 @@ impl Directory {
     /// An instance is up: callers have nothing left to notice.
     pub(super) fn instance_came_up(&mut self, core: &mut Core, id: InstanceId) {
         let instance = &core.instances[id];
-        for view in &mut self.watches {
+        for view in &mut self.views {
             if view.service == instance.service {
-                view.overlooked[instance.local as usize] = false;
+                view.undetected[instance.local as usize] = false;
             }
         }
     }

@@ -17,7 +17,7 @@ pub(crate) enum Timer {
     /// The current write to stable storage has ended.
     Disk,
     /// The message on the link has left.
-    Link,
+    Outbox,
     /// The replica has caught up on an entry.
     CaughtUp,
     /// A request has waited for a leader for the maximum time.

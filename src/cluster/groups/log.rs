@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 /// The log of a group, as seen from outside: the proposed entries, the committed ones, and when writes were
 /// acknowledged.
 #[derive(Debug, Default)]
-pub(super) struct Log {
+pub(super) struct GroupLog {
     /// Entries that were proposed and are not committed, including those that never will be.
     proposals: OrderedMap<u64, Proposal>,
     next: u64,
@@ -21,13 +21,13 @@ pub(super) struct Log {
     tail: VecDeque<Option<IndexedEntry>>,
     acknowledged: OrderedMap<Record, Acknowledged>,
     /// The last index of which the orders have been informed.
-    heard: u64,
+    effects_up_to: u64,
 }
 
 /// A proposed entry.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Proposal {
-    change: Change,
+    operation: Operation,
     /// The term of the leader that proposed it.
     term: u64,
 }
@@ -36,13 +36,13 @@ struct Proposal {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct IndexedEntry {
     pub(super) entry: u64,
-    pub(super) change: Change,
+    pub(super) operation: Operation,
     term: u64,
 }
 
 /// The effect of an entry.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Change {
+pub(super) enum Operation {
     /// A command: only its place in the log matters.
     Command,
     /// None: its commitment shows that the replica that proposed it leads.
@@ -68,27 +68,27 @@ struct Acknowledged {
     times: VecDeque<Instant>,
 }
 
-impl Log {
+impl GroupLog {
     /// A new entry.
-    pub(super) fn propose(&mut self, change: Change, term: u64) -> u64 {
+    pub(super) fn propose(&mut self, operation: Operation, term: u64) -> u64 {
         let entry = self.next;
         self.next += 1;
-        self.proposals.insert(entry, Proposal { change, term });
+        self.proposals.insert(entry, Proposal { operation, term });
         entry
     }
 
     /// A replica has reported the entry at an index.
-    pub(super) fn place(&mut self, index: u64, entry: Option<u64>) {
+    pub(super) fn commit(&mut self, index: u64, entry: Option<u64>) {
         if index == self.last() + 1 {
-            let placed = entry.and_then(|entry| {
-                let Proposal { change, term } = self.proposals.remove(&entry)?;
+            let logged = entry.and_then(|entry| {
+                let Proposal { operation, term } = self.proposals.remove(&entry)?;
                 Some(IndexedEntry {
                     entry,
-                    change,
+                    operation,
                     term,
                 })
             });
-            self.tail.push_back(placed);
+            self.tail.push_back(logged);
         }
     }
 
@@ -108,15 +108,15 @@ impl Log {
     pub(super) fn first_effect(
         &mut self,
         index: u64,
-        placed: Option<IndexedEntry>,
+        logged: Option<IndexedEntry>,
         result: ApplyResult,
     ) -> Option<(Effect, bool)> {
-        if index <= self.heard {
+        if index <= self.effects_up_to {
             return None;
         }
-        self.heard = index;
-        match (placed?.change, result) {
-            (Change::Write { effect, .. }, ApplyResult::Written(_)) => effect,
+        self.effects_up_to = index;
+        match (logged?.operation, result) {
+            (Operation::Write { effect, .. }, ApplyResult::Written(_)) => effect,
             _ => None,
         }
     }
@@ -134,12 +134,13 @@ impl Log {
     }
 
     /// All replicas have applied the entries up to an index, which can be dropped.
-    pub(super) fn forget(&mut self, upto: u64) {
+    pub(super) fn truncate(&mut self, upto: u64) {
         while self.base.index < upto
-            && let Some(placed) = self.tail.pop_front()
+            && let Some(logged) = self.tail.pop_front()
         {
             let index = self.base.index + 1;
-            self.base.apply(index, placed.map(|placed| placed.change));
+            self.base
+                .apply(index, logged.map(|logged| logged.operation));
         }
         let base = &self.base;
         self.acknowledged.retain(|record, acknowledged| {
@@ -215,14 +216,14 @@ impl Applied {
     }
 
     /// Applies the entry at the next index.
-    pub(super) fn apply(&mut self, index: u64, change: Option<Change>) -> ApplyResult {
+    pub(super) fn apply(&mut self, index: u64, operation: Option<Operation>) -> ApplyResult {
         self.index = index;
-        let Some(Change::Write {
+        let Some(Operation::Write {
             record,
             by,
             unchanged_since,
             ..
-        }) = change
+        }) = operation
         else {
             return ApplyResult::Done;
         };
@@ -248,9 +249,9 @@ impl Applied {
 mod tests {
     use super::*;
 
-    fn write(by: u64, unchanged_since: Option<u64>) -> Option<Change> {
+    fn write(by: u64, unchanged_since: Option<u64>) -> Option<Operation> {
         let record = (0, 5);
-        Some(Change::Write {
+        Some(Operation::Write {
             record,
             by,
             unchanged_since,
@@ -280,7 +281,7 @@ mod tests {
 
     #[test]
     fn what_is_missed_first_counts() {
-        let (mut log, record) = (Log::default(), (0, 5));
+        let (mut log, record) = (GroupLog::default(), (0, 5));
         let at = Instant::from_nanos;
         assert_eq!(log.first_missed(record, 0), None);
         log.acknowledge(at(10), record, 2);
@@ -293,19 +294,19 @@ mod tests {
 
     #[test]
     fn what_everybody_has_applied_is_forgotten() {
-        let (mut log, record) = (Log::default(), (0, 5));
+        let (mut log, record) = (GroupLog::default(), (0, 5));
         let write = |by| write(by, None).expect("a write");
         for index in 1..=3 {
             let entry = log.propose(write(index), 1);
-            log.place(index, Some(entry));
+            log.commit(index, Some(entry));
             log.acknowledge(Instant::from_nanos(10 * index), record, index);
         }
-        log.forget(2);
+        log.truncate(2);
         assert_eq!((log.base().index(), log.base().version(record)), (2, 2));
         assert_eq!((log.last(), log.at(2), log.at(4)), (3, None, None));
-        assert_eq!(log.at(3).map(|placed| placed.change), Some(write(3)));
+        assert_eq!(log.at(3).map(|logged| logged.operation), Some(write(3)));
         assert_eq!(log.first_missed(record, 2), Some(Instant::from_nanos(30)));
-        log.forget(3);
+        log.truncate(3);
         assert_eq!(log.first_missed(record, 3), None);
         log.acknowledge(Instant::from_nanos(50), record, 4);
         assert_eq!(log.first_missed(record, 3), Some(Instant::from_nanos(50)));
@@ -313,18 +314,18 @@ mod tests {
 
     #[test]
     fn what_a_later_term_has_passed_is_lost() {
-        let mut log = Log::default();
+        let mut log = GroupLog::default();
         let (first, second) = (
-            log.propose(Change::Command, 1),
-            log.propose(Change::Command, 1),
+            log.propose(Operation::Command, 1),
+            log.propose(Operation::Command, 1),
         );
         let (third, fourth) = (
-            log.propose(Change::Command, 2),
-            log.propose(Change::Command, 2),
+            log.propose(Operation::Command, 2),
+            log.propose(Operation::Command, 2),
         );
-        log.place(1, Some(first));
+        log.commit(1, Some(first));
         assert!(!log.is_lost(second, log.at(1)));
-        log.place(2, Some(third));
+        log.commit(2, Some(third));
         assert!(log.is_lost(second, log.at(2)));
         assert!(!log.is_lost(fourth, log.at(2)));
         assert!(log.is_lost(fourth, None));

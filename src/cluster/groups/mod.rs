@@ -2,14 +2,14 @@
 //!
 //! The protocols are the same code as in a live service, behind `protocol::replication::Replica`. This station
 //! provides messages, timers, a disk and a link. `routing` decides which replica serves a request, `steps` does
-//! the replicated steps of a handler, `member` and `drive` run one replica, `log` knows the meaning of entries,
-//! and `lead` determines the leader from outside.
+//! the replicated steps of a handler, `replica` and `driver` run one replica, `log` knows the meaning of entries,
+//! and `leadership` determines the leader from outside.
 
-mod drive;
+mod driver;
 pub(crate) mod events;
-mod lead;
+mod leadership;
 mod log;
-mod member;
+mod replica;
 mod routing;
 mod steps;
 
@@ -20,22 +20,22 @@ use crate::core::sampler;
 use crate::core::slab::NONE;
 use crate::stations::Station;
 use clock::{Duration, Instant};
-use drive::Input;
+use driver::Input;
 use engine::{Sampler, Stream, stream_key};
 use events::{Message, Timer};
-use lead::Leadership;
-use log::Log;
-use member::{Member, Setting};
+use leadership::Leadership;
+use log::GroupLog;
 use model::{FailoverBuffer, Model};
 use protocol::ordered_map::OrderedMap;
 use protocol::replication::{Action, Checker, GroupConfig, Node, Replica};
+use replica::{ReplicaSetup, ReplicaState};
 
 /// All groups.
 #[derive(Debug, Default)]
 pub(crate) struct Groups {
     groups: Vec<Group>,
     /// Those of the first group, then those of the second, …
-    members: Vec<Member>,
+    replicas: Vec<ReplicaState>,
     /// What steps are waiting for.
     waits: OrderedMap<StepId, Wait>,
     /// A buffer, empty between events.
@@ -49,15 +49,15 @@ struct Group {
     name: String,
     /// The world's number of its instance 0.
     first_instance: InstanceId,
-    first_member: u32,
+    first_replica: u32,
     size: u32,
     buffer: FailoverBuffer,
     staleness: Option<Duration>,
     force: Sampler,
     send: Sampler,
     catch_up: Sampler,
-    log: Log,
-    lead: Leadership,
+    log: GroupLog,
+    leadership: Leadership,
     checker: Checker,
     /// The number of the checker's violations that were reported.
     reported: usize,
@@ -66,7 +66,7 @@ struct Group {
 /// What a step is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Wait {
-    member: u32,
+    replica: u32,
     on: WaitsFor,
     since: Instant,
     /// The last acknowledged index when it began to wait.
@@ -87,7 +87,7 @@ impl Groups {
         let mut first_instance = InstanceId::from(0);
         for (number, service) in model.services.iter().enumerate() {
             if let Some(settings) = &service.replication {
-                let first_member = groups.members.len() as u32;
+                let first_member = groups.replicas.len() as u32;
                 let least = settings.election_timeout.least_ns();
                 let config = GroupConfig {
                     size: service.instances,
@@ -97,7 +97,7 @@ impl Groups {
                 for node in 0..service.instances {
                     let path = format!("services.{}.{node}", service.name);
                     let stream = |of| Stream::new(stream_key(seed, replication, &path, of));
-                    groups.members.push(Member::new(Setting {
+                    groups.replicas.push(ReplicaState::new(ReplicaSetup {
                         group: groups.groups.len() as u32,
                         node: Node(node),
                         protocol: settings.protocol,
@@ -111,15 +111,15 @@ impl Groups {
                     service: number as u32,
                     name: service.name.clone(),
                     first_instance,
-                    first_member,
+                    first_replica: first_member,
                     size: service.instances,
                     buffer: settings.failover_buffer,
                     staleness: settings.staleness,
                     force: sampler::lower(&settings.force),
                     send: sampler::lower(&settings.send),
                     catch_up: sampler::lower(&settings.catch_up),
-                    log: Log::default(),
-                    lead: Leadership::default(),
+                    log: GroupLog::default(),
+                    leadership: Leadership::default(),
                     // Staleness is checked by record, which this checker does not know.
                     checker: Checker::new(service.instances, None),
                     reported: 0,
@@ -130,23 +130,23 @@ impl Groups {
         groups
     }
 
-    fn group(&self, member: u32) -> &Group {
-        &self.groups[self.members[member as usize].group as usize]
+    fn group(&self, id: u32) -> &Group {
+        &self.groups[self.replicas[id as usize].group as usize]
     }
 
     /// The instance of a replica.
-    fn instance(&self, member: u32) -> InstanceId {
-        let group = self.group(member);
-        group.first_instance + (member - group.first_member)
+    fn instance(&self, id: u32) -> InstanceId {
+        let group = self.group(id);
+        group.first_instance + (id - group.first_replica)
     }
 }
 
 impl Groups {
-    pub(crate) fn message(&mut self, core: &mut Core, way: (Address, Address), message: Message) {
-        if let (Address::Instance(from), Address::Instance(to)) = way {
+    pub(crate) fn message(&mut self, core: &mut Core, route: (Address, Address), message: Message) {
+        if let (Address::Instance(from), Address::Instance(to)) = route {
             let from = Node(core.instances[from].local);
-            let member = core.instances[to].replica;
-            self.tell_replica(core, member, Input::Message(from, message.0));
+            let id = core.instances[to].replica;
+            self.handle_input(core, id, Input::Message(from, message.0));
         }
     }
 
@@ -154,39 +154,42 @@ impl Groups {
         let Address::Instance(instance) = owner else {
             return;
         };
-        let member = core.instances[instance].replica;
+        let id = core.instances[instance].replica;
         match timer {
-            Timer::Start => self.tell_replica(core, member, Input::Start),
+            Timer::Start => self.handle_input(core, id, Input::Start),
             Timer::Protocol(timer) => {
-                self.members[member as usize].timers.take(timer);
-                self.tell_replica(core, member, Input::Timer(timer));
+                self.replicas[id as usize].timers.take(timer);
+                self.handle_input(core, id, Input::Timer(timer));
             }
-            Timer::Disk => self.forced(core, member),
-            Timer::Link => self.link_free(core, member),
-            Timer::CaughtUp => self.caught_up(core, member),
+            Timer::Disk => self.forced(core, id),
+            Timer::Outbox => self.link_free(core, id),
+            Timer::CaughtUp => self.caught_up(core, id),
             Timer::BufferTimeout(step) => self.buffer_timeout(core, step),
         }
     }
 
     /// See [`crate::World::replace_replicas`].
     pub(crate) fn replace(&mut self, make: impl Fn(Node) -> Box<dyn Replica>) {
-        for member in &mut self.members {
-            member.replica = make(member.node);
+        for state in &mut self.replicas {
+            state.machine = make(state.node);
         }
     }
 
     /// A step waits no longer: drops what it was waiting for.
-    fn forget(&mut self, core: &mut Core, step: StepId) {
-        let Some(Wait { member, on, .. }) = self.waits.remove(&step) else {
+    fn cancel_wait(&mut self, core: &mut Core, step: StepId) {
+        let Some(Wait {
+            replica: id, on, ..
+        }) = self.waits.remove(&step)
+        else {
             return;
         };
-        let member = &mut self.members[member as usize];
+        let state = &mut self.replicas[id as usize];
         match on {
             WaitsFor::Leader(timer) => {
-                member.buffer.retain(|held| *held != step);
+                state.buffer.retain(|held| *held != step);
                 core.cancel_timer(timer);
             }
-            WaitsFor::Entry(entry) => drop(member.proposed.remove(&entry)),
+            WaitsFor::Entry(entry) => drop(state.proposed.remove(&entry)),
         }
     }
 }
@@ -194,58 +197,58 @@ impl Groups {
 impl Station for Groups {
     /// Every replica starts with the first event.
     fn start(&mut self, core: &mut Core) {
-        for member in 0..self.members.len() as u32 {
-            let instance = Address::Instance(self.instance(member));
+        for id in 0..self.replicas.len() as u32 {
+            let instance = Address::Instance(self.instance(id));
             let timer = crate::events::Timer::Group(Timer::Start);
             core.set_timer(Instant::ZERO, instance, timer);
         }
     }
 
     /// A replica keeps what it has forced to its disk, and nothing else.
-    fn crashed(&mut self, core: &mut Core, id: InstanceId) {
-        let member = core.instances[id].replica;
+    fn crashed(&mut self, core: &mut Core, instance: InstanceId) {
+        let id = core.instances[instance].replica;
         // It may have crashed again while it was starting.
-        if member == NONE || !self.members[member as usize].running {
+        if id == NONE || !self.replicas[id as usize].running {
             return;
         }
-        for timer in self.members[member as usize].crash() {
+        for timer in self.replicas[id as usize].crash() {
             core.cancel_timer(timer);
         }
-        let replica = &self.members[member as usize];
+        let replica = &self.replicas[id as usize];
         let group = &mut self.groups[replica.group as usize];
         group.checker.crashed(replica.node);
-        self.find_leader(core, member);
+        self.find_leader(core, id);
     }
 
-    fn started(&mut self, core: &mut Core, id: InstanceId) {
-        let member = core.instances[id].replica;
-        if member == NONE {
+    fn started(&mut self, core: &mut Core, instance: InstanceId) {
+        let id = core.instances[instance].replica;
+        if id == NONE {
             return;
         }
-        let log = &self.group(member).log;
+        let log = &self.group(id).log;
         let (applied, committed) = (log.base().clone(), log.last());
-        self.members[member as usize].begin_again(applied, committed);
-        self.tell_replica(core, member, Input::Start);
+        self.replicas[id as usize].restart(applied, committed);
+        self.handle_input(core, id, Input::Start);
     }
 
     /// A paused replica does not lead.
-    fn paused(&mut self, core: &mut Core, id: InstanceId) {
-        let member = core.instances[id].replica;
-        if member != NONE {
-            self.find_leader(core, member);
+    fn pause_changed(&mut self, core: &mut Core, instance: InstanceId) {
+        let id = core.instances[instance].replica;
+        if id != NONE {
+            self.find_leader(core, id);
         }
     }
 
     fn step_stopped(&mut self, core: &mut Core, step: StepId) {
-        self.forget(core, step);
+        self.cancel_wait(core, step);
     }
 
-    fn knows(&self, step: StepId) -> bool {
+    fn owns_step(&self, step: StepId) -> bool {
         self.waits.get(&step).is_some_and(|known| {
-            let member = &self.members[known.member as usize];
+            let state = &self.replicas[known.replica as usize];
             match known.on {
-                WaitsFor::Leader(_) => member.buffer.contains(&step),
-                WaitsFor::Entry(entry) => member.proposed.get(&entry) == Some(&step),
+                WaitsFor::Leader(_) => state.buffer.contains(&step),
+                WaitsFor::Entry(entry) => state.proposed.get(&entry) == Some(&step),
             }
         })
     }

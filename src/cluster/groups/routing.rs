@@ -11,63 +11,63 @@ use protocol::replication::Node;
 
 /// Where a request has to go.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Place {
-    Here,
-    There(Node),
+enum Destination {
+    Local,
+    Leader(Node),
     /// No leader is known.
-    Nowhere,
+    Unknown,
 }
 
 impl Groups {
     /// A request that only the leader can serve has reached a replica.
     pub(crate) fn request(&mut self, core: &mut Core, root: TaskId) {
         let instance = core.tasks[root].instance;
-        let member = core.instances[instance].replica;
-        debug_assert_ne!(member, NONE);
+        let id = core.instances[instance].replica;
+        debug_assert_ne!(id, NONE);
         if let Some(refused_at) = core.take_refusal(root) {
-            if !self.group(member).buffer.forwarded {
+            if !self.group(id).buffer.forwarded {
                 // The replica only learns of its leader's failure by the next election.
                 core.lose_in_transit(root);
                 return;
             }
-            self.forget_leader(member, Node(core.instances[refused_at].local));
+            self.forget_leader(id, Node(core.instances[refused_at].local));
         }
-        match self.destination(member) {
-            Place::Here => core.accept(root),
-            Place::There(node) => {
+        match self.destination(id) {
+            Destination::Local => core.accept(root),
+            Destination::Leader(node) => {
                 // If none of the supposed leaders leads, a request must not be forwarded forever.
-                let group = self.group(member);
+                let group = self.group(id);
                 core.forward(root, group.first_instance + node.0, 2 * group.size);
             }
-            Place::Nowhere => self.buffer(core, root, member),
+            Destination::Unknown => self.buffer(core, root, id),
         }
     }
 
-    fn destination(&self, member: u32) -> Place {
-        let replica = &self.members[member as usize];
+    fn destination(&self, id: u32) -> Destination {
+        let replica = &self.replicas[id as usize];
         if replica.serves() {
-            return Place::Here;
+            return Destination::Local;
         }
         match replica.leader() {
-            Some(node) => Place::There(node),
+            Some(node) => Destination::Leader(node),
             // It may be about to lead itself, and not be ready yet.
-            None => Place::Nowhere,
+            None => Destination::Unknown,
         }
     }
 
     /// A replica has forwarded a request to a leader that is down, and does not do so again.
-    fn forget_leader(&mut self, member: u32, refused_by: Node) {
-        let replica = &mut self.members[member as usize];
-        if replica.replica.leader() == Some(refused_by) {
-            replica.dropped = Some((replica.role, refused_by));
+    fn forget_leader(&mut self, id: u32, refused_by: Node) {
+        let replica = &mut self.replicas[id as usize];
+        if replica.machine.leader() == Some(refused_by) {
+            replica.unreachable_leader = Some((replica.role, refused_by));
         }
     }
 
     /// A request waits until there is a leader, if the buffer has room.
-    fn buffer(&mut self, core: &mut Core, root: TaskId, member: u32) {
-        let group = self.group(member);
+    fn buffer(&mut self, core: &mut Core, root: TaskId, id: u32) {
+        let group = self.group(id);
         let (service, buffer) = (group.service as usize, group.buffer);
-        if self.members[member as usize].buffer.len() >= buffer.capacity as usize {
+        if self.replicas[id as usize].buffer.len() >= buffer.capacity as usize {
             core.reporter.group(service, GroupFact::Refused);
             core.refuse_leaderless(root);
             return;
@@ -81,36 +81,36 @@ impl Groups {
         let timer = crate::events::Timer::Group(Timer::BufferTimeout(step));
         let timer = core.set_timer(core.now + buffer.wait, owner, timer);
         let wait = Wait {
-            member,
+            replica: id,
             on: WaitsFor::Leader(timer),
             since: core.now,
             floor: 0,
         };
         self.waits.insert(step, wait);
-        self.members[member as usize].buffer.push_back(step);
+        self.replicas[id as usize].buffer.push_back(step);
     }
 
     /// A request has waited for a leader for the maximum time.
     pub(super) fn buffer_timeout(&mut self, core: &mut Core, step: StepId) {
-        let Some(Wait { member, .. }) = self.waits.remove(&step) else {
+        let Some(Wait { replica: id, .. }) = self.waits.remove(&step) else {
             return;
         };
-        let replica = &mut self.members[member as usize];
+        let replica = &mut self.replicas[id as usize];
         replica.buffer.retain(|held| *held != step);
-        let service = self.group(member).service as usize;
+        let service = self.group(id).service as usize;
         core.reporter.group(service, GroupFact::Refused);
         core.refuse_held_request(step);
     }
 
     /// Once there is a leader, requests that have waited for one reach their replica again, in the order of
     /// their arrival.
-    pub(super) fn release_buffer(&mut self, core: &mut Core, member: u32) {
-        if self.members[member as usize].buffer.is_empty()
-            || self.destination(member) == Place::Nowhere
+    pub(super) fn release_buffer(&mut self, core: &mut Core, id: u32) {
+        if self.replicas[id as usize].buffer.is_empty()
+            || self.destination(id) == Destination::Unknown
         {
             return;
         }
-        let held = std::mem::take(&mut self.members[member as usize].buffer);
+        let held = std::mem::take(&mut self.replicas[id as usize].buffer);
         // The agenda returns the last entry first.
         for step in held.into_iter().rev() {
             if let Some(Wait {

@@ -1,6 +1,6 @@
 //! What a handler does at a replica: it waits for the commitment of entries, and reads the applied state.
 
-use super::log::Change;
+use super::log::Operation;
 use super::{Groups, Wait, WaitsFor};
 use crate::core::Core;
 use crate::core::id::{StepId, TaskId};
@@ -29,7 +29,7 @@ impl Groups {
                 let (root, record) = (task.root, (table, task.origin.record()));
                 let handler = core.request_id(root);
                 let seen = core.stores.read_version(handler, table);
-                let write = Change::Write {
+                let write = Operation::Write {
                     record,
                     by: handler.key,
                     unchanged_since: seen.filter(|_| if_unchanged),
@@ -37,44 +37,44 @@ impl Groups {
                 };
                 self.replicate(core, step, write);
             }
-            _ => self.replicate(core, step, Change::Command),
+            _ => self.replicate(core, step, Operation::Command),
         }
     }
 
     fn read(&mut self, core: &mut Core, step: StepId, anywhere: bool) {
         let instance = core.tasks[step.task].instance;
-        let member = &self.members[core.instances[instance].replica as usize];
-        let is_leader = !anywhere && member.serves() && member.replica.may_read(core.now);
+        let replica = &self.replicas[core.instances[instance].replica as usize];
+        let is_leader = !anywhere && replica.serves() && replica.machine.may_read(core.now);
         if !anywhere && !is_leader {
             // A replica that only believes to lead finds out by proposing an entry.
-            self.replicate(core, step, Change::Barrier);
+            self.replicate(core, step, Operation::Barrier);
             return;
         }
         if is_leader {
-            let node = member.node;
-            let checker = &mut self.groups[member.group as usize].checker;
+            let node = replica.node;
+            let checker = &mut self.groups[replica.group as usize].checker;
             checker.read_at_leader(node, checker.floor());
         }
-        self.read_here(core, step.task, core.now);
+        self.read_applied(core, step.task, core.now);
         core.end_step(step, Outcome::Success);
     }
 
     /// The task of a read that began at `since` reads the state that its replica has applied. It may or may not
     /// see what was acknowledged during the read.
-    pub(super) fn read_here(&mut self, core: &mut Core, id: TaskId, since: Instant) {
-        let task = &core.tasks[id];
+    pub(super) fn read_applied(&mut self, core: &mut Core, task_id: TaskId, since: Instant) {
+        let task = &core.tasks[task_id];
         let Op::ReplicatedRead { table, anywhere } = core.program.ops[task.pc as usize] else {
             return;
         };
         let (root, record) = (task.root, (table, task.origin.record()));
-        let member = core.instances[task.instance].replica;
-        let version = self.members[member as usize].applied.version(record);
+        let id = core.instances[task.instance].replica;
+        let version = self.replicas[id as usize].applied.version(record);
         if !core.dirty_keys.is_empty() {
             core.check_dirty_read(root, table);
         }
         let handler = core.request_id(root);
         core.stores.record_read(handler, table, version);
-        let (now, group) = (core.now, self.group(member));
+        let (now, group) = (core.now, self.group(id));
         let missed = group.log.first_missed(record, version);
         let Some(missed) = missed.filter(|missed| *missed < since || since == now) else {
             return;
@@ -83,7 +83,7 @@ impl Groups {
         let fact = GroupFact::StaleRead(behind);
         core.reporter.group(group.service as usize, fact);
         if !anywhere || group.staleness.is_some_and(|bound| behind > bound) {
-            let reader = format!("{}-{}", group.name, member - group.first_member + 1);
+            let reader = format!("{}-{}", group.name, id - group.first_replica + 1);
             let what = format!(
                 "{reader} read version {version} of a record at {now}, after a later one had been \
                  acknowledged {behind} before"
@@ -93,18 +93,18 @@ impl Groups {
     }
 
     /// Proposes an entry at the task's replica. The task waits for it, or fails if that replica does not lead.
-    fn replicate(&mut self, core: &mut Core, step: StepId, change: Change) {
+    fn replicate(&mut self, core: &mut Core, step: StepId, operation: Operation) {
         let instance = core.tasks[step.task].instance;
-        let member = core.instances[instance].replica;
-        let replica = &mut self.members[member as usize];
+        let id = core.instances[instance].replica;
+        let replica = &mut self.replicas[id as usize];
         let group = &mut self.groups[replica.group as usize];
         let term = match replica.role {
             Some(Role::Leader(term)) => term.0,
             _ => 0,
         };
-        let entry = group.log.propose(change, term);
+        let entry = group.log.propose(operation, term);
         let wait = Wait {
-            member,
+            replica: id,
             on: WaitsFor::Entry(entry),
             since: core.now,
             floor: group.checker.floor(),
@@ -114,8 +114,8 @@ impl Groups {
         if core.reporter.details {
             core.reporter.activity(step.task, span::Doing::Replicating);
         }
-        if self.propose_entry(core, member, entry).is_err() {
-            self.forget(core, step);
+        if self.propose_entry(core, id, entry).is_err() {
+            self.cancel_wait(core, step);
             core.end_step_without_leader(step);
         }
     }

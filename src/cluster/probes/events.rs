@@ -11,7 +11,7 @@ pub(crate) struct Job {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Timer {
     /// The next probe is due.
-    Next { prober: u32, life: u32 },
+    Next { prober: u32, incarnation: u32 },
     /// The time to answer a probe is over.
     Timeout(Job),
 }

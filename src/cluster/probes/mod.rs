@@ -42,7 +42,7 @@ struct Prober {
     probe: Probe,
     /// The first operation of the endpoint that a probe runs.
     entry: Option<u32>,
-    life: u32,
+    incarnation: u32,
     /// The number of the last probe, and whether it is still unanswered.
     number: u32,
     is_waiting: bool,
@@ -51,13 +51,13 @@ struct Prober {
     /// The number of consecutive failures.
     failures: u32,
     /// The last result of the probes.
-    works: bool,
+    is_ready: bool,
 }
 
 impl Prober {
     /// Ends its probes, until the instance has started again.
     fn stop(&mut self) {
-        self.life += 1;
+        self.incarnation += 1;
         (self.is_waiting, self.is_due) = (false, false);
     }
 }
@@ -80,12 +80,12 @@ impl Probes {
                 instance,
                 probe,
                 entry: probe.endpoint.map(|e| core.program.entries[number][e]),
-                life: 0,
+                incarnation: 0,
                 number: 0,
                 is_waiting: false,
                 is_due: false,
                 failures: 0,
-                works: true,
+                is_ready: true,
             }));
         }
         Self {
@@ -101,7 +101,10 @@ impl Probes {
 
     pub(crate) fn timer(&mut self, core: &mut Core, timer: Timer) {
         match timer {
-            Timer::Next { prober, life } if self.list[prober as usize].life == life => {
+            Timer::Next {
+                prober,
+                incarnation,
+            } if self.list[prober as usize].incarnation == incarnation => {
                 let known = &mut self.list[prober as usize];
                 if known.is_waiting {
                     known.is_due = true;
@@ -120,7 +123,7 @@ impl Probes {
         prober.number += 1;
         prober.is_waiting = true;
         let was_due = std::mem::take(&mut prober.is_due);
-        let (life, instance, entry) = (prober.life, prober.instance, prober.entry);
+        let (incarnation, instance, entry) = (prober.incarnation, prober.instance, prober.entry);
         let job = Job {
             prober: number,
             number: prober.number,
@@ -132,11 +135,18 @@ impl Probes {
         Self::set_timer(core, timeout, Timer::Timeout(job));
         if !was_due {
             let prober = number;
-            Self::set_timer(core, interval, Timer::Next { prober, life });
+            Self::set_timer(
+                core,
+                interval,
+                Timer::Next {
+                    prober,
+                    incarnation,
+                },
+            );
         }
         match entry {
             Some(entry) => core.run_job(NewJob {
-                job: crate::events::Job::Health(job),
+                job: crate::events::Job::Probe(job),
                 instance,
                 entry,
                 key: Keyed::child(Keyed::child(self.key, number.into()), job.number.into()),
@@ -155,13 +165,13 @@ impl Probes {
     }
 
     /// A probe was answered, well or badly, or its time is over. Late answers are ignored.
-    fn answered(&mut self, core: &mut Core, job: Job, is_good: bool) {
+    fn answered(&mut self, core: &mut Core, job: Job, is_healthy: bool) {
         let prober = &mut self.list[job.prober as usize];
         if !prober.is_waiting || prober.number != job.number {
             return;
         }
         prober.is_waiting = false;
-        prober.failures = match is_good {
+        prober.failures = match is_healthy {
             true => 0,
             false => prober.failures + 1,
         };
@@ -172,10 +182,10 @@ impl Probes {
                 core.notify(Notice::Unhealthy(prober.instance));
             }
         } else {
-            let works = is_good || prober.works && prober.failures < prober.probe.failures;
-            if std::mem::replace(&mut prober.works, works) != works {
+            let is_ready = is_healthy || prober.is_ready && prober.failures < prober.probe.failures;
+            if std::mem::replace(&mut prober.is_ready, is_ready) != is_ready {
                 let instance = prober.instance;
-                core.notify(Notice::Readiness { instance, works });
+                core.notify(Notice::Readiness { instance, is_ready });
             }
         }
         if self.list[job.prober as usize].is_due {
@@ -197,8 +207,15 @@ impl Station for Probes {
             if core.instances[prober.instance].is_up() {
                 let mut bits = Keyed::new(Keyed::child(self.key, u64::from(number) << 32));
                 let first = prober.probe.interval.mul_f64(bits.unit());
-                let (prober, life) = (number, 0);
-                Self::set_timer(core, first, Timer::Next { prober, life });
+                let (prober, incarnation) = (number, 0);
+                Self::set_timer(
+                    core,
+                    first,
+                    Timer::Next {
+                        prober,
+                        incarnation,
+                    },
+                );
             }
         }
     }
@@ -210,7 +227,7 @@ impl Station for Probes {
     }
 
     /// An instance that is to stop is not restarted.
-    fn leaving(&mut self, _: &mut Core, instance: InstanceId) {
+    fn terminating(&mut self, _: &mut Core, instance: InstanceId) {
         for number in self.of(instance) {
             let prober = &mut self.list[number as usize];
             if prober.purpose == Purpose::Liveness {
@@ -224,13 +241,13 @@ impl Station for Probes {
         for number in self.of(instance) {
             let prober = &mut self.list[number as usize];
             prober.failures = 0;
-            prober.works = false;
+            prober.is_ready = false;
             self.probe(core, number);
         }
     }
 
     /// An instance that resumes after a pause answers the probes that it has missed.
-    fn paused(&mut self, core: &mut Core, instance: InstanceId) {
+    fn pause_changed(&mut self, core: &mut Core, instance: InstanceId) {
         if core.instances[instance].pauses > 0 {
             return;
         }

@@ -19,15 +19,15 @@ const DEAD: u64 = 0x6465_6164_0000_0000;
 
 impl Queues {
     /// Calls a broker and carries out its actions, unless that is in progress already.
-    pub(super) fn ask_broker(
+    pub(super) fn with_broker(
         &mut self,
         core: &mut Core,
         queue: u32,
         broker: u32,
-        question: impl FnOnce(&mut Broker, &mut Vec<Action>),
+        call: impl FnOnce(&mut Broker, &mut Vec<Action>),
     ) {
-        let host = &mut self.hosted[queue as usize].brokers[broker as usize];
-        question(&mut host.machine, &mut self.out);
+        let host = &mut self.queues[queue as usize].brokers[broker as usize];
+        call(&mut host.machine, &mut self.out);
         for action in &self.out {
             host.checker.heard(action);
         }
@@ -36,16 +36,16 @@ impl Queues {
         if let Err(at) = self.touched.binary_search(&Reverse((queue, broker))) {
             self.touched.insert(at, Reverse((queue, broker)));
         }
-        if self.acting {
+        if self.is_applying {
             return;
         }
-        self.acting = true;
+        self.is_applying = true;
         while let Some((queue, broker, action)) = self.actions.pop_front() {
-            self.do_for_broker(core, queue, broker, action);
+            self.apply_action(core, queue, broker, action);
         }
-        self.acting = false;
+        self.is_applying = false;
         while let Some(Reverse((queue, broker))) = self.touched.pop() {
-            self.broker_asked(core, queue, broker);
+            self.after_broker_call(core, queue, broker);
         }
         if !self.polled.is_empty() {
             self.send_polled(core);
@@ -53,7 +53,7 @@ impl Queues {
     }
 
     /// A consumer has answered.
-    pub(super) fn settle(
+    pub(super) fn acknowledge_or_reject(
         &mut self,
         core: &mut Core,
         queue: u32,
@@ -62,45 +62,45 @@ impl Queues {
         done: bool,
     ) {
         let now = core.now;
-        self.ask_broker(core, queue, broker, |machine, out| match done {
+        self.with_broker(core, queue, broker, |machine, out| match done {
             true => machine.acknowledge(now, receipt, out),
             false => machine.reject(now, receipt, out),
         });
     }
 
     /// Updates what depends on a broker after it was called.
-    fn broker_asked(&mut self, core: &mut Core, queue: u32, broker: u32) {
-        let hosted = &mut self.hosted[queue as usize];
+    fn after_broker_call(&mut self, core: &mut Core, queue: u32, broker: u32) {
+        let hosted = &mut self.queues[queue as usize];
         let depth: u64 = hosted.brokers.iter().map(|b| b.machine.depth()).sum();
         if std::mem::replace(&mut hosted.depth, depth) != depth {
             core.reporter.queue_depth(queue as usize, depth);
         }
         let host = &mut hosted.brokers[broker as usize];
         let found = host.checker.take_violations();
-        let (due, whose) = (host.machine.due(), host.address());
+        let (due, owner) = (host.machine.due(), host.address());
         if host.is_up && host.due_timer.is_none_or(|(at, _)| due < at) && due < Instant::NEVER {
             let before = host.due_timer.take();
             if let Some((_, due_timer)) = before {
                 core.cancel_timer(due_timer);
             }
             let timer = crate::events::Timer::Queue(Timer::Due { queue, broker });
-            let due_timer = core.set_timer(due.max(core.now), whose, timer);
-            let host = &mut self.hosted[queue as usize].brokers[broker as usize];
+            let due_timer = core.set_timer(due.max(core.now), owner, timer);
+            let host = &mut self.queues[queue as usize].brokers[broker as usize];
             host.due_timer = Some((due, due_timer));
         }
         for violation in found {
-            let name = &self.hosted[queue as usize].name;
+            let name = &self.queues[queue as usize].name;
             let what = format!("queue {name}: {violation}");
             core.report_violation(CHECKER, what);
         }
     }
 
-    fn do_for_broker(&mut self, core: &mut Core, queue: u32, broker: u32, action: Action) {
+    fn apply_action(&mut self, core: &mut Core, queue: u32, broker: u32, action: Action) {
         let number = queue as usize;
         match action {
             Action::Force => self.force_log(core, queue, broker),
-            Action::Taken(message) => self.ledger.hold(message),
-            Action::Gone(message) => self.ledger.let_go(message),
+            Action::Taken(message) => self.ledger.retain(message),
+            Action::Gone(message) => self.ledger.release(message),
             Action::Accepted { origin, place, .. } => {
                 if place.is_some() {
                     core.reporter
@@ -130,9 +130,9 @@ impl Queues {
                     deliveries,
                     published,
                 };
-                self.ledger.hold(message);
-                let hosted = &self.hosted[number];
-                match hosted.brokers[broker as usize].home {
+                self.ledger.retain(message);
+                let hosted = &self.queues[number];
+                match hosted.brokers[broker as usize].instance {
                     _ if hosted.polls => {
                         let poller = Poller {
                             instance: consumer.0.into(),
@@ -142,10 +142,10 @@ impl Queues {
                         };
                         self.polled.entry(poller).or_default().push(delivery);
                     }
-                    Some(home) => {
+                    Some(host_instance) => {
                         self.send(
                             core,
-                            home,
+                            host_instance,
                             consumer.0.into(),
                             queue,
                             Body::Deliver(delivery),
@@ -160,7 +160,7 @@ impl Queues {
                 end,
                 ..
             } => {
-                let expires = published + self.hosted[number].expire_after;
+                let expires = published + self.queues[number].expire_after;
                 let fact = match end {
                     End::Acknowledged => MessageFact::Acknowledged,
                     End::Dead => MessageFact::DeadLettered,
@@ -185,21 +185,21 @@ impl Queues {
                         .message(number, published, MessageFact::Replayed);
                 }
                 self.ledger.replayed(message, group);
-                let group = &mut self.hosted[number].groups[group as usize];
-                group.seen.forget(message);
+                let group = &mut self.queues[number].groups[group as usize];
+                group.deduplicator.forget(message);
             }
         }
     }
 
     fn force_log(&mut self, core: &mut Core, queue: u32, broker: u32) {
-        let hosted = &mut self.hosted[queue as usize];
+        let hosted = &mut self.queues[queue as usize];
         let time = hosted.force();
         let host = &mut hosted.brokers[broker as usize];
         let timer = crate::events::Timer::Queue(Timer::Forced { queue, broker });
         host.disk_timer = core.force_write(time, host.address(), timer);
         if host.disk_timer.is_none() {
             let now = core.now;
-            self.ask_broker(core, queue, broker, |machine, out| machine.forced(now, out));
+            self.with_broker(core, queue, broker, |machine, out| machine.forced(now, out));
         }
     }
 
@@ -218,27 +218,29 @@ impl Queues {
             return;
         };
         let producer = InstanceId::from(producer);
-        let hosted = &self.hosted[queue as usize];
-        match hosted.brokers[broker as usize].home {
+        let hosted = &self.queues[queue as usize];
+        match hosted.brokers[broker as usize].instance {
             None => self.confirmed(core, queue, producer, sequence, accepted),
-            Some(home) => {
-                let word = Body::Confirm { sequence, accepted };
-                self.send(core, home, producer, queue, word);
+            Some(host_instance) => {
+                let body = Body::Confirm { sequence, accepted };
+                self.send(core, host_instance, producer, queue, body);
             }
         }
     }
 
     /// A message is a dead letter: it goes to the queue for those, if there is one.
     fn dead_letter(&mut self, core: &mut Core, queue: u32, message: Message) {
-        let Some(target) = self.hosted[queue as usize].dead_letter else {
+        let Some(target) = self.queues[queue as usize].dead_letter else {
             return;
         };
-        let Some(&held) = self.ledger.get(message) else {
+        let Some(&record) = self.ledger.get(message) else {
             return;
         };
-        let key = Keyed::child(held.key ^ DEAD, target.into());
-        let own = self.hosted[target as usize].is_poison(key);
-        let letter = self.ledger.begin(key, held.origin, held.is_poison || own);
+        let key = Keyed::child(record.key ^ DEAD, target.into());
+        let own = self.queues[target as usize].is_poison(key);
+        let letter = self
+            .ledger
+            .insert(key, record.origin, record.is_poison || own);
         if core.reporter.details {
             let (message, letter) = (message.0, letter.0);
             core.reporter.span(SpanFact::DeadLetter { message, letter });
@@ -249,11 +251,11 @@ impl Queues {
     /// The queue of a dead letter stores it, or it waits until the broker is up again.
     pub(super) fn store_dead_letter(&mut self, core: &mut Core, queue: u32, letter: Message) {
         let now = core.now;
-        let hosted = &self.hosted[queue as usize];
-        let Some(held) = self.ledger.get(letter) else {
+        let hosted = &self.queues[queue as usize];
+        let Some(record) = self.ledger.get(letter) else {
             return;
         };
-        let partition = hosted.partition_of(held.key, held.origin);
+        let partition = hosted.partition_of(record.key, record.origin);
         let broker = hosted.broker_of(partition);
         if !hosted.brokers[broker as usize].is_up {
             self.dead_letters.push((queue, letter));
@@ -263,15 +265,15 @@ impl Queues {
             always: true,
             ..Publish::new(letter, partition)
         };
-        self.ask_broker(core, queue, broker, |machine, out| {
+        self.with_broker(core, queue, broker, |machine, out| {
             machine.publish(now, publish, out);
         });
         // The log has the message, or will.
-        if self.acting {
+        if self.is_applying {
             let taken = (queue, broker, Action::Gone(letter));
             self.actions.push_back(taken);
         } else {
-            self.ledger.let_go(letter);
+            self.ledger.release(letter);
         }
     }
 }

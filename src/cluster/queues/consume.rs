@@ -19,7 +19,7 @@ impl Queues {
         instance: InstanceId,
         delivery: Delivery,
     ) {
-        if !self.handle(core, queue, instance, delivery) {
+        if !self.run_handler(core, queue, instance, delivery) {
             let job = Job {
                 queue,
                 instance,
@@ -30,7 +30,7 @@ impl Queues {
     }
 
     /// Runs the handler of a message; returns `false` if the consumer remembers that it has handled it.
-    pub(super) fn handle(
+    pub(super) fn run_handler(
         &mut self,
         core: &mut Core,
         queue: u32,
@@ -38,31 +38,31 @@ impl Queues {
         delivery: Delivery,
     ) -> bool {
         let group = delivery.receipt.group;
-        let plan = &mut self.hosted[queue as usize].groups[group.0 as usize];
+        let plan = &mut self.queues[queue as usize].groups[group.0 as usize];
         let job = Job {
             queue,
             instance,
             delivery,
         };
-        if plan.seen.knows(core.now, delivery.message) {
+        if plan.deduplicator.knows(core.now, delivery.message) {
             let fact = MessageFact::Recognized;
             core.reporter
                 .message(queue as usize, delivery.published, fact);
             return false;
         }
         let entry = plan.entry;
-        let Some(&held) = self.ledger.get(delivery.message) else {
+        let Some(&record) = self.ledger.get(delivery.message) else {
             return true;
         };
         // Each delivery to each group has its own draws.
         let which = u64::from(delivery.deliveries) << 32 | u64::from(group.0);
-        let key = Keyed::child(held.key, which);
+        let key = Keyed::child(record.key, which);
         core.run_job(NewJob {
             job: crate::events::Job::Message(job),
             instance,
             entry,
             key,
-            origin: held.origin,
+            origin: record.origin,
             cause: Cause::Message {
                 queue,
                 message: delivery.message.0,
@@ -80,7 +80,10 @@ impl Queues {
             queue, delivery, ..
         } = job;
         let message = delivery.message;
-        let poison = self.ledger.get(message).is_none_or(|held| held.is_poison);
+        let poison = self
+            .ledger
+            .get(message)
+            .is_none_or(|record| record.is_poison);
         let done = outcome.is_success() && !poison;
         if done {
             let group = delivery.receipt.group.0;
@@ -89,8 +92,8 @@ impl Queues {
                 core.reporter
                     .message(queue as usize, delivery.published, fact);
             }
-            let plan = &mut self.hosted[queue as usize].groups[group as usize];
-            plan.seen.consumed(core.now, message);
+            let plan = &mut self.queues[queue as usize].groups[group as usize];
+            plan.deduplicator.consumed(core.now, message);
         }
         self.consumed(core, job, done);
     }
@@ -108,12 +111,12 @@ impl Queues {
                     ..
                 },
         } = job;
-        let hosted = &mut self.hosted[queue as usize];
+        let hosted = &mut self.queues[queue as usize];
         let host = &mut hosted.brokers[broker as usize];
         if done {
             host.checker.consumed(receipt);
         }
-        match host.home {
+        match host.instance {
             _ if hosted.polls => {
                 let poller = Poller {
                     instance,
@@ -121,19 +124,19 @@ impl Queues {
                     broker,
                     group: receipt.group.0,
                 };
-                self.polled_is_over(core, poller, receipt, done);
+                self.polled_message_done(core, poller, receipt, done);
             }
-            None => self.settle(core, queue, broker, receipt, done),
-            Some(home) => {
-                let body = Body::Settle { receipt, done };
-                self.send(core, instance, home, queue, body);
+            None => self.acknowledge_or_reject(core, queue, broker, receipt, done),
+            Some(host_instance) => {
+                let body = Body::Acknowledge { receipt, done };
+                self.send(core, instance, host_instance, queue, body);
             }
         }
-        self.ledger.let_go(message);
+        self.ledger.release(message);
     }
 
     /// A handler was lost with its instance.
     pub(crate) fn job_lost(&mut self, job: Job) {
-        self.ledger.let_go(job.delivery.message);
+        self.ledger.release(job.delivery.message);
     }
 }

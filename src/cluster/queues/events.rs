@@ -21,11 +21,11 @@ pub(super) enum Body {
     /// To a consumer: process this message.
     Deliver(Delivery),
     /// To a broker: a message was processed, or could not be.
-    Settle { receipt: Receipt, done: bool },
+    Acknowledge { receipt: Receipt, done: bool },
     /// To a polling consumer: process these messages.
     Polled(Box<[Delivery]>),
     /// To a broker: the results of the last poll, and the next poll.
-    PollAgain(Poller, Box<[(Receipt, Answer)]>),
+    PollAgain(Poller, Box<[(Receipt, PollResult)]>),
 }
 
 /// A message in transit to a consumer, with the broker's information about it.
@@ -57,7 +57,7 @@ impl Key for Poller {
 
 /// The result of a polled message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Answer {
+pub(super) enum PollResult {
     Handled,
     Failed,
     /// An earlier message of its partition has failed.

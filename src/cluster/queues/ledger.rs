@@ -15,66 +15,66 @@ pub(super) struct LedgerEntry {
     pub(super) is_poison: bool,
     /// The groups that have processed it, as bits.
     pub(super) handled: u64,
-    holders: u32,
+    references: u32,
 }
 
 /// All messages that something refers to.
 #[derive(Debug, Default)]
 pub(super) struct Ledger {
     next: u64,
-    held: OrderedMap<u64, LedgerEntry>,
+    entries: OrderedMap<u64, LedgerEntry>,
 }
 
 impl Ledger {
     /// Adds a message, with a first reference.
-    pub(super) fn begin(&mut self, key: u64, origin: Origin, is_poison: bool) -> Message {
+    pub(super) fn insert(&mut self, key: u64, origin: Origin, is_poison: bool) -> Message {
         let message = self.next;
         self.next += 1;
-        let held = LedgerEntry {
+        let record = LedgerEntry {
             key,
             origin,
             is_poison,
             handled: 0,
-            holders: 1,
+            references: 1,
         };
-        self.held.insert(message, held);
+        self.entries.insert(message, record);
         Message(message)
     }
 
     pub(super) fn get(&self, message: Message) -> Option<&LedgerEntry> {
-        self.held.get(&message.0)
+        self.entries.get(&message.0)
     }
 
-    pub(super) fn hold(&mut self, message: Message) {
-        if let Some(held) = self.held.get_mut(&message.0) {
-            held.holders += 1;
+    pub(super) fn retain(&mut self, message: Message) {
+        if let Some(record) = self.entries.get_mut(&message.0) {
+            record.references += 1;
         }
     }
 
-    pub(super) fn let_go(&mut self, message: Message) {
-        if let Some(held) = self.held.get_mut(&message.0) {
-            held.holders -= 1;
-            if held.holders == 0 {
-                self.held.remove(&message.0);
+    pub(super) fn release(&mut self, message: Message) {
+        if let Some(record) = self.entries.get_mut(&message.0) {
+            record.references -= 1;
+            if record.references == 0 {
+                self.entries.remove(&message.0);
             }
         }
     }
 
     /// A group has processed a message; returns whether it had done so before.
     pub(super) fn handled(&mut self, message: Message, group: u32) -> bool {
-        let Some(held) = self.held.get_mut(&message.0) else {
+        let Some(record) = self.entries.get_mut(&message.0) else {
             return false;
         };
         let bit = 1 << group;
-        let before = held.handled & bit != 0;
-        held.handled |= bit;
+        let before = record.handled & bit != 0;
+        record.handled |= bit;
         before
     }
 
     /// The message will be processed again.
     pub(super) fn replayed(&mut self, message: Message, group: u32) {
-        if let Some(held) = self.held.get_mut(&message.0) {
-            held.handled &= !(1 << group);
+        if let Some(record) = self.entries.get_mut(&message.0) {
+            record.handled &= !(1 << group);
         }
     }
 }

@@ -1,19 +1,19 @@
 //! Message queues in the simulated world.
 //!
-//! `plan` has the settings, `ledger` what is known of each message. `produce` runs `publish` steps, `broker`
+//! `setup` has the settings, `ledger` what is known of each message. `produce` runs `publish` steps, `broker`
 //! runs the brokers' state machines, `consume` the handlers, and `poll` consumers that get several messages at
-//! once. `life` handles crashes and restarts, and `rollback` the instructions of a rollback. A checker follows
+//! once. `recovery` handles crashes and restarts, and `rollback` the instructions of a rollback. A checker follows
 //! every broker.
 
 mod broker;
 mod consume;
 pub(crate) mod events;
 mod ledger;
-mod life;
-mod plan;
 mod poll;
 mod produce;
+mod recovery;
 mod rollback;
+mod setup;
 
 use crate::core::Core;
 use crate::core::id::{InstanceId, StepId};
@@ -22,23 +22,23 @@ use clock::Instant;
 use events::{Body, Delivery, Packet, Poller, Timer};
 use ledger::Ledger;
 use model::Model;
-use plan::HostedQueue;
 use poll::Poll;
-use produce::{Producing, Sending};
+use produce::{ProducerState, UnconfirmedMessage};
 use protocol::broker::{Action, Message, Publish};
 use protocol::ordered_map::OrderedMap;
+use setup::HostedQueue;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
 
 /// All queues.
 #[derive(Debug)]
 pub(crate) struct Queues {
-    hosted: Vec<HostedQueue>,
+    queues: Vec<HostedQueue>,
     ledger: Ledger,
     /// Messages whose producers wait for their confirmation.
-    sendings: OrderedMap<StepId, Sending>,
+    unconfirmed: OrderedMap<StepId, UnconfirmedMessage>,
     /// By instance and queue.
-    producing: OrderedMap<(InstanceId, u32), Producing>,
+    producers: OrderedMap<(InstanceId, u32), ProducerState>,
     /// Dead letters whose broker is down: the queue to which they go, and the message.
     dead_letters: Vec<(u32, Message)>,
     /// The polls whose messages are being processed.
@@ -49,7 +49,7 @@ pub(crate) struct Queues {
     /// The actions of brokers that remain to be carried out, the oldest first; empty between events.
     actions: VecDeque<(u32, u32, Action)>,
     /// Whether they are being carried out.
-    acting: bool,
+    is_applying: bool,
     /// Brokers that were called in the meantime, sorted, with the first at the end.
     touched: Vec<Reverse<(u32, u32)>>,
     /// A buffer, empty between calls.
@@ -61,16 +61,16 @@ impl Queues {
         let hosted = 0..model.queues.len();
         let hosted = hosted.map(|queue| HostedQueue::new(model, queue, core, (seed, replication)));
         Self {
-            hosted: hosted.collect(),
+            queues: hosted.collect(),
             ledger: Ledger::default(),
-            sendings: OrderedMap::new(),
-            producing: OrderedMap::new(),
+            unconfirmed: OrderedMap::new(),
+            producers: OrderedMap::new(),
             dead_letters: Vec::new(),
             polls: OrderedMap::new(),
             polled: BTreeMap::new(),
             is_sending_polled: false,
             actions: VecDeque::new(),
-            acting: false,
+            is_applying: false,
             touched: Vec::new(),
             out: Vec::new(),
         }
@@ -78,31 +78,31 @@ impl Queues {
 }
 
 impl Queues {
-    pub(crate) fn message(&mut self, core: &mut Core, way: (Address, Address), packet: Packet) {
-        let (_, Address::Instance(to)) = way else {
+    pub(crate) fn message(&mut self, core: &mut Core, route: (Address, Address), packet: Packet) {
+        let (_, Address::Instance(to)) = route else {
             return;
         };
         // The steps of a start may publish, but broker and consumers start after them.
         if core.instances[to].initializing && !matches!(packet.body, Body::Confirm { .. }) {
-            return self.unread(&packet);
+            return self.undelivered(&packet);
         }
         let queue = packet.queue;
         match packet.body {
             Body::Publish(publish) => {
-                let broker = self.hosted[queue as usize].broker_of(publish.partition);
+                let broker = self.queues[queue as usize].broker_of(publish.partition);
                 let now = core.now;
-                self.ask_broker(core, queue, broker, |machine, out| {
+                self.with_broker(core, queue, broker, |machine, out| {
                     machine.publish(now, publish, out);
                 });
-                self.ledger.let_go(publish.message);
+                self.ledger.release(publish.message);
             }
             Body::Confirm { sequence, accepted } => {
                 self.confirmed(core, queue, to, sequence, accepted);
             }
             Body::Deliver(delivery) => self.consume(core, queue, to, delivery),
-            Body::Settle { receipt, done } => {
-                let broker = self.hosted[queue as usize].broker_of(receipt.place.partition);
-                self.settle(core, queue, broker, receipt, done);
+            Body::Acknowledge { receipt, done } => {
+                let broker = self.queues[queue as usize].broker_of(receipt.place.partition);
+                self.acknowledge_or_reject(core, queue, broker, receipt, done);
             }
             Body::Polled(messages) => self.take_polled(core, to, queue, &messages),
             Body::PollAgain(poller, answers) => self.answer_polled(core, poller, &answers),
@@ -110,17 +110,17 @@ impl Queues {
     }
 
     /// A packet has reached a machine that is down, or was lost.
-    pub(crate) fn unread(&mut self, packet: &Packet) {
+    pub(crate) fn undelivered(&mut self, packet: &Packet) {
         match &packet.body {
             Body::Publish(Publish { message, .. }) | Body::Deliver(Delivery { message, .. }) => {
-                self.ledger.let_go(*message);
+                self.ledger.release(*message);
             }
             Body::Polled(messages) => {
                 for delivery in messages {
-                    self.ledger.let_go(delivery.message);
+                    self.ledger.release(delivery.message);
                 }
             }
-            Body::Confirm { .. } | Body::Settle { .. } | Body::PollAgain(..) => {}
+            Body::Confirm { .. } | Body::Acknowledge { .. } | Body::PollAgain(..) => {}
         }
     }
 
@@ -129,7 +129,7 @@ impl Queues {
         let packet = Packet { queue, body };
         let (from, to) = (Address::Instance(from), Address::Instance(to));
         if !core.send(from, to, crate::events::Message::Queue(packet.clone())) {
-            self.unread(&packet);
+            self.undelivered(&packet);
         }
     }
 
@@ -137,32 +137,32 @@ impl Queues {
         let now = core.now;
         match timer {
             Timer::Due { queue, broker } => {
-                self.hosted[queue as usize].brokers[broker as usize].due_timer = None;
-                self.ask_broker(core, queue, broker, |machine, out| {
+                self.queues[queue as usize].brokers[broker as usize].due_timer = None;
+                self.with_broker(core, queue, broker, |machine, out| {
                     machine.on_timer(now, out);
                 });
                 self.rejoin_idle(core, queue, broker);
             }
             Timer::Forced { queue, broker } => {
-                self.hosted[queue as usize].brokers[broker as usize].disk_timer = None;
-                self.ask_broker(core, queue, broker, |machine, out| {
+                self.queues[queue as usize].brokers[broker as usize].disk_timer = None;
+                self.with_broker(core, queue, broker, |machine, out| {
                     machine.forced(now, out);
                 });
             }
-            Timer::Confirmation(step) => self.unconfirmed(core, step),
+            Timer::Confirmation(step) => self.confirmation_timed_out(core, step),
         }
     }
 
     /// See [`crate::World::messages_in_queue`].
     pub(crate) fn messages_in(&self, queue: usize) -> impl Iterator<Item = Instant> {
-        let hosts = self.hosted[queue].brokers.iter();
+        let hosts = self.queues[queue].brokers.iter();
         hosts.flat_map(|host| host.machine.published_open())
     }
 
     /// The number of messages in a queue that the instances of a service still have to process, once for each
     /// of its groups; if it has none, all messages in the queue.
     pub(crate) fn backlog(&self, queue: usize, service: u32) -> u64 {
-        let hosted = &self.hosted[queue];
+        let hosted = &self.queues[queue];
         let own: Vec<_> = hosted.groups_at(service).collect();
         if own.is_empty() || hosted.groups.len() == 1 {
             return hosted.depth;
@@ -174,7 +174,7 @@ impl Queues {
 
     /// The orders of messages in transit, waiting or delivered.
     fn orders_of_messages(&self, core: &Core) -> Vec<u32> {
-        let hosts = self.hosted.iter().flat_map(|hosted| &hosted.brokers);
+        let hosts = self.queues.iter().flat_map(|hosted| &hosted.brokers);
         let open = hosts.flat_map(|host| {
             let places = host.machine.open();
             places.filter_map(|(place, _)| host.machine.message(place))
@@ -188,7 +188,7 @@ impl Queues {
                     | Body::Deliver(Delivery { message, .. }) => Some(*message),
                     // The broker still has those that were polled.
                     Body::Confirm { .. }
-                    | Body::Settle { .. }
+                    | Body::Acknowledge { .. }
                     | Body::Polled(_)
                     | Body::PollAgain(..) => None,
                 },
@@ -196,21 +196,21 @@ impl Queues {
             });
         let dead_letters = self.dead_letters.iter().map(|(_, message)| *message);
         let messages = open.chain(packets).chain(dead_letters);
-        let held = messages.filter_map(|message| self.ledger.get(message));
-        held.map(|held| held.origin.order).collect()
+        let record = messages.filter_map(|message| self.ledger.get(message));
+        record.map(|record| record.origin.order).collect()
     }
 
     /// Errors in the records of the queues.
     fn check_records(&self) -> Vec<String> {
-        let mut wrong = Vec::new();
-        for hosted in &self.hosted {
+        let mut errors = Vec::new();
+        for hosted in &self.queues {
             for host in &hosted.brokers {
                 let found = host.checker.compare(host.machine.open());
-                wrong.extend(found.iter().map(|v| format!("queue {}: {v}", hosted.name)));
+                errors.extend(found.iter().map(|v| format!("queue {}: {v}", hosted.name)));
                 for (place, _) in host.machine.open() {
                     let message = host.machine.message(place);
                     if message.is_none_or(|m| self.ledger.get(m).is_none()) {
-                        wrong.push(format!(
+                        errors.push(format!(
                             "queue {}: the message at {place:?} is unknown",
                             hosted.name
                         ));
@@ -218,6 +218,6 @@ impl Queues {
                 }
             }
         }
-        wrong
+        errors
     }
 }

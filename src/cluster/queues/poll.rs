@@ -1,7 +1,7 @@
 //! Consumers that poll, as Kafka's do: an instance gets several messages at once, processes those of a partition one
 //! after the other, and acknowledges all of them with its next poll.
 
-use super::events::{Answer, Poller};
+use super::events::{PollResult, Poller};
 use super::{Body, Delivery, Queues};
 use crate::core::Core;
 use crate::core::id::InstanceId;
@@ -15,7 +15,7 @@ use std::collections::VecDeque;
 pub(super) struct Poll {
     /// By partition: the messages that follow the one that is being handled.
     waiting: OrderedMap<u32, VecDeque<Delivery>>,
-    answers: Vec<(Receipt, Answer)>,
+    answers: Vec<(Receipt, PollResult)>,
 }
 
 impl Queues {
@@ -25,12 +25,12 @@ impl Queues {
             return;
         }
         while let Some((poller, messages)) = self.polled.pop_first() {
-            let host = &self.hosted[poller.queue as usize].brokers[poller.broker as usize];
-            match host.home {
+            let host = &self.queues[poller.queue as usize].brokers[poller.broker as usize];
+            match host.instance {
                 None => self.take_polled(core, poller.instance, poller.queue, &messages),
-                Some(home) => {
+                Some(host_instance) => {
                     let body = Body::Polled(messages.into());
-                    self.send(core, home, poller.instance, poller.queue, body);
+                    self.send(core, host_instance, poller.instance, poller.queue, body);
                 }
             }
         }
@@ -70,7 +70,7 @@ impl Queues {
     }
 
     /// A polling consumer has processed a message, or failed to.
-    pub(super) fn polled_is_over(
+    pub(super) fn polled_message_done(
         &mut self,
         core: &mut Core,
         poller: Poller,
@@ -82,14 +82,14 @@ impl Queues {
         };
         let partition = receipt.place.partition;
         if done {
-            poll.answers.push((receipt, Answer::Handled));
+            poll.answers.push((receipt, PollResult::Handled));
         } else {
-            poll.answers.push((receipt, Answer::Failed));
+            poll.answers.push((receipt, PollResult::Failed));
             // The later ones are polled again after it, to keep the order.
             let waiting = poll.waiting.get_mut(&partition).into_iter();
             for message in waiting.flat_map(|waiting| waiting.drain(..)) {
-                poll.answers.push((message.receipt, Answer::NotTried));
-                self.ledger.let_go(message.message);
+                poll.answers.push((message.receipt, PollResult::NotTried));
+                self.ledger.release(message.message);
             }
         }
         self.handle_next(core, poller, partition);
@@ -112,14 +112,14 @@ impl Queues {
                 }
                 return;
             };
-            if self.handle(core, poller.queue, poller.instance, message) {
+            if self.run_handler(core, poller.queue, poller.instance, message) {
                 return;
             }
             // The consumer remembers it.
-            let answer = (message.receipt, Answer::Handled);
-            let host = &mut self.hosted[poller.queue as usize].brokers[poller.broker as usize];
+            let answer = (message.receipt, PollResult::Handled);
+            let host = &mut self.queues[poller.queue as usize].brokers[poller.broker as usize];
             host.checker.consumed(message.receipt);
-            self.ledger.let_go(message.message);
+            self.ledger.release(message.message);
             if let Some(poll) = self.polls.get_mut(&poller) {
                 poll.answers.push(answer);
             }
@@ -136,11 +136,11 @@ impl Queues {
             broker,
             ..
         } = poller;
-        match self.hosted[queue as usize].brokers[broker as usize].home {
+        match self.queues[queue as usize].brokers[broker as usize].instance {
             None => self.answer_polled(core, poller, &poll.answers),
-            Some(home) => {
+            Some(host_instance) => {
                 let body = Body::PollAgain(poller, poll.answers.into());
-                self.send(core, instance, home, queue, body);
+                self.send(core, instance, host_instance, queue, body);
             }
         }
     }
@@ -150,15 +150,15 @@ impl Queues {
         &mut self,
         core: &mut Core,
         poller: Poller,
-        answers: &[(Receipt, Answer)],
+        answers: &[(Receipt, PollResult)],
     ) {
         let now = core.now;
-        self.ask_broker(core, poller.queue, poller.broker, |machine, out| {
+        self.with_broker(core, poller.queue, poller.broker, |machine, out| {
             for &(receipt, answer) in answers {
                 match answer {
-                    Answer::Handled => machine.acknowledge(now, receipt, out),
-                    Answer::Failed => machine.reject(now, receipt, out),
-                    Answer::NotTried => machine.release(now, receipt, out),
+                    PollResult::Handled => machine.acknowledge(now, receipt, out),
+                    PollResult::Failed => machine.reject(now, receipt, out),
+                    PollResult::NotTried => machine.release(now, receipt, out),
                 }
             }
         });
@@ -169,11 +169,11 @@ impl Queues {
     fn rejoin(&mut self, core: &mut Core, poller: Poller) {
         let instance = &core.instances[poller.instance];
         let takes_more = instance.is_up() && instance.refuses_since == Instant::NEVER;
-        let host = &self.hosted[poller.queue as usize].brokers[poller.broker as usize];
+        let host = &self.queues[poller.queue as usize].brokers[poller.broker as usize];
         if takes_more && host.is_up && !self.polls.contains_key(&poller) {
             let now = core.now;
             let (group, consumer) = (Group(poller.group), Consumer(poller.instance.into()));
-            self.ask_broker(core, poller.queue, poller.broker, |machine, out| {
+            self.with_broker(core, poller.queue, poller.broker, |machine, out| {
                 machine.connect(now, group, consumer, out);
             });
         }
@@ -181,7 +181,7 @@ impl Queues {
 
     /// Consumers whose messages, or answers, were lost poll again when their time is up.
     pub(super) fn rejoin_idle(&mut self, core: &mut Core, queue: u32, broker: u32) {
-        let hosted = &self.hosted[queue as usize];
+        let hosted = &self.queues[queue as usize];
         if !hosted.polls {
             return;
         }
@@ -211,11 +211,11 @@ impl Queues {
             let mut answers = std::mem::take(&mut poll.answers);
             for waiting in poll.waiting.values_mut() {
                 for message in waiting.drain(..) {
-                    answers.push((message.receipt, Answer::NotTried));
-                    self.ledger.let_go(message.message);
+                    answers.push((message.receipt, PollResult::NotTried));
+                    self.ledger.release(message.message);
                 }
             }
-            let host = &self.hosted[poller.queue as usize].brokers[poller.broker as usize];
+            let host = &self.queues[poller.queue as usize].brokers[poller.broker as usize];
             if host.is_up {
                 self.answer_polled(core, poller, &answers);
             }
@@ -223,11 +223,11 @@ impl Queues {
     }
 
     /// An instance has crashed, and lost its messages.
-    pub(super) fn forget_polled(&mut self, instance: InstanceId) {
+    pub(super) fn drop_polls(&mut self, instance: InstanceId) {
         for poller in self.pollers_at(instance) {
             let poll = self.polls.remove(&poller).unwrap_or_default();
             for message in poll.waiting.values().flatten() {
-                self.ledger.let_go(message.message);
+                self.ledger.release(message.message);
             }
         }
     }

@@ -12,20 +12,20 @@ use std::collections::BTreeMap;
 
 /// A message whose producer waits for its confirmation.
 #[derive(Debug)]
-pub(super) struct Sending {
+pub(super) struct UnconfirmedMessage {
     instance: InstanceId,
     queue: u32,
     message: Message,
     partition: u32,
     sequence: u64,
     /// The number of retries left.
-    left: u32,
+    retries_left: u32,
     timer: Option<TimerHandle>,
 }
 
 /// What an instance publishes to a queue.
 #[derive(Debug, Default)]
-pub(super) struct Producing {
+pub(super) struct ProducerState {
     /// The number of the next message.
     next: u64,
     /// Messages that wait for their confirmation, by number.
@@ -37,24 +37,24 @@ impl Queues {
     #[cold]
     pub(crate) fn step(&mut self, core: &mut Core, step: StepId, queue: u32) {
         let (instance, key, origin) = core.step_context(step);
-        let hosted = &self.hosted[queue as usize];
-        let message = self.ledger.begin(key, origin, hosted.is_poison(key));
+        let hosted = &self.queues[queue as usize];
+        let message = self.ledger.insert(key, origin, hosted.is_poison(key));
         let partition = hosted.partition_of(key, origin);
         let producer = hosted.producer;
-        let producing = self.producing.get_or_default((instance, queue));
+        let producing = self.producers.get_or_default((instance, queue));
         let sequence = producing.next;
         producing.next += 1;
         producing.waiting.insert(sequence, step);
-        let sending = Sending {
+        let sending = UnconfirmedMessage {
             instance,
             queue,
             message,
             partition,
             sequence,
-            left: producer.retries,
+            retries_left: producer.retries,
             timer: None,
         };
-        self.sendings.insert(step, sending);
+        self.unconfirmed.insert(step, sending);
         if core.reporter.details {
             let message = message.0;
             let what = span::Doing::Publishing { queue, message };
@@ -62,19 +62,19 @@ impl Queues {
         }
         self.publish(core, step);
         if !producer.wait {
-            self.end(core, step, Outcome::Success);
+            self.end_publish(core, step, Outcome::Success);
         }
     }
 
     /// Sends a message, and waits for its confirmation unless that is immediate.
     fn publish(&mut self, core: &mut Core, step: StepId) {
-        let Some(sending) = self.sendings.get(&step) else {
+        let Some(sending) = self.unconfirmed.get(&step) else {
             return;
         };
         let (queue, instance, message) = (sending.queue, sending.instance, sending.message);
-        let hosted = &self.hosted[queue as usize];
+        let hosted = &self.queues[queue as usize];
         let producer = hosted.producer;
-        let producing = self.producing.get(&(instance, queue));
+        let producing = self.producers.get(&(instance, queue));
         let floor = producing.and_then(|p| p.waiting.first_key_value());
         let publish = Publish {
             message,
@@ -90,17 +90,17 @@ impl Queues {
         };
         let broker = hosted.broker_of(publish.partition);
         let now = core.now;
-        match hosted.brokers[broker as usize].home {
-            Some(home) => {
-                self.ledger.hold(message);
-                self.send(core, instance, home, queue, Body::Publish(publish));
+        match hosted.brokers[broker as usize].instance {
+            Some(host_instance) => {
+                self.ledger.retain(message);
+                self.send(core, instance, host_instance, queue, Body::Publish(publish));
             }
-            None => self.ask_broker(core, queue, broker, |machine, out| {
+            None => self.with_broker(core, queue, broker, |machine, out| {
                 machine.publish(now, publish, out);
             }),
         }
         if producer.wait
-            && let Some(sending) = self.sendings.get_mut(&step)
+            && let Some(sending) = self.unconfirmed.get_mut(&step)
         {
             let timer = crate::events::Timer::Queue(Timer::Confirmation(step));
             let owner = Address::Instance(instance);
@@ -117,48 +117,48 @@ impl Queues {
         sequence: u64,
         accepted: bool,
     ) {
-        let producing = self.producing.get(&(instance, queue));
+        let producing = self.producers.get(&(instance, queue));
         let Some(&step) = producing.and_then(|p| p.waiting.get(&sequence)) else {
             return;
         };
         if accepted {
-            self.end(core, step, Outcome::Success);
-        } else if self.sendings[&step].left == 0 {
-            self.end(core, step, Outcome::Rejected);
+            self.end_publish(core, step, Outcome::Success);
+        } else if self.unconfirmed[&step].retries_left == 0 {
+            self.end_publish(core, step, Outcome::Rejected);
         }
         // Otherwise it retries after the timeout: a full queue needs some time.
     }
 
     /// A producer has waited for the confirmation for the maximum time.
-    pub(super) fn unconfirmed(&mut self, core: &mut Core, step: StepId) {
-        let Some(sending) = self.sendings.get_mut(&step) else {
+    pub(super) fn confirmation_timed_out(&mut self, core: &mut Core, step: StepId) {
+        let Some(sending) = self.unconfirmed.get_mut(&step) else {
             return;
         };
         sending.timer = None;
-        if sending.left == 0 {
-            self.end(core, step, Outcome::Timeout);
+        if sending.retries_left == 0 {
+            self.end_publish(core, step, Outcome::Timeout);
             return;
         }
-        sending.left -= 1;
+        sending.retries_left -= 1;
         self.publish(core, step);
     }
 
     /// The step ends: its task continues, or fails.
-    fn end(&mut self, core: &mut Core, step: StepId, outcome: Outcome) {
-        self.forget(core, step);
+    fn end_publish(&mut self, core: &mut Core, step: StepId, outcome: Outcome) {
+        self.cancel_publish(core, step);
         core.end_step(step, outcome);
     }
 
     /// No task waits for the confirmation any more: the message is not retried.
-    pub(super) fn forget(&mut self, core: &mut Core, step: StepId) {
-        let Some(sending) = self.sendings.remove(&step) else {
+    pub(super) fn cancel_publish(&mut self, core: &mut Core, step: StepId) {
+        let Some(sending) = self.unconfirmed.remove(&step) else {
             return;
         };
         let producer = (sending.instance, sending.queue);
-        if let Some(producing) = self.producing.get_mut(&producer) {
+        if let Some(producing) = self.producers.get_mut(&producer) {
             producing.waiting.remove(&sending.sequence);
         }
-        self.ledger.let_go(sending.message);
+        self.ledger.release(sending.message);
         if let Some(timer) = sending.timer {
             core.cancel_timer(timer);
         }

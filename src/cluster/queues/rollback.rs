@@ -16,38 +16,38 @@ impl Queues {
         control: QueueControl,
     ) {
         let now = core.now;
-        let hosted = &mut self.hosted[queue as usize];
+        let hosted = &mut self.queues[queue as usize];
         match control {
             QueueControl::Mark => {
                 // Also for brokers that are down, which would miss it.
                 let brokers = hosted.brokers.iter();
                 let open = brokers.filter_map(|host| host.machine.oldest_open());
                 let mark = open.min().map_or(now, |oldest| oldest.min(now));
-                hosted.marks.insert(change, mark);
+                hosted.replay_from.insert(change, mark);
             }
             // New messages are still accepted, and delivered ones can still be acknowledged.
             QueueControl::Stop => {
                 hosted.stop(true);
-                self.ask_brokers(core, queue, |machine, _| machine.stop());
+                self.with_brokers(core, queue, |machine, _| machine.stop());
             }
             // Logs keep processed messages only for queues that a rollback of the model replays.
             QueueControl::Replay => {
-                let from = hosted.marks.get(&change).copied().unwrap_or(now);
-                self.ask_brokers(core, queue, |machine, out| machine.replay(now, from, out));
-                self.hosted[queue as usize].stop(false);
-                self.ask_brokers(core, queue, |machine, out| machine.resume(now, out));
+                let from = hosted.replay_from.get(&change).copied().unwrap_or(now);
+                self.with_brokers(core, queue, |machine, out| machine.replay(now, from, out));
+                self.queues[queue as usize].stop(false);
+                self.with_brokers(core, queue, |machine, out| machine.resume(now, out));
             }
         }
     }
 
-    fn ask_brokers(
+    fn with_brokers(
         &mut self,
         core: &mut Core,
         queue: u32,
-        question: impl Fn(&mut Broker, &mut Vec<Action>),
+        call: impl Fn(&mut Broker, &mut Vec<Action>),
     ) {
-        for broker in 0..self.hosted[queue as usize].brokers.len() as u32 {
-            self.ask_broker(core, queue, broker, &question);
+        for broker in 0..self.queues[queue as usize].brokers.len() as u32 {
+            self.with_broker(core, queue, broker, &call);
         }
     }
 }

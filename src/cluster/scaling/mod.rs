@@ -28,18 +28,18 @@ pub(crate) struct Scaling {
 struct Autoscaler {
     service: u32,
     interval: Duration,
-    targets: Vec<Target>,
+    targets: Vec<MetricTarget>,
     tolerance: Tolerance,
     stabilizer: Stabilizer,
 }
 
 /// A metric, and its target per instance.
 #[derive(Clone, Copy, Debug)]
-struct Target {
+struct MetricTarget {
     metric: ScaleMetric,
     per_instance: f64,
     /// The largest number of instances for which the metric asks.
-    most: u32,
+    max_instances: u32,
 }
 
 /// The number of messages in a queue, by its number, that a service still has to process.
@@ -80,10 +80,10 @@ impl Autoscaler {
                 down: rules(&behavior.down),
             });
         }
-        let targets = autoscale.metrics.iter().map(|target| Target {
+        let targets = autoscale.metrics.iter().map(|target| MetricTarget {
             metric: target.metric,
             per_instance: target.target,
-            most: match target.metric {
+            max_instances: match target.metric {
                 ScaleMetric::Backlog(queue) => most_consumers(model, queue),
                 ScaleMetric::Utilization | ScaleMetric::QueueLength => u32::MAX,
             },
@@ -127,7 +127,7 @@ impl Autoscaler {
                     ready: before,
                     unready: 0,
                     total: (backlog(queue, service) as f64)
-                        .min(f64::from(target.most) * target.per_instance),
+                        .min(f64::from(target.max_instances) * target.per_instance),
                 },
             };
             load.desired(target.per_instance, self.tolerance)

@@ -6,5 +6,5 @@ use crate::core::id::InstanceId;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Attempt {
     pub(super) instance: InstanceId,
-    pub(super) life: u32,
+    pub(super) incarnation: u32,
 }

@@ -21,7 +21,7 @@ pub(crate) struct Startups {
     /// By service: the pause after a failure.
     retries: Vec<Duration>,
     /// By instance: how often it has crashed.
-    lives: Vec<u32>,
+    incarnations: Vec<u32>,
     key: u64,
     attempts: u64,
 }
@@ -34,26 +34,35 @@ impl Startups {
         };
         Self {
             retries: model.services.iter().map(retry).collect(),
-            lives: vec![0; core.instances.len()],
+            incarnations: vec![0; core.instances.len()],
             key: stream_key(seed, replication, "services", "startup steps"),
             attempts: 0,
         }
     }
 
     /// An instance is up, and begins with its steps.
-    pub(crate) fn prepares(&mut self, core: &mut Core, instance: InstanceId) {
-        let life = self.lives[instance.index()];
-        self.attempt(core, Attempt { instance, life });
+    pub(crate) fn initialize(&mut self, core: &mut Core, instance: InstanceId) {
+        let incarnation = self.incarnations[instance.index()];
+        self.attempt(
+            core,
+            Attempt {
+                instance,
+                incarnation,
+            },
+        );
     }
 
     /// The steps begin, or begin anew.
     pub(crate) fn attempt(&mut self, core: &mut Core, attempt: Attempt) {
-        let Attempt { instance, life } = attempt;
+        let Attempt {
+            instance,
+            incarnation,
+        } = attempt;
         let service = core.instances[instance].service as usize;
         let Some(entry) = core.program.startups[service] else {
             return;
         };
-        if self.lives[instance.index()] != life {
+        if self.incarnations[instance.index()] != incarnation {
             return;
         }
         self.attempts += 1;
@@ -69,8 +78,11 @@ impl Startups {
     }
 
     pub(crate) fn job_ended(&self, core: &mut Core, attempt: Attempt, outcome: Outcome) {
-        let Attempt { instance, life } = attempt;
-        if self.lives[instance.index()] != life {
+        let Attempt {
+            instance,
+            incarnation,
+        } = attempt;
+        if self.incarnations[instance.index()] != incarnation {
             return;
         }
         if outcome.is_success() {
@@ -85,6 +97,6 @@ impl Startups {
 
 impl Station for Startups {
     fn crashed(&mut self, _: &mut Core, instance: InstanceId) {
-        self.lives[instance.index()] += 1;
+        self.incarnations[instance.index()] += 1;
     }
 }

@@ -14,7 +14,7 @@ use protocol::{saga, tcc};
 
 /// The number of retry intervals after which a participant is reported that is still in doubt although nothing
 /// prevents an answer.
-const FOR_EVER: u64 = 100;
+const STUCK_AFTER_RETRIES: u64 = 100;
 
 /// Follows all transactions.
 #[derive(Debug, Default)]
@@ -40,7 +40,10 @@ impl Transactions {
     pub(super) fn check_records(&self, core: &Core) -> Vec<String> {
         let traffic = self.audit_traffic(core).into_iter();
         let keys = self.audit_locks().into_iter();
-        traffic.chain(keys).chain(self.audit_marks(core)).collect()
+        traffic
+            .chain(keys)
+            .chain(self.audit_dirty_keys(core))
+            .collect()
     }
 
     /// Reports the violations that the checkers have found.
@@ -69,7 +72,7 @@ impl Transactions {
 
     /// Participants that wait for an outcome although all instances are up, the network delivers messages, and
     /// nothing is in transit.
-    pub(crate) fn in_doubt_for_ever(&self, core: &Core) -> Vec<Violation> {
+    pub(crate) fn stuck_in_doubt(&self, core: &Core) -> Vec<Violation> {
         let now = core.engine.now();
         let calm = core.healthy_since;
         let disturbed = core.instances.iter().any(|i| !i.is_up() || i.pauses > 0);
@@ -79,7 +82,7 @@ impl Transactions {
         let mut found = Vec::new();
         for transaction in self.ongoing.iter() {
             let plan = &self.plans[transaction.step as usize];
-            let retry = plan.retry.as_nanos().saturating_mul(FOR_EVER);
+            let retry = plan.retry.as_nanos().saturating_mul(STUCK_AFTER_RETRIES);
             let patience = Duration::from_nanos(retry).saturating_add(plan.timeout);
 
             // A commit may wait for the disk.
@@ -102,7 +105,7 @@ impl Transactions {
 
     /// The messages and timers are those that the transactions have counted.
     fn audit_traffic(&self, core: &Core) -> Vec<String> {
-        let mut wrong = Vec::new();
+        let mut errors = Vec::new();
         let mut messages: OrderedMap<Txn, u32> = OrderedMap::new();
         for message in core.messages.in_flight() {
             if let crate::events::Message::Transaction(message) = message {
@@ -111,58 +114,58 @@ impl Transactions {
         }
         for transaction in self.ongoing.iter() {
             let (txn, counted) = (transaction.txn, transaction.messages);
-            let there = messages.remove(&txn).unwrap_or(0);
-            if there != counted {
-                wrong.push(format!("{txn} counts {counted} messages, and has {there}"));
+            let actual = messages.remove(&txn).unwrap_or(0);
+            if actual != counted {
+                errors.push(format!("{txn} counts {counted} messages, and has {actual}"));
             }
             for timer in &transaction.timers {
                 let owner = Address::Instance(timer.site);
                 if !core.messages.is_set(timer.handle, owner) {
-                    wrong.push(format!("{txn} counts on a timer that is not set"));
+                    errors.push(format!("{txn} counts on a timer that is not set"));
                 }
             }
         }
         if let Some(txn) = messages.keys().next() {
-            wrong.push(format!("a message is about {txn}, which is over"));
+            errors.push(format!("a message is about {txn}, which is over"));
         }
-        wrong
+        errors
     }
 
     /// The marked keys are those that unfinished sagas have changed, and no others.
-    fn audit_marks(&self, core: &Core) -> Vec<String> {
+    fn audit_dirty_keys(&self, core: &Core) -> Vec<String> {
         let mut expected = vec![Vec::new(); self.locks.len()];
         for transaction in self.ongoing.iter() {
             let plan = &self.plans[transaction.step as usize];
             let steps = transaction.parts.iter().zip(&plan.parts);
-            for (part, place) in steps.filter(|(part, _)| part.marked) {
+            for (part, participation) in steps.filter(|(part, _)| part.is_dirty) {
                 let keys = part.keys.iter().map(|&key| (key, transaction.txn));
-                expected[place.service as usize].extend(keys);
+                expected[participation.service as usize].extend(keys);
             }
         }
-        let mut wrong = Vec::new();
+        let mut errors = Vec::new();
         for (service, mut expected) in expected.into_iter().enumerate() {
-            let mut there: Vec<_> = core.dirty_keys.of(service).collect();
-            there.sort_unstable();
+            let mut actual: Vec<_> = core.dirty_keys.of(service).collect();
+            actual.sort_unstable();
             expected.sort_unstable();
-            if there != expected {
-                wrong.push(format!(
+            if actual != expected {
+                errors.push(format!(
                     "the marked keys of service {service} are not those that sagas have changed"
                 ));
             }
         }
-        wrong
+        errors
     }
 
     /// The keys that are locked, and waited for, are those in the participants' records.
     fn audit_locks(&self) -> Vec<String> {
-        let mut wrong = Vec::new();
+        let mut errors = Vec::new();
         let services = self.locks.len();
         let mut held: Vec<OrderedMap<(u32, Txn), u32>> = vec![OrderedMap::new(); services];
         let mut waiting = vec![0_usize; services];
         for transaction in self.ongoing.iter() {
             let plan = &self.plans[transaction.step as usize];
-            for (part, place) in transaction.parts.iter().zip(&plan.parts) {
-                let service = place.service as usize;
+            for (part, participation) in transaction.parts.iter().zip(&plan.parts) {
+                let service = participation.service as usize;
                 for &key in &part.keys[..part.held as usize] {
                     *held[service].get_or_default((key, transaction.txn)) += 1;
                 }
@@ -170,21 +173,21 @@ impl Transactions {
             }
         }
         for (service, locks) in self.locks.iter().enumerate() {
-            let there: OrderedMap<_, _> = locks
+            let actual: OrderedMap<_, _> = locks
                 .held()
                 .map(|(key, txn, holds)| ((key, txn), holds))
                 .collect();
-            if !there.iter().eq(held[service].iter()) {
-                wrong.push(format!(
+            if !actual.iter().eq(held[service].iter()) {
+                errors.push(format!(
                     "the locked keys of service {service} are not those that its participants hold"
                 ));
             }
             if locks.waiting().count() != waiting[service] {
-                wrong.push(format!(
+                errors.push(format!(
                     "service {service} counts other waiting participants than its locks"
                 ));
             }
         }
-        wrong
+        errors
     }
 }

@@ -1,13 +1,13 @@
 //! The coordinator of a transaction and the handler that waits for it, which may be at different instances.
 
-use super::events::Reason;
+use super::events::TimerKind;
 use super::machines::Input;
 use super::{Body, Transactions, Txn};
 use crate::core::Core;
 use crate::facts::TransactionFact;
 use model::TransactionProtocol;
 use policy::Outcome;
-use protocol::transaction::Outcome as Agreed;
+use protocol::transaction::Outcome as Decision;
 
 impl Transactions {
     /// The handler's instance begins a transaction. Only in two-phase commit can the coordinator be elsewhere.
@@ -20,7 +20,7 @@ impl Transactions {
             TransactionProtocol::Tcc { .. } => checkers.tcc.begun(txn, &sites),
         }
         if transaction.coordinator == handler {
-            self.asked_to_begin(core, txn);
+            self.on_begin(core, txn);
         } else if transaction.site(handler).is_some() {
             self.enlist(core, txn, handler);
             self.work_at(core, txn, handler);
@@ -36,11 +36,11 @@ impl Transactions {
         let (handler, to) = (transaction.handler, transaction.coordinator);
         let again = core.now + self.plans[transaction.step as usize].retry;
         self.send(core, txn, handler, to, Body::Begin);
-        self.set_timer(core, again, (txn, handler), Reason::Ask);
+        self.set_timer(core, again, (txn, handler), TimerKind::RepeatBegin);
     }
 
     /// The coordinator is asked to begin. It does so once; afterwards it answers with its decision.
-    pub(crate) fn asked_to_begin(&mut self, core: &mut Core, txn: Txn) {
+    pub(crate) fn on_begin(&mut self, core: &mut Core, txn: Txn) {
         let transaction = &mut self.ongoing[txn];
         let (site, handler) = (transaction.coordinator, transaction.handler);
         if !std::mem::replace(&mut transaction.progress.begun, true) {
@@ -52,7 +52,7 @@ impl Transactions {
     }
 
     /// The coordinator has decided. It tells the handler, unless that learns it as a participant.
-    pub(crate) fn coordinator_decided(&mut self, core: &mut Core, txn: Txn, outcome: Agreed) {
+    pub(crate) fn coordinator_decided(&mut self, core: &mut Core, txn: Txn, outcome: Decision) {
         let transaction = &mut self.ongoing[txn];
         let (site, handler) = (transaction.coordinator, transaction.handler);
         transaction.progress.outcome = Some(outcome);
@@ -62,21 +62,21 @@ impl Transactions {
     }
 
     /// The step of a transaction learns the outcome; the handler continues, if it still waits.
-    pub(crate) fn conclude(&mut self, core: &mut Core, txn: Txn, outcome: Agreed) {
+    pub(crate) fn conclude(&mut self, core: &mut Core, txn: Txn, outcome: Decision) {
         let transaction = &mut self.ongoing[txn];
         if std::mem::replace(&mut transaction.concluded, true) {
             return;
         }
         let (waiting, handler) = (transaction.waiting, transaction.handler);
-        let committed = outcome == Agreed::Commit;
+        let committed = outcome == Decision::Commit;
         transaction.report(core, TransactionFact::Ended { committed });
         let outcome = if committed {
             Outcome::Success
         } else {
             Outcome::Aborted
         };
-        self.cancel_timer(core, txn, handler, Reason::Ask);
-        self.tell_balancers(core, txn, outcome);
+        self.cancel_timer(core, txn, handler, TimerKind::RepeatBegin);
+        self.report_to_balancers(core, txn, outcome);
         core.end_step(waiting, outcome);
     }
 }

@@ -130,7 +130,7 @@ impl Disk {
     }
 
     /// Drops the records of a transaction, which are not needed any more.
-    pub(crate) fn cut(&mut self, txn: Txn) {
+    pub(crate) fn discard(&mut self, txn: Txn) {
         self.log.remove(&txn);
     }
 
@@ -192,7 +192,7 @@ mod tests {
         // It becomes stable together with the next forced write, and not before.
         disk.append(Txn(5), aborted(5));
         assert_eq!(disk.stable_of(Txn(5)).count(), 0);
-        disk.cut(Txn(1));
+        disk.discard(Txn(1));
         assert_eq!(disk.transactions().collect::<Vec<_>>(), [Txn(2), Txn(5)]);
     }
 }

@@ -1,6 +1,6 @@
 //! The messages, timers and jobs of this station: plain data, which the core keeps until it is due.
 
-use protocol::transaction::{Outcome as Agreed, Txn};
+use protocol::transaction::{Outcome as Decision, Txn};
 use protocol::{saga, tcc, two_phase_commit};
 
 /// A message between the sites of a transaction.
@@ -15,7 +15,7 @@ pub(super) enum Body {
     /// To a coordinator at another instance: begin.
     Begin,
     /// From that coordinator: the outcome.
-    Outcome(Agreed),
+    Outcome(Decision),
     /// Between its state machines, with the stamp of its checker unless it stays within a site.
     TwoPhase(two_phase_commit::Message, Option<two_phase_commit::Stamp>),
     /// Between those of a saga.
@@ -30,12 +30,12 @@ pub(crate) enum Timer {
     /// The end of the current forced write.
     Disk,
     /// A timer of a transaction.
-    Transaction(Txn, Reason),
+    Transaction(Txn, TimerKind),
 }
 
 /// What a timer of a transaction is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Reason {
+pub(crate) enum TimerKind {
     /// A timer of a state machine of two-phase commit.
     TwoPhase(two_phase_commit::Wait),
     /// One of an orchestrator of sagas.
@@ -43,9 +43,9 @@ pub(crate) enum Reason {
     /// One of a state machine of TCC.
     Tcc(tcc::Wait),
     /// The work at a site has taken too long.
-    Work,
+    WorkTimeout,
     /// The handler asks the coordinator again.
-    Ask,
+    RepeatBegin,
 }
 
 /// The work of a participant.

@@ -1,7 +1,7 @@
 //! What the station needs of a protocol's state machines: inputs go in, actions come out.
 
 use super::disk::Forced;
-use super::events::{Body, JobKind, Reason};
+use super::events::{Body, JobKind, TimerKind};
 use crate::core::id::InstanceId;
 use clock::Instant;
 use protocol::transaction::{Site, Txn};
@@ -28,7 +28,7 @@ pub(super) enum Input {
     /// Two-phase commit: the participant joins, under this coordinator.
     Enlist(Site),
     Message(Site, Body),
-    Timer(Reason),
+    Timer(TimerKind),
     /// A forced record is stable.
     Forced(Forced),
     /// The jobs of the site have ended, successfully or not. In a saga, the job of this step has.

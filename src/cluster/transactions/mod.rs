@@ -2,17 +2,17 @@
 //!
 //! `plan` has the participating services, `transaction` the state of each transaction. `coordinator` connects the
 //! handler with the coordinator, and `work` runs the handlers of participants; `locks` and `disk` are shared by
-//! all. Each protocol has a file of its own, behind `machines`. `crash` handles crashes and restarts, and `audit`
+//! all. Each protocol has a file of its own, behind `machines`. `recovery` handles crashes and restarts, and `audit`
 //! checks the records.
 
 mod audit;
 mod coordinator;
-mod crash;
 mod disk;
 pub(crate) mod events;
 mod locks;
 mod machines;
 mod plan;
+mod recovery;
 mod saga;
 mod tcc;
 mod transaction;
@@ -28,7 +28,7 @@ use audit::Checkers;
 use clock::Instant;
 use disk::{Disk, Forced};
 use engine::Keyed;
-use events::{Body, Job, JobKind, Message, Reason, Timer};
+use events::{Body, Job, JobKind, Message, Timer, TimerKind};
 use locks::Locks;
 use machines::{Action, Input, Machines};
 use model::Model;
@@ -36,11 +36,11 @@ pub use plan::TransactionStep;
 use plan::{Plan, purpose};
 use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
-use protocol::transaction::{Outcome as Agreed, Txn};
+use protocol::transaction::{Outcome as Decision, Txn};
 use std::collections::VecDeque;
 use transaction::{OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
 
-const WRITTEN: crate::events::Timer = crate::events::Timer::Transaction(Timer::Disk);
+const DISK_TIMER: crate::events::Timer = crate::events::Timer::Transaction(Timer::Disk);
 
 /// All transactions.
 #[derive(Debug)]
@@ -100,9 +100,9 @@ impl Transactions {
         let plan = &self.plans[number];
         let coordinator = match plan.coordinator {
             None => Some(handler),
-            Some(place) => {
+            Some(participation) => {
                 let after_all = plan.parts.len() as u64;
-                let picked = plan::pick_at(core, place, key, after_all, origin, handler);
+                let picked = plan::pick_at(core, participation, key, after_all, origin, handler);
                 picked.map(|(instance, _)| instance)
             }
         };
@@ -140,20 +140,20 @@ impl Transactions {
             core.reporter.span(SpanFact::Notes { task, what });
         }
         self.begin(core, txn);
-        self.settle(core, txn);
+        self.process(core, txn);
     }
 
-    pub(crate) fn message(&mut self, core: &mut Core, way: (Address, Address), message: Message) {
+    pub(crate) fn message(&mut self, core: &mut Core, route: (Address, Address), message: Message) {
         self.ongoing[message.txn].messages -= 1;
-        if let (Address::Instance(from), Address::Instance(to)) = way {
+        if let (Address::Instance(from), Address::Instance(to)) = route {
             self.receive(core, message.txn, from, to, message.body);
         }
-        self.settle(core, message.txn);
+        self.process(core, message.txn);
     }
 
     fn receive(&mut self, core: &mut Core, txn: Txn, from: InstanceId, to: InstanceId, body: Body) {
         match &body {
-            Body::Begin => return self.asked_to_begin(core, txn),
+            Body::Begin => return self.on_begin(core, txn),
             Body::Outcome(outcome) => return self.conclude(core, txn, *outcome),
             Body::TwoPhase(message, stamp) => {
                 if let Some(stamp) = stamp {
@@ -167,9 +167,9 @@ impl Transactions {
     }
 
     /// A message has reached a machine that is down.
-    pub(crate) fn unread(&mut self, core: &mut Core, message: &Message) {
+    pub(crate) fn undelivered(&mut self, core: &mut Core, message: &Message) {
         self.ongoing[message.txn].messages -= 1;
-        self.settle(core, message.txn);
+        self.process(core, message.txn);
     }
 
     /// A site sends a message: over the network, or directly to itself, which does not count.
@@ -188,34 +188,34 @@ impl Transactions {
             return;
         };
         match timer {
-            Timer::Disk if let Some(txn) = self.disk_done(core, site) => self.settle(core, txn),
-            Timer::Transaction(txn, reason) if self.ongoing.get(txn).is_some() => {
-                self.ongoing[txn].take_timer(site, reason);
-                match reason {
-                    Reason::Work => self.work_timed_out(core, txn, site),
-                    Reason::Ask => self.ask_coordinator_to_begin(core, txn),
-                    _ => self.input(core, txn, site, Input::Timer(reason)),
+            Timer::Disk if let Some(txn) = self.disk_done(core, site) => self.process(core, txn),
+            Timer::Transaction(txn, kind) if self.ongoing.get(txn).is_some() => {
+                self.ongoing[txn].take_timer(site, kind);
+                match kind {
+                    TimerKind::WorkTimeout => self.work_timed_out(core, txn, site),
+                    TimerKind::RepeatBegin => self.ask_coordinator_to_begin(core, txn),
+                    _ => self.input(core, txn, site, Input::Timer(kind)),
                 }
-                self.settle(core, txn);
+                self.process(core, txn);
             }
             _ => {}
         }
     }
 
     /// Sets a timer at a site, which replaces one that is set for the same reason.
-    fn set_timer(&mut self, core: &mut Core, at: Instant, of: (Txn, InstanceId), reason: Reason) {
+    fn set_timer(&mut self, core: &mut Core, at: Instant, of: (Txn, InstanceId), kind: TimerKind) {
         let (txn, site) = of;
-        self.cancel_timer(core, txn, site, reason);
-        let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, reason));
+        self.cancel_timer(core, txn, site, kind);
+        let timer = crate::events::Timer::Transaction(Timer::Transaction(txn, kind));
         self.ongoing[txn].timers.push(SiteTimer {
             site,
-            reason,
+            kind,
             handle: core.set_timer(at, Address::Instance(site), timer),
         });
     }
 
-    fn cancel_timer(&mut self, core: &mut Core, txn: Txn, site: InstanceId, reason: Reason) {
-        if let Some(handle) = self.ongoing[txn].take_timer(site, reason) {
+    fn cancel_timer(&mut self, core: &mut Core, txn: Txn, site: InstanceId, kind: TimerKind) {
+        if let Some(handle) = self.ongoing[txn].take_timer(site, kind) {
             core.cancel_timer(handle);
         }
     }
@@ -230,7 +230,7 @@ impl Transactions {
         let plan = &self.plans[transaction.step as usize];
         let disk = &mut self.disks[site.index()];
         if let Some(time) = disk.force(transaction.txn, forced, plan.force.sample(&mut bits)) {
-            disk.timer = core.force_write(time, Address::Instance(site), WRITTEN);
+            disk.timer = core.force_write(time, Address::Instance(site), DISK_TIMER);
             if disk.timer.is_none() {
                 self.disk_done(core, site);
             }
@@ -255,9 +255,9 @@ impl Transactions {
         let (forced, next) = disk.done()?;
         if let Some(time) = next {
             let owner = Address::Instance(site);
-            let timer = core.force_write(time, owner, WRITTEN);
+            let timer = core.force_write(time, owner, DISK_TIMER);
             // One that takes no time ends after what follows from this one.
-            disk.timer = Some(timer.unwrap_or_else(|| core.set_timer(core.now, owner, WRITTEN)));
+            disk.timer = Some(timer.unwrap_or_else(|| core.set_timer(core.now, owner, DISK_TIMER)));
         }
         let txn = self.ongoing.get(forced.txn())?.txn;
         match &forced {
@@ -270,12 +270,14 @@ impl Transactions {
     }
 
     /// Handles the consequences of what has just happened to a transaction, and drops it if it is over.
-    fn settle(&mut self, core: &mut Core, txn: Txn) {
+    fn process(&mut self, core: &mut Core, txn: Txn) {
         while let Some((site, action)) = self.actions.pop_front() {
             match action {
-                Action::TwoPhase(role, action) => self.do_two_phase(core, (site, role), action),
-                Action::Saga(action) => self.do_saga(core, site, action),
-                Action::Tcc(action) => self.do_tcc(core, site, action),
+                Action::TwoPhase(role, action) => {
+                    self.apply_two_phase_action(core, (site, role), action)
+                }
+                Action::Saga(action) => self.apply_saga_action(core, site, action),
+                Action::Tcc(action) => self.apply_tcc_action(core, site, action),
             }
         }
         self.report_violations(core);
@@ -290,10 +292,10 @@ impl Transactions {
             if let Some(machines) = self.machines.get_mut(&(site, transaction.step)) {
                 machines.forget(txn);
             }
-            self.disks[site.index()].cut(txn);
+            self.disks[site.index()].discard(txn);
         }
         self.checkers.forget(txn);
-        let committed = transaction.progress.outcome == Some(Agreed::Commit);
+        let committed = transaction.progress.outcome == Some(Decision::Commit);
         core.orders.end_transaction(txn, committed);
         self.ongoing.remove(txn);
     }

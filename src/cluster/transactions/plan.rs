@@ -38,13 +38,13 @@ pub struct TransactionStep {
 #[derive(Debug)]
 pub(crate) struct Plan {
     pub(crate) protocol: TransactionProtocol,
-    pub(crate) parts: Vec<Place>,
+    pub(crate) parts: Vec<Participation>,
     /// By participant: the first operation of the handler that undoes its work, and of the one that makes it
     /// final.
     pub(crate) undo: Vec<Option<u32>>,
     pub(crate) confirm: Vec<Option<u32>>,
     /// The coordinating service, if that is not the handler's own.
-    pub(crate) coordinator: Option<Place>,
+    pub(crate) coordinator: Option<Participation>,
     pub(crate) timeout: Duration,
     pub(crate) retry: Duration,
     pub(crate) cooperative: bool,
@@ -58,7 +58,7 @@ pub(crate) struct Plan {
 
 /// A participating service.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Place {
+pub(crate) struct Participation {
     pub(crate) service: u32,
     /// The first operation of the work.
     pub(crate) entry: u32,
@@ -93,14 +93,14 @@ impl Plan {
         entries: &[Vec<u32>],
     ) -> Self {
         let entry = |target: Target| entries[target.service][target.endpoint];
-        let place = |service: usize, entry: u32| Place {
+        let participation = |service: usize, entry: u32| Participation {
             service: service as u32,
             entry,
         };
         let all = transaction.participants.iter();
         let parts = all
             .clone()
-            .map(|part| place(part.work.service, entry(part.work)));
+            .map(|part| participation(part.work.service, entry(part.work)));
         let parts = parts.collect();
         let undo = all.clone().map(|part| part.undo.map(entry)).collect();
         let confirm = all.map(|part| part.confirm.map(entry)).collect();
@@ -111,7 +111,7 @@ impl Plan {
             parts,
             undo,
             confirm,
-            coordinator: coordinator.map(|service| place(service, NONE)),
+            coordinator: coordinator.map(|service| participation(service, NONE)),
             timeout: transaction.prepare_timeout,
             retry: transaction.retry_interval,
             cooperative: match transaction.protocol {
@@ -162,9 +162,9 @@ impl Plan {
         handler: InstanceId,
     ) -> Option<Vec<Part>> {
         let mut picked = Vec::new();
-        for (number, place) in (0..).zip(&self.parts) {
+        for (number, participation) in (0..).zip(&self.parts) {
             let keys = self.keys(key, number, origin);
-            let (instance, peers) = pick_at(core, *place, key, number, origin, handler)?;
+            let (instance, peers) = pick_at(core, *participation, key, number, origin, handler)?;
             picked.push(Part::new(instance, peers, keys));
         }
         // Only after all were found are the balancers informed that something is sent.
@@ -180,24 +180,34 @@ impl Plan {
 /// is the handler's own.
 pub(crate) fn pick_at(
     core: &mut Core,
-    place: Place,
+    participation: Participation,
     key: u64,
     number: u64,
     origin: Origin,
     handler: InstanceId,
 ) -> Option<(InstanceId, PeersId)> {
-    if place.service == core.instances[handler].service {
+    if participation.service == core.instances[handler].service {
         return Some((handler, PeersId::NONE));
     }
-    let peers = core.peers_of(handler, place.service);
+    let peers = core.peers_of(handler, participation.service);
     let key = Keyed::child(key ^ purpose::PICK, number);
     let local = core.peers[peers].pick(core.now, key, origin);
-    (local != NONE).then(|| (core.first_instances[place.service as usize] + local, peers))
+    (local != NONE).then(|| {
+        (
+            core.first_instances[participation.service as usize] + local,
+            peers,
+        )
+    })
 }
 
 impl Transactions {
     /// Informs the balancers of the outcome for all participants of a transaction.
-    pub(crate) fn tell_balancers(&mut self, core: &mut Core, txn: Txn, outcome: policy::Outcome) {
+    pub(crate) fn report_to_balancers(
+        &mut self,
+        core: &mut Core,
+        txn: Txn,
+        outcome: policy::Outcome,
+    ) {
         let transaction = &mut self.ongoing[txn];
         let time = core.now.since(transaction.started);
         for part in &mut transaction.parts {

@@ -5,7 +5,7 @@
 
 use super::Transactions;
 use super::disk::{Forced, Record};
-use super::events::{Body, JobKind, Reason};
+use super::events::{Body, JobKind, TimerKind};
 use super::machines::{self, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::Core;
@@ -49,7 +49,7 @@ impl Machines for (Orchestrator, Participant, Vec<Action>) {
                 true => orchestrator.on_message(now, from, message, out),
                 false => participant.on_message(from, message, out),
             },
-            Input::Timer(Reason::Saga(wait)) => {
+            Input::Timer(TimerKind::Saga(wait)) => {
                 orchestrator.on_timer(now, TimerId { txn, wait }, out)
             }
             Input::Forced(Forced::Saga(_, token)) => {
@@ -74,7 +74,7 @@ impl Transactions {
         self.checkers.saga.stable(record);
         if let LogRecord::Done(step) | LogRecord::Undone(step) = *record {
             let is_done = matches!(record, LogRecord::Done(_));
-            if self.set_marked(core, step, is_done) && !is_done {
+            if self.set_dirty(core, step, is_done) && !is_done {
                 self.ongoing[step.txn].report(core, TransactionFact::Compensated);
             }
             self.release_part(core, (step.txn, step.step));
@@ -82,17 +82,17 @@ impl Transactions {
     }
 
     /// Carries out an action of a state machine.
-    pub(super) fn do_saga(&mut self, core: &mut Core, site: InstanceId, action: Action) {
+    pub(super) fn apply_saga_action(&mut self, core: &mut Core, site: InstanceId, action: Action) {
         match action {
             Action::Send(to, message) => {
                 self.checkers.saga.sent(site.into(), to, &message);
                 self.send(core, message.txn(), site, to.0.into(), Body::Saga(message));
             }
             Action::SetTimer(TimerId { txn, wait }, at) => {
-                self.set_timer(core, at, (txn, site), Reason::Saga(wait))
+                self.set_timer(core, at, (txn, site), TimerKind::Saga(wait))
             }
             Action::CancelTimer(TimerId { txn, wait }) => {
-                self.cancel_timer(core, txn, site, Reason::Saga(wait))
+                self.cancel_timer(core, txn, site, TimerKind::Saga(wait))
             }
             Action::Force(record, token) => {
                 let key = match record {
@@ -107,7 +107,7 @@ impl Transactions {
                 self.disks[site.index()].append(record.txn(), Record::Saga(record));
             }
             Action::Do(StepId { txn, step }) => {
-                self.limit_work(core, txn, site);
+                self.set_work_timeout(core, txn, site);
                 self.begin_part(core, (txn, step));
             }
             Action::Undo(StepId { txn, step }) => {
@@ -119,7 +119,7 @@ impl Transactions {
                 self.checkers.saga.decided(txn, outcome);
                 if outcome == Outcome::Commit {
                     for step in 0..self.ongoing[txn].parts.len() as u32 {
-                        self.set_marked(core, StepId { txn, step }, false);
+                        self.set_dirty(core, StepId { txn, step }, false);
                     }
                 }
                 self.coordinator_decided(core, txn, outcome);
@@ -132,12 +132,12 @@ impl Transactions {
     }
 
     /// Sets whether the keys of a step are marked as changed; returns whether that is a change.
-    fn set_marked(&mut self, core: &mut Core, id: StepId, marked: bool) -> bool {
+    fn set_dirty(&mut self, core: &mut Core, id: StepId, marked: bool) -> bool {
         let transaction = &mut self.ongoing[id.txn];
         let (txn, step, started) = (id.txn, transaction.step, transaction.started);
         let service = self.plans[step as usize].parts[id.step as usize].service;
         let part = &mut transaction.parts[id.step as usize];
-        let is_change = std::mem::replace(&mut part.marked, marked) != marked;
+        let is_change = std::mem::replace(&mut part.is_dirty, marked) != marked;
         for &key in part.keys.iter().filter(|_| is_change) {
             match marked {
                 true => core

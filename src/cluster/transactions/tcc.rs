@@ -5,7 +5,7 @@
 
 use super::Transactions;
 use super::disk::{Forced, Record};
-use super::events::{Body, JobKind, Reason};
+use super::events::{Body, JobKind, TimerKind};
 use super::machines::{self, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use super::transaction::SiteState;
@@ -54,7 +54,7 @@ impl Machines for (Coordinator, Participant, Vec<Action>) {
                 true => coordinator.on_message(now, from, message, out),
                 false => participant.on_message(now, from, message, out),
             },
-            Input::Timer(Reason::Tcc(wait)) => match wait {
+            Input::Timer(TimerKind::Tcc(wait)) => match wait {
                 Wait::Tries | Wait::Acks => coordinator.on_timer(now, TimerId { txn, wait }, out),
                 Wait::Expiry | Wait::Retry => participant.on_timer(now, TimerId { txn, wait }, out),
             },
@@ -90,7 +90,7 @@ impl Transactions {
     }
 
     /// Carries out an action of a state machine.
-    pub(super) fn do_tcc(&mut self, core: &mut Core, site: InstanceId, action: Action) {
+    pub(super) fn apply_tcc_action(&mut self, core: &mut Core, site: InstanceId, action: Action) {
         match action {
             Action::Send(to, message) => {
                 let txn = message.txn();
@@ -105,10 +105,10 @@ impl Transactions {
                 self.send(core, txn, site, to.0.into(), Body::Tcc(message));
             }
             Action::SetTimer(TimerId { txn, wait }, at) => {
-                self.set_timer(core, at, (txn, site), Reason::Tcc(wait))
+                self.set_timer(core, at, (txn, site), TimerKind::Tcc(wait))
             }
             Action::CancelTimer(TimerId { txn, wait }) => {
-                self.cancel_timer(core, txn, site, Reason::Tcc(wait))
+                self.cancel_timer(core, txn, site, TimerKind::Tcc(wait))
             }
             Action::Force(record, token) => {
                 let number = match record {
@@ -131,10 +131,10 @@ impl Transactions {
                 self.tcc_site(txn, site).open = true;
                 self.work_at(core, txn, site);
             }
-            Action::Confirm(txn) => self.settle_site(core, txn, site, JobKind::Confirm),
-            Action::Cancel(txn) => self.settle_site(core, txn, site, JobKind::Undo),
+            Action::Confirm(txn) => self.confirm_or_cancel_site(core, txn, site, JobKind::Confirm),
+            Action::Cancel(txn) => self.confirm_or_cancel_site(core, txn, site, JobKind::Undo),
             Action::Released(txn, release) => {
-                self.cancel_timer(core, txn, site, Reason::Work);
+                self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
                 let reserved = std::mem::take(&mut self.tcc_site(txn, site).prepared);
                 if reserved && release != Release::Confirmed {
                     self.ongoing[txn].report(core, TransactionFact::Compensated);
@@ -156,8 +156,14 @@ impl Transactions {
     }
 
     /// A site confirms or cancels its reservation: all its parts at the same time.
-    fn settle_site(&mut self, core: &mut Core, txn: Txn, site: InstanceId, kind: JobKind) {
-        self.cancel_timer(core, txn, site, Reason::Work);
+    fn confirm_or_cancel_site(
+        &mut self,
+        core: &mut Core,
+        txn: Txn,
+        site: InstanceId,
+        kind: JobKind,
+    ) {
+        self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
         if let Some(since) = self.tcc_site(txn, site).voted.take() {
             self.ongoing[txn].report(core, TransactionFact::InDoubt(core.now.since(since)));
         }
@@ -171,7 +177,12 @@ impl Transactions {
     }
 
     /// One part at a site was confirmed or cancelled. After the last one, returns whether all have succeeded.
-    pub(super) fn part_settled(&mut self, txn: Txn, site: InstanceId, ok: bool) -> Option<bool> {
+    pub(super) fn confirm_or_cancel_done(
+        &mut self,
+        txn: Txn,
+        site: InstanceId,
+        ok: bool,
+    ) -> Option<bool> {
         let state = self.tcc_site(txn, site);
         state.failed |= !ok;
         state.running = state.running.saturating_sub(1);

@@ -1,6 +1,6 @@
 //! A transaction in progress: the handler that began it, its participants, and what is in transit.
 
-use super::events::Reason;
+use super::events::TimerKind;
 use crate::core::Core;
 use crate::core::id::{InstanceId, PeersId, StepId};
 use crate::core::messages::TimerHandle;
@@ -90,7 +90,7 @@ pub(crate) struct Part {
     /// The number of its compensations or confirmations, successful or not.
     pub(crate) rounds: u32,
     /// Sagas: its work is done and not undone, so its keys are marked.
-    pub(crate) marked: bool,
+    pub(crate) is_dirty: bool,
 }
 
 /// The progress of a participant's work.
@@ -105,14 +105,14 @@ pub(crate) enum Stage {
     /// Done, successfully or not.
     Done(bool),
     /// It has no effect any more, and its keys are free.
-    Over,
+    Released,
 }
 
 /// A timer that is set for a transaction.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SiteTimer {
     pub(crate) site: InstanceId,
-    pub(crate) reason: Reason,
+    pub(crate) kind: TimerKind,
     pub(crate) handle: TimerHandle,
 }
 
@@ -222,9 +222,9 @@ impl Transaction {
     }
 
     /// Removes a timer from the list.
-    pub(crate) fn take_timer(&mut self, site: InstanceId, reason: Reason) -> Option<TimerHandle> {
+    pub(crate) fn take_timer(&mut self, site: InstanceId, kind: TimerKind) -> Option<TimerHandle> {
         let mut timers = self.timers.iter();
-        let at = timers.position(|timer| timer.site == site && timer.reason == reason)?;
+        let at = timers.position(|timer| timer.site == site && timer.kind == kind)?;
         Some(self.timers.swap_remove(at).handle)
     }
 
@@ -245,12 +245,12 @@ impl Part {
             held_since: Instant::ZERO,
             stage: Stage::Idle,
             rounds: 0,
-            marked: false,
+            is_dirty: false,
         }
     }
 
     /// It holds one more of its keys.
-    pub(crate) fn has_key(&mut self, now: Instant) {
+    pub(crate) fn lock_acquired(&mut self, now: Instant) {
         if self.held == 0 {
             self.held_since = now;
         }

@@ -6,7 +6,7 @@
 
 use super::Transactions;
 use super::disk::{Forced, Record};
-use super::events::{Body, Reason};
+use super::events::{Body, TimerKind};
 use super::machines::{self, Input, Machines, Role, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::Core;
@@ -71,7 +71,7 @@ impl Machines for (Coordinator, Participant, [Vec<Action>; 2]) {
                 true => coordinator.on_message(now, from, message, of_coordinator),
                 false => participant.on_message(now, from, message, out),
             },
-            Input::Timer(Reason::TwoPhase(wait)) => match wait {
+            Input::Timer(TimerKind::TwoPhase(wait)) => match wait {
                 Wait::Votes | Wait::Acks => coordinator.on_timer(now, timer(wait), of_coordinator),
                 Wait::Prepare | Wait::Outcome => participant.on_timer(now, timer(wait), out),
             },
@@ -125,15 +125,20 @@ impl Transactions {
     }
 
     /// Carries out an action of a state machine.
-    pub(super) fn do_two_phase(&mut self, core: &mut Core, by: (InstanceId, Role), action: Action) {
+    pub(super) fn apply_two_phase_action(
+        &mut self,
+        core: &mut Core,
+        by: (InstanceId, Role),
+        action: Action,
+    ) {
         let (site, role) = by;
         match action {
             Action::Send(to, message) => self.two_phase_send(core, by, to.0.into(), message),
             Action::SetTimer(TimerId { txn, wait }, at) => {
-                self.set_timer(core, at, (txn, site), Reason::TwoPhase(wait))
+                self.set_timer(core, at, (txn, site), TimerKind::TwoPhase(wait))
             }
             Action::CancelTimer(TimerId { txn, wait }) => {
-                self.cancel_timer(core, txn, site, Reason::TwoPhase(wait))
+                self.cancel_timer(core, txn, site, TimerKind::TwoPhase(wait))
             }
             Action::Force(record, token) => {
                 let number = match record {
@@ -201,7 +206,7 @@ impl Transactions {
                 transaction.report(core, TransactionFact::InDoubt(core.now.since(at)));
             }
         }
-        self.cancel_timer(core, txn, site, Reason::Work);
+        self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
         self.release_parts(core, txn, site);
         if tells_handler {
             self.conclude(core, txn, outcome);

@@ -1,7 +1,7 @@
 //! The work of participants: locking the keys, running a handler at their instance, and releasing the keys once
 //! the outcome is known.
 
-use super::events::Reason;
+use super::events::TimerKind;
 use super::locks::Claim;
 use super::machines::Input;
 use super::plan::purpose;
@@ -20,7 +20,7 @@ impl Transactions {
     /// The work of all participants at a site begins. It must not wait forever for locks: the vote is no if it
     /// takes longer than the time for all votes.
     pub(crate) fn work_at(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
-        self.limit_work(core, txn, site);
+        self.set_work_timeout(core, txn, site);
         for part in self.ongoing[txn].parts_at(site) {
             self.begin_part(core, (txn, part));
             if self.ongoing[txn].parts[part as usize].stage == Stage::Done(false) {
@@ -31,9 +31,9 @@ impl Transactions {
     }
 
     /// Sets the timer for the maximum duration of the work at a site.
-    pub(crate) fn limit_work(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
+    pub(crate) fn set_work_timeout(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
         let late = core.now + self.plans[self.ongoing[txn].step as usize].timeout;
-        self.set_timer(core, late, (txn, site), Reason::Work);
+        self.set_timer(core, late, (txn, site), TimerKind::WorkTimeout);
     }
 
     /// The work at a site has taken too long.
@@ -67,8 +67,8 @@ impl Transactions {
     fn lock_and_work(&mut self, core: &mut Core, claim: Claim) {
         let (txn, number) = claim;
         let transaction = &mut self.ongoing[txn];
-        let place = self.plans[transaction.step as usize].parts[number as usize];
-        let locks = &mut self.locks[place.service as usize];
+        let participation = self.plans[transaction.step as usize].parts[number as usize];
+        let locks = &mut self.locks[participation.service as usize];
         let part = &mut transaction.parts[number as usize];
         while let Some(&key) = part.keys.get(part.held as usize) {
             if !locks.is_free(key, txn) {
@@ -77,16 +77,16 @@ impl Transactions {
                 return;
             }
             locks.take(key, txn);
-            part.has_key(core.now);
+            part.lock_acquired(core.now);
         }
         part.stage = Stage::Working;
         if !core.dirty_keys.is_empty() {
             for &key in &part.keys {
-                core.check_dirty_key(place.service, key, Some(txn));
+                core.check_dirty_key(participation.service, key, Some(txn));
             }
         }
         let key = Keyed::child(transaction.key ^ purpose::WORK, number.into());
-        self.run_job(core, claim, JobKind::Work, place.entry, key);
+        self.run_job(core, claim, JobKind::Work, participation.entry, key);
     }
 
     /// A participant runs the handler that begins at operation `entry`.
@@ -124,12 +124,12 @@ impl Transactions {
             JobKind::Work => return,
             _ if transaction.is_saga() => self.input(core, txn, site, done(ok)),
             _ => {
-                if let Some(all) = self.part_settled(txn, site, ok) {
+                if let Some(all) = self.confirm_or_cancel_done(txn, site, ok) {
                     self.input(core, txn, site, done(all));
                 }
             }
         }
-        self.settle(core, txn);
+        self.process(core, txn);
     }
 
     /// A participant begins a compensation or a confirmation. Returns `false` if it has no handler for that.
@@ -156,7 +156,7 @@ impl Transactions {
         let site = transaction.parts[number as usize].instance;
         let mut here = transaction.parts.iter().filter(|p| p.instance == site);
         if !ok || transaction.is_saga() || here.all(|part| part.stage == Stage::Done(true)) {
-            self.cancel_timer(core, txn, site, Reason::Work);
+            self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
             self.input(core, txn, site, Input::Done(JobKind::Work, number, ok));
         }
     }
@@ -180,13 +180,13 @@ impl Transactions {
     pub(crate) fn release_part(&mut self, core: &mut Core, claim: Claim) {
         let (txn, number) = claim;
         let transaction = &mut self.ongoing[txn];
-        let place = self.plans[transaction.step as usize].parts[number as usize];
-        let locks = &mut self.locks[place.service as usize];
+        let participation = self.plans[transaction.step as usize].parts[number as usize];
+        let locks = &mut self.locks[participation.service as usize];
         let part = &mut transaction.parts[number as usize];
         if let Some(key) = part.awaited() {
             locks.leave(key, claim);
         }
-        part.stage = Stage::Over;
+        part.stage = Stage::Released;
         let held = std::mem::take(&mut part.held) as usize;
         if held == 0 {
             return;
@@ -198,7 +198,7 @@ impl Transactions {
         let time = core.now.since(part.held_since);
         transaction.report(core, TransactionFact::Locked(time));
         for claim in granted {
-            self.ongoing[claim.0].parts[claim.1 as usize].has_key(core.now);
+            self.ongoing[claim.0].parts[claim.1 as usize].lock_acquired(core.now);
             self.lock_and_work(core, claim);
         }
     }

@@ -6,6 +6,6 @@ use crate::core::id::InstanceId;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Timer {
     pub(super) instance: InstanceId,
-    pub(super) life: u32,
+    pub(super) incarnation: u32,
     pub(super) step: u32,
 }

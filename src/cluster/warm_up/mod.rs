@@ -22,28 +22,28 @@ pub(crate) struct WarmUps {
     /// By service.
     settings: Vec<Option<WarmUp>>,
     /// By instance: how often it has started.
-    lives: Vec<u32>,
+    incarnations: Vec<u32>,
 }
 
 impl WarmUps {
     pub(crate) fn new(model: &Model, core: &Core) -> Self {
         Self {
             settings: model.services.iter().map(|s| s.warm_up).collect(),
-            lives: vec![0; core.instances.len()],
+            incarnations: vec![0; core.instances.len()],
         }
     }
 
     pub(crate) fn timer(&self, core: &mut Core, timer: Timer) {
         let Timer {
             instance,
-            life,
+            incarnation,
             step,
         } = timer;
         let service = core.instances[instance].service as usize;
         let Some(warm_up) = self.settings[service] else {
             return;
         };
-        if self.lives[instance.index()] != life {
+        if self.incarnations[instance.index()] != incarnation {
             return;
         }
         let left = match step {
@@ -56,7 +56,7 @@ impl WarmUps {
             let at = core.now + warm_up.lasts.mul_f64(1.0 / f64::from(STEPS));
             let next = Timer {
                 instance,
-                life,
+                incarnation,
                 step: step + 1,
             };
             core.set_timer(at, Address::Nowhere, crate::events::Timer::WarmUp(next));
@@ -66,14 +66,14 @@ impl WarmUps {
 
 impl Station for WarmUps {
     fn started(&mut self, core: &mut Core, instance: InstanceId) {
-        let life = &mut self.lives[instance.index()];
-        *life += 1;
-        let (life, step) = (*life, 0);
+        let incarnation = &mut self.incarnations[instance.index()];
+        *incarnation += 1;
+        let (incarnation, step) = (*incarnation, 0);
         self.timer(
             core,
             Timer {
                 instance,
-                life,
+                incarnation,
                 step,
             },
         );

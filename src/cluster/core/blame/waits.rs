@@ -207,7 +207,7 @@ impl CauseTracker {
     pub(super) fn why_any_down(&self, core: &Core, service: u32) -> RootCause {
         let down = core.instances_of(service).find_map(|id| {
             let instance = &core.instances[id];
-            let down = !instance.is_up() && !instance.is_standby || instance.leaving;
+            let down = !instance.is_up() && !instance.is_standby || instance.terminating;
             let why = match down && instance.is_current {
                 true => self.why_down(core, id),
                 false => RootCause::Nothing,

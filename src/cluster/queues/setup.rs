@@ -25,8 +25,8 @@ pub(super) struct HostedQueue {
     pub(super) producer: model::Producer,
     pub(super) partitions: u32,
     /// Partition p belongs to broker p modulo their number.
-    pub(super) brokers: Vec<Host>,
-    pub(super) groups: Vec<GroupPlan>,
+    pub(super) brokers: Vec<BrokerHost>,
+    pub(super) groups: Vec<ConsumerGroup>,
     pub(super) dead_letter: Option<u32>,
     pub(super) expire_after: Duration,
     pub(super) polls: bool,
@@ -38,16 +38,16 @@ pub(super) struct HostedQueue {
     /// As last reported.
     pub(super) depth: u64,
     /// By deployment or configuration push: the time from which a rollback would replay.
-    pub(super) marks: OrderedMap<u32, Instant>,
+    pub(super) replay_from: OrderedMap<u32, Instant>,
 }
 
 /// A broker: its state machine, and where it runs.
 #[derive(Debug)]
-pub(super) struct Host {
+pub(super) struct BrokerHost {
     pub(super) machine: Broker,
     pub(super) checker: Checker,
     /// The instance; `None`: it has no location, and never fails.
-    pub(super) home: Option<InstanceId>,
+    pub(super) instance: Option<InstanceId>,
     pub(super) is_up: bool,
     /// When it has to be called next, at the latest.
     pub(super) due_timer: Option<(Instant, TimerHandle)>,
@@ -57,11 +57,11 @@ pub(super) struct Host {
 
 /// A group of consumers.
 #[derive(Debug)]
-pub(super) struct GroupPlan {
+pub(super) struct ConsumerGroup {
     pub(super) service: u32,
     /// The first operation of the handler.
     pub(super) entry: Pc,
-    pub(super) seen: Deduplicator,
+    pub(super) deduplicator: Deduplicator,
 }
 
 impl HostedQueue {
@@ -85,31 +85,34 @@ impl HostedQueue {
             }
         };
         let count = homes.len().min(queue.partitions as usize) as u32;
-        let brokers = homes.into_iter().zip(0..count).map(|(home, broker)| {
-            let numbers = (broker..queue.partitions).step_by(count as usize);
-            let share = numbers.clone().count() as u64;
-            let config = config(queue, retain, share);
-            let machine = Broker::new(config.clone(), numbers);
-            let Ok(machine) = machine else {
-                unreachable!("a model has no group, prefetch or delivery of 0");
-            };
-            let machine = match queue.sharing {
-                model::Sharing::Exclusive { session, .. } => machine.with_session(session),
-                model::Sharing::Competing => machine,
-            };
-            Host {
-                machine,
-                checker: Checker::new(config),
-                home,
-                is_up: true,
-                due_timer: None,
-                disk_timer: None,
-            }
-        });
-        let groups = queue.consumers.iter().map(|consumer| GroupPlan {
+        let brokers = homes
+            .into_iter()
+            .zip(0..count)
+            .map(|(host_instance, broker)| {
+                let numbers = (broker..queue.partitions).step_by(count as usize);
+                let share = numbers.clone().count() as u64;
+                let config = config(queue, retain, share);
+                let machine = Broker::new(config.clone(), numbers);
+                let Ok(machine) = machine else {
+                    unreachable!("a model has no group, prefetch or delivery of 0");
+                };
+                let machine = match queue.sharing {
+                    model::Sharing::Exclusive { session, .. } => machine.with_session(session),
+                    model::Sharing::Competing => machine,
+                };
+                BrokerHost {
+                    machine,
+                    checker: Checker::new(config),
+                    instance: host_instance,
+                    is_up: true,
+                    due_timer: None,
+                    disk_timer: None,
+                }
+            });
+        let groups = queue.consumers.iter().map(|consumer| ConsumerGroup {
             service: consumer.service as u32,
             entry: core.program.entries[consumer.service][consumer.endpoint],
-            seen: Deduplicator::new(queue.deduplicate_for),
+            deduplicator: Deduplicator::new(queue.deduplicate_for),
         });
         Self {
             name: queue.name.clone(),
@@ -125,7 +128,7 @@ impl HostedQueue {
             forces: 0,
             key: stream_key(seed, replication, &queue.name, "force"),
             depth: 0,
-            marks: OrderedMap::new(),
+            replay_from: OrderedMap::new(),
         }
     }
 
@@ -169,9 +172,9 @@ impl HostedQueue {
     }
 }
 
-impl Host {
+impl BrokerHost {
     pub(super) fn address(&self) -> Address {
-        self.home.map_or(Address::Nowhere, Address::Instance)
+        self.instance.map_or(Address::Nowhere, Address::Instance)
     }
 }
 

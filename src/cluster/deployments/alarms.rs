@@ -1,13 +1,13 @@
 //! Evaluates the detectors of bad changes, which raise an alarm if requests end too badly.
 
-use super::{Deployments, Mode, Phase, Target, Timer};
+use super::{ChangeTarget, Deployments, Operator, Phase, Timer};
 use crate::core::Core;
 use crate::facts::DeploymentFact;
 use protocol::deploy::{Plan, Rollback};
 
 impl Deployments {
     /// A detector is evaluated.
-    pub(super) fn look(&mut self, core: &mut Core, number: u32, watch: u32) {
+    pub(super) fn evaluate_detector(&mut self, core: &mut Core, number: u32, watch: u32) {
         let healthy = self.is_healthy(core, number);
         let look = core.detectors.evaluate(core.now, number, watch, healthy);
         let Some((is_alarmed, interval)) = look else {
@@ -15,13 +15,13 @@ impl Deployments {
         };
         if !is_alarmed {
             let (at, change) = (core.now + interval, number);
-            self.set_timer(core, at, Timer::Look { change, watch });
+            self.set_timer(core, at, Timer::Evaluate { change, watch });
             return;
         }
-        let change = &self.list[number as usize];
+        let change = &self.changes[number as usize];
         let harmless = change.harmless;
-        self.state(core, number, DeploymentFact::Alarm { harmless });
-        if let Mode::None = change.mode {
+        self.report(core, number, DeploymentFact::Alarm { harmless });
+        if let Operator::None = change.mode {
             // An alarm without consequences is reported only once.
             core.detectors.unwatch(number);
             return;
@@ -32,24 +32,24 @@ impl Deployments {
             attempts: change.attempts,
         };
         self.set_phase(core, number, Phase::Alarmed);
-        let (way, next) = Rollback::begin(plan, &mut |delay| self.delay(number, delay));
-        self.list[number as usize].way = Some(way);
-        self.go_back(core, number, next);
+        let (rollback, next) = Rollback::begin(plan, &mut |delay| self.delay(number, delay));
+        self.changes[number as usize].rollback = Some(rollback);
+        self.continue_rollback(core, number, next);
     }
 
     /// Whether all instances that have the change are up.
     fn is_healthy(&self, core: &Core, number: u32) -> bool {
         let mut instances = core.instances.entries();
-        match self.list[number as usize].target {
-            Target::Version {
+        match self.changes[number as usize].target {
+            ChangeTarget::Version {
                 service, version, ..
             } => !instances.any(|(id, instance)| {
                 let has_it = instance.service == service && core.revisions.version(id) == version;
                 has_it && !instance.is_standby && !instance.has_started()
             }),
-            Target::Push { config } => !instances.any(|(id, instance)| {
-                let concerned = core.revisions.has_revisions(instance.service);
-                concerned && core.revisions.of(id).1 == config && !instance.has_started()
+            ChangeTarget::Push { config } => !instances.any(|(id, instance)| {
+                let affected = core.revisions.has_revisions(instance.service);
+                affected && core.revisions.of(id).1 == config && !instance.has_started()
             }),
         }
     }

@@ -1,16 +1,16 @@
 //! An instance that begins to stop announces it, and callers learn of it by their discovery: its probes fail,
 //! it returns its leases, and it informs its gossip group. The folder `deployments` updates static lists.
 
-use super::{Directory, Message};
+use super::{Message, ServiceDiscovery};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::messages::Address;
 use crate::facts::DiscoveryFact;
 use protocol::discovery::GossipAction;
 
-impl Directory {
+impl ServiceDiscovery {
     /// An instance has begun to stop, and announces it. Its probes fail without any action.
-    pub(super) fn leaves(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn announce_termination(&mut self, core: &mut Core, id: InstanceId) {
         for holder in 0..self.holders.len() as u32 {
             let mine = &self.holders[holder as usize];
             if mine.instance != id {
@@ -19,13 +19,13 @@ impl Directory {
             let (service, host) = (mine.service, mine.host);
             match self.hosts[host as usize].at {
                 Some(registry) => {
-                    let way = (Address::Instance(id), Address::Instance(registry));
-                    self.send(core, service, way, Message::Deregister { holder });
+                    let route = (Address::Instance(id), Address::Instance(registry));
+                    self.send(core, service, route, Message::Deregister { holder });
                 }
                 None => {
                     core.reporter
                         .discovery(service as usize, DiscoveryFact::Message);
-                    self.deregisters(holder);
+                    self.on_deregister(holder);
                 }
             }
         }
@@ -33,7 +33,7 @@ impl Directory {
     }
 
     /// A registry learns that an instance returns its lease.
-    pub(super) fn deregisters(&mut self, holder: u32) {
+    pub(super) fn on_deregister(&mut self, holder: u32) {
         let holder = &self.holders[holder as usize];
         let (instance, host) = (holder.instance, holder.host);
         if let Some(registry) = &mut self.hosts[host as usize].registry {
@@ -57,8 +57,8 @@ impl Directory {
         for action in actions {
             if let GossipAction::Send(address, bytes) = action {
                 let member = first + address;
-                let way = (from, self.members[member as usize].address);
-                self.send(core, service, way, Message::Gossip { member, bytes });
+                let route = (from, self.members[member as usize].address);
+                self.send(core, service, route, Message::Gossip { member, bytes });
             }
         }
     }

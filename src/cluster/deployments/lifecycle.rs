@@ -14,13 +14,13 @@ use clock::{Duration, Instant};
 use model::CrashMode;
 
 /// The time between two checks whether an instance has finished its requests.
-const LOOK: Duration = Duration::from_millis(10);
+const DRAIN_CHECK: Duration = Duration::from_millis(10);
 
 /// What will happen to an instance.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum InstanceAction {
+pub(super) enum Lifecycle {
     /// It finishes its requests and stops. Then it starts with the version, or stays down (`None`).
-    Leaves {
+    Terminating {
         version: Option<u32>,
         /// From then on it refuses new requests.
         refuses: Instant,
@@ -28,9 +28,9 @@ pub(super) enum InstanceAction {
         by: Instant,
     },
     /// It starts with its new version.
-    Starts,
+    Starting,
     /// It is on standby, and down.
-    Down,
+    Standby,
 }
 
 impl Deployments {
@@ -41,25 +41,25 @@ impl Deployments {
         if !self.discovered[service] {
             self.set_serving(core, id, false);
         }
-        match (self.action(core, id), version) {
-            (Some(InstanceAction::Down), None) => {}
-            (Some(InstanceAction::Down), Some(version)) => self.start(core, id, version),
-            (Some(InstanceAction::Leaves { refuses, by, .. }), _) => {
-                let leaves = InstanceAction::Leaves {
+        match (self.lifecycle(core, id), version) {
+            (Some(Lifecycle::Standby), None) => {}
+            (Some(Lifecycle::Standby), Some(version)) => self.start_instance(core, id, version),
+            (Some(Lifecycle::Terminating { refuses, by, .. }), _) => {
+                let leaves = Lifecycle::Terminating {
                     version,
                     refuses,
                     by,
                 };
-                self.set_fate(core, id, leaves);
+                self.set_lifecycle(core, id, leaves);
             }
-            (Some(InstanceAction::Starts) | None, _) => {
+            (Some(Lifecycle::Starting) | None, _) => {
                 let shutdown = self.shutdown[service];
-                let leaves = InstanceAction::Leaves {
+                let leaves = Lifecycle::Terminating {
                     version,
                     refuses: core.now + shutdown.pre_stop,
                     by: core.now + shutdown.grace,
                 };
-                self.set_fate(core, id, leaves);
+                self.set_lifecycle(core, id, leaves);
                 if core.instances[id].has_started() {
                     core.notify(Notice::Terminating(id));
                 }
@@ -68,59 +68,63 @@ impl Deployments {
         }
     }
 
-    fn set_fate(&mut self, core: &mut Core, id: InstanceId, action: InstanceAction) {
-        core.instances[id].leaving = matches!(action, InstanceAction::Leaves { .. });
-        self.actions[id.index()] = Some(action);
+    fn set_lifecycle(&mut self, core: &mut Core, id: InstanceId, action: Lifecycle) {
+        core.instances[id].terminating = matches!(action, Lifecycle::Terminating { .. });
+        self.lifecycles[id.index()] = Some(action);
     }
 
     /// What will happen to an instance. One that the model created on standby has no entry.
-    pub(super) fn action(&self, core: &Core, id: InstanceId) -> Option<InstanceAction> {
+    pub(super) fn lifecycle(&self, core: &Core, id: InstanceId) -> Option<Lifecycle> {
         let stands_by = core.instances[id].is_standby;
         stands_by
-            .then_some(InstanceAction::Down)
-            .or(self.actions[id.index()])
+            .then_some(Lifecycle::Standby)
+            .or(self.lifecycles[id.index()])
     }
 
     /// Whether an instance runs a version, or will.
-    pub(super) fn has_or_gets(&self, core: &Core, id: InstanceId, wanted: u32) -> bool {
-        match self.action(core, id) {
-            Some(InstanceAction::Leaves { version, .. }) => version == Some(wanted),
-            Some(InstanceAction::Down) => false,
-            Some(InstanceAction::Starts) | None => core.revisions.version(id) == wanted,
+    pub(super) fn runs_or_will_run(&self, core: &Core, id: InstanceId, wanted: u32) -> bool {
+        match self.lifecycle(core, id) {
+            Some(Lifecycle::Terminating { version, .. }) => version == Some(wanted),
+            Some(Lifecycle::Standby) => false,
+            Some(Lifecycle::Starting) | None => core.revisions.version(id) == wanted,
         }
     }
 
     /// Continues to stop an instance: it refuses new requests after `pre_stop`, and stops once it has finished
     /// its requests, or its time is over.
     pub(super) fn drain(&mut self, core: &mut Core, id: InstanceId) {
-        let Some(InstanceAction::Leaves {
+        let Some(Lifecycle::Terminating {
             version,
             refuses,
             by,
-        }) = self.actions[id.index()]
+        }) = self.lifecycles[id.index()]
         else {
             return;
         };
         // An instance that has crashed in the meantime has nothing to wait for.
         if core.now < refuses && core.instances[id].has_started() {
-            self.set_timer(core, (core.now + LOOK).min(refuses), Timer::Drain(id));
+            self.set_timer(
+                core,
+                (core.now + DRAIN_CHECK).min(refuses),
+                Timer::Drain(id),
+            );
             return;
         }
         if core.instances[id].refuses_since == Instant::NEVER {
-            self.take_nothing_new(core, id);
+            self.stop_accepting(core, id);
         }
         if core.now < by && core.has_work(id) {
-            self.set_timer(core, (core.now + LOOK).min(by), Timer::Drain(id));
+            self.set_timer(core, (core.now + DRAIN_CHECK).min(by), Timer::Drain(id));
             return;
         }
-        self.take_down(core, id);
+        self.stop_instance(core, id);
         match version {
-            Some(version) => self.start(core, id, version),
-            None => self.set_fate(core, id, InstanceAction::Down),
+            Some(version) => self.start_instance(core, id, version),
+            None => self.set_lifecycle(core, id, Lifecycle::Standby),
         }
     }
 
-    fn take_nothing_new(&mut self, core: &mut Core, id: InstanceId) {
+    fn stop_accepting(&mut self, core: &mut Core, id: InstanceId) {
         let instance = &mut core.instances[id];
         instance.refuses_since = core.now;
         instance.update_flags();
@@ -128,7 +132,7 @@ impl Deployments {
         core.notify(Notice::Draining(id));
     }
 
-    fn take_down(&mut self, core: &mut Core, id: InstanceId) {
+    fn stop_instance(&mut self, core: &mut Core, id: InstanceId) {
         core.instances[id].refuses_since = Instant::NEVER;
         core.crash(id, CrashMode::Refuse);
         if core.instances[id].is_unhealthy {
@@ -139,10 +143,10 @@ impl Deployments {
         core.instances[id].crash_mode = core.crash_mode(id);
     }
 
-    fn start(&mut self, core: &mut Core, id: InstanceId, version: u32) {
+    fn start_instance(&mut self, core: &mut Core, id: InstanceId, version: u32) {
         core.set_version(id, version);
         core.instances[id].is_standby = false;
-        self.set_fate(core, id, InstanceAction::Starts);
+        self.set_lifecycle(core, id, Lifecycle::Starting);
         let delay = self.back_off(core, id);
         core.restart_after(id, delay);
     }
@@ -155,12 +159,12 @@ impl Deployments {
         };
         let serving = &mut self.serving[service as usize][local];
         if std::mem::replace(serving, serves) != serves {
-            self.show_serving(core, service);
+            self.publish_rotation(core, service);
         }
     }
 
     /// Informs all callers of a service which instances serve it.
-    pub(super) fn show_serving(&mut self, core: &mut Core, service: u32) {
+    pub(super) fn publish_rotation(&mut self, core: &mut Core, service: u32) {
         let serving = &self.serving[service as usize];
         let all = serving.iter().all(|serves| *serves);
         let serving: Option<Vec<u32>> = (!all).then(|| {

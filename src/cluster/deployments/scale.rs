@@ -3,8 +3,8 @@
 //! An added instance was on standby, and starts with the version of the others. A removed one stops as in a
 //! deployment.
 
-use super::swap::InstanceAction;
-use super::{Deployments, current, others};
+use super::lifecycle::Lifecycle;
+use super::{Deployments, current, standby};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use std::cmp::Reverse;
@@ -12,25 +12,25 @@ use std::cmp::Reverse;
 impl Deployments {
     /// Sets the number of instances of a service, including those that are still starting.
     pub(crate) fn scale(&mut self, core: &mut Core, service: u32, instances: u32) {
-        let there = current(core, service).len() as u32;
-        for _ in there..instances {
+        let count = current(core, service).len() as u32;
+        for _ in count..instances {
             self.add_instance(core, service);
         }
-        for _ in instances..there {
-            self.drop_instance(core, service);
+        for _ in instances..count {
+            self.remove_instance(core, service);
         }
     }
 
     /// The next instance to start: one on standby, or else one that is about to stop, which returns once it has
     /// stopped.
-    pub(super) fn next_beside(&self, core: &Core, service: u32) -> Option<InstanceId> {
-        let beside = others(core, service).into_iter();
-        beside.min_by_key(|&id| (self.action(core, id) != Some(InstanceAction::Down), id))
+    pub(super) fn next_standby(&self, core: &Core, service: u32) -> Option<InstanceId> {
+        let spare = standby(core, service).into_iter();
+        spare.min_by_key(|&id| (self.lifecycle(core, id) != Some(Lifecycle::Standby), id))
     }
 
     /// Starts an instance beside the others.
     fn add_instance(&mut self, core: &mut Core, service: u32) {
-        if let Some(id) = self.next_beside(core, service) {
+        if let Some(id) = self.next_standby(core, service) {
             core.instances[id].is_current = true;
             let version = self.stable[service as usize];
             self.replace(core, id, Some(version));
@@ -38,7 +38,7 @@ impl Deployments {
     }
 
     /// Stops an instance: one that is not ready if there is one, otherwise the last.
-    fn drop_instance(&mut self, core: &mut Core, service: u32) {
+    fn remove_instance(&mut self, core: &mut Core, service: u32) {
         let current = current(core, service).into_iter();
         let next = current.min_by_key(|&id| (core.instances[id].has_started(), Reverse(id)));
         if let Some(id) = next {

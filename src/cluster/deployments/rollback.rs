@@ -1,7 +1,7 @@
 //! Rollbacks: queues stop, stores are restored, the previous version or configuration is deployed and probed,
 //! and queues are replayed.
 
-use super::{Deployments, Phase, Target, Timer, current, others};
+use super::{ChangeTarget, Deployments, Phase, Timer, current, standby};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use crate::core::notice::{Notice, QueueControl};
@@ -11,43 +11,47 @@ use model::Strategy;
 use protocol::deploy::{End, Next, Roll, Stage, Task};
 
 /// The time between two checks whether all instances have a configuration, or all callers know the instances.
-pub(super) const SPREAD: Duration = Duration::from_millis(100);
+pub(super) const PROPAGATION_CHECK: Duration = Duration::from_millis(100);
 
 impl Deployments {
     /// Starts the next step of a rollback.
-    pub(super) fn go_back(&mut self, core: &mut Core, number: u32, next: Next) {
+    pub(super) fn continue_rollback(&mut self, core: &mut Core, number: u32, next: Next) {
         let task = match next {
             Next::Wait(time) => {
-                self.set_timer(core, core.now + time, Timer::Wake { change: number });
+                self.set_timer(
+                    core,
+                    core.now + time,
+                    Timer::OperatorReady { change: number },
+                );
                 return;
             }
             Next::Over(end) => {
-                self.is_back(core, number, end);
+                self.finish_rollback(core, number, end);
                 return;
             }
             Next::Do(task) => task,
         };
-        let change = &mut self.list[number as usize];
+        let change = &mut self.changes[number as usize];
         if change.phase == Phase::Alarmed {
             change.round += 1;
             change.update = None;
-            self.set_phase(core, number, Phase::Returning);
+            self.set_phase(core, number, Phase::RollingBack);
             self.set_roll(core, number, None);
-            self.state(core, number, DeploymentFact::Acts);
+            self.report(core, number, DeploymentFact::Acts);
         }
         match task {
             Task::StopQueue(place) => {
                 self.control_queue(core, number, place, QueueControl::Stop);
-                self.step_is_done(core, number, true);
+                self.rollback_step_done(core, number, true);
             }
             Task::Replay(place) => {
                 self.control_queue(core, number, place, QueueControl::Replay);
-                self.step_is_done(core, number, true);
+                self.rollback_step_done(core, number, true);
             }
             Task::Restore(place) => {
-                self.keep_out(core, number);
+                self.remove_from_rotation(core, number);
                 let key = self.next_key();
-                let change = &self.list[number as usize];
+                let change = &self.changes[number as usize];
                 let time = change.restore_time.sample(&mut engine::Keyed::new(key));
                 let applying = core.stores.restore_time(change.restore[place as usize]);
                 self.set_timer(
@@ -56,7 +60,7 @@ impl Deployments {
                     Timer::Restored { change: number },
                 );
             }
-            Task::PutBack => self.put_back(core, number),
+            Task::PutBack => self.redeploy_previous(core, number),
         }
     }
 
@@ -68,7 +72,7 @@ impl Deployments {
         place: u32,
         control: QueueControl,
     ) {
-        let queue = self.list[change as usize].replay[place as usize];
+        let queue = self.changes[change as usize].replay[place as usize];
         core.notify(Notice::Queue {
             queue,
             change,
@@ -77,23 +81,24 @@ impl Deployments {
     }
 
     /// A step of the rollback is done. `holds`: what was restored has passed its probes.
-    pub(super) fn step_is_done(&mut self, core: &mut Core, number: u32, holds: bool) {
-        let Some(mut way) = self.list[number as usize].way.take() else {
+    pub(super) fn rollback_step_done(&mut self, core: &mut Core, number: u32, is_verified: bool) {
+        let Some(mut rollback) = self.changes[number as usize].rollback.take() else {
             return;
         };
-        let next = way.done(holds, &mut |delay| self.delay(number, delay));
-        self.list[number as usize].way = Some(way);
-        self.go_back(core, number, next);
+        let next = rollback.done(is_verified, &mut |delay| self.delay(number, delay));
+        self.changes[number as usize].rollback = Some(rollback);
+        self.continue_rollback(core, number, next);
     }
 
     /// Callers do not choose instances with the change while a store is restored.
-    fn keep_out(&mut self, core: &mut Core, number: u32) {
-        if let Target::Version {
+    fn remove_from_rotation(&mut self, core: &mut Core, number: u32) {
+        if let ChangeTarget::Version {
             service, version, ..
-        } = self.list[number as usize].target
+        } = self.changes[number as usize].target
         {
             for id in core.instances.ids() {
-                if core.instances[id].service == service && self.has_or_gets(core, id, version) {
+                if core.instances[id].service == service && self.runs_or_will_run(core, id, version)
+                {
                     self.set_serving(core, id, false);
                 }
             }
@@ -101,10 +106,13 @@ impl Deployments {
     }
 
     /// A store is restored to its state before the change.
-    pub(super) fn store_is_restored(&mut self, core: &mut Core, number: u32) {
-        let change = &self.list[number as usize];
-        let (from, stores) = (change.begun, change.restore.clone());
-        let done = change.way.as_ref().and_then(|way| way.present());
+    pub(super) fn store_restored(&mut self, core: &mut Core, number: u32) {
+        let change = &self.changes[number as usize];
+        let (from, stores) = (change.began_at, change.restore.clone());
+        let done = change
+            .rollback
+            .as_ref()
+            .and_then(|rollback| rollback.present());
         if let Some(Task::Restore(place)) = done {
             let (undone, wrong) =
                 core.stores
@@ -113,57 +121,57 @@ impl Deployments {
             core.read_replicas
                 .restored(stores[place as usize], |record| restored.version(record));
             let fact = DeploymentFact::Restored { undone, wrong };
-            self.state(core, number, fact);
+            self.report(core, number, fact);
         }
-        self.step_is_done(core, number, true);
+        self.rollback_step_done(core, number, true);
     }
 
     /// Deploys what was there before the change.
-    fn put_back(&mut self, core: &mut Core, number: u32) {
-        let change = &mut self.list[number as usize];
+    fn redeploy_previous(&mut self, core: &mut Core, number: u32) {
+        let change = &mut self.changes[number as usize];
         change.round += 1;
-        let before = change.before;
+        let before = change.previous;
         match change.target {
-            Target::Push { config } => {
+            ChangeTarget::Push { config } => {
                 if core.revisions.newest().0 == config {
                     core.push_config(before);
                 }
-                self.await_spread(core, number);
+                self.await_propagation(core, number);
             }
-            Target::Version {
+            ChangeTarget::Version {
                 service,
                 version,
                 strategy,
             } => {
                 self.stable[service as usize] = before;
-                let tried = std::mem::take(&mut change.unproven);
+                let tried = std::mem::take(&mut change.unverified);
                 if strategy == Strategy::BlueGreen {
                     self.switch_back(core, number);
                     return;
                 }
-                let home = current(core, service);
+                let instances = current(core, service);
                 let size = match strategy {
                     Strategy::Rolling { batch, .. } => batch,
                     Strategy::Canary { share, .. } => {
-                        protocol::deploy::canaries(home.len(), share) as u32
+                        protocol::deploy::canaries(instances.len(), share) as u32
                     }
                     Strategy::AllAtOnce | Strategy::BlueGreen | Strategy::RollingUpdate { .. } => {
                         u32::MAX
                     }
                 };
-                let concerned = home
+                let affected = instances
                     .into_iter()
-                    .filter(|&id| self.has_or_gets(core, id, version) || tried.contains(&id));
-                let concerned: Vec<InstanceId> = concerned.collect();
-                if concerned.is_empty() {
-                    self.batch_is_back(core, number, Stage::Finished);
+                    .filter(|&id| self.runs_or_will_run(core, id, version) || tried.contains(&id));
+                let affected: Vec<InstanceId> = affected.collect();
+                if affected.is_empty() {
+                    self.batch_restored(core, number, Stage::Finished);
                     return;
                 }
                 if let Strategy::RollingUpdate { .. } = strategy {
-                    self.begin_update(core, number, concerned);
+                    self.begin_update(core, number, affected);
                     return;
                 }
-                let roll = Roll::in_batches(concerned, size, Duration::ZERO);
+                let roll = Roll::in_batches(affected, size, Duration::ZERO);
                 self.set_roll(core, number, Some(roll));
                 self.next_batch(core, number);
             }
@@ -173,83 +181,86 @@ impl Deployments {
     /// Callers switch to the instances on standby, once these have passed their probes; those with the change
     /// stop.
     fn switch_back(&mut self, core: &mut Core, number: u32) {
-        let change = &mut self.list[number as usize];
-        let Target::Version {
+        let change = &mut self.changes[number as usize];
+        let ChangeTarget::Version {
             service, version, ..
         } = change.target
         else {
             return;
         };
-        let home = current(core, service);
-        let turned = home.iter().any(|&id| self.has_or_gets(core, id, version));
-        let old = match turned {
-            true => others(core, service),
-            false => home,
+        let instances = current(core, service);
+        let has_switched = instances
+            .iter()
+            .any(|&id| self.runs_or_will_run(core, id, version));
+        let old = match has_switched {
+            true => standby(core, service),
+            false => instances,
         };
-        self.list[number as usize].unproven = old;
-        self.batch_is_back(core, number, Stage::Finished);
+        self.changes[number as usize].unverified = old;
+        self.batch_restored(core, number, Stage::Finished);
     }
 
     /// Waits until all running instances have the restored configuration.
-    pub(super) fn await_spread(&mut self, core: &mut Core, number: u32) {
-        let change = &self.list[number as usize];
+    pub(super) fn await_propagation(&mut self, core: &mut Core, number: u32) {
+        let change = &self.changes[number as usize];
         let round = change.round;
         let (newest, _) = core.revisions.newest();
         let instances = core.instances.entries();
-        let concerned = instances
+        let affected = instances
             .filter(|(_, i)| core.revisions.has_revisions(i.service) && i.is_up())
             .map(|(id, _)| id);
-        let concerned: Vec<InstanceId> = concerned.collect();
-        if concerned
-            .iter()
-            .any(|&id| core.revisions.of(id).1 != newest)
-        {
+        let affected: Vec<InstanceId> = affected.collect();
+        if affected.iter().any(|&id| core.revisions.of(id).1 != newest) {
             let change = number;
-            self.set_timer(core, core.now + SPREAD, Timer::Spread { change, round });
+            self.set_timer(
+                core,
+                core.now + PROPAGATION_CHECK,
+                Timer::CheckPropagation { change, round },
+            );
             return;
         }
-        self.list[number as usize].unproven = concerned;
-        self.batch_is_back(core, number, Stage::Finished);
+        self.changes[number as usize].unverified = affected;
+        self.batch_restored(core, number, Stage::Finished);
     }
 
     /// A restored batch may be ready: it is probed, or the next one follows.
-    pub(super) fn batch_is_back(&mut self, core: &mut Core, number: u32, stage: Stage) {
+    pub(super) fn batch_restored(&mut self, core: &mut Core, number: u32, stage: Stage) {
         if stage == Stage::Waiting {
             return;
         }
         if stage == Stage::Finished {
             self.set_roll(core, number, None);
-            self.state(core, number, DeploymentFact::PutBack);
+            self.report(core, number, DeploymentFact::PutBack);
         }
-        let change = &self.list[number as usize];
-        let to_prove = !change.unproven.is_empty() && !change.failed;
+        let change = &self.changes[number as usize];
+        let needs_probes = !change.unverified.is_empty() && !change.failed;
         match change.verify {
-            Some(verify) if to_prove => self.begin_probes(core, number, verify),
+            Some(verify) if needs_probes => self.begin_verification(core, number, verify),
             _ => self.batch_verified(core, number),
         }
     }
 
     /// A batch has passed its probes, or there are none: it serves.
     pub(super) fn batch_verified(&mut self, core: &mut Core, number: u32) {
-        let change = &mut self.list[number as usize];
-        let proven = std::mem::take(&mut change.unproven);
+        let change = &mut self.changes[number as usize];
+        let verified = std::mem::take(&mut change.unverified);
         let (target, failed) = (change.target, change.failed);
         let more = change.roll.is_some();
         match target {
-            Target::Push { .. } => {}
-            Target::Version {
+            ChangeTarget::Push { .. } => {}
+            ChangeTarget::Version {
                 strategy: Strategy::BlueGreen,
                 ..
             } => {
-                if let Some(&one) = proven.first() {
-                    self.turn(core, one);
-                    for id in others(core, core.instances[one].service) {
+                if let Some(&one) = verified.first() {
+                    self.switch_traffic(core, one);
+                    for id in standby(core, core.instances[one].service) {
                         self.replace(core, id, None);
                     }
                 }
             }
-            Target::Version { .. } => {
-                for id in proven {
+            ChangeTarget::Version { .. } => {
+                for id in verified {
                     // An instance that has crashed since serves again once it is up.
                     self.set_serving(core, id, true);
                 }
@@ -258,44 +269,47 @@ impl Deployments {
         if more {
             self.pause_roll(core, number, Duration::ZERO);
         } else {
-            self.step_is_done(core, number, !failed);
+            self.rollback_step_done(core, number, !failed);
         }
     }
 
     /// A restored batch has failed its probes: another attempt follows, or it serves as it is.
-    pub(super) fn batch_fails(&mut self, core: &mut Core, number: u32) {
-        self.state(core, number, DeploymentFact::Unproven);
-        let change = &mut self.list[number as usize];
+    pub(super) fn batch_failed(&mut self, core: &mut Core, number: u32) {
+        self.report(core, number, DeploymentFact::Unproven);
+        let change = &mut self.changes[number as usize];
         change.round += 1;
-        let last = change.way.as_ref().is_none_or(|way| way.is_last());
+        let last = change
+            .rollback
+            .as_ref()
+            .is_none_or(|rollback| rollback.is_last());
         if last {
             change.failed = true;
             self.batch_verified(core, number);
         } else {
             self.set_roll(core, number, None);
-            self.step_is_done(core, number, false);
+            self.rollback_step_done(core, number, false);
         }
     }
 
     /// Writes are logged while a rollback may have to restore a store.
-    pub(super) fn settle_log(&mut self, core: &mut Core) {
+    pub(super) fn update_undo_log(&mut self, core: &mut Core) {
         let needs_log = |change: &super::Change| {
-            !change.restore.is_empty() && !matches!(change.phase, Phase::Ahead | Phase::Over)
+            !change.restore.is_empty() && !matches!(change.phase, Phase::Pending | Phase::Finished)
         };
-        let kept = self.list.iter().any(needs_log);
+        let kept = self.changes.iter().any(needs_log);
         core.stores.set_log_retained(core.now, kept);
     }
 
-    fn is_back(&mut self, core: &mut Core, number: u32, end: End) {
-        self.set_phase(core, number, Phase::Over);
-        let change = &mut self.list[number as usize];
-        change.way = None;
+    fn finish_rollback(&mut self, core: &mut Core, number: u32, end: End) {
+        self.set_phase(core, number, Phase::Finished);
+        let change = &mut self.changes[number as usize];
+        change.rollback = None;
         let verified = change.verify.is_some() && end == End::Back;
-        self.settle_log(core);
+        self.update_undo_log(core);
         let fact = match end {
             End::Back => DeploymentFact::Back { verified },
             End::GivenUp => DeploymentFact::GivenUp,
         };
-        self.state(core, number, fact);
+        self.report(core, number, fact);
     }
 }

@@ -33,7 +33,7 @@ impl Station for Transactions {
             self.site_down(core, txn, id);
         }
         for txn in all {
-            self.settle(core, txn);
+            self.process(core, txn);
         }
     }
 
@@ -54,11 +54,11 @@ impl Station for Transactions {
         }
         let concerned: Vec<Txn> = self.disks[id.index()].transactions().collect();
         for txn in concerned {
-            self.settle(core, txn);
+            self.process(core, txn);
         }
     }
 
-    fn knows(&self, step: StepId) -> bool {
+    fn owns_step(&self, step: StepId) -> bool {
         let mut ongoing = self.ongoing.iter();
         ongoing.any(|transaction| transaction.waiting == step && !transaction.concluded)
     }
@@ -85,7 +85,7 @@ impl Transactions {
         if transaction.handler == id && !transaction.concluded {
             transaction.concluded = true;
             transaction.report(core, TransactionFact::Lost);
-            self.tell_balancers(core, txn, CallOutcome::Unavailable);
+            self.report_to_balancers(core, txn, CallOutcome::Unavailable);
         }
         for timer in gone {
             core.cancel_timer(timer.handle);

@@ -4,15 +4,15 @@
 //! that doubles.
 
 use super::Deployments;
-use super::swap::InstanceAction;
+use super::lifecycle::Lifecycle;
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use clock::{Duration, Instant};
 
 /// The kubelet's back-off: the second restart waits for the first of these, and none for more than the second. It
 /// begins anew after twice that time without a restart.
-const FIRST_WAIT: Duration = Duration::from_secs(10);
-const LONGEST_WAIT: Duration = Duration::from_secs(300);
+const INITIAL_BACKOFF: Duration = Duration::from_secs(10);
+const MAX_BACKOFF: Duration = Duration::from_secs(300);
 
 /// The restarts of an instance.
 #[derive(Clone, Copy, Debug)]
@@ -25,14 +25,14 @@ impl Deployments {
     /// An instance has failed its liveness probe.
     pub(crate) fn restart(&mut self, core: &mut Core, id: InstanceId) {
         let instance = &mut core.instances[id];
-        if self.actions[id.index()].is_some() || !instance.is_up() {
+        if self.lifecycles[id.index()].is_some() || !instance.is_up() {
             return;
         }
         instance.is_unhealthy = true;
         let service = instance.service as usize;
         core.reporter.restarted(service);
         let shutdown = self.shutdown[service];
-        self.actions[id.index()] = Some(InstanceAction::Leaves {
+        self.lifecycles[id.index()] = Some(Lifecycle::Terminating {
             version: Some(core.revisions.version(id)),
             refuses: core.now + shutdown.pre_stop,
             by: core.now + shutdown.grace,
@@ -47,16 +47,16 @@ impl Deployments {
         }
         let now = core.now;
         let is_recent =
-            |restarts: &Restarts| now.since(restarts.last) <= LONGEST_WAIT.saturating_mul(2);
+            |restarts: &Restarts| now.since(restarts.last) <= MAX_BACKOFF.saturating_mul(2);
         let before = self.restarts.get(&id).copied().filter(is_recent);
         let count = before.map_or(0, |restarts| restarts.count);
         let (next, last) = (count + 1, now);
         self.restarts.insert(id, Restarts { count: next, last });
         match count {
             0 => Duration::ZERO,
-            _ => FIRST_WAIT
+            _ => INITIAL_BACKOFF
                 .saturating_mul(1 << (count - 1).min(9))
-                .min(LONGEST_WAIT),
+                .min(MAX_BACKOFF),
         }
     }
 }

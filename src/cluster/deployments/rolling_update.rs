@@ -3,7 +3,7 @@
 //!
 //! The next step is computed whenever an instance of the service becomes available or unavailable.
 
-use super::{Deployments, Phase, Target, Timer, current};
+use super::{ChangeTarget, Deployments, Phase, Timer, current};
 use crate::core::Core;
 use crate::core::id::InstanceId;
 use clock::{Duration, Instant};
@@ -25,8 +25,8 @@ pub(super) struct Update {
 impl Deployments {
     /// Begins to replace these instances of a service by new ones.
     pub(super) fn begin_update(&mut self, core: &mut Core, number: u32, old: Vec<InstanceId>) {
-        let change = &mut self.list[number as usize];
-        let Target::Version {
+        let change = &mut self.changes[number as usize];
+        let ChangeTarget::Version {
             strategy:
                 Strategy::RollingUpdate {
                     max_surge,
@@ -49,24 +49,24 @@ impl Deployments {
             started: BTreeMap::new(),
             min_ready,
         });
-        self.tell_service(core, number);
+        self.update_is_changing(core, number);
         self.continue_update(core, number);
     }
 
     /// Starts and stops as many instances as the update allows now.
     pub(super) fn continue_update(&mut self, core: &mut Core, number: u32) {
-        let change = &self.list[number as usize];
-        let Target::Version {
+        let change = &self.changes[number as usize];
+        let ChangeTarget::Version {
             service, version, ..
         } = change.target
         else {
             return;
         };
         let version = match change.phase {
-            Phase::Returning => change.before,
+            Phase::RollingBack => change.previous,
             _ => version,
         };
-        while let Some(mut update) = self.list[number as usize].update.take() {
+        while let Some(mut update) = self.changes[number as usize].update.take() {
             let (mut idle, mut old): (Vec<InstanceId>, Vec<InstanceId>) = (Vec::new(), Vec::new());
             for &id in &update.old {
                 match self.is_available(core, id, &update) {
@@ -86,7 +86,7 @@ impl Deployments {
                 new_available: available.count() as u32,
             };
             if update.plan.is_complete(&progress) {
-                self.update_is_complete(core, number, &update);
+                self.finish_update(core, number, &update);
                 return;
             }
             let starts = update.plan.starts(&progress);
@@ -103,14 +103,14 @@ impl Deployments {
                 self.replace(core, id, None);
             }
             for _ in 0..starts {
-                if let Some(id) = self.next_beside(core, service) {
+                if let Some(id) = self.next_standby(core, service) {
                     update.started.insert(id, None);
                     core.instances[id].replaced_by = None;
                     core.instances[id].is_current = true;
                     self.replace(core, id, Some(version));
                 }
             }
-            self.list[number as usize].update = Some(update);
+            self.changes[number as usize].update = Some(update);
             if starts + stops == 0 {
                 return;
             }
@@ -119,7 +119,7 @@ impl Deployments {
 
     fn is_ready(&self, core: &Core, id: InstanceId) -> bool {
         let has_started = core.instances[id].has_started();
-        has_started && self.actions[id.index()].is_none() && self.works[id.index()]
+        has_started && self.lifecycles[id.index()].is_none() && self.passes_probe[id.index()]
     }
 
     /// Whether an instance is available: it is ready, and has been for long enough if it is new.
@@ -136,8 +136,8 @@ impl Deployments {
     pub(super) fn readiness_changed(&mut self, core: &mut Core, id: InstanceId) {
         let service = core.instances[id].service;
         let is_ready = self.is_ready(core, id);
-        for number in 0..self.list.len() as u32 {
-            let change = &mut self.list[number as usize];
+        for number in 0..self.changes.len() as u32 {
+            let change = &mut self.changes[number as usize];
             let round = change.round;
             let is_concerned = change.is_of(service);
             let Some(update) = change.update.as_mut().filter(|_| is_concerned) else {
@@ -155,16 +155,16 @@ impl Deployments {
         }
     }
 
-    fn update_is_complete(&mut self, core: &mut Core, number: u32, update: &Update) {
-        self.tell_service(core, number);
-        let change = &mut self.list[number as usize];
-        if change.phase == Phase::Returning {
+    fn finish_update(&mut self, core: &mut Core, number: u32, update: &Update) {
+        self.update_is_changing(core, number);
+        let change = &mut self.changes[number as usize];
+        if change.phase == Phase::RollingBack {
             let started = update.started.keys().copied();
             let remain = started.filter(|id| core.instances[*id].is_current);
-            change.unproven = remain.collect();
-            self.batch_is_back(core, number, Stage::Finished);
+            change.unverified = remain.collect();
+            self.batch_restored(core, number, Stage::Finished);
         } else {
-            self.is_everywhere(core, number);
+            self.finish_rollout(core, number);
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Runs one replica: reports events to it, and carries out its actions. Its disk forces one write at a time,
 //! and its link sends one message at a time.
 
-use super::log::{ApplyResult, Change, IndexedEntry};
-use super::member::Member;
+use super::log::{ApplyResult, IndexedEntry, Operation};
+use super::replica::ReplicaState;
 use super::{Groups, Timer};
 use crate::core::Core;
 use crate::core::id::StepId;
@@ -16,7 +16,7 @@ use protocol::replication::{self, Action, Entry, Message, Node, NotLeader, Role,
 const CHECKER: &str = "a group keeps one log";
 
 /// After this many new entries, those that all replicas have applied are dropped.
-const FORGET_AFTER: u64 = 1024;
+const TRUNCATE_EVERY: u64 = 1024;
 
 /// An event for a replica.
 #[derive(Debug)]
@@ -27,9 +27,9 @@ pub(super) enum Input {
     Forced(Token),
 }
 
-impl Member {
+impl ReplicaState {
     fn handle(&mut self, now: Instant, input: Input, out: &mut Vec<Action>) {
-        let (replica, timeouts) = (&mut self.replica, &mut self.timeouts);
+        let (replica, timeouts) = (&mut self.machine, &mut self.timeouts);
         match input {
             Input::Start => {
                 self.running = true;
@@ -44,76 +44,76 @@ impl Member {
 
 impl Groups {
     /// Reports an event to a replica, and carries out its actions.
-    pub(super) fn tell_replica(&mut self, core: &mut Core, member: u32, input: Input) {
+    pub(super) fn handle_input(&mut self, core: &mut Core, id: u32, input: Input) {
         let mut out = std::mem::take(&mut self.out);
-        self.members[member as usize].handle(core.now, input, &mut out);
-        self.act(core, member, out);
+        self.replicas[id as usize].handle(core.now, input, &mut out);
+        self.apply_actions(core, id, out);
     }
 
     /// Proposes an entry at a replica.
     pub(super) fn propose_entry(
         &mut self,
         core: &mut Core,
-        member: u32,
+        id: u32,
         entry: u64,
     ) -> Result<(), NotLeader> {
         let mut out = std::mem::take(&mut self.out);
-        let replica = &mut self.members[member as usize];
+        let replica = &mut self.replicas[id as usize];
         let entry = Entry(entry);
-        let proposed = replica.replica.propose(core.now, entry, &mut out);
+        let proposed = replica.machine.propose(core.now, entry, &mut out);
         if proposed.is_ok() {
             let group = &mut self.groups[replica.group as usize];
             group.checker.proposed(entry);
         }
-        self.act(core, member, out);
+        self.apply_actions(core, id, out);
         proposed
     }
 
-    fn act(&mut self, core: &mut Core, member: u32, mut out: Vec<Action>) {
+    fn apply_actions(&mut self, core: &mut Core, id: u32, mut out: Vec<Action>) {
         loop {
             for action in out.drain(..) {
-                self.do_action(core, member, action);
+                self.apply_action(core, id, action);
             }
             // Writes that take no time are stable as soon as all actions are done.
-            let replica = &mut self.members[member as usize];
+            let replica = &mut self.replicas[id as usize];
             if replica.disk.timer.is_some() || replica.disk.next.is_empty() {
                 break;
             }
-            self.force_log(core, member, &mut out);
+            self.force_log(core, id, &mut out);
             if out.is_empty() {
                 break;
             }
         }
         self.out = out;
-        self.release_buffer(core, member);
-        self.report_violations(core, member);
+        self.release_buffer(core, id);
+        self.report_violations(core, id);
     }
 
-    fn do_action(&mut self, core: &mut Core, member: u32, action: Action) {
+    fn apply_action(&mut self, core: &mut Core, id: u32, action: Action) {
         match action {
-            Action::Send(to, message) => self.send_to_replica(core, member, to, message),
+            Action::Send(to, message) => self.send_to_replica(core, id, to, message),
             Action::SetTimer(timer, at) => {
-                let handle = self.set_timer(core, at, member, Timer::Protocol(timer));
-                let replica = &mut self.members[member as usize];
+                let handle = self.set_timer(core, at, id, Timer::Protocol(timer));
+                let replica = &mut self.replicas[id as usize];
                 if let Some(old) = replica.timers.set(timer, handle) {
                     core.cancel_timer(old);
                 }
             }
             Action::CancelTimer(timer) => {
-                let replica = &mut self.members[member as usize];
+                let replica = &mut self.replicas[id as usize];
                 if let Some(old) = replica.timers.take(timer) {
                     core.cancel_timer(old);
                 }
             }
-            Action::Force(token) => self.members[member as usize].disk.next.push(token),
-            Action::Role(role) => self.role_changed(core, member, role),
-            Action::Committed { index, entry } => self.committed(core, member, index, entry),
-            Action::Restored { index } => self.restored(core, member, index),
+            Action::Force(token) => self.replicas[id as usize].disk.next.push(token),
+            Action::Role(role) => self.role_changed(core, id, role),
+            Action::Committed { index, entry } => self.committed(core, id, index, entry),
+            Action::Restored { index } => self.restored(core, id, index),
         }
     }
 
-    fn set_timer(&self, core: &mut Core, at: Instant, member: u32, timer: Timer) -> TimerHandle {
-        let owner = Address::Instance(self.instance(member));
+    fn set_timer(&self, core: &mut Core, at: Instant, id: u32, timer: Timer) -> TimerHandle {
+        let owner = Address::Instance(self.instance(id));
         core.set_timer(at, owner, crate::events::Timer::Group(timer))
     }
 
@@ -121,17 +121,17 @@ impl Groups {
 
     /// Starts a forced write if the disk is idle and there is something to force; completes it at once if it
     /// takes no time.
-    fn force_log(&mut self, core: &mut Core, member: u32, out: &mut Vec<Action>) {
-        let service = self.group(member).service as usize;
-        let replica = &mut self.members[member as usize];
+    fn force_log(&mut self, core: &mut Core, id: u32, out: &mut Vec<Action>) {
+        let service = self.group(id).service as usize;
+        let replica = &mut self.replicas[id as usize];
         let time = self.groups[replica.group as usize]
             .force
             .sample(&mut replica.costs);
         core.reporter.group(service, GroupFact::Forced);
         let tokens = std::mem::take(&mut replica.disk.next);
-        let owner = Address::Instance(self.instance(member));
+        let owner = Address::Instance(self.instance(id));
         let timer = core.force_write(time, owner, crate::events::Timer::Group(Timer::Disk));
-        let replica = &mut self.members[member as usize];
+        let replica = &mut self.replicas[id as usize];
         replica.disk.timer = timer;
         if timer.is_some() {
             replica.disk.running = tokens;
@@ -143,70 +143,70 @@ impl Groups {
     }
 
     /// A write to stable storage has ended.
-    pub(super) fn forced(&mut self, core: &mut Core, member: u32) {
+    pub(super) fn forced(&mut self, core: &mut Core, id: u32) {
         let mut out = std::mem::take(&mut self.out);
-        let replica = &mut self.members[member as usize];
+        let replica = &mut self.replicas[id as usize];
         replica.disk.timer = None;
         for token in std::mem::take(&mut replica.disk.running) {
             replica.handle(core.now, Input::Forced(token), &mut out);
         }
-        self.act(core, member, out);
+        self.apply_actions(core, id, out);
     }
 
     // The link.
 
     /// Sends a message, which waits until those before it have left.
-    fn send_to_replica(&mut self, core: &mut Core, member: u32, to: Node, message: Message) {
+    fn send_to_replica(&mut self, core: &mut Core, id: u32, to: Node, message: Message) {
         core.reporter
-            .group(self.group(member).service as usize, GroupFact::Message);
-        let time = self.time_on_link(member, &message);
-        let replica = &mut self.members[member as usize];
+            .group(self.group(id).service as usize, GroupFact::Message);
+        let time = self.time_on_link(id, &message);
+        let replica = &mut self.replicas[id as usize];
         if replica.link.timer.is_some() {
             replica.link.queue.push_back((to, message));
         } else if time.is_zero() {
-            self.post(core, member, to, message);
+            self.transmit(core, id, to, message);
         } else {
             replica.link.queue.push_back((to, message));
-            self.occupy_link(core, member, time);
+            self.occupy_link(core, id, time);
         }
     }
 
-    fn time_on_link(&mut self, member: u32, message: &Message) -> Duration {
-        let replica = &mut self.members[member as usize];
+    fn time_on_link(&mut self, id: u32, message: &Message) -> Duration {
+        let replica = &mut self.replicas[id as usize];
         let send = &self.groups[replica.group as usize].send;
         let each = (0..message.entries()).map(|_| send.sample(&mut replica.costs));
         each.fold(Duration::ZERO, Duration::saturating_add)
     }
 
-    fn occupy_link(&mut self, core: &mut Core, member: u32, time: Duration) {
-        let timer = self.set_timer(core, core.now + time, member, Timer::Link);
-        self.members[member as usize].link.timer = Some(timer);
+    fn occupy_link(&mut self, core: &mut Core, id: u32, time: Duration) {
+        let timer = self.set_timer(core, core.now + time, id, Timer::Outbox);
+        self.replicas[id as usize].link.timer = Some(timer);
     }
 
     /// The first message has left, and with it those behind it that take no time.
-    pub(super) fn link_free(&mut self, core: &mut Core, member: u32) {
+    pub(super) fn link_free(&mut self, core: &mut Core, id: u32) {
         let mut left = Duration::ZERO;
         while left.is_zero() {
-            let link = &mut self.members[member as usize].link;
+            let link = &mut self.replicas[id as usize].link;
             link.timer = None;
             let Some((to, message)) = link.queue.pop_front() else {
                 return;
             };
-            self.post(core, member, to, message);
-            let link = &mut self.members[member as usize].link;
+            self.transmit(core, id, to, message);
+            let link = &mut self.replicas[id as usize].link;
             let Some((to, message)) = link.queue.pop_front() else {
                 return;
             };
-            left = self.time_on_link(member, &message);
-            let link = &mut self.members[member as usize].link;
+            left = self.time_on_link(id, &message);
+            let link = &mut self.replicas[id as usize].link;
             link.queue.push_front((to, message));
         }
-        self.occupy_link(core, member, left);
+        self.occupy_link(core, id, left);
     }
 
-    fn post(&self, core: &mut Core, member: u32, to: Node, message: Message) {
-        let group = self.group(member);
-        let from = Address::Instance(self.instance(member));
+    fn transmit(&self, core: &mut Core, id: u32, to: Node, message: Message) {
+        let group = self.group(id);
+        let from = Address::Instance(self.instance(id));
         let to = Address::Instance(group.first_instance + to.0);
         core.send(
             from,
@@ -219,73 +219,73 @@ impl Groups {
 
     /// A replica reports a committed entry. It is applied, unless it or an earlier one still has to be caught
     /// up on.
-    fn committed(&mut self, core: &mut Core, member: u32, index: u64, entry: Option<Entry>) {
-        let replica = &mut self.members[member as usize];
+    fn committed(&mut self, core: &mut Core, id: u32, index: u64, entry: Option<Entry>) {
+        let replica = &mut self.replicas[id as usize];
         let group = &mut self.groups[replica.group as usize];
         group.checker.committed(replica.node, index, entry);
-        group.log.place(index, entry.map(|entry| entry.0));
+        group.log.commit(index, entry.map(|entry| entry.0));
         // Entries that all replicas have applied may be reported again.
         if index == replica.last_committed() + 1 {
-            replica.behind.pending += 1;
-            if replica.behind.timer.is_none() {
-                self.apply_entries(core, member);
+            replica.catch_up.pending += 1;
+            if replica.catch_up.timer.is_none() {
+                self.apply_entries(core, id);
             }
         }
     }
 
     /// A replica has restored the state up to an index, instead of reporting the entries.
-    fn restored(&mut self, core: &mut Core, member: u32, index: u64) {
-        let replica = &mut self.members[member as usize];
+    fn restored(&mut self, core: &mut Core, id: u32, index: u64) {
+        let replica = &mut self.replicas[id as usize];
         let group = &mut self.groups[replica.group as usize];
         group.checker.restored(replica.node, index);
         let pending = index.saturating_sub(replica.applied.index());
-        replica.behind.pending = replica.behind.pending.max(pending);
-        if replica.behind.timer.is_none() {
-            self.apply_entries(core, member);
+        replica.catch_up.pending = replica.catch_up.pending.max(pending);
+        if replica.catch_up.timer.is_none() {
+            self.apply_entries(core, id);
         }
     }
 
     /// Applies the reported entries, up to one that takes time to catch up on.
-    fn apply_entries(&mut self, core: &mut Core, member: u32) {
+    fn apply_entries(&mut self, core: &mut Core, id: u32) {
         loop {
-            let replica = &mut self.members[member as usize];
-            if replica.behind.pending == 0 {
+            let replica = &mut self.replicas[id as usize];
+            if replica.catch_up.pending == 0 {
                 return;
             }
-            if replica.behind.is_missed(replica.applied.index() + 1) {
+            if replica.catch_up.is_missed(replica.applied.index() + 1) {
                 let catch_up = &self.groups[replica.group as usize].catch_up;
                 let time = catch_up.sample(&mut replica.costs);
                 if !time.is_zero() {
-                    let timer = self.set_timer(core, core.now + time, member, Timer::CaughtUp);
-                    self.members[member as usize].behind.timer = Some(timer);
+                    let timer = self.set_timer(core, core.now + time, id, Timer::CaughtUp);
+                    self.replicas[id as usize].catch_up.timer = Some(timer);
                     return;
                 }
             }
-            self.apply_next(core, member);
+            self.apply_next(core, id);
         }
     }
 
     /// The replica has caught up on the current entry.
-    pub(super) fn caught_up(&mut self, core: &mut Core, member: u32) {
-        self.members[member as usize].behind.timer = None;
-        self.apply_next(core, member);
-        self.apply_entries(core, member);
-        self.release_buffer(core, member);
-        self.report_violations(core, member);
+    pub(super) fn caught_up(&mut self, core: &mut Core, id: u32) {
+        self.replicas[id as usize].catch_up.timer = None;
+        self.apply_next(core, id);
+        self.apply_entries(core, id);
+        self.release_buffer(core, id);
+        self.report_violations(core, id);
     }
 
     /// Applies the next entry at a replica. The step that waits for it there ends, and so do steps whose
     /// entries cannot be committed any more.
-    fn apply_next(&mut self, core: &mut Core, member: u32) {
-        let replica = &mut self.members[member as usize];
+    fn apply_next(&mut self, core: &mut Core, id: u32) {
+        let replica = &mut self.replicas[id as usize];
         let group = &mut self.groups[replica.group as usize];
-        replica.behind.pending -= 1;
+        replica.catch_up.pending -= 1;
         let index = replica.applied.index() + 1;
-        let placed = group.log.at(index);
+        let logged = group.log.at(index);
         let result = replica
             .applied
-            .apply(index, placed.map(|placed| placed.change));
-        if let Some((effect, once)) = group.log.first_effect(index, placed, result)
+            .apply(index, logged.map(|logged| logged.operation));
+        if let Some((effect, once)) = group.log.first_effect(index, logged, result)
             && !(once && core.orders.exists(effect))
         {
             core.orders.add(effect, false);
@@ -293,22 +293,22 @@ impl Groups {
         let mut waiting = None;
         let mut lost: Vec<StepId> = Vec::new();
         if !replica.proposed.is_empty() {
-            waiting = placed.and_then(|placed| replica.proposed.remove(&placed.entry));
+            waiting = logged.and_then(|logged| replica.proposed.remove(&logged.entry));
             // An entry of the protocol itself tells a leader nothing: it may be the first of its term.
             let leads = matches!(replica.role, Some(Role::Leader(_)));
-            if placed.is_some() || !leads {
+            if logged.is_some() || !leads {
                 replica.proposed.retain(|&entry, &mut step| {
-                    let is_lost = group.log.is_lost(entry, placed);
+                    let is_lost = group.log.is_lost(entry, logged);
                     lost.extend(is_lost.then_some(step));
                     !is_lost
                 });
             }
         }
-        if index.is_multiple_of(FORGET_AFTER) {
-            self.forget_log(member);
+        if index.is_multiple_of(TRUNCATE_EVERY) {
+            self.truncate_log(id);
         }
-        if let (Some(step), Some(placed)) = (waiting, placed) {
-            self.entry_done(core, step, placed, result);
+        if let (Some(step), Some(logged)) = (waiting, logged) {
+            self.entry_done(core, step, logged, result);
         }
         for step in lost {
             self.waits.remove(&step);
@@ -317,13 +317,13 @@ impl Groups {
     }
 
     /// Drops what all replicas of a group have applied.
-    fn forget_log(&mut self, member: u32) {
-        let number = self.members[member as usize].group as usize;
+    fn truncate_log(&mut self, id: u32) {
+        let number = self.replicas[id as usize].group as usize;
         let group = &mut self.groups[number];
-        let members = group.first_member as usize..(group.first_member + group.size) as usize;
-        let applied = self.members[members].iter();
-        if let Some(upto) = applied.map(|member| member.applied.index()).min() {
-            group.log.forget(upto);
+        let members = group.first_replica as usize..(group.first_replica + group.size) as usize;
+        let applied = self.replicas[members].iter();
+        if let Some(upto) = applied.map(|replica| replica.applied.index()).min() {
+            group.log.truncate(upto);
         }
         group.checker.forget(group.checker.everywhere());
     }
@@ -333,29 +333,29 @@ impl Groups {
         &mut self,
         core: &mut Core,
         step: StepId,
-        placed: IndexedEntry,
+        logged: IndexedEntry,
         result: ApplyResult,
     ) {
         let wait = self.waits.remove(&step);
         let Some(wait) = wait.filter(|_| core.is_waiting(step)) else {
             return;
         };
-        let replica = &self.members[wait.member as usize];
+        let replica = &self.replicas[wait.replica as usize];
         let group = &mut self.groups[replica.group as usize];
-        let outcome = match (placed.change, result) {
+        let outcome = match (logged.operation, result) {
             (_, ApplyResult::Conflict) => Outcome::Conflict,
-            (Change::Barrier, _) => {
+            (Operation::Barrier, _) => {
                 group.checker.read_at_leader(replica.node, wait.floor);
-                self.read_here(core, step.task, wait.since);
+                self.read_applied(core, step.task, wait.since);
                 Outcome::Success
             }
-            (change, result) => {
-                if let (Change::Write { record, .. }, ApplyResult::Written(version)) =
-                    (change, result)
+            (operation, result) => {
+                if let (Operation::Write { record, .. }, ApplyResult::Written(version)) =
+                    (operation, result)
                 {
                     group.log.acknowledge(core.now, record, version);
                 }
-                group.checker.acknowledged(core.now, Entry(placed.entry));
+                group.checker.acknowledged(core.now, Entry(logged.entry));
                 let fact = GroupFact::Acknowledged;
                 core.reporter.group(group.service as usize, fact);
                 Outcome::Success
@@ -365,8 +365,8 @@ impl Groups {
     }
 
     /// Reports the new violations that the checker of a group has found.
-    fn report_violations(&mut self, core: &mut Core, member: u32) {
-        let number = self.members[member as usize].group as usize;
+    fn report_violations(&mut self, core: &mut Core, id: u32) {
+        let number = self.replicas[id as usize].group as usize;
         let group = &mut self.groups[number];
         let found = group.checker.violations();
         if found.len() == group.reported {

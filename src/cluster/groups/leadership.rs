@@ -28,7 +28,7 @@ struct Election {
 
 impl Election {
     /// A later term may begin; returns whether the votes of the previous one were split.
-    fn pass_to(&mut self, term: Term) -> bool {
+    fn advance_to(&mut self, term: Term) -> bool {
         if term <= self.term {
             return false;
         }
@@ -44,15 +44,11 @@ impl Election {
 impl Groups {
     /// The member that leads now: the one with the latest term among those that run and consider themselves the
     /// leader.
-    fn current_leader(
-        &self,
-        member: u32,
-        runs: impl Fn(InstanceId) -> bool,
-    ) -> Option<(u32, Term)> {
-        let group = self.group(member);
-        let members = group.first_member..group.first_member + group.size;
-        let leads = |member: u32| match self.members[member as usize].role {
-            Some(Role::Leader(term)) if runs(self.instance(member)) => Some((member, term)),
+    fn current_leader(&self, id: u32, runs: impl Fn(InstanceId) -> bool) -> Option<(u32, Term)> {
+        let group = self.group(id);
+        let members = group.first_replica..group.first_replica + group.size;
+        let leads = |id: u32| match self.replicas[id as usize].role {
+            Some(Role::Leader(term)) if runs(self.instance(id)) => Some((id, term)),
             _ => None,
         };
         members.filter_map(leads).max_by_key(|(_, term)| *term)
@@ -61,22 +57,22 @@ impl Groups {
 
 impl Groups {
     /// The role of a replica has changed.
-    pub(super) fn role_changed(&mut self, core: &mut Core, member: u32, role: Role) {
-        let replica = &mut self.members[member as usize];
+    pub(super) fn role_changed(&mut self, core: &mut Core, id: u32, role: Role) {
+        let replica = &mut self.replicas[id as usize];
         replica.role = Some(role);
         let group = &mut self.groups[replica.group as usize];
         let service = group.service as usize;
-        let election = &mut group.lead.election;
+        let election = &mut group.leadership.election;
         match role {
             Role::Candidate(term) => {
-                if election.pass_to(term) {
+                if election.advance_to(term) {
                     core.reporter.group(service, GroupFact::SplitVote);
                 }
                 election.candidates += u32::from(term == election.term);
                 core.reporter.group(service, GroupFact::Candidate);
             }
             Role::Leader(term) => {
-                if election.pass_to(term) {
+                if election.advance_to(term) {
                     core.reporter.group(service, GroupFact::SplitVote);
                 }
                 election.won |= term == election.term;
@@ -84,30 +80,30 @@ impl Groups {
             }
             Role::Follower(..) => {}
         }
-        self.find_leader(core, member);
+        self.find_leader(core, id);
     }
 
     /// Determines the leader of a member's group again, and reports a change.
-    pub(super) fn find_leader(&mut self, core: &mut Core, member: u32) {
+    pub(super) fn find_leader(&mut self, core: &mut Core, id: u32) {
         let instances = &core.instances;
-        let runs = |id: InstanceId| {
-            let instance = &instances[id];
+        let runs = |instance_id: InstanceId| {
+            let instance = &instances[instance_id];
             instance.is_up() && instance.pauses == 0
         };
-        let leader = self.current_leader(member, runs);
-        let group = self.members[member as usize].group;
+        let leader = self.current_leader(id, runs);
+        let group = self.replicas[id as usize].group;
         let group = &mut self.groups[group as usize];
-        let before = std::mem::replace(&mut group.lead.leader, leader);
+        let before = std::mem::replace(&mut group.leadership.leader, leader);
         if before == leader {
             return;
         }
         let fact = match (before, leader) {
             (Some(_), None) => {
-                group.lead.since = core.now;
+                group.leadership.since = core.now;
                 GroupFact::Leaderless
             }
             (None, _) => GroupFact::Leads {
-                leaderless: core.now.since(group.lead.since),
+                leaderless: core.now.since(group.leadership.since),
             },
             (Some(_), Some(_)) => GroupFact::Leads {
                 leaderless: clock::Duration::ZERO,
@@ -115,6 +111,6 @@ impl Groups {
         };
         let service = group.service as usize;
         core.reporter.group(service, fact);
-        core.services[service].leader = leader.map(|(member, _)| self.instance(member));
+        core.services[service].leader = leader.map(|(id, _)| self.instance(id));
     }
 }

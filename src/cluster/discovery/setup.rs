@@ -1,11 +1,11 @@
 //! Creates the views, registries and groups of a model.
 
-use super::Directory;
+use super::ServiceDiscovery;
 use super::cache::ResponseCache;
 use super::endpoints::Endpoints;
-use super::gossip::Member;
-use super::leases::{Holder, RegistryHost, fetching};
-use super::view::{Source, Watch};
+use super::gossip::GossipMember;
+use super::leases::{LeaseClient, RegistryHost, subscriber_config};
+use super::view::{View, ViewSource};
 use crate::core::Core;
 use crate::core::id::{InstanceId, PeersId};
 use crate::core::messages::Address;
@@ -21,16 +21,16 @@ use protocol::discovery::{
 const SILENT_HEARTBEATS: u64 = 10;
 
 /// What the views are created from.
-struct Plan<'a> {
+struct Context<'a> {
     model: &'a Model,
     core: &'a Core,
 }
 
-impl Directory {
+impl ServiceDiscovery {
     /// The initial views of all callers, and their state machines.
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
-        let plan = &Plan { model, core };
-        let services = &plan.model.services;
+        let context = &Context { model, core };
+        let services = &context.model.services;
         let mut directory = Self {
             key: stream_key(seed, replication, "services", "discovery"),
             watchers: vec![0; services.len()],
@@ -40,10 +40,10 @@ impl Directory {
         if (0..services.len()).all(is_static) {
             return directory;
         }
-        let instances: u32 = (0..services.len()).map(|s| plan.model.slots(s)).sum();
+        let instances: u32 = (0..services.len()).map(|s| context.model.slots(s)).sum();
         directory.down_since = vec![Instant::NEVER; instances as usize];
-        directory.lives = vec![0; instances as usize];
-        for (service, callers) in callers(plan).into_iter().enumerate() {
+        directory.incarnations = vec![0; instances as usize];
+        for (service, callers) in callers(context).into_iter().enumerate() {
             match &services[service].discovery {
                 Discovery::Static => continue,
                 Discovery::HealthCheck(check) => {
@@ -54,18 +54,21 @@ impl Directory {
                         healthy: check.healthy,
                     };
                     let checker = HealthChecker::new(config, 0).expect("a model's check is sound");
-                    let checkers = vec![checker.assured(); plan.model.slots(service) as usize];
+                    let checkers = vec![checker.assured(); context.model.slots(service) as usize];
                     for caller in &callers {
-                        let source = Source::Checks(checkers.clone().into());
-                        directory.watch(plan, service, *caller, source);
+                        let source = ViewSource::Checks(checkers.clone().into());
+                        directory.add_view(context, service, *caller, source);
                     }
                 }
-                Discovery::Lease(lease) => directory.lease(plan, service, lease, &callers),
-                Discovery::Gossip(gossip) => directory.group(plan, service, gossip, &callers),
+                Discovery::Lease(lease) => directory.add_leases(context, service, lease, &callers),
+                Discovery::Gossip(gossip) => {
+                    directory.add_gossip_group(context, service, gossip, &callers)
+                }
                 Discovery::Kubernetes(kubernetes) => {
-                    let endpoints = Endpoints::new(service, plan.model.slots(service), kubernetes);
+                    let endpoints =
+                        Endpoints::new(service, context.model.slots(service), kubernetes);
                     for caller in &callers {
-                        directory.watch(plan, service, *caller, endpoints.known_to_all());
+                        directory.add_view(context, service, *caller, endpoints.current_view());
                     }
                     directory.endpoints.push(endpoints);
                 }
@@ -75,29 +78,41 @@ impl Directory {
         directory
     }
 
-    fn watch(&mut self, plan: &Plan<'_>, service: usize, caller: Caller, source: Source) -> u32 {
-        let instances = plan.model.slots(service) as usize;
-        self.watches.push(Watch {
+    fn add_view(
+        &mut self,
+        context: &Context<'_>,
+        service: usize,
+        caller: Caller,
+        source: ViewSource,
+    ) -> u32 {
+        let instances = context.model.slots(service) as usize;
+        self.views.push(View {
             address: caller.address,
             service: service as u32,
             peers: caller.peers,
             source,
             known: vec![true; instances].into(),
-            overlooked: vec![false; instances].into(),
+            undetected: vec![false; instances].into(),
         });
-        self.watches.len() as u32 - 1
+        self.views.len() as u32 - 1
     }
 
-    fn lease(&mut self, plan: &Plan<'_>, service: usize, lease: &Lease, callers: &[Caller]) {
-        let hosts = self.registries_of(plan, lease);
+    fn add_leases(
+        &mut self,
+        context: &Context<'_>,
+        service: usize,
+        lease: &Lease,
+        callers: &[Caller],
+    ) {
+        let hosts = self.registries_of(context, lease);
         let terms = Terms {
             heartbeat: lease.heartbeat,
             expiry: lease.expiry,
         };
-        for local in 0..plan.model.slots(service) {
+        for local in 0..context.model.slots(service) {
             for host in hosts.0..hosts.0 + hosts.1 {
-                self.holders.push(Holder {
-                    instance: plan.core.first_instances[service] + local,
+                self.holders.push(LeaseClient {
+                    instance: context.core.first_instances[service] + local,
                     service: service as u32,
                     host,
                     terms,
@@ -105,21 +120,21 @@ impl Directory {
                 });
             }
         }
-        let config = fetching(lease.refresh, hosts.1);
+        let config = subscriber_config(lease.refresh, hosts.1);
         for caller in callers {
             let subscriber = Subscriber::new(config, 0).expect("a model's refresh is above 0");
-            let source = Source::Leases { subscriber, hosts };
-            self.watch(plan, service, *caller, source);
+            let source = ViewSource::Leases { subscriber, hosts };
+            self.add_view(context, service, *caller, source);
         }
     }
 
     /// The registries of a service: the first one, and their number. They are created when they are first
     /// needed.
-    fn registries_of(&mut self, plan: &Plan<'_>, lease: &Lease) -> (u32, u32) {
-        let first_at = |s: ServiceId| Some(plan.core.first_instances[s]);
+    fn registries_of(&mut self, context: &Context<'_>, lease: &Lease) -> (u32, u32) {
+        let first_at = |s: ServiceId| Some(context.core.first_instances[s]);
         let (first_at, count) = match lease.registry {
             None => (None, 1),
-            Some(s) => (first_at(s), plan.model.slots(s)),
+            Some(s) => (first_at(s), context.model.slots(s)),
         };
         let known = self.hosts.iter().position(|host| host.at == first_at);
         let first = known.unwrap_or(self.hosts.len()) as u32;
@@ -147,9 +162,15 @@ impl Directory {
         (first, count)
     }
 
-    fn group(&mut self, plan: &Plan<'_>, service: usize, gossip: &Gossip, callers: &[Caller]) {
-        let instances = plan.model.slots(service);
-        let first_instance = plan.core.first_instances[service];
+    fn add_gossip_group(
+        &mut self,
+        context: &Context<'_>,
+        service: usize,
+        gossip: &Gossip,
+        callers: &[Caller],
+    ) {
+        let instances = context.model.slots(service);
+        let first_instance = context.core.first_instances[service];
         let mut addresses: Vec<Address> = (0..instances)
             .map(|local| Address::Instance(first_instance + local))
             .collect();
@@ -169,16 +190,16 @@ impl Directory {
         let group = (self.members.len() as u32, members);
         for (number, address) in (group.0..).zip(addresses) {
             let caller = callers.iter().find(|caller| caller.address == address);
-            let watch =
-                caller.map(|caller| self.watch(plan, service, *caller, Source::Gossip(number)));
-            self.members.push(Member {
+            let view_id = caller
+                .map(|caller| self.add_view(context, service, *caller, ViewSource::Gossip(number)));
+            self.members.push(GossipMember {
                 address,
                 service: service as u32,
                 group,
                 config,
                 machine: None,
                 has_joined: false,
-                watch,
+                view_id,
             });
         }
     }
@@ -191,16 +212,16 @@ struct Caller {
 }
 
 /// By service: its callers.
-fn callers(plan: &Plan<'_>) -> Vec<Vec<Caller>> {
-    let mut callers = vec![Vec::new(); plan.model.services.len()];
-    for workload in 0..plan.model.workloads.len() {
-        let channels = plan.core.sites[(workload as u32).into()].channels;
-        let peers = plan.core.channels[channels].peers;
-        let service = plan.core.peers[peers].service as usize;
+fn callers(context: &Context<'_>) -> Vec<Vec<Caller>> {
+    let mut callers = vec![Vec::new(); context.model.services.len()];
+    for workload in 0..context.model.workloads.len() {
+        let channels = context.core.sites[(workload as u32).into()].channels;
+        let peers = context.core.channels[channels].peers;
+        let service = context.core.peers[peers].service as usize;
         let address = Address::Clients(workload as u32);
         callers[service].push(Caller { address, peers });
     }
-    for (id, peers) in plan.core.peers.entries() {
+    for (id, peers) in context.core.peers.entries() {
         let caller = peers.caller();
         if caller != InstanceId::NONE {
             callers[peers.service as usize].push(Caller {

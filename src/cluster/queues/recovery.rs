@@ -12,44 +12,44 @@ impl Station for Queues {
     /// moves.
     fn start(&mut self, core: &mut Core) {
         for (queue, broker) in self.brokers() {
-            if self.hosted[queue as usize].brokers[broker as usize].is_up {
+            if self.queues[queue as usize].brokers[broker as usize].is_up {
                 self.broker_up(core, queue, broker);
             }
         }
     }
 
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
-        self.forget_polled(id);
+        self.drop_polls(id);
         for (queue, broker) in self.brokers() {
-            if self.hosted[queue as usize].brokers[broker as usize].home == Some(id) {
+            if self.queues[queue as usize].brokers[broker as usize].instance == Some(id) {
                 self.broker_down(core, queue, broker);
             }
         }
         let now = core.now;
-        self.tell_brokers(core, id, |machine, group, consumer, out| {
+        self.for_consumer_groups(core, id, |machine, group, consumer, out| {
             machine.disconnect(now, group, consumer, out);
         });
     }
 
     /// The instance accepts no more messages. Those that it has and does not acknowledge are delivered to
     /// others.
-    fn closed(&mut self, core: &mut Core, id: InstanceId) {
+    fn draining(&mut self, core: &mut Core, id: InstanceId) {
         self.stop_polling(core, id);
         let now = core.now;
-        self.tell_brokers(core, id, |machine, group, consumer, out| {
+        self.for_consumer_groups(core, id, |machine, group, consumer, out| {
             machine.leave(now, group, consumer, out);
         });
     }
 
     fn started(&mut self, core: &mut Core, id: InstanceId) {
         for (queue, broker) in self.brokers() {
-            let host = &self.hosted[queue as usize].brokers[broker as usize];
-            if host.home == Some(id) && !host.is_up {
+            let host = &self.queues[queue as usize].brokers[broker as usize];
+            if host.instance == Some(id) && !host.is_up {
                 self.broker_up(core, queue, broker);
             }
         }
         let now = core.now;
-        self.tell_brokers(core, id, |machine, group, consumer, out| {
+        self.for_consumer_groups(core, id, |machine, group, consumer, out| {
             machine.connect(now, group, consumer, out);
         });
         for (queue, message) in std::mem::take(&mut self.dead_letters) {
@@ -58,11 +58,11 @@ impl Station for Queues {
     }
 
     fn step_stopped(&mut self, core: &mut Core, step: StepId) {
-        self.forget(core, step);
+        self.cancel_publish(core, step);
     }
 
-    fn knows(&self, step: StepId) -> bool {
-        self.sendings.contains_key(&step)
+    fn owns_step(&self, step: StepId) -> bool {
+        self.unconfirmed.contains_key(&step)
     }
 
     fn orders(&self, core: &Core) -> Vec<u32> {
@@ -77,7 +77,7 @@ impl Station for Queues {
 impl Queues {
     /// All brokers, by the numbers of their queue and in it.
     fn brokers(&self) -> Vec<(u32, u32)> {
-        let queues = (0..).zip(&self.hosted);
+        let queues = (0..).zip(&self.queues);
         let brokers = queues.flat_map(|(queue, hosted)| {
             let count = hosted.brokers.len() as u32;
             (0..count).map(move |broker| (queue, broker))
@@ -86,19 +86,19 @@ impl Queues {
     }
 
     /// Reports something about an instance to the running brokers, for each group in which it consumes.
-    fn tell_brokers(
+    fn for_consumer_groups(
         &mut self,
         core: &mut Core,
         id: InstanceId,
-        tell: impl Fn(&mut Broker, Group, Consumer, &mut Vec<Action>),
+        call: impl Fn(&mut Broker, Group, Consumer, &mut Vec<Action>),
     ) {
         let service = core.instances[id].service;
         for (queue, broker) in self.brokers() {
-            let hosted = &self.hosted[queue as usize];
+            let hosted = &self.queues[queue as usize];
             if hosted.brokers[broker as usize].is_up {
                 for group in hosted.groups_at(service).collect::<Vec<_>>() {
-                    self.ask_broker(core, queue, broker, |machine, out| {
-                        tell(machine, group, Consumer(id.into()), out);
+                    self.with_broker(core, queue, broker, |machine, out| {
+                        call(machine, group, Consumer(id.into()), out);
                     });
                 }
             }
@@ -106,17 +106,17 @@ impl Queues {
     }
 
     fn broker_down(&mut self, core: &mut Core, queue: u32, broker: u32) {
-        let host = &mut self.hosted[queue as usize].brokers[broker as usize];
+        let host = &mut self.queues[queue as usize].brokers[broker as usize];
         host.is_up = false;
         let due = host.due_timer.take().map(|(_, timer)| timer);
         for timer in [due, host.disk_timer.take()].into_iter().flatten() {
             core.cancel_timer(timer);
         }
-        self.ask_broker(core, queue, broker, |machine, out| machine.crash(out));
+        self.with_broker(core, queue, broker, |machine, out| machine.crash(out));
     }
 
     fn broker_up(&mut self, core: &mut Core, queue: u32, broker: u32) {
-        let hosted = &mut self.hosted[queue as usize];
+        let hosted = &mut self.queues[queue as usize];
         let mut consumers = Vec::new();
         for (id, instance) in core.instances.entries() {
             if instance.has_started() {
@@ -126,7 +126,7 @@ impl Queues {
         }
         hosted.brokers[broker as usize].is_up = true;
         let now = core.now;
-        self.ask_broker(core, queue, broker, |machine, out| {
+        self.with_broker(core, queue, broker, |machine, out| {
             machine.recover(now, consumers, out);
         });
     }

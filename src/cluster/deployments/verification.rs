@@ -15,7 +15,7 @@ use policy::Outcome;
 
 /// The probes of some instances.
 #[derive(Clone, Debug)]
-pub(super) struct Probes {
+pub(super) struct Verification {
     instances: Vec<InstanceId>,
     until: Instant,
     verify: Verify,
@@ -25,29 +25,29 @@ pub(super) struct Probes {
 }
 
 impl Deployments {
-    pub(super) fn begin_probes(&mut self, core: &mut Core, number: u32, verify: Verify) {
-        let change = &mut self.list[number as usize];
+    pub(super) fn begin_verification(&mut self, core: &mut Core, number: u32, verify: Verify) {
+        let change = &mut self.changes[number as usize];
         change.round += 1;
-        change.probes = Some(Probes {
-            instances: change.unproven.clone(),
+        change.verification = Some(Verification {
+            instances: change.unverified.clone(),
             until: core.now + verify.lasts,
             verify,
             sent: 0,
             unanswered: 0,
         });
-        self.probe_again(core, number);
+        self.send_probes(core, number);
     }
 
     /// Probes are due, or the time for them is over.
-    pub(super) fn probe_again(&mut self, core: &mut Core, number: u32) {
+    pub(super) fn send_probes(&mut self, core: &mut Core, number: u32) {
         let now = core.now;
-        let Some(mut probes) = self.list[number as usize].probes.take() else {
+        let Some(mut probes) = self.changes[number as usize].verification.take() else {
             return;
         };
-        let round = self.list[number as usize].round;
+        let round = self.changes[number as usize].round;
         let all_up = |id: &InstanceId| core.instances[*id].has_started();
         if probes.unanswered > 0 || !probes.instances.iter().all(all_up) {
-            self.batch_fails(core, number);
+            self.batch_failed(core, number);
             return;
         }
         if now >= probes.until {
@@ -59,7 +59,7 @@ impl Deployments {
             let entries = &core.program.entries[service];
             let entry = entries[(probes.sent % entries.len() as u64) as usize];
             core.run_job(NewJob {
-                job: crate::events::Job::Probe(Job {
+                job: crate::events::Job::Verification(Job {
                     change: number,
                     round,
                 }),
@@ -78,14 +78,14 @@ impl Deployments {
             change: number,
             round,
         };
-        self.list[number as usize].probes = Some(probes);
+        self.changes[number as usize].verification = Some(probes);
         self.set_timer(core, at, timer);
     }
 
     /// A probe has been answered.
     pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
-        let change = &mut self.list[job.change as usize];
-        let Some(probes) = &mut change.probes else {
+        let change = &mut self.changes[job.change as usize];
+        let Some(probes) = &mut change.verification else {
             return;
         };
         if change.round != job.round {
@@ -94,8 +94,8 @@ impl Deployments {
         if outcome.is_success() {
             probes.unanswered = probes.unanswered.saturating_sub(1);
         } else {
-            change.probes = None;
-            self.batch_fails(core, job.change);
+            change.verification = None;
+            self.batch_failed(core, job.change);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Deploys a version, one batch after the other.
 
-use super::back::SPREAD;
-use super::{Deployments, Phase, Target, Timer, current, others};
+use super::rollback::PROPAGATION_CHECK;
+use super::{ChangeTarget, Deployments, Phase, Timer, current, standby};
 use crate::core::Core;
 use crate::core::detectors::WatchTarget;
 use crate::core::id::InstanceId;
@@ -14,48 +14,48 @@ use protocol::deploy::{Roll, Stage};
 impl Deployments {
     /// A deployment begins, and replaces one in progress. During a rollback it does not begin at all.
     pub(super) fn begin_deployment(&mut self, core: &mut Core, number: u32) {
-        let Target::Version {
+        let ChangeTarget::Version {
             service,
             mut version,
             strategy,
-        } = self.list[number as usize].target
+        } = self.changes[number as usize].target
         else {
             return;
         };
-        let returns = |phase| matches!(phase, Phase::Alarmed | Phase::Returning);
-        let mut changes = self.list.iter();
-        if changes.any(|other| other.is_of(service) && returns(other.phase)) {
-            self.set_phase(core, number, Phase::Over);
-            self.state(core, number, DeploymentFact::HeldBack);
+        let is_rolling_back = |phase| matches!(phase, Phase::Alarmed | Phase::RollingBack);
+        let mut changes = self.changes.iter();
+        if changes.any(|other| other.is_of(service) && is_rolling_back(other.phase)) {
+            self.set_phase(core, number, Phase::Finished);
+            self.report(core, number, DeploymentFact::HeldBack);
             return;
         }
         let mut desired = current(core, service).len() as u32;
-        for other in 0..self.list.len() as u32 {
-            let change = &mut self.list[other as usize];
-            if change.is_of(service) && change.phase == Phase::Out {
+        for other in 0..self.changes.len() as u32 {
+            let change = &mut self.changes[other as usize];
+            if change.is_of(service) && change.phase == Phase::Active {
                 change.round += 1;
                 let was_updating = change.update.take().is_some();
                 let is_overtaken = change.roll.is_some() || was_updating;
                 if was_updating {
                     desired = change.desired;
                 }
-                self.set_phase(core, other, Phase::Over);
+                self.set_phase(core, other, Phase::Finished);
                 self.set_roll(core, other, None);
                 if is_overtaken {
-                    self.state(core, other, DeploymentFact::Overtaken);
+                    self.report(core, other, DeploymentFact::Overtaken);
                 }
             }
         }
-        let change = &mut self.list[number as usize];
+        let change = &mut self.changes[number as usize];
         if change.restart {
             version = self.stable[service as usize];
-            change.target = Target::Version {
+            change.target = ChangeTarget::Version {
                 service,
                 version,
                 strategy,
             };
         }
-        self.list[number as usize].desired = desired;
+        self.changes[number as usize].desired = desired;
         let before = std::mem::replace(&mut self.stable[service as usize], version);
         if let Strategy::RollingUpdate { .. } = strategy {
             self.begin_change(core, number, before);
@@ -64,12 +64,12 @@ impl Deployments {
         }
         // Additional instances of an update are removed.
         self.scale(core, service, desired);
-        let home = current(core, service);
+        let instances = current(core, service);
         let roll = match strategy {
-            Strategy::AllAtOnce => Roll::all_at_once(home),
-            Strategy::Rolling { batch, pause } => Roll::in_batches(home, batch, pause),
-            Strategy::Canary { share, watch } => Roll::canary(home, share, watch),
-            Strategy::BlueGreen => Roll::all_at_once(others(core, service)),
+            Strategy::AllAtOnce => Roll::all_at_once(instances),
+            Strategy::Rolling { batch, pause } => Roll::in_batches(instances, batch, pause),
+            Strategy::Canary { share, watch } => Roll::canary(instances, share, watch),
+            Strategy::BlueGreen => Roll::all_at_once(standby(core, service)),
             Strategy::RollingUpdate { .. } => return,
         };
         self.set_roll(core, number, Some(roll));
@@ -80,15 +80,15 @@ impl Deployments {
     /// A planned push of configuration was made: the previous push is no longer watched, and this one may be.
     pub(crate) fn pushed(&mut self, core: &mut Core, config: u32, before: u32) {
         let mut pushed = None;
-        for number in 0..self.list.len() as u32 {
-            let change = &mut self.list[number as usize];
-            let Target::Push { config: of } = change.target else {
+        for number in 0..self.changes.len() as u32 {
+            let change = &mut self.changes[number as usize];
+            let ChangeTarget::Push { config: of } = change.target else {
                 continue;
             };
-            if change.phase == Phase::Out {
+            if change.phase == Phase::Active {
                 change.round += 1;
-                self.set_phase(core, number, Phase::Over);
-            } else if of == config && change.phase == Phase::Ahead && pushed.is_none() {
+                self.set_phase(core, number, Phase::Finished);
+            } else if of == config && change.phase == Phase::Pending && pushed.is_none() {
                 pushed = Some(number);
             }
         }
@@ -98,37 +98,37 @@ impl Deployments {
     }
 
     fn begin_change(&mut self, core: &mut Core, number: u32, before: u32) {
-        let change = &mut self.list[number as usize];
-        (change.begun, change.before) = (core.now, before);
+        let change = &mut self.changes[number as usize];
+        (change.began_at, change.previous) = (core.now, before);
         for place in 0..change.replay.len() as u32 {
             self.control_queue(core, number, place, QueueControl::Mark);
         }
-        self.set_phase(core, number, Phase::Out);
-        self.settle_log(core);
-        let change = &self.list[number as usize];
+        self.set_phase(core, number, Phase::Active);
+        self.update_undo_log(core);
+        let change = &self.changes[number as usize];
         let changed = match change.target {
-            Target::Version {
+            ChangeTarget::Version {
                 service, version, ..
             } => WatchTarget::Version { service, version },
-            Target::Push { config } => WatchTarget::Config { config },
+            ChangeTarget::Push { config } => WatchTarget::Config { config },
         };
         let signals = &change.signals;
         let intervals = core.detectors.watch(core.now, number, changed, signals);
         for (watch, interval) in (0..).zip(intervals) {
             let change = number;
-            self.set_timer(core, core.now + interval, Timer::Look { change, watch });
+            self.set_timer(core, core.now + interval, Timer::Evaluate { change, watch });
         }
-        self.state(core, number, DeploymentFact::Began);
+        self.report(core, number, DeploymentFact::Began);
     }
 
     /// Replaces the next batch, with the new or the previous version.
     pub(super) fn next_batch(&mut self, core: &mut Core, number: u32) {
-        let change = &mut self.list[number as usize];
-        let Target::Version { version, .. } = change.target else {
+        let change = &mut self.changes[number as usize];
+        let ChangeTarget::Version { version, .. } = change.target else {
             return;
         };
         let version = match change.phase {
-            Phase::Returning => change.before,
+            Phase::RollingBack => change.previous,
             _ => version,
         };
         let batch = change.roll.as_mut().and_then(Roll::next_batch);
@@ -142,9 +142,9 @@ impl Deployments {
     }
 
     /// An instance is ready with the version that it was to get.
-    pub(super) fn has_version(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn instance_updated(&mut self, core: &mut Core, id: InstanceId) {
         let waits = |roll: &Roll<InstanceId>| roll.outstanding().contains(&id);
-        let mut changes = (0..).zip(&mut self.list);
+        let mut changes = (0..).zip(&mut self.changes);
         let waiting = changes.find(|(_, change)| change.roll.as_ref().is_some_and(waits));
         let Some((number, change)) = waiting else {
             // No change waits for it any more, so it serves with the version that it has.
@@ -152,10 +152,10 @@ impl Deployments {
             self.set_serving(core, id, serves);
             return;
         };
-        let is_back = change.phase == Phase::Returning;
-        let is_beside = matches!(
+        let is_rolling_back = change.phase == Phase::RollingBack;
+        let is_blue_green = matches!(
             change.target,
-            Target::Version {
+            ChangeTarget::Version {
                 strategy: Strategy::BlueGreen,
                 ..
             }
@@ -163,61 +163,65 @@ impl Deployments {
         let roll = change.roll.as_mut().expect("it waits");
         let stage = roll.ready(id);
         core.instances[id].replaced_by = None;
-        let proven = change.verify.is_none() || change.failed;
-        if is_back && !proven {
-            change.unproven.push(id);
+        let verified = change.verify.is_none() || change.failed;
+        if is_rolling_back && !verified {
+            change.unverified.push(id);
             // Callers must not choose it before it has passed its probes.
             self.set_serving(core, id, false);
-        } else if is_back || !is_beside {
+        } else if is_rolling_back || !is_blue_green {
             self.set_serving(core, id, true);
         }
-        if is_back {
-            self.batch_is_back(core, number, stage);
+        if is_rolling_back {
+            self.batch_restored(core, number, stage);
             return;
         }
         match stage {
             Stage::Waiting => {}
             Stage::Pause(pause) => self.pause_roll(core, number, pause),
-            Stage::Finished if is_beside => self.turn_when_known(core, number),
-            Stage::Finished => self.is_everywhere(core, number),
+            Stage::Finished if is_blue_green => self.switch_when_discovered(core, number),
+            Stage::Finished => self.finish_rollout(core, number),
         }
     }
 
-    pub(super) fn is_everywhere(&mut self, core: &mut Core, number: u32) {
+    pub(super) fn finish_rollout(&mut self, core: &mut Core, number: u32) {
         self.set_roll(core, number, None);
-        self.state(core, number, DeploymentFact::Everywhere);
+        self.report(core, number, DeploymentFact::Everywhere);
     }
 
     /// Callers switch to the new instances once all of them consider these alive. They switch together, as an
     /// operator would check this before.
-    pub(super) fn turn_when_known(&mut self, core: &mut Core, number: u32) {
-        let change = &self.list[number as usize];
-        let (Target::Version { service, .. }, round) = (change.target, change.round) else {
+    pub(super) fn switch_when_discovered(&mut self, core: &mut Core, number: u32) {
+        let change = &self.changes[number as usize];
+        let (ChangeTarget::Version { service, .. }, round) = (change.target, change.round) else {
             return;
         };
-        let beside = others(core, service);
-        if !core.are_known(service, &beside) {
+        let spare = standby(core, service);
+        if !core.are_known(service, &spare) {
             let change = number;
-            self.set_timer(core, core.now + SPREAD, Timer::Turn { change, round });
+            self.set_timer(
+                core,
+                core.now + PROPAGATION_CHECK,
+                Timer::CheckDiscovered { change, round },
+            );
             return;
         }
-        if let Some(&one) = beside.first() {
-            self.turn(core, one);
+        if let Some(&one) = spare.first() {
+            self.switch_traffic(core, one);
         }
-        self.is_everywhere(core, number);
+        self.finish_rollout(core, number);
     }
 
     pub(super) fn pause_roll(&mut self, core: &mut Core, number: u32, pause: Duration) {
-        let round = self.list[number as usize].round;
+        let round = self.changes[number as usize].round;
         let change = number;
         self.set_timer(core, core.now + pause, Timer::Batch { change, round });
     }
 
     /// All callers switch to the group of instances that contains this one.
-    pub(super) fn turn(&mut self, core: &mut Core, to: InstanceId) {
+    pub(super) fn switch_traffic(&mut self, core: &mut Core, to: InstanceId) {
         let service = core.instances[to].service;
-        let beside = others(core, service);
-        if !beside.contains(&to) {
+        let spare = standby(core, service);
+        if !spare.contains(&to) {
             return;
         }
         let instances = core.instances.iter_mut();
@@ -225,6 +229,6 @@ impl Deployments {
             instance.is_current = !instance.is_current;
             self.serving[service as usize][instance.local as usize] = instance.is_current;
         }
-        self.show_serving(core, service);
+        self.publish_rotation(core, service);
     }
 }

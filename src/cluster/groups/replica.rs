@@ -19,10 +19,10 @@ use std::collections::VecDeque;
 
 /// A replica.
 #[derive(Debug)]
-pub(super) struct Member {
+pub(super) struct ReplicaState {
     pub(super) group: u32,
     pub(super) node: Node,
-    pub(super) replica: Box<dyn Replica>,
+    pub(super) machine: Box<dyn Replica>,
     pub(super) timeouts: ElectionTimeouts,
     /// The stream from which the durations of forced writes, sending and catching up are drawn.
     pub(super) costs: Stream,
@@ -31,14 +31,14 @@ pub(super) struct Member {
     pub(super) role: Option<Role>,
     /// The leader of a term whose machine has refused a forwarded request: until the replica learns of another
     /// one, it knows no leader.
-    pub(super) dropped: Option<(Option<Role>, Node)>,
+    pub(super) unreachable_leader: Option<(Option<Role>, Node)>,
     pub(super) timers: Timers,
     pub(super) disk: Disk,
-    pub(super) link: Link,
+    pub(super) link: Outbox,
     /// While it is down: the state that it had applied.
     pub(super) applied: Applied,
     /// Committed entries that it still has to catch up on.
-    pub(super) behind: CatchUp,
+    pub(super) catch_up: CatchUp,
     /// Requests that wait for a leader, in the order of their arrival.
     pub(super) buffer: VecDeque<StepId>,
     /// Steps that wait for entries that were proposed here, by entry.
@@ -46,7 +46,7 @@ pub(super) struct Member {
 }
 
 /// What a replica is created from.
-pub(super) struct Setting {
+pub(super) struct ReplicaSetup {
     pub(super) group: u32,
     pub(super) node: Node,
     pub(super) protocol: ReplicationProtocol,
@@ -57,9 +57,9 @@ pub(super) struct Setting {
     pub(super) streams: [Stream; 2],
 }
 
-impl Member {
-    pub(super) fn new(setting: Setting) -> Self {
-        let Setting {
+impl ReplicaState {
+    pub(super) fn new(setup: ReplicaSetup) -> Self {
+        let ReplicaSetup {
             group,
             node,
             protocol,
@@ -67,21 +67,21 @@ impl Member {
             config,
             timeout,
             streams: [stream, costs],
-        } = setting;
+        } = setup;
         Self {
             group,
             node,
-            replica: replica(protocol, pre_vote, config, node),
+            machine: replica(protocol, pre_vote, config, node),
             timeouts: ElectionTimeouts { timeout, stream },
             costs,
             running: false,
             role: None,
-            dropped: None,
+            unreachable_leader: None,
             timers: Timers::default(),
             disk: Disk::default(),
-            link: Link::default(),
+            link: Outbox::default(),
             applied: Applied::default(),
-            behind: CatchUp::default(),
+            catch_up: CatchUp::default(),
             buffer: VecDeque::new(),
             proposed: OrderedMap::new(),
         }
@@ -89,42 +89,42 @@ impl Member {
 
     /// Whether it leads, and has applied all entries that it knows to be committed.
     pub(super) fn serves(&self) -> bool {
-        matches!(self.role, Some(Role::Leader(_))) && self.behind.pending == 0
+        matches!(self.role, Some(Role::Leader(_))) && self.catch_up.pending == 0
     }
 
     /// The replica to which it would forward a request.
     pub(super) fn leader(&self) -> Option<Node> {
-        let leader = self.replica.leader()?;
-        let dropped = self.dropped == Some((self.role, leader));
+        let leader = self.machine.leader()?;
+        let dropped = self.unreachable_leader == Some((self.role, leader));
         (leader != self.node && !dropped).then_some(leader)
     }
 
     /// The last index that it knows to be committed.
     pub(super) fn last_committed(&self) -> u64 {
-        self.applied.index() + self.behind.pending
+        self.applied.index() + self.catch_up.pending
     }
 
     /// Clears its memory; returns the timers to cancel. Whatever waited here was lost before, with the
     /// instance.
     pub(super) fn crash(&mut self) -> Vec<TimerHandle> {
         debug_assert!(self.buffer.is_empty() && self.proposed.is_empty());
-        self.replica.crash();
+        self.machine.crash();
         self.running = false;
-        (self.role, self.dropped) = (None, None);
-        self.behind.had = self.behind.had.max(self.applied.index());
-        self.behind.pending = 0;
+        (self.role, self.unreachable_leader) = (None, None);
+        self.catch_up.held_up_to = self.catch_up.held_up_to.max(self.applied.index());
+        self.catch_up.pending = 0;
         let mut timers: Vec<TimerHandle> =
             self.timers.0.drain(..).map(|(_, handle)| handle).collect();
         timers.extend(std::mem::take(&mut self.disk).timer);
         timers.extend(std::mem::take(&mut self.link).timer);
-        timers.extend(self.behind.timer.take());
+        timers.extend(self.catch_up.timer.take());
         timers
     }
 
     /// It restarts with the state that all replicas had applied; entries up to this index have been committed.
-    pub(super) fn begin_again(&mut self, applied: Applied, committed: u64) {
+    pub(super) fn restart(&mut self, applied: Applied, committed: u64) {
         self.applied = applied;
-        self.behind.missed = committed;
+        self.catch_up.missed_up_to = committed;
     }
 }
 
@@ -173,7 +173,7 @@ pub(super) struct Disk {
 
 /// The link to the other replicas, which sends one message after the other.
 #[derive(Debug, Default)]
-pub(super) struct Link {
+pub(super) struct Outbox {
     /// The first one is being sent.
     pub(super) queue: VecDeque<(Node, Message)>,
     pub(super) timer: Option<TimerHandle>,
@@ -185,16 +185,16 @@ pub(super) struct CatchUp {
     /// The number of entries after the applied ones that it knows to be committed.
     pub(super) pending: u64,
     /// It had all entries up to this index before it crashed.
-    pub(super) had: u64,
+    pub(super) held_up_to: u64,
     /// It has missed the entries after those, up to this index.
-    pub(super) missed: u64,
+    pub(super) missed_up_to: u64,
     pub(super) timer: Option<TimerHandle>,
 }
 
 impl CatchUp {
     /// Whether the entry at this place was missed.
     pub(super) fn is_missed(&self, index: u64) -> bool {
-        index > self.had && index <= self.missed
+        index > self.held_up_to && index <= self.missed_up_to
     }
 }
 
