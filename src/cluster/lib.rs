@@ -34,9 +34,7 @@ mod transactions;
 mod warm_up;
 mod world;
 
-pub use crate::core::id::{CallId, TaskId};
-pub use crate::core::order::OrderState;
-pub use crate::core::state::Edge;
+pub use crate::core::{CallId, Edge, OrderState, TaskId};
 pub use cause::{ChainId, Chains, Link, RootCause};
 pub use cause_counts::{CauseCounts, Occurrences};
 pub use counters::{CallCounters, Counters, Latencies, PHASES, ServiceCounters};

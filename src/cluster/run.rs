@@ -1,9 +1,6 @@
 //! The event loop: takes the next event, handles it, and everything that follows from it at the same instant.
 
-use crate::core::AgendaItem;
-use crate::core::compact::Compact;
-use crate::core::event::{Event, SLOT_BITS};
-use crate::core::fast::Exit;
+use crate::core::{AgendaItem, Compact, Event, Exit, SLOT_BITS};
 use crate::limits::{Ended, Limits, Reason};
 use crate::observer::{Observer, Tick};
 use crate::world::World;

@@ -3,7 +3,7 @@
 //! The numbers of calls and tasks are used again after their end. These facts give a number a new owner: [`SpanFact::CallBegins`], [`SpanFact::Sent`], [`SpanFact::Branches`], and
 //! [`SpanFact::Arrives`] with a cause. Facts about a number after its owner has ended have no meaning.
 
-use crate::core::id::{CallId, TaskId};
+use crate::core::{CallId, TaskId};
 use policy::Outcome;
 
 /// An instance of a service.

@@ -4,8 +4,7 @@
 //! stations. To add one: a folder, a field in [`crate::World`], and a line in the lists of `events.rs` and `world.rs`
 //! for what it uses.
 
-use crate::core::Core;
-use crate::core::id::{InstanceId, StepId};
+use crate::core::{Core, InstanceId, StepId};
 
 /// Events that concern all stations. By default they are ignored.
 #[allow(unused_variables)]

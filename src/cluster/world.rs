@@ -4,13 +4,7 @@
 
 use crate::cause::{ChainId, Chains};
 use crate::config::ConfigServer;
-use crate::core::Core;
-use crate::core::id::{MessageId, StepId, TimerId};
-use crate::core::in_flight::InFlightAlarm;
-use crate::core::notice::Notice;
-use crate::core::order::OrderState;
-use crate::core::program::Op;
-use crate::core::state::Edge;
+use crate::core::{Core, Edge, InFlightAlarm, MessageId, Notice, Op, OrderState, StepId, TimerId};
 use crate::counters::Counters;
 use crate::deployments::Deployments;
 use crate::discovery::ServiceDiscovery;

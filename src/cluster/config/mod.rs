@@ -5,11 +5,7 @@
 
 pub(crate) mod events;
 
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::{Address, TimerHandle};
-use crate::core::notice::Notice;
-use crate::core::sampler;
+use crate::core::{Address, Core, InstanceId, Notice, TimerHandle, sampler};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, stream_key};

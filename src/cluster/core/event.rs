@@ -1,6 +1,6 @@
 //! The events of the core. Each has a kind and the number of a slot, which has the details.
 
-use crate::core::id::{InstanceId, MessageId, TaskId, TimerId};
+use crate::core::{InstanceId, MessageId, TaskId, TimerId};
 use engine::Payload;
 
 /// What can happen at a point in time.

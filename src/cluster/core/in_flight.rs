@@ -1,6 +1,6 @@
 //! The limit on requests and calls in flight, and a callback that comes before it.
 
-use super::Core;
+use crate::core::Core;
 
 /// A callback for when a world has many requests or calls in flight.
 pub(crate) struct InFlightAlarm {

@@ -1,103 +1,89 @@
-//! The core of the simulated world: the path of a request (workload, client, decision, attempt, network,
-//! instance, handler), faults, and the engine that drives them.
+//! The core of the simulated world: the path of a request, faults, and the engine that drives them.
 //!
-//! Features that only some models use are in the stations, which use the core. The core does not know them: it
-//! passes them notices ([`notice`]), and offers them messages and timers ([`messages`]), jobs at instances
-//! ([`job`]) and steps that wait for them ([`steps`]).
+//! A request starts in a [`workload`]. Its [`caller`] asks a policy and picks an instance ([`balancing`]). The
+//! [`network`] takes it to that [`instance`], whose [`handler`] computes, uses [`data`] and makes further calls.
+//! [`faults`] disturb all of this, [`causes`] explains failed requests, and [`audit`] checks the state. [`fast`] and
+//! [`compact`] are faster event loops with the same results.
+//!
+//! Features that only some models use are in the stations, which use the core through its [`interface`]. The core
+//! does not know them.
 
-mod answer;
-mod arrival;
-mod attempt;
 mod audit;
-mod blame;
-mod branches;
-mod cache;
-mod client;
-pub(crate) mod compact;
-mod copies;
-mod crash;
+mod balancing;
+mod caller;
+mod causes;
+mod compact;
 mod data;
-mod decision;
-pub(crate) mod detectors;
-mod edition;
-pub(crate) mod event;
-pub(crate) mod fast;
-mod fault;
-mod forward;
-mod guard;
+mod event;
+mod fast;
+mod faults;
 mod handler;
-pub(crate) mod id;
-pub(crate) mod in_flight;
+mod id;
+mod in_flight;
 mod instance;
-pub(crate) mod job;
-pub(crate) mod keys;
-mod layout;
-pub(crate) mod marks;
-mod max_per_instance;
-pub(crate) mod messages;
-mod meter;
-pub(crate) mod miss;
+mod interface;
 mod network;
-pub(crate) mod notice;
-pub(crate) mod order;
-mod outside;
-mod pause;
-pub(crate) mod peers;
-mod place;
-mod pool;
-pub(crate) mod program;
-mod quota;
 pub(crate) mod sampler;
-mod shared;
-pub(crate) mod slab;
-mod slow_start;
-mod source;
-pub(crate) mod state;
-pub(crate) mod steps;
-pub(crate) mod store;
+mod slab;
 mod table;
 mod wait_queue;
 mod workload;
 
-use crate::core::id::{CallId, ChannelId, ForkId, InstanceId, JobId, PeersId, SiteId, TaskId};
 use crate::counters::Counters;
 use crate::limits::{Limits, Violation};
 use crate::observer::Reporter;
-use blame::CauseTracker;
-use cache::Caches;
+use balancing::{BalancingConfig, Peers};
+use caller::state::{Call, Channel, Site};
+use causes::CauseTracker;
 use clock::Instant;
-use copies::ReadReplicas;
-use detectors::Detectors;
-use edition::Revisions;
+use data::cache::Caches;
+use data::coalescing::Misses;
+use data::dirty_keys::DirtyKeys;
+use data::orders::Orders;
+use data::read_replicas::ReadReplicas;
+use data::store::Stores;
 use engine::{Engine, Sampler, Stamp, stream_key};
-use event::Event;
-use fault::Fault;
-use forward::Forwarded;
-use guard::{Guard, Permits};
-use in_flight::InFlightAlarm;
-use job::RunningJob;
-use marks::DirtyKeys;
-use messages::Messages;
-use meter::Meter;
-use miss::Misses;
-use model::{Discovery, Model, Threading};
+use faults::Fault;
+use handler::task::{Fork, Task, TaskState};
+use id::{ChannelId, ForkId, JobId, SiteId};
+use instance::admission::Permits;
+use instance::pool::Pools;
+use instance::revision::Revisions;
+use instance::{Instance, ServiceState};
+use interface::detectors::Detectors;
+use interface::forward::Forwarded;
+use interface::jobs::RunningJob;
+use interface::messages::Messages;
+use model::Model;
 use network::Network;
-use notice::Notice;
-use order::Orders;
-use peers::{BalancingConfig, Peers};
-use place::Location;
 use policy::config::PolicyConfig;
-use policy::{Action, Frame, Pushback, Queue};
-use pool::Pools;
-use program::Program;
+use policy::{Action, Frame, Pushback};
 use protocol::ordered_map::OrderedMap;
-use shared::ProcessorSharing;
-use slab::{NONE, Slab};
-use state::{Call, Channel, Edge, Fork, Instance, ServiceState, Site, Task, TaskState};
 use std::collections::{BTreeSet, VecDeque};
-use store::Stores;
 use table::Table;
 use workload::{Start, Workload};
+
+// All that the stations and the world can name.
+pub(crate) use compact::Compact;
+pub(crate) use data::dirty_keys::DirtyWrite;
+pub(crate) use data::orders::Effect;
+pub(crate) use data::store::Record;
+pub(crate) use event::{Event, SLOT_BITS};
+pub(crate) use fast::Exit;
+pub(crate) use handler::program::{Op, Pc, Program};
+pub(crate) use handler::task::{NO_KEY, Origin};
+pub(crate) use id::{CacheKey, InstanceId, MessageId, PeersId, StepId, TimerId};
+pub(crate) use in_flight::InFlightAlarm;
+pub(crate) use interface::detectors::WatchTarget;
+pub(crate) use interface::jobs::{NewJob, Writes};
+pub(crate) use interface::messages::{Address, TimerHandle};
+pub(crate) use interface::notice::{Notice, QueueControl};
+pub(crate) use slab::{NONE, Slab};
+pub(crate) use workload::keys::Keys;
+
+pub use caller::state::Edge;
+pub use data::orders::OrderState;
+pub use id::{CallId, TaskId};
 
 /// Work that remains at the current instant.
 #[derive(Clone, Copy, Debug)]
@@ -221,7 +207,7 @@ impl Core {
     /// The initial core of `model`, for one replication (counted from 0).
     pub(crate) fn new(model: &Model, seed: u64, replication: u32) -> Self {
         let program = Program::compile(model);
-        let instances = instances(model);
+        let instances = instance::instances(model);
         let workloads = model.workloads.iter();
         let workloads: Vec<_> = workloads
             .map(|workload| Workload::new(workload, seed, replication))
@@ -252,8 +238,8 @@ impl Core {
             frames: Vec::new(),
             timers: Vec::new(),
             stride: 1,
-            services: services(model),
-            faults: fault::faults(model, &instances, seed, replication),
+            services: instance::services(model),
+            faults: faults::faults(model, &instances, seed, replication),
             revisions: Revisions::new(model, &program, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
@@ -301,7 +287,7 @@ impl Core {
             peers_between: OrderedMap::new(),
             callers: vec![CallerState::default(); model.services.len()],
             edges: Vec::new(),
-            first_instances: first_instances(model),
+            first_instances: instance::first_instances(model),
         };
         core.build_call_graph(model, seed, replication);
         core.reporter.counters = core.counters(model);
@@ -386,99 +372,4 @@ impl Core {
         }
         self.calls.ids().filter(move |&call| live[call.index()])
     }
-}
-
-/// By service, the number of its first instance.
-fn first_instances(model: &Model) -> Vec<InstanceId> {
-    let firsts = (0..model.services.len()).scan(InstanceId::from(0), |next, service| {
-        let first = *next;
-        *next = first + model.slots(service);
-        Some(first)
-    });
-    firsts.collect()
-}
-
-fn services(model: &Model) -> Vec<ServiceState> {
-    let services = model.services.iter().enumerate();
-    let services = services.map(|(number, service)| ServiceState {
-        instances: model.slots(number),
-        startup: sampler::lower(&service.startup),
-        is_discovered: service.discovery != Discovery::Static
-            || service.autoscale.is_some()
-            || model.deployments.iter().any(|d| d.service == number),
-        leader: None,
-        is_changing: false,
-    });
-    services.collect()
-}
-
-/// All instances, with their locations.
-fn instances(model: &Model) -> Table<InstanceId, Instance> {
-    let mut instances = Table::new();
-    let mut replicas = 0;
-    let places = model.places();
-    for (number, service) in model.services.iter().enumerate() {
-        for local in 0..model.slots(number) {
-            let is_standby = local >= service.instances;
-            let places = &places[number];
-            // An instance that can replace another one is at the same place.
-            let place = places[local as usize % places.len()];
-            let (zone, node) = place.map_or((NONE, NONE), |(zone, node)| (zone as u32, node));
-            let id = instances.next_id();
-            let service_id = number as u32;
-            let location = Location::Instance {
-                id,
-                service: service_id,
-                local,
-                zone,
-                node,
-            };
-            let replica = match service.replication {
-                Some(_) => replicas,
-                None => NONE,
-            };
-            replicas += u32::from(service.replication.is_some());
-            instances.push(Instance {
-                location,
-                service: service_id,
-                local,
-                replica,
-                workers: service.workers,
-                busy: 0,
-                queue: Queue::new(service.discipline),
-                waiting: 0,
-                unaccepted: 0,
-                sharing: ProcessorSharing::of(service),
-                sharing_stamp: Stamp::NONE,
-                blocking: service.threading == Threading::Blocking,
-                queue_capacity: service.queue_capacity.unwrap_or(u32::MAX),
-                abandoned: service.abandoned,
-                is_unhealthy: false,
-                is_standby,
-                crashes: u32::from(is_standby),
-                crash_mode: model::CrashMode::Refuse,
-                starting: Stamp::NONE,
-                up_since: Instant::ZERO,
-                initializing: false,
-                pauses: 0,
-                pauses_ended_early: 0,
-                deferred: Vec::new(),
-                frozen: OrderedMap::new(),
-                terminating: false,
-                refuses_since: Instant::NEVER,
-                is_current: !is_standby,
-                replaced_by: None,
-                slowdown: 1.0,
-                cold_slowdown: 1.0,
-                error_ratio: 0.0,
-                revision: NONE,
-                guard: Guard::new(service),
-                meter: service.autoscale.is_some().then(|| Box::new(Meter::new())),
-                open: false,
-                plain: false,
-            });
-            instances[id].update_flags();
-        }
-    }
-    instances
 }

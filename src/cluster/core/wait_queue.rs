@@ -1,6 +1,6 @@
 //! Tasks of an instance that wait for a connection or a lookup, first come, first served.
 
-use crate::core::id::TaskId;
+use crate::core::TaskId;
 use std::collections::BTreeMap;
 
 #[derive(Debug, Default)]

@@ -7,9 +7,7 @@
 //! the ones that it has. Those that it has not answered when its `grace` is over are lost as in a crash.
 
 use super::{Deployments, Timer};
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::notice::Notice;
+use crate::core::{Core, InstanceId, Notice};
 use clock::{Duration, Instant};
 use model::CrashMode;
 

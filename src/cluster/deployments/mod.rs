@@ -15,11 +15,7 @@ mod rollout;
 mod scale;
 mod verification;
 
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::Address;
-use crate::core::sampler;
-use crate::core::slab::NONE;
+use crate::core::{Address, Core, InstanceId, NONE, sampler};
 use crate::facts::DeploymentFact;
 use crate::stations::Station;
 use clock::{Duration, Instant};

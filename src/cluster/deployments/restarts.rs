@@ -5,8 +5,7 @@
 
 use super::Deployments;
 use super::lifecycle::Lifecycle;
-use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::{Core, InstanceId};
 use clock::{Duration, Instant};
 
 /// The kubelet's back-off: the second restart waits for the first of these, and none for more than the second. It

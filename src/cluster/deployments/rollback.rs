@@ -2,9 +2,7 @@
 //! and queues are replayed.
 
 use super::{ChangeTarget, Deployments, Phase, Timer, current, standby};
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::notice::{Notice, QueueControl};
+use crate::core::{Core, InstanceId, Notice, QueueControl};
 use crate::facts::DeploymentFact;
 use clock::Duration;
 use model::Strategy;

@@ -4,8 +4,7 @@
 //! The next step is computed whenever an instance of the service becomes available or unavailable.
 
 use super::{ChangeTarget, Deployments, Phase, Timer, current};
-use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::{Core, InstanceId};
 use clock::{Duration, Instant};
 use model::Strategy;
 use protocol::deploy::{Progress, RollingUpdate, Stage};

@@ -2,10 +2,7 @@
 
 use super::rollback::PROPAGATION_CHECK;
 use super::{ChangeTarget, Deployments, Phase, Timer, current, standby};
-use crate::core::Core;
-use crate::core::detectors::WatchTarget;
-use crate::core::id::InstanceId;
-use crate::core::notice::QueueControl;
+use crate::core::{Core, InstanceId, QueueControl, WatchTarget};
 use crate::facts::DeploymentFact;
 use clock::Duration;
 use model::Strategy;

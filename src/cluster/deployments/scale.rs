@@ -5,8 +5,7 @@
 
 use super::lifecycle::Lifecycle;
 use super::{Deployments, current, standby};
-use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::{Core, InstanceId};
 use std::cmp::Reverse;
 
 impl Deployments {

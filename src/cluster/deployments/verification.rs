@@ -4,10 +4,7 @@
 //! have answered when the next probe is due.
 
 use super::{Deployments, Job, Timer};
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::job::{NewJob, Writes};
-use crate::core::state::Origin;
+use crate::core::{Core, InstanceId, NewJob, Origin, Writes};
 use crate::span::Cause;
 use clock::Instant;
 use model::Verify;

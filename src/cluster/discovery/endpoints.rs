@@ -5,9 +5,7 @@
 use super::events::EndpointState;
 use super::view::ViewSource;
 use super::{ServiceDiscovery, TimerKind, purpose};
-use crate::core::id::InstanceId;
-use crate::core::messages::Address;
-use crate::core::{Core, sampler};
+use crate::core::{Address, Core, InstanceId, sampler};
 use crate::facts::DiscoveryFact;
 use clock::Duration;
 use engine::{Keyed, Sampler};

@@ -2,9 +2,7 @@
 
 use super::view::ViewSource;
 use super::{Message, ServiceDiscovery, TimerKind, purpose};
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::Address;
+use crate::core::{Address, Core, InstanceId};
 use clock::Instant;
 use engine::Keyed;
 use protocol::discovery::{Gossip, GossipAction, GossipConfig, GossipTimer};

@@ -5,9 +5,7 @@
 use super::cache::ResponseCache;
 use super::view::ViewSource;
 use super::{Message, ServiceDiscovery, TimerKind, purpose};
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::Address;
+use crate::core::{Address, Core, InstanceId};
 use crate::facts::DiscoveryFact;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};

@@ -15,9 +15,7 @@ mod setup;
 mod termination;
 mod view;
 
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::Address;
+use crate::core::{Address, Core, InstanceId};
 use crate::facts::DiscoveryFact;
 use crate::stations::Station;
 use clock::{Duration, Instant};

@@ -2,9 +2,7 @@
 //! it returns its leases, and it informs its gossip group. The folder `deployments` updates static lists.
 
 use super::{Message, ServiceDiscovery};
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::Address;
+use crate::core::{Address, Core, InstanceId};
 use crate::facts::DiscoveryFact;
 use protocol::discovery::GossipAction;
 

@@ -2,9 +2,7 @@
 
 use super::ServiceDiscovery;
 use super::events::EndpointState;
-use crate::core::Core;
-use crate::core::id::{InstanceId, PeersId};
-use crate::core::messages::Address;
+use crate::core::{Address, Core, InstanceId, PeersId};
 use crate::facts::DiscoveryFact;
 use protocol::discovery::{HealthChecker, Subscriber};
 

@@ -4,9 +4,7 @@
 use super::log::{ApplyResult, IndexedEntry, Operation};
 use super::replica::ReplicaState;
 use super::{Groups, Timer};
-use crate::core::Core;
-use crate::core::id::StepId;
-use crate::core::messages::{Address, TimerHandle};
+use crate::core::{Address, Core, StepId, TimerHandle};
 use crate::facts::GroupFact;
 use clock::{Duration, Instant};
 use policy::Outcome;

@@ -2,8 +2,7 @@
 //! the one with the latest term.
 
 use super::Groups;
-use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::{Core, InstanceId};
 use crate::facts::GroupFact;
 use clock::Instant;
 use protocol::replication::{Role, Term};

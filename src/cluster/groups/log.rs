@@ -3,8 +3,7 @@
 //! The version of a record is the number of its writes, as far as the replica has applied the log. The order of
 //! the log alone decides whether a conditional write succeeds, so that all replicas decide alike.
 
-use crate::core::order::Effect;
-use crate::core::store::Record;
+use crate::core::{Effect, Record};
 use clock::Instant;
 use protocol::ordered_map::OrderedMap;
 use std::collections::VecDeque;

@@ -13,11 +13,7 @@ mod replica;
 mod routing;
 mod steps;
 
-use crate::core::Core;
-use crate::core::id::{InstanceId, StepId};
-use crate::core::messages::{Address, TimerHandle};
-use crate::core::sampler;
-use crate::core::slab::NONE;
+use crate::core::{Address, Core, InstanceId, NONE, StepId, TimerHandle, sampler};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use driver::Input;

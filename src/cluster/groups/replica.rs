@@ -2,8 +2,7 @@
 //! which the other files change.
 
 use super::log::Applied;
-use crate::core::id::StepId;
-use crate::core::messages::TimerHandle;
+use crate::core::{StepId, TimerHandle};
 use clock::Duration;
 use engine::{Bits, Sampler, Stream};
 use model::ReplicationProtocol;

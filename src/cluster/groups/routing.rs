@@ -1,10 +1,7 @@
 //! Requests at a replica: it serves them, forwards them to the leader, or keeps them until there is a leader.
 
 use super::{Groups, Timer, Wait, WaitsFor};
-use crate::core::Core;
-use crate::core::id::{StepId, TaskId};
-use crate::core::messages::Address;
-use crate::core::slab::NONE;
+use crate::core::{Address, Core, NONE, StepId, TaskId};
 use crate::facts::GroupFact;
 use crate::span;
 use protocol::replication::Node;

@@ -2,9 +2,7 @@
 
 use super::log::Operation;
 use super::{Groups, Wait, WaitsFor};
-use crate::core::Core;
-use crate::core::id::{StepId, TaskId};
-use crate::core::program::Op;
+use crate::core::{Core, Op, StepId, TaskId};
 use crate::facts::GroupFact;
 use crate::span;
 use clock::Instant;

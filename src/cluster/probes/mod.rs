@@ -4,12 +4,7 @@
 
 pub(crate) mod events;
 
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::job::{NewJob, Writes};
-use crate::core::messages::Address;
-use crate::core::notice::Notice;
-use crate::core::state::Origin;
+use crate::core::{Address, Core, InstanceId, NewJob, Notice, Origin, Writes};
 use crate::span::Cause;
 use crate::stations::Station;
 use clock::Duration;

@@ -2,8 +2,7 @@
 
 use super::events::Poller;
 use super::{Body, Delivery, Queues, Timer};
-use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::{Core, InstanceId};
 use crate::facts::MessageFact;
 use crate::span::SpanFact;
 use clock::Instant;

@@ -2,9 +2,7 @@
 
 use super::events::{Job, Poller};
 use super::{Body, Delivery, Queues};
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::job::{NewJob, Writes};
+use crate::core::{Core, InstanceId, NewJob, Writes};
 use crate::facts::MessageFact;
 use crate::span::Cause;
 use engine::Keyed;

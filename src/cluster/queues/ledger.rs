@@ -1,7 +1,7 @@
 //! What is known of each message, as long as something refers to it: a producer that retries, a packet, a log,
 //! or a consumer. References are only counted.
 
-use crate::core::state::Origin;
+use crate::core::Origin;
 use protocol::broker::Message;
 use protocol::ordered_map::OrderedMap;
 

@@ -15,9 +15,7 @@ mod recovery;
 mod rollback;
 mod setup;
 
-use crate::core::Core;
-use crate::core::id::{InstanceId, StepId};
-use crate::core::messages::Address;
+use crate::core::{Address, Core, InstanceId, StepId};
 use clock::Instant;
 use events::{Body, Delivery, Packet, Poller, Timer};
 use ledger::Ledger;

@@ -3,8 +3,7 @@
 
 use super::events::{PollResult, Poller};
 use super::{Body, Delivery, Queues};
-use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::{Core, InstanceId};
 use clock::Instant;
 use protocol::broker::{Consumer, Group, Receipt};
 use protocol::ordered_map::OrderedMap;

@@ -2,9 +2,7 @@
 //! retries, and gives up.
 
 use super::{Body, Queues, Timer};
-use crate::core::Core;
-use crate::core::id::{InstanceId, StepId};
-use crate::core::messages::{Address, TimerHandle};
+use crate::core::{Address, Core, InstanceId, StepId, TimerHandle};
 use crate::span;
 use policy::Outcome;
 use protocol::broker::{self, Message, Publish};

@@ -2,8 +2,7 @@
 //! consumer loses its connection, and connects again once it has started.
 
 use super::Queues;
-use crate::core::Core;
-use crate::core::id::{InstanceId, StepId};
+use crate::core::{Core, InstanceId, StepId};
 use crate::stations::Station;
 use protocol::broker::{Action, Broker, Consumer, Group};
 

@@ -2,8 +2,7 @@
 //! brokers at once, even those that are down, since they are stored with their logs.
 
 use super::Queues;
-use crate::core::Core;
-use crate::core::notice::QueueControl;
+use crate::core::{Core, QueueControl};
 use protocol::broker::{Action, Broker};
 
 impl Queues {

@@ -1,11 +1,6 @@
 //! The settings of a queue, in the form that brokers and consumers need.
 
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::{Address, TimerHandle};
-use crate::core::program::Pc;
-use crate::core::sampler;
-use crate::core::state::{NO_KEY, Origin};
+use crate::core::{Address, Core, InstanceId, NO_KEY, Origin, Pc, TimerHandle, sampler};
 use clock::{Duration, Instant};
 use engine::random::mix;
 use engine::{Bits, Keyed, Sampler, stream_key};

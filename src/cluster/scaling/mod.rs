@@ -5,10 +5,7 @@
 
 pub(crate) mod events;
 
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::Address;
-use crate::core::notice::Notice;
+use crate::core::{Address, Core, InstanceId, Notice};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use events::Timer;

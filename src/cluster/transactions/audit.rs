@@ -3,8 +3,7 @@
 
 use super::Transactions;
 use super::transaction::Stage;
-use crate::core::Core;
-use crate::core::messages::Address;
+use crate::core::{Address, Core};
 use crate::limits::Violation;
 use clock::Duration;
 use protocol::ordered_map::OrderedMap;

@@ -3,7 +3,7 @@
 //! The log is sequential: a forced write makes stable everything that was appended before it. The stable part
 //! survives a crash. Records are kept as long as a transaction needs them.
 
-use crate::core::messages::TimerHandle;
+use crate::core::TimerHandle;
 use clock::Duration;
 use protocol::ordered_map::OrderedMap;
 use protocol::two_phase_commit as two_phase;

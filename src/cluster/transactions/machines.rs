@@ -2,7 +2,7 @@
 
 use super::disk::Forced;
 use super::events::{Body, JobKind, TimerKind};
-use crate::core::id::InstanceId;
+use crate::core::InstanceId;
 use clock::Instant;
 use protocol::transaction::{Site, Txn};
 use protocol::{saga, tcc, two_phase_commit};

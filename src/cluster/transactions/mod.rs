@@ -19,9 +19,7 @@ mod transaction;
 mod two_phase;
 mod work;
 
-use crate::core::Core;
-use crate::core::id::{InstanceId, StepId};
-use crate::core::messages::Address;
+use crate::core::{Address, Core, InstanceId, StepId};
 use crate::facts::TransactionFact;
 use crate::span::{self, Note, SpanFact};
 use audit::Checkers;

@@ -1,13 +1,7 @@
 //! The `transaction` steps of a model, and what is drawn when a transaction begins: the participating
 //! instances, and the keys that they lock.
 
-use crate::core::Core;
-use crate::core::id::{InstanceId, PeersId};
-use crate::core::keys::Keys;
-use crate::core::program::Program;
-use crate::core::sampler;
-use crate::core::slab::NONE;
-use crate::core::state::{NO_KEY, Origin};
+use crate::core::{Core, InstanceId, Keys, NO_KEY, NONE, Origin, PeersId, Program, sampler};
 use crate::transactions::transaction::Part;
 use crate::transactions::{Transactions, Txn};
 use clock::Duration;

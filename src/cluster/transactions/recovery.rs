@@ -3,8 +3,7 @@
 //! participants that have voted.
 
 use super::{Transactions, Txn, saga, tcc, two_phase};
-use crate::core::Core;
-use crate::core::id::{InstanceId, StepId};
+use crate::core::{Core, InstanceId, StepId};
 use crate::facts::TransactionFact;
 use crate::stations::Station;
 use crate::transactions::disk::Record;

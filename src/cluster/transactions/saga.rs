@@ -8,9 +8,7 @@ use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
 use super::machines::{self, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::marks::DirtyWrite;
+use crate::core::{Core, DirtyWrite, InstanceId};
 use crate::facts::TransactionFact;
 use clock::Instant;
 use protocol::saga::{

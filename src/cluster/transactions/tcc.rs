@@ -9,8 +9,7 @@ use super::events::{Body, JobKind, TimerKind};
 use super::machines::{self, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use super::transaction::SiteState;
-use crate::core::Core;
-use crate::core::id::InstanceId;
+use crate::core::{Core, InstanceId};
 use crate::facts::TransactionFact;
 use clock::{Duration, Instant};
 use protocol::tcc::{

@@ -1,11 +1,7 @@
 //! A transaction in progress: the handler that began it, its participants, and what is in transit.
 
 use super::events::TimerKind;
-use crate::core::Core;
-use crate::core::id::{InstanceId, PeersId, StepId};
-use crate::core::messages::TimerHandle;
-use crate::core::slab::Slab;
-use crate::core::state::Origin;
+use crate::core::{Core, InstanceId, Origin, PeersId, Slab, StepId, TimerHandle};
 use crate::facts::TransactionFact;
 use clock::Instant;
 use model::TransactionProtocol;

@@ -6,9 +6,7 @@
 
 pub(crate) mod events;
 
-use crate::core::Core;
-use crate::core::id::InstanceId;
-use crate::core::messages::Address;
+use crate::core::{Address, Core, InstanceId};
 use crate::stations::Station;
 use events::Timer;
 use model::{Model, WarmUp};

@@ -1,15 +1,13 @@
 //! The event loop of the compact form: arrivals, and ends of compute steps.
 
-use super::{Compact, Request, Route, Workers};
-use crate::core::Core;
-use crate::core::event::Event;
-use crate::core::fast::{Exit, next_event};
+use super::{Request, Route, Workers};
+use crate::core::balancing::Peers;
+use crate::core::caller::state::SINGLE_INSTANCE;
+use crate::core::fast::next_event;
 use crate::core::handler::step_key;
-use crate::core::id::{InstanceId, SiteId, TaskId};
-use crate::core::peers::Peers;
-use crate::core::program::{Op, Program};
-use crate::core::state::{Origin, SINGLE_INSTANCE};
+use crate::core::id::SiteId;
 use crate::core::workload::Workload;
+use crate::core::{Compact, Core, Event, Exit, InstanceId, Op, Origin, Program, TaskId};
 use crate::counters::{CallCounters, Latencies, ServiceCounters};
 use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp};

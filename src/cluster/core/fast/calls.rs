@@ -1,17 +1,14 @@
 //! The fast path at a caller: a call begins, its only attempt succeeds, and it ends.
 
 use super::Next;
-use crate::core::Core;
-use crate::core::attempt::purpose;
-use crate::core::client::NewCall;
-use crate::core::decision::{Decision, PolicyEvent, report_breakers};
-use crate::core::event::Event;
+use crate::core::caller::NewCall;
+use crate::core::caller::decision::{Decision, PolicyEvent, report_breakers};
+use crate::core::caller::state::{CallMode, SINGLE_INSTANCE};
 use crate::core::handler::step_bits;
-use crate::core::id::{CallId, InstanceId, TaskId};
+use crate::core::handler::task::{NO_ORDER, TaskState};
 use crate::core::network::PathId;
-use crate::core::program::Op;
-use crate::core::slab::NONE;
-use crate::core::state::{CallMode, NO_ORDER, SINGLE_INSTANCE, TaskState};
+use crate::core::network::transit::purpose;
+use crate::core::{CallId, Core, Event, InstanceId, NONE, Op, TaskId};
 use engine::Stamp;
 use policy::Outcome;
 

@@ -1,13 +1,12 @@
 //! The fast path at an instance: a request gets a worker or waits for one, computes, and ends.
 
 use super::Next;
-use crate::core::Core;
-use crate::core::event::Event;
 use crate::core::handler::step_bits;
-use crate::core::id::{CallId, InstanceId, ShareId, TaskId};
-use crate::core::instance::slowed;
-use crate::core::program::Op;
-use crate::core::state::{Instance, Task, TaskState};
+use crate::core::handler::task::{Task, TaskState};
+use crate::core::id::ShareId;
+use crate::core::instance::Instance;
+use crate::core::instance::workers::slowed;
+use crate::core::{CallId, Core, Event, InstanceId, Op, TaskId};
 use clock::{Duration, Instant};
 use engine::{Engine, Stamp};
 use policy::Outcome;

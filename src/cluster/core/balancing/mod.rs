@@ -1,0 +1,383 @@
+//! What one caller instance knows of the instances of one service, and how it picks one of them.
+//!
+//! Balancing and ejection are done by the policies. This file provides the locations of the instances, and
+//! reports to the policies how attempts ended.
+
+mod max_per_instance;
+mod pick;
+mod slow_start;
+
+use crate::core::instance::Instance;
+use crate::core::network::location::Location;
+use crate::core::{Core, InstanceId, NONE};
+use crate::observer::Reporter;
+use clock::{Duration, Instant};
+use max_per_instance::MaxPerInstance;
+use model::Model;
+use policy::balance::{Balancer, Connections, Zones};
+use policy::config::{BalancerConfig, ConnectionConfig, OutlierConfig, PriorityLevels};
+use policy::{Outcome, OutlierDetector, Usable};
+use slow_start::SlowStart;
+
+/// One caller instance towards one service.
+#[derive(Debug)]
+#[repr(C, align(64))] // in this order: each call needs what comes first
+pub(crate) struct Peers {
+    /// Whether some instances cannot be picked: there are connections or a detector, or the caller does not
+    /// know all instances.
+    is_filtered: bool,
+    /// Whether anything here needs to know that an attempt ends.
+    pub(crate) tracks_attempts: bool,
+    /// Whether the connections or the detector need to know how attempts end.
+    pub(crate) tracks_outcomes: bool,
+    /// The balancer picks the same instance again if it is asked again at once.
+    pub(crate) repeats: bool,
+    /// The number of instances; a single one needs no balancing.
+    pub(crate) instances: u32,
+    /// The last known leader, if the service is replicated.
+    pub(crate) leader: u32,
+    pub(crate) service: u32,
+    /// If the balancer hashes: the number of keys over which requests without a key are spread.
+    hash_keys: Option<u64>,
+    pub(crate) balancer: Balancer,
+    /// If requests follow connections: these pick the instances, with a balancer of their own.
+    connections: Option<Box<Connections>>,
+    /// Excludes failing instances.
+    pub(crate) detector: Option<Box<OutlierDetector>>,
+    /// The instances that it knows of and that are in the rotation, ascending, by their numbers in the
+    /// service; `None`: all.
+    candidates: Option<Vec<u32>>,
+    /// The same, according to the caller's knowledge alone, and to the rotation alone.
+    discovered: Option<Vec<u32>>,
+    serving: Option<Vec<u32>>,
+    /// The number of excluded instances, as last reported.
+    ejected: u32,
+    /// The calling instance; none for a workload's clients.
+    caller: InstanceId,
+    /// Sends fewer requests to new instances.
+    slow_start: Option<Box<SlowStart>>,
+    /// Passes over instances that have enough of its requests.
+    max_per_instance: Option<Box<MaxPerInstance>>,
+    /// Differs between callers.
+    pub(crate) salt: u64,
+}
+
+/// How the callers of a service choose among its instances.
+#[derive(Debug)]
+pub(crate) struct BalancingConfig {
+    balancer: BalancerConfig,
+    connections: Option<ConnectionConfig>,
+    priority: Option<PriorityLevels>,
+    hash_keys: Option<u64>,
+    ejection: Option<OutlierConfig>,
+    slow_start: Option<Duration>,
+    max_per_instance: Option<u32>,
+}
+
+impl BalancingConfig {
+    /// By service.
+    pub(crate) fn of(model: &Model) -> Vec<Self> {
+        let services = model.services.iter().map(|service| Self {
+            balancer: with_every_key(&service.balancer),
+            connections: service.connections,
+            priority: service.priority,
+            hash_keys: hashed(&service.balancer),
+            slow_start: service.slow_start,
+            max_per_instance: service.max_per_instance,
+            // A single instance has no substitute.
+            ejection: (service.outlier_ejection).filter(|_| service.most_instances() > 1),
+        });
+        services.collect()
+    }
+}
+
+impl Peers {
+    /// Not yet configured by the service's [`BalancingConfig`]: see [`Self::begin`].
+    pub(crate) fn new(service: u32, instances: u32, caller: InstanceId) -> Self {
+        Self {
+            balancer: Balancer::new(&BalancerConfig::Random, instances, 0),
+            connections: None,
+            detector: None,
+            tracks_attempts: false,
+            tracks_outcomes: false,
+            candidates: None,
+            discovered: None,
+            serving: None,
+            is_filtered: false,
+            ejected: 0,
+            hash_keys: None,
+            instances,
+            service,
+            caller,
+            slow_start: None,
+            repeats: false,
+            max_per_instance: None,
+            salt: 0,
+            leader: NONE,
+        }
+    }
+
+    /// Resets them to their initial state; returns how many instances were excluded before.
+    pub(crate) fn reset(&mut self, choice: &BalancingConfig, all_instances: &[Instance]) -> u32 {
+        self.leader = NONE;
+        self.hash_keys = choice.hash_keys;
+        let (config, instances, salt) = (&choice.balancer, self.instances, self.salt);
+        self.balancer = match (&choice.priority, config) {
+            (Some(priority), _) => self.by_zone(all_instances, &|zones| {
+                Balancer::with_priority(priority, config, instances, salt, zones)
+            }),
+            (None, BalancerConfig::ZoneAware { .. }) => self.by_zone(all_instances, &|zones| {
+                Balancer::with_zones(config, instances, salt, zones)
+            }),
+            _ => Balancer::new(config, instances, salt),
+        };
+        // Levels panic one by one.
+        let has_levels =
+            choice.priority.is_some() && matches!(self.balancer, Balancer::ZoneAware(_));
+        self.detector = choice.ejection.map(|mut config| {
+            if has_levels {
+                config.panic_threshold = 0.0;
+            }
+            Box::new(OutlierDetector::new(&config, instances))
+        });
+        self.connections = choice.connections.as_ref().map(|config| {
+            // Requests on a connection do not count for the balancer that chose its instance.
+            let idle = Balancer::new(&BalancerConfig::Random, self.instances, 0);
+            let balancer = std::mem::replace(&mut self.balancer, idle);
+            Box::new(Connections::new(config, balancer))
+        });
+        let all = BalancerConfig::LeastRequests {
+            choices: None,
+            with_replacement: false,
+        };
+        self.repeats = choice.balancer == all;
+        let max = choice.max_per_instance;
+        self.max_per_instance = max.map(|max| Box::new(MaxPerInstance::new(max, instances)));
+        self.tracks_outcomes = self.detector.is_some()
+            || self.connections.is_some()
+            || self.max_per_instance.is_some();
+        let first = all_instances.partition_point(|instance| instance.service < self.service);
+        let has_leader = all_instances
+            .get(first)
+            .is_some_and(|first| first.replica != NONE);
+        self.tracks_attempts = self.tracks_outcomes || self.balancer.watches() || has_leader;
+        self.slow_start = choice
+            .slow_start
+            .map(|window| Box::new(SlowStart::new(window, &choice.balancer, self.instances)));
+        self.is_filtered =
+            self.tracks_outcomes || self.candidates.is_some() || self.slow_start.is_some();
+        self.set_members();
+        std::mem::take(&mut self.ejected)
+    }
+
+    /// The caller knows only these instances from now on, by their numbers in the service, ascending; `None`:
+    /// all.
+    pub(crate) fn set_discovered(&mut self, now: Instant, known: Option<Vec<u32>>) {
+        self.discovered = known;
+        self.update_candidates(now);
+    }
+
+    /// From now on these instances are in the rotation; `None`: all.
+    pub(crate) fn set_rotation(&mut self, now: Instant, serving: Option<Vec<u32>>) {
+        self.serving = serving;
+        self.set_members();
+        self.update_candidates(now);
+    }
+
+    fn set_members(&mut self) {
+        let members = self.serving.as_deref().map_or(Usable::All, Usable::Some);
+        match &mut self.connections {
+            Some(connections) => connections.set_members(members),
+            None => self.balancer.set_members(members),
+        }
+    }
+
+    fn update_candidates(&mut self, now: Instant) {
+        let known = match (&self.discovered, &self.serving) {
+            (Some(discovered), Some(serving)) => {
+                let both = discovered.iter().filter(|local| serving.contains(local));
+                Some(both.copied().collect())
+            }
+            (one, other) => one.as_ref().or(other.as_ref()).cloned(),
+        };
+        if known
+            .as_ref()
+            .is_some_and(|known| !known.contains(&self.leader))
+        {
+            self.leader = NONE;
+        }
+        if let Some(slow_start) = &mut self.slow_start {
+            slow_start.learn(now, self.candidates.as_deref(), known.as_deref());
+        }
+        self.candidates = known;
+        self.is_filtered =
+            self.tracks_outcomes || self.candidates.is_some() || self.slow_start.is_some();
+    }
+
+    /// The calling instance; none for a workload's clients.
+    pub(crate) fn caller(&self) -> InstanceId {
+        self.caller
+    }
+
+    /// A balancer that knows the zones.
+    fn by_zone(
+        &self,
+        all_instances: &[Instance],
+        make: &dyn Fn(&Zones<'_>) -> Balancer,
+    ) -> Balancer {
+        // Instances are in the order of their services.
+        let zones_of = |service: u32| {
+            let first = all_instances.partition_point(|i| i.service < service);
+            let theirs = all_instances[first..].iter();
+            let theirs = theirs.take_while(move |i| i.service == service);
+            theirs.map(|instance| zone(instance.location))
+        };
+        // Instances outside all zones count as one more zone.
+        let instances = zones_of(self.service).map(|zone| zone.unwrap_or(u16::MAX));
+        let instances: Vec<u16> = instances.collect();
+        let mut callers = Vec::new();
+        let mut own = None;
+        if self.caller != InstanceId::NONE {
+            let caller = &all_instances[self.caller.index()];
+            own = zone(caller.location);
+            for zone in zones_of(caller.service).flatten() {
+                let zone = usize::from(zone);
+                callers.resize(callers.len().max(zone + 1), 0);
+                callers[zone] += 1;
+            }
+        }
+        make(&Zones {
+            own,
+            instances: &instances,
+            callers: &callers,
+        })
+    }
+
+    /// An attempt sets out to an instance.
+    #[inline]
+    pub(crate) fn sent(&mut self, now: Instant, instance: u32) {
+        self.balancer.sent(now, instance);
+        if self.tracks_outcomes {
+            if let Some(max_per_instance) = &mut self.max_per_instance {
+                max_per_instance.sent(instance);
+            }
+            if let Some(detector) = &mut self.detector {
+                detector.sent(now, instance);
+            }
+        }
+    }
+
+    /// An answer that only a leader gives has come from `answered`, after `asked` was asked, or has not come.
+    /// An instance that does not answer is no longer considered the leader.
+    pub(crate) fn update_leader(&mut self, asked: u32, answered: u32, outcome: Outcome) {
+        match outcome {
+            Outcome::Unavailable | Outcome::Timeout if self.leader == asked => self.leader = NONE,
+            Outcome::Unavailable | Outcome::Timeout => {}
+            _ => self.leader = answered,
+        }
+    }
+
+    /// An instance has closed its connections, and this caller learns of it.
+    fn disconnect(&mut self, now: Instant, instance: u32) {
+        if let Some(connections) = &mut self.connections {
+            connections.close(now, instance);
+        }
+    }
+
+    /// An attempt has ended for its caller. If that counts for or against the instance (`judged`), the connections and
+    /// the outlier detector learn how.
+    #[inline(never)]
+    pub(crate) fn ended(
+        &mut self,
+        reporter: &mut Reporter,
+        instance: u32,
+        outcome: Outcome,
+        is_conclusive: bool,
+    ) {
+        if let Some(max_per_instance) = &mut self.max_per_instance {
+            max_per_instance.ended(instance);
+        }
+        if !is_conclusive {
+            return;
+        }
+        if outcome == Outcome::Unavailable {
+            self.disconnect(reporter.now, instance);
+        }
+        let Some(detector) = &mut self.detector else {
+            return;
+        };
+        detector.record(reporter.now, instance, outcome);
+        let before = std::mem::replace(&mut self.ejected, detector.ejected());
+        if before != self.ejected {
+            reporter.ejected(self.service as usize, before, self.ejected);
+        }
+    }
+}
+
+impl Core {
+    /// Whether all callers of a service consider these instances of it alive, as far as callers and instances
+    /// are up.
+    pub(crate) fn are_known(&self, service: u32, instances: &[InstanceId]) -> bool {
+        let up = instances.iter().map(|&id| &self.instances[id]);
+        let up: Vec<u32> = up.filter(|i| i.has_started()).map(|i| i.local).collect();
+        let mut callers = self.peers.iter().filter(|peers| peers.service == service);
+        callers.all(|peers| {
+            let is_up = peers.caller == InstanceId::NONE || self.instances[peers.caller].is_up();
+            let discovered = peers.discovered.as_ref();
+            !is_up || discovered.is_none_or(|known| up.iter().all(|local| known.contains(local)))
+        })
+    }
+
+    /// An instance closes its connections; callers open new ones when they need them.
+    pub(crate) fn disconnect(&mut self, id: InstanceId) {
+        let (service, local) = {
+            let instance = &self.instances[id];
+            (instance.service, instance.local)
+        };
+        let callers = self.peers.iter_mut();
+        for peers in callers.filter(|peers| peers.service == service) {
+            peers.disconnect(self.now, local);
+        }
+    }
+
+    /// All callers of a service can choose among these instances, by their numbers in it; `None`: all.
+    pub(crate) fn set_rotation(&mut self, service: u32, serving: Option<&Vec<u32>>) {
+        let callers = self.peers.iter_mut();
+        for peers in callers.filter(|peers| peers.service == service) {
+            peers.set_rotation(self.now, serving.cloned());
+        }
+    }
+}
+
+/// `None` outside of all zones.
+fn zone(location: Location) -> Option<u16> {
+    match location {
+        Location::Client(_) => unreachable!("an instance is no client"),
+        Location::Instance { zone: NONE, .. } => None,
+        Location::Instance { zone, .. } => Some(zone as u16),
+    }
+}
+
+/// The number of keys over which a balancer that hashes spreads the requests without a key.
+fn hashed(config: &BalancerConfig) -> Option<u64> {
+    match config {
+        BalancerConfig::ConsistentHash { keys } | BalancerConfig::Maglev { keys, .. } => {
+            Some((*keys).max(1))
+        }
+        BalancerConfig::ZoneAware { within, .. } => hashed(within),
+        _ => None,
+    }
+}
+
+/// The same balancer for any number of keys, as it gets the keys of requests unchanged.
+fn with_every_key(config: &BalancerConfig) -> BalancerConfig {
+    let mut config = config.clone();
+    let mut inner = &mut config;
+    while let BalancerConfig::ZoneAware { within, .. } = inner {
+        inner = within;
+    }
+    if let BalancerConfig::ConsistentHash { keys } | BalancerConfig::Maglev { keys, .. } = inner {
+        *keys = u64::MAX;
+    }
+    config
+}

@@ -1,0 +1,174 @@
+//! Picks the instance for an attempt, among those that the caller may use.
+
+use super::Peers;
+use crate::core::{NO_KEY, NONE, Origin};
+use clock::Instant;
+use engine::{Bits, Keyed};
+use policy::balance::Balancer;
+use policy::{OutlierDetector, Usable};
+
+/// Separates the draws of a balancer from the other draws of an attempt.
+const BALANCER: u64 = 0x6261_6c61_6e63_6572;
+
+impl Peers {
+    /// The instance that the balancer picks, by its number within the service; [`NONE`] if the caller knows of
+    /// none. `key` is that of the attempt.
+    #[inline(always)]
+    pub(crate) fn pick(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
+        if !self.is_simple() {
+            return self.pick_general(now, key, origin);
+        }
+        balance(
+            &mut self.balancer,
+            now,
+            Usable::All,
+            HashInput(None, key, origin),
+        )
+    }
+
+    /// Whether it picks among all instances, at random or in turn.
+    #[inline(always)]
+    pub(crate) fn is_simple(&self) -> bool {
+        !self.is_filtered && matches!(self.balancer, Balancer::Random(_) | Balancer::RoundRobin(_))
+    }
+
+    /// The same with any balancer, and where not all instances can be picked.
+    #[inline(never)]
+    fn pick_general(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
+        let usable = if self.is_filtered {
+            if self.connections.is_some() {
+                return self.pick_connection(now, &[], key);
+            }
+            if self.slow_start.is_some() {
+                return self.pick_with_slow_start(now, key, origin);
+            }
+            if self.max_per_instance.is_some() {
+                return self.pick_below_max(now, &[], key, origin);
+            }
+            usable(&mut self.detector, &self.candidates, now)
+        } else {
+            Usable::All
+        };
+        let key = HashInput(self.hash_keys, key, origin);
+        balance(&mut self.balancer, now, usable, key)
+    }
+
+    /// The same among the instances with room.
+    #[cold]
+    fn pick_below_max(&mut self, now: Instant, attempted: &[u32], key: u64, origin: Origin) -> u32 {
+        let usable = usable(&mut self.detector, &self.candidates, now);
+        let all = without(usable, self.instances, &[]);
+        let choice = match &self.max_per_instance {
+            Some(max_per_instance) => max_per_instance.candidates(all, attempted),
+            None => all,
+        };
+        let hashed = HashInput(self.hash_keys, key, origin);
+        balance(&mut self.balancer, now, Usable::Some(&choice), hashed)
+    }
+
+    /// The same, with fewer requests to new instances.
+    #[cold]
+    fn pick_with_slow_start(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
+        let Some(slow_start) = self.slow_start.take() else {
+            return NONE;
+        };
+        let picked = slow_start.pick(now, key, |key, refused| {
+            let hashed = HashInput(self.hash_keys, key, origin);
+            let usable = usable(&mut self.detector, &self.candidates, now);
+            if refused.is_empty() {
+                return balance(&mut self.balancer, now, usable, hashed);
+            }
+            let others = without(usable, self.instances, refused);
+            match &others[..] {
+                [] => NONE,
+                others => balance(&mut self.balancer, now, Usable::Some(others), hashed),
+            }
+        });
+        self.slow_start = Some(slow_start);
+        picked
+    }
+
+    /// The instance of one of the connections; one in `taken` only if there is no other.
+    #[cold]
+    fn pick_connection(&mut self, now: Instant, attempted: &[u32], key: u64) -> u32 {
+        let usable = usable(&mut self.detector, &self.candidates, now);
+        let mut random = Keyed::new(key ^ BALANCER);
+        let connections = self.connections.as_mut();
+        let picked = connections.and_then(|connections| {
+            connections.pick(now, usable, attempted, &mut || random.next_u64())
+        });
+        picked.unwrap_or(NONE)
+    }
+
+    /// The same; an instance in `taken` only if there is no other.
+    #[cold]
+    pub(crate) fn pick_other(
+        &mut self,
+        now: Instant,
+        attempted: &[u32],
+        key: u64,
+        origin: Origin,
+    ) -> u32 {
+        if self.connections.is_some() {
+            return self.pick_connection(now, attempted, key);
+        }
+        if self.max_per_instance.is_some() {
+            return self.pick_below_max(now, attempted, key, origin);
+        }
+        let usable = usable(&mut self.detector, &self.candidates, now);
+        let others = without(usable, self.instances, attempted);
+        let hashed = HashInput(self.hash_keys, key, origin);
+        let picked = match &others[..] {
+            [] => NONE,
+            others => balance(&mut self.balancer, now, Usable::Some(others), hashed),
+        };
+        match picked {
+            // All are in `taken`, or the others have no weight.
+            NONE => self.pick(now, key, origin),
+            picked => picked,
+        }
+    }
+}
+
+/// The known instances that are not ejected.
+#[inline]
+fn usable<'a>(
+    detector: &'a mut Option<Box<OutlierDetector>>,
+    known: &'a Option<Vec<u32>>,
+    now: Instant,
+) -> Usable<'a> {
+    let known = known.as_deref().map_or(Usable::All, Usable::Some);
+    match detector {
+        None => known,
+        Some(detector) => detector.usable_among(now, known),
+    }
+}
+
+/// The usable instances, without `some`.
+fn without(usable: Usable<'_>, instances: u32, some: &[u32]) -> Vec<u32> {
+    let mut others: Vec<u32> = match usable {
+        Usable::Some(usable) => usable.to_vec(),
+        Usable::All => (0..instances).collect(),
+    };
+    others.retain(|instance| !some.contains(instance));
+    others
+}
+
+/// The input of a balancer that hashes: the number of keys over which requests without a key are spread, random
+/// bits of the attempt, and the origin of the request.
+#[derive(Clone, Copy)]
+struct HashInput(Option<u64>, u64, Origin);
+
+#[inline(always)]
+fn balance(balancer: &mut Balancer, now: Instant, usable: Usable<'_>, by: HashInput) -> u32 {
+    let HashInput(hashed, bits, origin) = by;
+    let key = match hashed {
+        None => bits,
+        Some(_) if origin.key != NO_KEY => u64::from(origin.key),
+        Some(keys) => bits % keys,
+    };
+    let mut random = Keyed::new(bits ^ BALANCER);
+    balancer
+        .pick(now, usable, key, &mut || random.next_u64())
+        .unwrap_or(NONE)
+}

@@ -1,0 +1,279 @@
+//! A single attempt of a call: the balancer picks an instance, the request is sent, and the answer comes back,
+//! or the caller stops waiting for it.
+
+use super::decision::PolicyEvent;
+use super::state::{CallMode, SINGLE_INSTANCE};
+use crate::core::handler::task::{Task, TaskState};
+use crate::core::instance::Instance;
+use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, Slab, TaskId};
+use crate::span::SpanFact;
+use engine::{Keyed, Stamp};
+use model::Abandoned;
+use policy::Outcome;
+
+impl Core {
+    /// Sends an attempt to the instance that the balancer picks, or that the policy asked for. With `at_once`
+    /// the request is delivered directly; this requires that the functions on the stack have nothing left to
+    /// do.
+    pub(crate) fn send_attempt(&mut self, call: CallId, attempt: u8, picked: u32, at_once: bool) {
+        let record = &mut self.calls[call];
+        let site = &self.sites[record.site];
+        // The first attempt uses the key of the call, which saves a hash on the critical path of every hop.
+        let key = match attempt {
+            0 => record.key,
+            again => Keyed::child(record.key, u64::from(again)),
+        };
+        let picked = match record.peers {
+            SINGLE_INSTANCE => 0,
+            peers => {
+                let peers = &mut self.peers[peers];
+                let picked = match picked {
+                    NONE if site.needs_leader
+                        && peers.leader != NONE
+                        && record.attempts == TaskId::NONE =>
+                    {
+                        peers.leader
+                    }
+                    NONE if record.attempts != TaskId::NONE => {
+                        // Not an instance with another attempt of this call in flight.
+                        let attempted = &mut self.attempted;
+                        list_attempted(attempted, record.attempts, &self.tasks, &self.instances);
+                        peers.pick_other(self.now, attempted, key, record.origin)
+                    }
+                    NONE => peers.pick(self.now, key, record.origin),
+                    picked => picked,
+                };
+                if picked < peers.instances {
+                    peers.sent(self.now, picked);
+                    picked
+                } else {
+                    NONE
+                }
+            }
+        };
+        let started = record.started;
+        let slot = self.tasks.take(Task::blank);
+        let others = std::mem::replace(&mut record.attempts, slot);
+        if others != TaskId::NONE {
+            self.tasks[others].prev = slot;
+        }
+        let task = &mut self.tasks[slot];
+        let first = u32::from(site.first_instance);
+        task.init(key, first.wrapping_add(picked).into(), site.entry);
+        task.call = call;
+        task.state = TaskState::RequestInTransit;
+        task.root = slot;
+        task.sent = self.now;
+        task.attempt = attempt;
+        task.origin = record.origin;
+        task.next = others;
+        if self.reporter.details {
+            let to = (picked != NONE).then(|| self.instances[task.instance].at());
+            let fact = SpanFact::Sent {
+                task: slot,
+                call,
+                attempt,
+                to,
+            };
+            self.reporter.span(fact);
+        }
+        if picked == NONE {
+            self.find_no_instance(call, slot);
+            return;
+        }
+        self.reporter.attempt_sent(site.edge as usize, started);
+        if self.down != 0 {
+            self.count_if_down(slot);
+        }
+        if self.network.is_instant() {
+            if at_once && self.may_recurse() {
+                self.depth += 1;
+                self.deliver(slot);
+                self.depth -= 1;
+            } else {
+                self.agenda.push(AgendaItem::Deliver(slot));
+            }
+        } else {
+            self.transmit(slot, self.request_time(slot), Event::Deliver(slot));
+            if self.reporter.details {
+                self.trace_loss(slot);
+            }
+        }
+    }
+
+    /// The caller knows of no instance: the attempt fails at once.
+    #[cold]
+    fn find_no_instance(&mut self, call: CallId, slot: TaskId) {
+        let task = &mut self.tasks[slot];
+        task.instance = InstanceId::NONE;
+        task.state = TaskState::AnswerInTransit;
+        task.outcome = Outcome::Unavailable;
+        self.agenda.push(AgendaItem::Answer(slot));
+        if self.causes.is_some() {
+            self.record_no_instance_cause(call, slot);
+        }
+    }
+
+    /// Reports it if an attempt is sent to an instance that is down, as its caller does not know that.
+    fn count_if_down(&mut self, slot: TaskId) {
+        let task = &self.tasks[slot];
+        if !self.instances[task.instance].is_up() {
+            let site = self.calls[task.call].site;
+            self.reporter.sent_to_dead(self.sites[site].edge as usize);
+        }
+    }
+
+    /// An answer reaches its caller.
+    #[inline(never)]
+    pub(crate) fn receive(&mut self, root: TaskId) {
+        let Task {
+            call,
+            stamp,
+            outcome,
+            ..
+        } = self.tasks[root];
+        if call == CallId::NONE {
+            self.release_root(root);
+            return;
+        }
+        if self.paused != 0 && self.defer_for_caller(call, Event::Answer(root), stamp) {
+            return;
+        }
+        self.attempt_answered(root, outcome);
+    }
+
+    /// The caller of an attempt, which still waits for it, gets its outcome.
+    pub(crate) fn attempt_answered(&mut self, root: TaskId, outcome: Outcome) {
+        if self.reporter.details {
+            let task = root;
+            self.reporter.span(SpanFact::Heard { task, outcome });
+        }
+        if outcome != Outcome::Success && self.causes.is_some() {
+            self.record_answer_cause(root, outcome);
+        }
+        let attempt = self.tasks[root].attempt;
+        let call = self.detach(root, outcome, true);
+        self.release_root(root);
+        match self.calls[call].mode {
+            CallMode::NoPolicy => {}
+            CallMode::TimeoutOnly(_) => self.timers[call.index() * self.stride] = Stamp::NONE,
+            CallMode::Pipeline => {
+                if outcome == Outcome::Rejected {
+                    self.pushback = self.pushback_of(root);
+                }
+                return self.decide(call, PolicyEvent::Ended(attempt, outcome));
+            }
+        }
+        self.end_call(call, outcome);
+    }
+
+    /// An attempt has ended for its caller: the balancer is informed, and the call drops the attempt. With
+    /// `judged`, its end counts for or against the instance; otherwise the caller had other reasons to end it.
+    /// Returns the call.
+    #[inline(always)]
+    fn detach(&mut self, root: TaskId, outcome: Outcome, is_conclusive: bool) -> CallId {
+        let task = &mut self.tasks[root];
+        let (next, prev) = (task.next, task.prev);
+        let id = std::mem::replace(&mut task.call, CallId::NONE);
+        let call = &mut self.calls[id];
+        let is_balanced = call.peers != SINGLE_INSTANCE && task.instance != InstanceId::NONE;
+        let is_tracked = is_balanced && self.peers[call.peers].tracks_attempts;
+        if prev == TaskId::NONE {
+            call.attempts = next;
+        } else {
+            self.tasks[prev].next = next;
+        }
+        if next != TaskId::NONE {
+            self.tasks[next].prev = prev;
+        }
+        if is_tracked {
+            self.report_to_peers(id, root, outcome, is_conclusive);
+        }
+        id
+    }
+
+    /// The end of an attempt, for those who choose an instance for the next one.
+    pub(in crate::core) fn report_to_peers(
+        &mut self,
+        id: CallId,
+        root: TaskId,
+        outcome: Outcome,
+        is_conclusive: bool,
+    ) {
+        let (call, task) = (&self.calls[id], &self.tasks[root]);
+        let mut local = self.instances[task.instance].local;
+        let peers = &mut self.peers[call.peers];
+        if self.sites[call.site].needs_leader {
+            let answered = local;
+            if task.forwarded {
+                local = self.instances[self.forwarded[root.index()].asked].local;
+            }
+            if is_conclusive {
+                peers.update_leader(local, answered, outcome);
+            }
+        }
+        let attempted = self.now.since(task.sent);
+        peers.balancer.ended(self.now, local, attempted, outcome);
+        if peers.tracks_outcomes {
+            peers.ended(&mut self.reporter, local, outcome, is_conclusive);
+        }
+    }
+
+    /// The caller no longer waits for an attempt.
+    pub(crate) fn give_up(&mut self, call: CallId, attempt: u8, why: GiveUpReason) {
+        let tasks = &self.tasks;
+        let is_it = |root: &TaskId| tasks[*root].attempt == attempt;
+        let Some(root) = tasks.list(self.calls[call].attempts).find(is_it) else {
+            debug_assert!(false, "a policy cancels attempts that are out");
+            return;
+        };
+        if self.reporter.details {
+            let (task, too_slow) = (root, why == GiveUpReason::TooSlow);
+            self.reporter.span(SpanFact::GivenUp { task, too_slow });
+        }
+        if why == GiveUpReason::TooSlow && self.causes.is_some() {
+            self.record_timeout_cause(root);
+        }
+        self.detach(root, Outcome::Timeout, why == GiveUpReason::TooSlow);
+        let task = &mut self.tasks[root];
+        task.gave_up = self.now;
+        match task.state {
+            // When the message arrives, no caller waits for it.
+            TaskState::RequestInTransit | TaskState::AnswerInTransit => {}
+            TaskState::Lost => self.release_root(root),
+            _ => {
+                let instance = &self.instances[task.instance];
+                self.reporter.abandoned(instance.service as usize);
+                let cancels = instance.abandoned == Abandoned::Cancel;
+                if instance.sharing.is_some() {
+                    self.abandon_shared_work(root);
+                }
+                if cancels {
+                    self.stop_request(root);
+                }
+            }
+        }
+    }
+}
+
+/// Why a caller no longer waits for an attempt.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum GiveUpReason {
+    /// It took too long, which counts against the instance.
+    TooSlow,
+    /// Another attempt has won, or the caller is gone.
+    Unwanted,
+}
+
+/// Lists the instances with attempts in flight, by their numbers within the service.
+#[cold]
+pub(crate) fn list_attempted(
+    attempted: &mut Vec<u32>,
+    attempts: TaskId,
+    tasks: &Slab<TaskId, Task>,
+    instances: &[Instance],
+) {
+    let sent_to = |root: TaskId| instances.get(tasks[root].instance.index());
+    attempted.clear();
+    attempted.extend(tasks.list(attempts).filter_map(sent_to).map(|i| i.local));
+}

@@ -1,0 +1,290 @@
+//! The call graph: for each call site the caller's policies and its view of the service that it calls.
+
+use super::state::{CallMode, Channel, Site};
+use crate::core::balancing::Peers;
+use crate::core::id::ChannelId;
+use crate::core::network::PathId;
+use crate::core::network::location::Location;
+use crate::core::{Core, Edge, InstanceId, NONE, PeersId};
+use crate::facts::BulkheadFact;
+use engine::stream_key;
+use model::{Model, PolicyId};
+use policy::config::PolicyConfig;
+use policy::{BulkheadCounts, Pipeline};
+use protocol::ordered_map::OrderedMap;
+
+#[derive(Clone, Copy)]
+enum Caller {
+    Workload(usize),
+    Service(usize),
+}
+
+impl Caller {
+    /// A unique number for each caller.
+    fn number(self) -> u32 {
+        match self {
+            Self::Workload(w) => w as u32 * 2,
+            Self::Service(s) => s as u32 * 2 + 1,
+        }
+    }
+}
+
+/// What exists already, by the number of the caller and the called service.
+#[derive(Default)]
+struct Layout {
+    /// Also by endpoint.
+    edges: OrderedMap<(u32, u32, u32), u32>,
+    peers: OrderedMap<(u32, u32), PeersId>,
+    /// Also by policy; 0 is none.
+    channels: OrderedMap<(u32, u32, u32), ChannelId>,
+}
+
+impl Core {
+    /// Sites, edges, channels and peers.
+    pub(in crate::core) fn build_call_graph(&mut self, model: &Model, seed: u64, replication: u32) {
+        let mut layout = Layout::default();
+        for (w, workload) in model.workloads.iter().enumerate() {
+            self.add_site(
+                model,
+                &mut layout,
+                Caller::Workload(w),
+                workload.target,
+                workload.policy,
+            );
+        }
+        for site in self.program.sites.clone() {
+            self.add_site(
+                model,
+                &mut layout,
+                Caller::Service(site.caller),
+                site.target,
+                site.policy,
+            );
+        }
+        self.add_participants(model, &mut layout);
+        for (number, peers) in self.peers.iter_mut().enumerate() {
+            peers.salt = stream_key(seed, replication, &number.to_string(), "balancer");
+            peers.reset(&self.balancing[peers.service as usize], &self.instances);
+        }
+        self.has_pipelines = self
+            .channels
+            .iter()
+            .any(|channel| channel.mode == CallMode::Pipeline);
+        self.stride = self
+            .channels
+            .iter()
+            .map(|c| c.pipeline.frames())
+            .max()
+            .unwrap_or(1);
+    }
+
+    fn add_site(
+        &mut self,
+        model: &Model,
+        layout: &mut Layout,
+        caller: Caller,
+        target: model::Target,
+        policy: Option<PolicyId>,
+    ) {
+        let edge = (
+            caller.number(),
+            target.service as u32,
+            target.endpoint as u32,
+        );
+        let edge = *layout.edges.get_or_insert_with(edge, || {
+            self.edges.push(Edge {
+                caller: match caller {
+                    Caller::Workload(w) => model.workloads[w].name.clone(),
+                    Caller::Service(s) => model.services[s].name.clone(),
+                },
+                target: model.target_name(target),
+                workload: matches!(caller, Caller::Workload(_)),
+                has_breaker: false,
+                bulkhead_places: 0,
+            });
+            self.edges.len() as u32 - 1
+        });
+        let callers = match caller {
+            Caller::Workload(_) => 1,
+            Caller::Service(s) => model.slots(s),
+        };
+        let peers = self.add_peers(layout, caller, callers, target.service);
+        let policy_key = policy.map_or(0, |policy| policy as u32 + 1);
+        let key = (caller.number(), target.service as u32, policy_key);
+        let channels = match layout.channels.get(&key) {
+            Some(&channels) => channels,
+            None => {
+                let first = self.channels.next_id();
+                for number in 0..callers {
+                    let channel = self.channel(target.service, policy, peers + number, edge);
+                    self.channels.push(channel);
+                }
+                if let Caller::Service(s) = caller {
+                    self.callers[s].channels.push(first);
+                }
+                layout.channels.insert(key, first);
+                let places = self.channels[first].pipeline.bulkhead_places();
+                self.edges[edge as usize].bulkhead_places += places;
+                first
+            }
+        };
+        self.edges[edge as usize].has_breaker |= self.channels[channels].has_breakers;
+        let entry = self.program.entries[target.service][target.endpoint];
+        let [request_path, answer_path] = self.paths(caller, target.service);
+        self.sites.push(Site {
+            edge,
+            first_instance: self.first_instances[target.service],
+            needs_leader: self.program.needs_leader(entry),
+            entry,
+            channels,
+            request_path,
+            answer_path,
+        });
+    }
+
+    /// The paths from the callers to a service, and back.
+    fn paths(&self, caller: Caller, service: usize) -> [PathId; 2] {
+        let all = |service| -> Vec<_> {
+            let instances = self.instances_of(service as u32);
+            instances.map(|id| self.instances[id].location).collect()
+        };
+        let callers = match caller {
+            Caller::Workload(w) => vec![Location::Client(w as u32)],
+            // An instance may call itself, which takes no time.
+            Caller::Service(s) if s == service => return [NONE; 2],
+            Caller::Service(s) => all(s),
+        };
+        let called = all(service);
+        [
+            self.network.common_path(&callers, &called),
+            self.network.common_path(&called, &callers),
+        ]
+    }
+
+    /// Adds the peers of `callers` callers towards a service; returns the first.
+    fn add_peers(
+        &mut self,
+        layout: &mut Layout,
+        caller: Caller,
+        callers: u32,
+        service: usize,
+    ) -> PeersId {
+        let key = (caller.number(), service as u32);
+        *layout.peers.get_or_insert_with(key, || {
+            let first = self.peers.next_id();
+            let instances = self.services[service].instances;
+            let first_caller = match caller {
+                Caller::Workload(_) => None,
+                Caller::Service(s) => Some(self.first_instances[s]),
+            };
+            for local in 0..callers {
+                let caller = first_caller.map_or(InstanceId::NONE, |first| first + local);
+                self.peers
+                    .push(Peers::new(service as u32, instances, caller));
+            }
+            if let Caller::Service(s) = caller {
+                self.callers[s].peers.push(first);
+                let between = (s as u32, service as u32);
+                self.peers_between.insert(between, first);
+            }
+            first
+        })
+    }
+
+    /// Adds what the handlers of transactions need to reach the participating services.
+    fn add_participants(&mut self, model: &Model, layout: &mut Layout) {
+        let steps = self.program.transactions.iter();
+        let pairs = steps.flat_map(|(handler, transaction)| {
+            let parts = transaction
+                .participants
+                .iter()
+                .map(|part| part.work.service);
+            let all = parts.chain(transaction.coordinator);
+            all.map(|service| (handler.service, service))
+        });
+        let pairs: Vec<_> = pairs.filter(|(own, service)| own != service).collect();
+        for (own, service) in pairs {
+            self.add_peers(layout, Caller::Service(own), model.slots(own), service);
+        }
+    }
+
+    fn channel(
+        &mut self,
+        service: usize,
+        policy: Option<PolicyId>,
+        peers: PeersId,
+        edge: u32,
+    ) -> Channel {
+        let config = policy.map_or(PolicyConfig::default(), |p| self.policies[p].clone());
+        let pipeline = Pipeline::new(&config, self.services[service].instances);
+        let timers = (0..pipeline.slots())
+            .map(|slot| pipeline.is_constant_timeout(slot as u8))
+            .map(|timeout| timeout.map(|timeout| self.engine.timer_class(timeout)));
+        let timers: Box<[_]> = timers.collect();
+        let mode = match timers[..] {
+            [] => CallMode::NoPolicy,
+            [Some(class)] => CallMode::TimeoutOnly(class),
+            _ => CallMode::Pipeline,
+        };
+        let with_class = |way: policy::Shortcut| Some((way, timers[usize::from(way.timer())]?));
+        Channel {
+            shortcut: pipeline.shortcut().and_then(with_class),
+            timers,
+            has_breakers: pipeline.breaker_state().is_some(),
+            has_bulkheads: pipeline.bulkhead_counts().is_some(),
+            hedged: pipeline.is_hedged(),
+            reported_breakers: (0, 0),
+            reported_bulkheads: BulkheadCounts::default(),
+            mode,
+            single_instance: self.services[service].instances == 1
+                && !self.services[service].is_discovered,
+            pipeline,
+            peers,
+            policy: policy.map(|p| p as u32),
+            edge,
+        }
+    }
+
+    /// The peers towards a service of an instance of another one.
+    pub(crate) fn peers_of(&self, instance: InstanceId, service: u32) -> PeersId {
+        let caller = &self.instances[instance];
+        let first = self.peers_between.get(&(caller.service, service));
+        *first.expect("they were laid out") + caller.local
+    }
+
+    /// An instance has lost its memory: resets its policies and balancers.
+    pub(crate) fn reset_caller_state(&mut self, id: InstanceId) {
+        let instance = &self.instances[id];
+        let memory = &self.callers[instance.service as usize];
+        for &first in &memory.channels {
+            let channel = &mut self.channels[first + instance.local];
+            let service = self.peers[channel.peers].service as usize;
+            if let Some(policy) = channel.policy {
+                let config = &self.policies[policy as usize];
+                channel.pipeline = Pipeline::new(config, self.services[service].instances);
+            }
+            if channel.reported_breakers != (0, 0) {
+                self.reporter
+                    .breakers(channel.edge as usize, channel.reported_breakers, (0, 0));
+                channel.reported_breakers = (0, 0);
+            }
+            let held = std::mem::take(&mut channel.reported_bulkheads);
+            if (held.running, held.waiting) != (0, 0) {
+                let fact = BulkheadFact {
+                    running: (held.running, 0),
+                    waiting: (held.waiting, 0),
+                    ..BulkheadFact::default()
+                };
+                self.reporter.bulkheads(channel.edge as usize, fact);
+            }
+        }
+        for &first in &memory.peers {
+            let peers = &mut self.peers[first + instance.local];
+            let service = peers.service as usize;
+            let ejected = peers.reset(&self.balancing[service], &self.instances);
+            if ejected != 0 {
+                self.reporter.ejected(service, ejected, 0);
+            }
+        }
+    }
+}

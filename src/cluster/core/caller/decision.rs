@@ -1,0 +1,398 @@
+//! Runs the policy of a call in the simulated world: answers its questions, and carries out its actions.
+//!
+//! The policy is the same code as in a live service. Nothing here depends on its layers.
+
+use super::attempt::{GiveUpReason, list_attempted};
+use super::state::{Call, Channel, Site};
+use crate::core::balancing::Peers;
+use crate::core::id::SiteId;
+use crate::core::table::Table;
+use crate::core::{CallId, Core, Event, NONE, PeersId};
+use crate::facts::BulkheadFact;
+use crate::observer::Reporter;
+use crate::span::SpanFact;
+use clock::{Duration, Instant};
+use engine::{Bits, Engine, Keyed, Sampler, Stamp, TimerClass};
+use policy::{Action, Env, Frame, Outcome, Pushback, Sink, TimerId};
+
+/// Separates the draws of a policy from the other draws of its call.
+const POLICY: u64 = 0x706f_6c69_6379;
+
+/// An event of a call, as reported to its policy.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum PolicyEvent {
+    Start,
+    Ended(u8, Outcome),
+    Timer(u8),
+    Wake,
+    Abandon,
+}
+
+/// What a policy has decided; less frequent actions are in [`Core::rest`].
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Decision {
+    /// An attempt to send, and its instance if the policy has asked for one.
+    pub(crate) send: Option<u8>,
+    pub(crate) picked: u32,
+    pub(crate) finish: Option<Outcome>,
+    /// The layer that has refused the call last.
+    pub(crate) refused_by: Option<TimerId>,
+}
+
+/// What a policy can ask while it decides about a call. Most decisions ask nothing, so this only refers to the answers.
+struct CallEnv<'a> {
+    now: Instant,
+    call: &'a mut Call,
+    samplers: &'a Vec<Sampler>,
+    peers: &'a mut Table<PeersId, Peers>,
+    /// Those of the call's channel.
+    peers_id: PeersId,
+    /// The instances with other attempts of the call in flight, or about to be sent; `None` if there cannot be
+    /// any.
+    attempted: Option<&'a mut Vec<u32>>,
+    sites: &'a Table<SiteId, Site>,
+    /// The server's pushback with the failure that is reported to the policy.
+    pushback: Pushback,
+}
+
+impl CallEnv<'_> {
+    fn bits(&mut self) -> Keyed {
+        let key = Keyed::child(self.call.key ^ POLICY, u64::from(self.call.draws));
+        self.call.draws += 1;
+        Keyed::new(key)
+    }
+}
+
+impl Env for CallEnv<'_> {
+    fn random(&mut self) -> u64 {
+        self.bits().next_u64()
+    }
+
+    fn sample(&mut self, source: u32) -> Duration {
+        let mut bits = self.bits();
+        self.samplers[source as usize].sample(&mut bits)
+    }
+
+    fn target(&mut self) -> u32 {
+        let mut bits = self.bits();
+        let key = bits.next_u64();
+        let peers = &mut self.peers[self.peers_id];
+        let leader = peers.leader;
+        if self.sites[self.call.site].needs_leader
+            && leader != NONE
+            && self.attempted.as_ref().is_none_or(|t| !t.contains(&leader))
+        {
+            if let Some(attempted) = &mut self.attempted {
+                attempted.push(leader);
+            }
+            return leader;
+        }
+        match &mut self.attempted {
+            None => peers.pick(self.now, key, self.call.origin),
+            Some(attempted) => {
+                let picked = peers.pick_other(self.now, attempted, key, self.call.origin);
+                attempted.push(picked);
+                picked
+            }
+        }
+    }
+
+    fn another_target(&mut self, tried: &[u32]) -> u32 {
+        // With `taken`, each answer differs from those before.
+        if !self.peers[self.peers_id].repeats || self.attempted.is_some() {
+            return self.target();
+        }
+        let key = self.bits().next_u64();
+        self.peers[self.peers_id].pick_other(self.now, tried, key, self.call.origin)
+    }
+
+    fn pushback(&mut self) -> Pushback {
+        self.pushback
+    }
+
+    fn key(&mut self) -> u64 {
+        u64::from(self.call.origin.record())
+    }
+}
+
+/// Carries out what a policy asks for: timers immediately, the rest after the policy has returned.
+struct ActionSink<'a> {
+    engine: &'a mut Engine<Event>,
+    /// The timers of the call, and the classes of those that always have the same duration.
+    timers: &'a mut [Stamp],
+    classes: &'a [Option<TimerClass>],
+    /// The number of the first timer.
+    first: u32,
+    send: Option<u8>,
+    finish: Option<Outcome>,
+    /// The less frequent actions.
+    extra_actions: &'a mut Vec<Action>,
+    /// The layer that has refused the call last, and the one in which it waits.
+    refused_by: Option<TimerId>,
+    waits_in: Option<TimerId>,
+}
+
+impl Sink for ActionSink<'_> {
+    #[inline(always)]
+    fn push(&mut self, action: Action) {
+        match action {
+            Action::Send(attempt) if self.send.is_none() => self.send = Some(attempt),
+            Action::SetTimer(timer, at) => {
+                let event = Event::Timer(self.first + u32::from(timer));
+                self.timers[timer as usize] = match self.classes[timer as usize] {
+                    Some(class) => self.engine.arm(class, event),
+                    None => self.engine.schedule(at, event),
+                };
+            }
+            Action::CancelTimer(timer) => self.timers[timer as usize] = Stamp::NONE,
+            Action::Finish(outcome) => self.finish = Some(outcome),
+            Action::Cancel(attempt) => self.cancel(attempt),
+            Action::Send(_) | Action::Wake(_) => self.extra_actions.push(action),
+        }
+    }
+
+    #[inline(always)]
+    fn rests(&mut self, layer: TimerId) {
+        self.waits_in = Some(layer);
+    }
+
+    #[inline(always)]
+    fn turned_back(&mut self, layer: TimerId) {
+        self.refused_by = Some(layer);
+    }
+}
+
+impl ActionSink<'_> {
+    /// An attempt that was to be sent at this instant is not sent.
+    #[cold]
+    fn cancel(&mut self, attempt: u8) {
+        if self.send == Some(attempt) {
+            self.send = None;
+            return;
+        }
+        let sent = Action::Send(attempt);
+        match self.extra_actions.iter().position(|&action| action == sent) {
+            Some(place) => drop(self.extra_actions.remove(place)),
+            None => self.extra_actions.push(Action::Cancel(attempt)),
+        }
+    }
+}
+
+/// Reports which layer has refused a call, or makes it wait.
+#[cold]
+fn report_layers(
+    reporter: &mut Reporter,
+    call: CallId,
+    channel: &Channel,
+    [refused_by, waits_in]: [Option<TimerId>; 2],
+) {
+    let name = |layer| channel.pipeline.layer_name(layer);
+    if let Some(layer) = refused_by.and_then(name) {
+        reporter.span(SpanFact::CallRefused { call, layer });
+    }
+    if let Some(layer) = waits_in.and_then(name) {
+        reporter.span(SpanFact::CallRests { call, layer });
+    }
+}
+
+/// Reports whether circuit breakers of a caller have changed their state since the last report.
+pub(in crate::core) fn report_breakers(reporter: &mut Reporter, channel: &mut Channel) {
+    let state = channel.pipeline.breaker_state().unwrap_or_default();
+    let before = std::mem::replace(&mut channel.reported_breakers, state);
+    if state != before {
+        reporter.breakers(channel.edge as usize, before, state);
+    }
+}
+
+/// Reports what has changed at the bulkheads of a caller since the last report.
+fn report_bulkheads(reporter: &mut Reporter, channel: &mut Channel) {
+    let counts = channel.pipeline.bulkhead_counts().unwrap_or_default();
+    let before = std::mem::replace(&mut channel.reported_bulkheads, counts);
+    if counts != before {
+        let fact = BulkheadFact {
+            running: (before.running, counts.running),
+            waiting: (before.waiting, counts.waiting),
+            waited: counts.waited - before.waited,
+            refused: counts.refused - before.refused,
+        };
+        reporter.bulkheads(channel.edge as usize, fact);
+    }
+}
+
+impl Core {
+    /// Reports an event of a call to its policy, and carries out what the policy decides.
+    pub(crate) fn decide(&mut self, call: CallId, event: PolicyEvent) {
+        let decision = self.ask_policy(call, event);
+        self.apply_decision(call, event, decision);
+    }
+
+    /// The first half of that. Timers are set and cancelled at once.
+    #[inline(never)]
+    pub(in crate::core) fn ask_policy(&mut self, call: CallId, event: PolicyEvent) -> Decision {
+        let record = &mut self.calls[call];
+        let channel = &mut self.channels[record.channel];
+        let attempted = if channel.hedged {
+            let attempted = &mut self.attempted;
+            list_attempted(attempted, record.attempts, &self.tasks, &self.instances);
+            Some(attempted)
+        } else {
+            None
+        };
+        let first = call.index() * self.stride;
+        let frames = &mut self.frames[first..first + channel.pipeline.frames()];
+        let mut env = CallEnv {
+            now: self.now,
+            call: record,
+            samplers: &self.policy_samplers,
+            peers: &mut self.peers,
+            peers_id: channel.peers,
+            attempted,
+            sites: &self.sites,
+            pushback: match event {
+                PolicyEvent::Ended(_, Outcome::Rejected) => std::mem::take(&mut self.pushback),
+                _ => Pushback::None,
+            },
+        };
+        let mut sink = ActionSink {
+            engine: &mut self.engine,
+            timers: &mut self.timers[first..first + channel.timers.len()],
+            classes: &channel.timers,
+            first: first as u32,
+            extra_actions: &mut self.extra_actions,
+            send: None,
+            finish: None,
+            refused_by: None,
+            waits_in: None,
+        };
+        let pipeline = &mut channel.pipeline;
+        let id = call.into();
+        match event {
+            PolicyEvent::Start => {
+                frames.fill(Frame::default());
+                pipeline.start(self.now, id, frames, &mut env, &mut sink);
+            }
+            PolicyEvent::Ended(attempt, outcome) => {
+                pipeline
+                    .on_attempt_end(self.now, id, frames, attempt, outcome, &mut env, &mut sink);
+            }
+            PolicyEvent::Timer(timer) => {
+                pipeline.on_timer(self.now, id, frames, timer, &mut env, &mut sink)
+            }
+            PolicyEvent::Wake => pipeline.on_wake(self.now, id, frames, &mut env, &mut sink),
+            PolicyEvent::Abandon => pipeline.abandon(self.now, id, frames, &mut sink),
+        }
+        let (send, finish, refused_by) = (sink.send, sink.finish, sink.refused_by);
+        if self.reporter.details {
+            report_layers(
+                &mut self.reporter,
+                call,
+                channel,
+                [refused_by, sink.waits_in],
+            );
+        }
+        let picked = send.and_then(|attempt| channel.pipeline.target(frames, attempt));
+        if channel.has_breakers {
+            report_breakers(&mut self.reporter, channel);
+        }
+        if channel.has_bulkheads {
+            report_bulkheads(&mut self.reporter, channel);
+        }
+        Decision {
+            send,
+            picked: picked.unwrap_or(NONE),
+            finish,
+            refused_by,
+        }
+    }
+
+    /// The second half.
+    pub(in crate::core) fn apply_decision(
+        &mut self,
+        call: CallId,
+        event: PolicyEvent,
+        decision: Decision,
+    ) {
+        let Decision {
+            send,
+            picked,
+            finish,
+            refused_by,
+        } = decision;
+        let fails = finish.is_some_and(|outcome| !outcome.is_success());
+        if (fails || refused_by.is_some()) && self.causes.is_some() {
+            self.record_decision_cause(call, event, refused_by, fails);
+        }
+        let rare = !self.extra_actions.is_empty();
+        if rare {
+            let why = match event {
+                PolicyEvent::Timer(_) => GiveUpReason::TooSlow,
+                _ => GiveUpReason::Unwanted,
+            };
+            self.give_up_attempts(call, why);
+        }
+        let first = self.agenda.len();
+        if let Some(attempt) = send {
+            self.send_attempt(call, attempt, picked, !rare);
+        }
+        if rare {
+            self.send_more(call);
+            // The agenda returns the last entry first, and the first attempt has to come first.
+            self.agenda[first..].reverse();
+        }
+        if let Some(outcome) = finish {
+            self.end_call(call, outcome);
+        }
+        if rare {
+            self.wake_others();
+        }
+    }
+
+    /// Gives up the attempts that the policy no longer wants.
+    #[cold]
+    fn give_up_attempts(&mut self, call: CallId, why: GiveUpReason) {
+        let mut actions = std::mem::take(&mut self.extra_actions);
+        actions.retain(|&action| match action {
+            Action::Cancel(attempt) => {
+                self.give_up(call, attempt, why);
+                false
+            }
+            _ => true,
+        });
+        self.extra_actions = actions;
+    }
+
+    /// Sends the attempts that start together with another one.
+    #[cold]
+    fn send_more(&mut self, call: CallId) {
+        let mut actions = std::mem::take(&mut self.extra_actions);
+        actions.retain(|&action| match action {
+            Action::Send(attempt) => {
+                let channel = &self.channels[self.calls[call].channel];
+                let frames = &self.frames[call.index() * self.stride..];
+                let picked = channel.pipeline.target(frames, attempt).unwrap_or(NONE);
+                self.send_attempt(call, attempt, picked, false);
+                false
+            }
+            _ => true,
+        });
+        self.extra_actions = actions;
+    }
+
+    /// What was returned may have admitted other calls, which continue at this instant.
+    #[cold]
+    fn wake_others(&mut self) {
+        for action in self.extra_actions.drain(..) {
+            if let Action::Wake(other) = action {
+                self.woken.push_back(other.into());
+                self.urgent = true;
+            }
+        }
+    }
+
+    /// Continues the calls that were waiting for what another one has returned.
+    pub(crate) fn wake(&mut self) {
+        while let Some(call) = self.woken.pop_front() {
+            self.decide(call, PolicyEvent::Wake);
+        }
+    }
+}

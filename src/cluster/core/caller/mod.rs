@@ -1,0 +1,215 @@
+//! The caller's side of a call: it begins, its policy decides, and it ends, once.
+//!
+//! What follows at the same instant is called directly for a few levels, and then put on the agenda, so that a
+//! chain of calls that answer at once does not exhaust the stack. `decision` asks the policy, and `attempt`
+//! handles a single attempt.
+
+mod attempt;
+mod call_graph;
+pub(super) mod decision;
+pub(super) mod state;
+
+use crate::core::handler::task::{NO_ORDER, TaskState};
+use crate::core::id::{ChannelId, SiteId};
+use crate::core::{AgendaItem, CallId, Core, Event, NONE, Op, Origin, TaskId};
+use crate::span::SpanFact;
+use attempt::GiveUpReason;
+use clock::Instant;
+use decision::PolicyEvent;
+use engine::Stamp;
+use policy::{Frame, Outcome};
+use state::{Call, CallMode, Channel, SINGLE_INSTANCE};
+
+/// A call that is about to begin.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct NewCall {
+    pub(crate) site: SiteId,
+    /// The calling instance, by its number in its service.
+    pub(crate) local: u32,
+    pub(crate) key: u64,
+    /// The task that waits for it; none for a workload's request.
+    pub(crate) parent: TaskId,
+    pub(crate) origin: Origin,
+}
+
+/// A workload's request that has ended.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct EndedRequest {
+    pub(crate) workload: u32,
+    pub(crate) key: u64,
+}
+
+impl Call {
+    /// Fills a slot field by field: copying a value that was just built would stall the processor.
+    #[inline(always)]
+    pub(super) fn init(&mut self, now: Instant, new: NewCall, id: ChannelId, channel: &Channel) {
+        (self.key, self.started, self.parent) = (new.key, now, new.parent);
+        (self.site, self.channel, self.mode) = (new.site, id, channel.mode);
+        self.peers = if channel.single_instance {
+            SINGLE_INSTANCE
+        } else {
+            channel.peers
+        };
+        (self.attempts, self.draws, self.origin) = (TaskId::NONE, 0, new.origin);
+    }
+}
+
+impl Core {
+    /// Begins a call.
+    pub(crate) fn start_call(&mut self, new: NewCall) {
+        let NewCall {
+            site, key, parent, ..
+        } = new;
+        self.reporter.call_started(self.sites[site].edge as usize);
+        let call = self.calls.take(Call::blank);
+        let end = (call.index() + 1) * self.stride;
+        if self.timers.len() < end {
+            self.timers.resize(end, Stamp::NONE);
+            if self.has_pipelines {
+                self.frames.resize(end, Frame::default());
+            }
+        }
+        let mode = self.fill_call(call, new);
+        if let CallMode::TimeoutOnly(class) = mode {
+            let slot = call.index() * self.stride;
+            self.timers[slot] = self.engine.arm(class, Event::Timer(slot as u32));
+        }
+        if self.reporter.details {
+            let by = (parent != TaskId::NONE).then_some(parent);
+            let edge = self.sites[site].edge;
+            let fact = SpanFact::CallBegins {
+                call,
+                by,
+                edge,
+                key,
+            };
+            self.reporter.span(fact);
+        }
+        match mode {
+            CallMode::Pipeline => self.decide(call, PolicyEvent::Start),
+            _ => self.send_attempt(call, 0, NONE, true),
+        }
+    }
+
+    /// Fills the slot of a new call, for which its parent now waits.
+    #[inline(always)]
+    pub(super) fn fill_call(&mut self, call: CallId, new: NewCall) -> CallMode {
+        let channel = self.sites[new.site].channels + new.local;
+        self.calls[call].init(self.now, new, channel, &self.channels[channel]);
+        if new.parent != TaskId::NONE {
+            self.tasks[new.parent].state = TaskState::Calling(call);
+        }
+        self.calls[call].mode
+    }
+
+    /// A timer of a call's policy has come due.
+    #[inline]
+    pub(crate) fn timer(&mut self, slot: u32, stamp: Stamp) {
+        if self.timers[slot as usize] != stamp {
+            return;
+        }
+        let call = CallId::from(slot / self.stride as u32);
+        if self.paused != 0 && self.defer_for_caller(call, Event::Timer(slot), stamp) {
+            return;
+        }
+        self.timers[slot as usize] = Stamp::NONE;
+        if let CallMode::TimeoutOnly(_) = self.calls[call].mode {
+            self.give_up(call, 0, GiveUpReason::TooSlow);
+            self.end_call(call, Outcome::Timeout);
+            return;
+        }
+        let timer = (slot % self.stride as u32) as u8;
+        self.decide(call, PolicyEvent::Timer(timer));
+    }
+
+    /// The caller is gone, and its call with it.
+    pub(crate) fn abandon_call(&mut self, call: CallId) {
+        let record = &self.calls[call];
+        let edge = self.sites[record.site].edge;
+        self.reporter.call_lost(edge as usize, record.started);
+        if self.reporter.details {
+            self.reporter.span(SpanFact::CallLost { call });
+        }
+        self.orphaned_calls.push(call);
+        self.urgent = true;
+    }
+
+    /// Ends the calls whose callers are gone. Done later, because giving up may stop further callers.
+    pub(crate) fn abandon_calls(&mut self) {
+        while let Some(call) = self.orphaned_calls.pop() {
+            match self.calls[call].mode {
+                CallMode::NoPolicy => self.give_up(call, 0, GiveUpReason::Unwanted),
+                CallMode::TimeoutOnly(_) => {
+                    self.timers[call.index() * self.stride] = Stamp::NONE;
+                    self.give_up(call, 0, GiveUpReason::Unwanted);
+                }
+                CallMode::Pipeline => self.decide(call, PolicyEvent::Abandon),
+            }
+            self.calls.remove(call);
+        }
+    }
+
+    /// A call ends: its handler continues, or its request is over.
+    pub(crate) fn end_call(&mut self, call: CallId, outcome: Outcome) {
+        if outcome != Outcome::Success && self.causes.is_some() {
+            self.record_call_cause(call, outcome);
+        }
+        let record = &self.calls[call];
+        let site = record.site;
+        let (parent, key, order) = (record.parent, record.key, record.origin.order);
+        self.reporter
+            .call_ended(self.sites[site].edge as usize, record.started, outcome);
+        if self.reporter.details {
+            self.reporter.span(SpanFact::CallEnds { call, outcome });
+        }
+        self.calls.remove(call);
+        if parent == TaskId::NONE {
+            if order != NO_ORDER {
+                self.orders.client_answered(order, outcome);
+            }
+            self.request_ended(EndedRequest {
+                workload: site.into(),
+                key,
+            });
+            return;
+        }
+        let outcome = if outcome == Outcome::Success {
+            outcome
+        } else {
+            self.handler_outcome(parent, outcome)
+        };
+        let task = &mut self.tasks[parent];
+        task.state = TaskState::Runnable;
+        task.pc += 1;
+        if self.may_recurse() {
+            self.depth += 1;
+            self.continue_task(parent, outcome);
+            self.depth -= 1;
+        } else {
+            self.tasks[parent].outcome = outcome;
+            self.agenda.push(AgendaItem::Resume(parent));
+        }
+    }
+
+    /// The outcome of a call that did not simply succeed, for the handler that made it.
+    fn handler_outcome(&mut self, parent: TaskId, outcome: Outcome) -> Outcome {
+        let task = &mut self.tasks[parent];
+        let op = self.program.ops[task.pc as usize];
+        if outcome.is_success() || matches!(op, Op::Call { optional: true, .. }) {
+            task.degraded = true;
+            return Outcome::Success;
+        }
+        // Whatever the failure of the call, it is an error of the handler.
+        Outcome::Error
+    }
+
+    /// Whether what follows can be called directly, rather than put on the agenda: a chain of calls that take
+    /// no time must not exhaust the stack, and urgent work comes first.
+    #[inline]
+    pub(crate) fn may_recurse(&self) -> bool {
+        self.depth < MAX_DEPTH && !self.urgent
+    }
+}
+
+/// The maximum depth of the stack for what follows from one event.
+const MAX_DEPTH: u32 = 12;

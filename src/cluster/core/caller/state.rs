@@ -1,0 +1,123 @@
+//! What a caller stores: its calls, and the sites and channels from which it makes them. This is plain data, which
+//! the other files change.
+
+use crate::core::id::{ChannelId, SiteId};
+use crate::core::network::PathId;
+use crate::core::{InstanceId, Origin, PeersId, TaskId};
+use clock::Instant;
+use engine::TimerClass;
+use policy::{BulkheadCounts, Pipeline};
+
+/// One call, as its caller sees it: attempts inside a policy. It fills one cache line.
+#[derive(Debug)]
+#[repr(align(64))]
+pub(crate) struct Call {
+    /// The key of the call, from which everything is drawn that belongs to it.
+    pub(crate) key: u64,
+    pub(crate) started: Instant,
+    /// The task that waits for it; none for a workload's request.
+    pub(crate) parent: TaskId,
+    pub(crate) site: SiteId,
+    pub(crate) channel: ChannelId,
+    /// Those of its channel, or [`SINGLE_INSTANCE`] if there is nothing to balance.
+    pub(crate) peers: PeersId,
+    pub(crate) mode: CallMode,
+    /// The attempts in flight, as a list of tasks linked by [`Task::next`].
+    pub(crate) attempts: TaskId,
+    /// The number of random draws that its policy has made.
+    pub(crate) draws: u32,
+    pub(crate) origin: Origin,
+}
+
+impl Call {
+    /// The contents of a new slot.
+    pub(crate) const fn blank() -> Self {
+        Self {
+            key: 0,
+            started: Instant::ZERO,
+            parent: TaskId::NONE,
+            site: SiteId::NONE,
+            channel: ChannelId::NONE,
+            peers: SINGLE_INSTANCE,
+            mode: CallMode::NoPolicy,
+            attempts: TaskId::NONE,
+            draws: 0,
+            origin: Origin::new(0),
+        }
+    }
+}
+
+/// Stands for the peers of a service with a single instance, where nothing has to be balanced.
+pub(crate) const SINGLE_INSTANCE: PeersId = PeersId::NONE;
+
+/// How the outcome of a call is decided. For the first two, the decisions of the policy are known without asking it; a
+/// test compares them with the policy.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum CallMode {
+    /// No layer: one attempt, and its outcome.
+    NoPolicy,
+    /// Only a timeout of constant duration: one attempt, given up when the timer fires.
+    TimeoutOnly(TimerClass),
+    /// Anything else: the policy is asked.
+    Pipeline,
+}
+
+/// A place in the model that calls: a workload, or a call step of a handler.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Site {
+    pub(crate) edge: u32,
+    /// Instance 0 of the service that it calls; the others follow.
+    pub(crate) first_instance: InstanceId,
+    /// First operation of the endpoint that it calls.
+    pub(crate) entry: u32,
+    /// The channel of caller instance 0; the others follow.
+    pub(crate) channels: ChannelId,
+    /// Whether only the leader of a group can serve what it calls.
+    pub(crate) needs_leader: bool,
+    /// The paths of its requests and of their answers.
+    pub(crate) request_path: PathId,
+    pub(crate) answer_path: PathId,
+}
+
+/// What one caller instance holds towards one service under one policy.
+#[derive(Debug)]
+pub(crate) struct Channel {
+    pub(crate) pipeline: Pipeline,
+    pub(crate) mode: CallMode,
+    /// By slot: the class of its timer, where that is a timeout of a constant span.
+    pub(crate) timers: Box<[Option<TimerClass>]>,
+    /// For the fast path, with the class of its timer.
+    pub(crate) shortcut: Option<(policy::Shortcut, TimerClass)>,
+    /// Index into the world's peers.
+    pub(crate) peers: PeersId,
+    /// Whether the service has a single instance.
+    pub(crate) single_instance: bool,
+    /// Index into the model's policies, to create it anew after a crash.
+    pub(crate) policy: Option<u32>,
+    /// The first edge that uses it, at which its breakers are reported.
+    pub(crate) edge: u32,
+    pub(crate) has_breakers: bool,
+    pub(crate) has_bulkheads: bool,
+    /// Whether several attempts of a call can be in flight at once.
+    pub(crate) hedged: bool,
+    /// Open and half-open breakers, as last reported.
+    pub(crate) reported_breakers: (u32, u32),
+    /// The state and the events of its bulkheads, as last reported.
+    pub(crate) reported_bulkheads: BulkheadCounts,
+}
+
+/// An edge of the call graph.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Edge {
+    /// A workload or a service, by name.
+    pub caller: String,
+    /// `service.endpoint`.
+    pub target: String,
+    /// Whether the caller is a workload.
+    pub workload: bool,
+    /// Whether a policy on it holds a circuit breaker.
+    pub has_breaker: bool,
+    /// The number of calls that the bulkheads of one caller instance admit at once; 0 without one, and if they
+    /// are reported at another edge.
+    pub bulkhead_places: u32,
+}

@@ -1,0 +1,43 @@
+//! Why answers are degraded: a substitute was used, or an optional part is missing.
+//!
+//! The reason is recorded for the root task of a request, whichever of its branches goes without something.
+
+use super::{CauseTracker, SlotRecord, recorded, set};
+use crate::cause::{ChainId, Link};
+use crate::core::{Core, TaskId};
+
+impl CauseTracker {
+    /// Why the answer of a root task is degraded.
+    pub(super) fn degraded_cause(&self, core: &Core, root: TaskId) -> ChainId {
+        recorded(&self.degraded, root.index(), core.tasks[root].key)
+    }
+
+    /// A task goes on without a full answer to one of its calls, if it does not fail.
+    pub(super) fn set_degraded_cause(&mut self, core: &Core, id: TaskId, chain: ChainId) {
+        let root = core.tasks[id].root;
+        let key = core.tasks[root].key;
+        let recorded = SlotRecord { key, chain };
+        set(&mut self.degraded, root, recorded, SlotRecord::default());
+    }
+}
+
+impl Core {
+    /// An overloaded instance skips an optional call.
+    pub(crate) fn record_skip_cause(&mut self, id: TaskId) {
+        self.with_causes(|tracker, core| {
+            let instance = core.tasks[id].instance;
+            let service = core.instances[instance].service;
+            let work = tracker.sample_worker(core, instance, 0);
+            let chain = tracker.chains.push(Link::Admission { service }, work);
+            tracker.set_degraded_cause(core, id, chain);
+        });
+    }
+
+    /// A task gets the degraded result of a cache miss that `below` has handled for several tasks.
+    pub(crate) fn record_shared_miss_cause(&mut self, id: TaskId, below: TaskId) {
+        self.with_causes(|tracker, core| {
+            let chain = tracker.degraded_cause(core, core.tasks[below].root);
+            tracker.set_degraded_cause(core, id, chain);
+        });
+    }
+}

@@ -1,0 +1,148 @@
+//! Records about failures during a run, from which the cause of a failed request is found.
+//!
+//! Nothing is recorded unless an observer asks for causes, and nothing else depends on the records, so a run is
+//! the same with them. A failure is recorded where its reason is known (a full queue, a machine that is down).
+//! If a request is given up, `waits` finds out what it was waiting for. If that is a worker, `samples` finds out
+//! what the workers of the service are doing.
+
+mod degraded;
+mod record;
+mod root_cause;
+mod samples;
+mod unanswered;
+mod waits;
+
+use crate::cause::{ChainId, Chains, Link, RootCause};
+use crate::core::id::ChannelId;
+use crate::core::{CallId, Core, TaskId};
+use clock::Instant;
+use samples::Samples;
+
+/// The records.
+#[derive(Debug, Default)]
+pub(crate) struct CauseTracker {
+    pub(crate) chains: Chains,
+    /// By slot of a task: why it has failed.
+    tasks: Vec<SlotRecord>,
+    /// By slot of a root task: why its answer will be degraded.
+    degraded: Vec<SlotRecord>,
+    /// By slot of a call: why its last attempt has failed, or was given up.
+    calls: Vec<SlotRecord>,
+    /// By channel: why the last attempt has failed.
+    channels: Vec<ChainId>,
+    /// By instance: the last fault that took it down.
+    crashed_by: Vec<u32>,
+    /// By instance that is up: the cause and the end of its last downtime.
+    was_down_by: Vec<(RootCause, Instant)>,
+    samples: Samples,
+    /// The nesting depth of the tasks that are being inspected.
+    depth: u32,
+}
+
+/// A record about a slot. The key tells whether it belongs to the slot's current owner, so that nothing has to
+/// be cleared.
+#[derive(Clone, Copy, Debug)]
+struct SlotRecord {
+    key: u64,
+    chain: ChainId,
+}
+
+impl Default for SlotRecord {
+    fn default() -> Self {
+        Self {
+            key: 0,
+            chain: ChainId::EMPTY,
+        }
+    }
+}
+
+/// Sets an entry of a list, which grows as needed.
+fn set<T: Clone>(list: &mut Vec<T>, slot: impl Into<u32>, value: T, none: T) {
+    let slot = slot.into() as usize;
+    if list.len() <= slot {
+        list.resize(slot + 1, none);
+    }
+    list[slot] = value;
+}
+
+/// The record of a slot, if its owner has this key.
+fn recorded(list: &[SlotRecord], slot: usize, key: u64) -> ChainId {
+    match list.get(slot) {
+        Some(recorded) if recorded.key == key => recorded.chain,
+        _ => ChainId::EMPTY,
+    }
+}
+
+impl CauseTracker {
+    fn single(&mut self, link: Link) -> ChainId {
+        self.chains.push(link, ChainId::EMPTY)
+    }
+
+    fn task_cause(&self, core: &Core, id: TaskId) -> ChainId {
+        recorded(&self.tasks, id.index(), core.tasks[id].key)
+    }
+
+    fn call_cause(&self, core: &Core, call: CallId) -> ChainId {
+        recorded(&self.calls, call.index(), core.calls[call].key)
+    }
+
+    fn channel_cause(&self, channel: ChannelId) -> ChainId {
+        let recorded = self.channels.get(channel.index());
+        recorded.copied().unwrap_or(ChainId::EMPTY)
+    }
+
+    fn set_task_cause(&mut self, core: &Core, id: TaskId, chain: ChainId) {
+        let key = core.tasks[id].key;
+        set(
+            &mut self.tasks,
+            id,
+            SlotRecord { key, chain },
+            SlotRecord::default(),
+        );
+    }
+
+    fn set_call_cause(&mut self, core: &Core, call: CallId, chain: ChainId) {
+        let key = core.calls[call].key;
+        set(
+            &mut self.calls,
+            call,
+            SlotRecord { key, chain },
+            SlotRecord::default(),
+        );
+    }
+}
+
+impl Core {
+    /// Starts to record causes, as an observer wants them.
+    pub(crate) fn track_causes(&mut self) {
+        if self.causes.is_none() {
+            self.causes = Some(Box::default());
+        }
+    }
+
+    /// See [`crate::World::chains`].
+    pub(crate) fn chains(&self) -> Option<&Chains> {
+        self.causes.as_ref().map(|tracker| &tracker.chains)
+    }
+
+    /// Records something, if causes are wanted.
+    #[cold]
+    #[inline(never)]
+    fn with_causes(&mut self, record: impl FnOnce(&mut CauseTracker, &Self)) {
+        if let Some(mut tracker) = self.causes.take() {
+            record(&mut tracker, self);
+            self.causes = Some(tracker);
+        }
+    }
+}
+
+impl CauseTracker {
+    fn attempt_failed(&mut self, core: &Core, call: CallId, chain: ChainId) {
+        if call == CallId::NONE {
+            return;
+        }
+        self.set_call_cause(core, call, chain);
+        let channel = core.calls[call].channel;
+        set(&mut self.channels, channel, chain, ChainId::EMPTY);
+    }
+}

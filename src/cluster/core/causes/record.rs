@@ -1,0 +1,297 @@
+//! Records the cause of a failure where it is known: one function for each way to fail.
+
+use super::set;
+use crate::cause::{ChainId, Link, RootCause};
+use crate::core::caller::decision::PolicyEvent;
+use crate::core::{CallId, Core, InstanceId, NONE, TaskId};
+use clock::Instant;
+use policy::{Outcome, TimerId};
+
+impl Core {
+    /// A task has failed, or its answer reports a failure, for this reason alone.
+    pub(crate) fn record_cause(&mut self, id: TaskId, reason: impl FnOnce(&Self) -> Link) {
+        self.with_causes(|tracker, core| {
+            let chain = tracker.single(reason(core));
+            tracker.set_task_cause(core, id, chain);
+        });
+    }
+
+    /// A request meets an instance that is down, or is there when it goes down.
+    pub(crate) fn record_down_cause(&mut self, root: TaskId) {
+        self.with_causes(|tracker, core| {
+            let link = core.down_link(tracker, root);
+            let chain = tracker.single(link);
+            tracker.set_task_cause(core, root, chain);
+        });
+    }
+
+    /// An instance refuses a request: its queue is full, the request has waited too long, or admission control
+    /// refuses it.
+    pub(crate) fn record_refusal_cause(
+        &mut self,
+        id: TaskId,
+        reason: impl FnOnce(u32, RootCause) -> Link,
+    ) {
+        self.with_causes(|tracker, core| {
+            let instance = core.tasks[id].instance;
+            let service = core.instances[instance].service;
+            let why = tracker.why_any_down(core, service);
+            let work = tracker.sample_worker(core, instance, 0);
+            let chain = tracker.chains.push(reason(service, why), work);
+            tracker.set_task_cause(core, id, chain);
+            let root = core.tasks[id].root;
+            tracker.set_task_cause(core, root, chain);
+        });
+    }
+
+    /// A request has waited for a connection as long as it may.
+    pub(crate) fn record_pool_cause(&mut self, id: TaskId) {
+        self.with_causes(|tracker, core| {
+            let chain = tracker.connection_wait_cause(core, id, 0, true);
+            tracker.set_task_cause(core, id, chain);
+        });
+    }
+
+    /// A handler fails by itself, or because of a fault.
+    pub(crate) fn record_failure_cause(&mut self, id: TaskId) {
+        if self.causes.is_some() {
+            self.record_cause(id, |core| {
+                let instance = core.tasks[id].instance;
+                Link::Failing {
+                    service: core.instances[instance].service,
+                    why: core.failed_by(instance),
+                }
+            });
+        }
+    }
+
+    /// A write conflicts with an earlier one.
+    pub(crate) fn record_conflict_cause(&mut self, id: TaskId) {
+        if self.causes.is_some() {
+            self.record_cause(id, |core| {
+                let instance = core.tasks[id].instance;
+                Link::Conflict {
+                    service: core.instances[instance].service,
+                }
+            });
+        }
+    }
+
+    /// A request has no leader to go to.
+    pub(crate) fn record_leaderless_cause(&mut self, id: TaskId) {
+        self.with_causes(|tracker, core| {
+            let instance = core.tasks[id].instance;
+            let service = core.instances[instance].service;
+            let why = tracker.why_unavailable(core, service);
+            let chain = tracker.single(Link::Leaderless { service, why });
+            tracker.set_task_cause(core, id, chain);
+        });
+    }
+
+    /// A branch has failed, so that its parent may fail for the same reason.
+    pub(crate) fn record_branch_cause(&mut self, parent: TaskId, branch: TaskId) {
+        self.with_causes(|tracker, core| {
+            let chain = tracker.task_cause(core, branch);
+            tracker.set_task_cause(core, parent, chain);
+        });
+    }
+
+    /// A step has failed that a station did for a task.
+    pub(crate) fn record_step_cause(&mut self, id: TaskId) {
+        self.with_causes(|tracker, core| {
+            let link = tracker.station_step_link(core, id, true);
+            let chain = tracker.single(link);
+            tracker.set_task_cause(core, id, chain);
+        });
+    }
+
+    /// A caller knows of no instance for an attempt.
+    pub(crate) fn record_no_instance_cause(&mut self, call: CallId, root: TaskId) {
+        self.with_causes(|tracker, core| {
+            let record = &core.calls[call];
+            let site = &core.sites[record.site];
+            let edge = site.edge as usize;
+            let peers = &core.peers[core.channels[record.channel].peers];
+            let detector = peers.detector.as_ref();
+            // Only failures make a caller exclude instances that are up.
+            let (why, before) = match tracker.why_any_down(core, peers.service) {
+                RootCause::Nothing if detector.is_some_and(|detector| detector.ejected() > 0) => {
+                    (RootCause::Nothing, tracker.channel_cause(record.channel))
+                }
+                RootCause::Nothing => {
+                    (tracker.why_no_instance(core, peers.service), ChainId::EMPTY)
+                }
+                why => (why, ChainId::EMPTY),
+            };
+            let chain = tracker.chains.push(Link::NoInstance { edge, why }, before);
+            tracker.set_task_cause(core, root, chain);
+        });
+    }
+
+    /// A message between the caller of a root task and its instance is lost.
+    pub(crate) fn record_loss_cause(&mut self, root: TaskId) {
+        self.with_causes(|tracker, core| {
+            let why = core.disturbed_by(root, true);
+            let call = core.tasks[root].call;
+            if call != CallId::NONE {
+                let edge = core.edge_of(call);
+                let chain = tracker.single(Link::Lost { edge, why });
+                tracker.set_task_cause(core, root, chain);
+            }
+        });
+    }
+
+    /// A fault takes an instance down.
+    pub(crate) fn record_crash_cause(&mut self, instance: InstanceId, fault: u32) {
+        self.with_causes(|tracker, _| set(&mut tracker.crashed_by, instance, fault, NONE));
+    }
+
+    /// The steps with which an instance starts have failed: the fault behind that keeps it down from now on.
+    pub(crate) fn record_startup_cause(&mut self, root: TaskId) {
+        self.with_causes(|tracker, core| {
+            let chain = tracker.task_cause(core, root);
+            let links = tracker.chains.links(chain);
+            let fault = links.filter_map(|link| match link.why() {
+                RootCause::Fault(fault) => Some(fault),
+                _ => None,
+            });
+            if let Some(fault) = fault.last() {
+                let instance = core.tasks[root].instance;
+                set(&mut tracker.crashed_by, instance, fault, NONE);
+            }
+        });
+    }
+
+    /// An instance is up again.
+    pub(crate) fn record_downtime_cause(&mut self, instance: InstanceId) {
+        self.with_causes(|tracker, core| {
+            let why = tracker.why_down(core, instance);
+            let none = (RootCause::Nothing, Instant::ZERO);
+            set(&mut tracker.was_down_by, instance, (why, core.now), none);
+            set(&mut tracker.crashed_by, instance, NONE, NONE);
+        });
+    }
+
+    /// The answer to an attempt reports a failure, or is degraded.
+    pub(crate) fn record_answer_cause(&mut self, root: TaskId, outcome: Outcome) {
+        self.with_causes(|tracker, core| {
+            let call = core.tasks[root].call;
+            let is_degraded = outcome.is_success();
+            let recorded = match is_degraded {
+                true => tracker.degraded_cause(core, root),
+                false => tracker.task_cause(core, root),
+            };
+            let chain = match recorded {
+                ChainId::EMPTY => tracker.single(Link::Unknown),
+                chain => chain,
+            };
+            match is_degraded {
+                true => tracker.set_call_cause(core, call, chain),
+                false => tracker.attempt_failed(core, call, chain),
+            }
+        });
+    }
+
+    /// The caller of an attempt has timed out.
+    pub(crate) fn record_timeout_cause(&mut self, root: TaskId) {
+        self.with_causes(|tracker, core| {
+            let call = core.tasks[root].call;
+            let chain = tracker.wait_cause(core, root, 0);
+            tracker.attempt_failed(core, call, chain);
+        });
+    }
+
+    /// A policy has decided: calls that it has refused, or has given up without an attempt in flight, fail
+    /// because of that.
+    pub(crate) fn record_decision_cause(
+        &mut self,
+        call: CallId,
+        event: PolicyEvent,
+        refused_by: Option<TimerId>,
+        fails: bool,
+    ) {
+        let channel = &self.channels[self.calls[call].channel];
+        let refused = refused_by.and_then(|layer| channel.pipeline.layer_name(layer));
+        match (refused, event) {
+            (Some(layer), _) => self.record_layer_cause(call, layer),
+            // Attempts in flight are given up afterwards, and record what they were waiting for.
+            (None, PolicyEvent::Timer(timer))
+                if fails && self.calls[call].attempts == TaskId::NONE =>
+            {
+                match channel.pipeline.layer_name(timer) {
+                    Some(layer @ ("bulkhead" | "rate_limit")) => {
+                        self.record_layer_cause(call, layer)
+                    }
+                    _ => self.record_backoff_cause(call),
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// A layer of a policy has refused a call.
+    fn record_layer_cause(&mut self, call: CallId, layer: &'static str) {
+        self.with_causes(|tracker, core| {
+            let channel = core.calls[call].channel;
+            let edge = core.edge_of(call);
+            let rest = match layer {
+                "rate_limit" => ChainId::EMPTY,
+                "bulkhead" | "concurrency_limit" => tracker.sample_channel(core, channel, 0),
+                _ => tracker.channel_cause(channel),
+            };
+            let chain = tracker.chains.push(Link::Refused { edge, layer }, rest);
+            tracker.set_call_cause(core, call, chain);
+        });
+    }
+
+    /// A call is given up while no attempt is in flight.
+    fn record_backoff_cause(&mut self, call: CallId) {
+        self.with_causes(|tracker, core| {
+            let chain = tracker.between_attempts(core, call, 0);
+            tracker.set_call_cause(core, call, chain);
+        });
+    }
+
+    /// A call has failed, or got a degraded answer. If a handler made it, its own answer may be of the same kind
+    /// because of it; if it is the request of a workload, the cause is reported.
+    #[cold]
+    #[inline(never)]
+    pub(crate) fn record_call_cause(&mut self, call: CallId, outcome: Outcome) {
+        let mut reported = None;
+        self.with_causes(|tracker, core| {
+            let mut chain = match tracker.call_cause(core, call) {
+                ChainId::EMPTY => tracker.single(Link::Unknown),
+                chain => chain,
+            };
+            let record = &core.calls[call];
+            let edge = core.edge_of(call);
+            if record.parent == TaskId::NONE {
+                reported = Some((edge, record.started, chain));
+                return;
+            }
+            let instance = core.tasks[record.parent].instance;
+            let why = core.faulty_revision(instance);
+            if why != RootCause::Nothing {
+                let service = core.instances[instance].service;
+                chain = tracker.chains.push(Link::Changed { service, why }, chain);
+            }
+            let mut chain = tracker.chains.push(Link::Failed { edge, outcome }, chain);
+            if core.is_miss(core.tasks[record.parent].pc) {
+                let service = core.instances[instance].service;
+                chain = tracker.chains.push(Link::CacheMiss { service }, chain);
+            }
+            // The handler may go on without the answer.
+            tracker.set_degraded_cause(core, record.parent, chain);
+            if !outcome.is_success() {
+                tracker.set_task_cause(core, record.parent, chain);
+            }
+        });
+        match reported {
+            Some((edge, started, chain)) if outcome.is_success() => {
+                self.reporter.degraded(edge, started, chain);
+            }
+            Some((edge, started, chain)) => self.reporter.blamed(edge, started, outcome, chain),
+            None => {}
+        }
+    }
+}

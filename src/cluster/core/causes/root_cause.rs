@@ -1,0 +1,98 @@
+//! What affects an instance or a message: the fault, the version or the configuration that causes something.
+
+use crate::cause::RootCause;
+use crate::core::faults::{Fault, delays_agreement};
+use crate::core::network::location::contains;
+use crate::core::{CallId, Core, InstanceId, TaskId};
+use model::{FaultKind, Place};
+
+impl Core {
+    /// What makes work at an instance slow.
+    pub(super) fn slowed_by(&self, instance: InstanceId) -> RootCause {
+        let acts = |kind: &FaultKind| match kind {
+            FaultKind::Slow { place, factor } if *factor > 1.0 => Some(*place),
+            _ => None,
+        };
+        let fault = self.fault_at(instance, acts);
+        match fault.unwrap_or_else(|| self.faulty_revision(instance)) {
+            RootCause::Nothing if self.lacks_quota(instance) => RootCause::Quota,
+            RootCause::Nothing if self.instances[instance].cold_slowdown > 1.0 => RootCause::Cold,
+            why => why,
+        }
+    }
+
+    fn lacks_quota(&self, instance: InstanceId) -> bool {
+        let sharing = self.instances[instance].sharing.as_ref();
+        sharing.is_some_and(|sharing| sharing.lacks_quota(self.now))
+    }
+
+    /// What makes requests fail at an instance.
+    pub(crate) fn failed_by(&self, instance: InstanceId) -> RootCause {
+        let acts = |kind: &FaultKind| match kind {
+            FaultKind::Errors { place, .. } => Some(*place),
+            _ => None,
+        };
+        let fault = self.fault_at(instance, acts);
+        fault.unwrap_or_else(|| self.faulty_revision(instance))
+    }
+
+    /// What pauses an instance.
+    pub(super) fn paused_by(&self, instance: InstanceId) -> RootCause {
+        let acts = |kind: &FaultKind| match kind {
+            FaultKind::Pause { place } => Some(*place),
+            _ => None,
+        };
+        self.fault_at(instance, acts).unwrap_or(RootCause::Nothing)
+    }
+
+    /// What makes an instance late to agree with others.
+    pub(super) fn delayed_by(&self, instance: InstanceId) -> RootCause {
+        let fault = self.fault_at(instance, delays_agreement);
+        fault.unwrap_or(RootCause::Nothing)
+    }
+
+    /// What affects the message of a root task between its caller and its instance; nothing if its caller is
+    /// gone.
+    pub(in crate::core) fn disturbed_by(&self, root: TaskId, lost: bool) -> RootCause {
+        let task = &self.tasks[root];
+        if task.call == CallId::NONE {
+            return RootCause::Nothing;
+        }
+        let there = self.instances[task.instance].location;
+        let here = self.caller_location(task.call);
+        match self.network.disturbed_by(here, there, lost) {
+            Some(fault) => RootCause::Fault(fault),
+            None => RootCause::Nothing,
+        }
+    }
+
+    /// The version or the configuration of an instance, if that makes something worse.
+    pub(super) fn faulty_revision(&self, instance: InstanceId) -> RootCause {
+        let (version, config) = self.revisions.of(instance);
+        if (version, config) == (0, 0) {
+            return RootCause::Nothing;
+        }
+        let service = self.instances[instance].service;
+        if version != 0 && !self.revisions.is_harmless(service, version) {
+            return RootCause::Version(version);
+        }
+        if config != 0 && self.revisions.is_changed(service, config) {
+            return RootCause::Config(config);
+        }
+        RootCause::Nothing
+    }
+
+    /// The first current fault of a kind that affects an instance.
+    fn fault_at(
+        &self,
+        instance: InstanceId,
+        acts: impl Fn(&FaultKind) -> Option<Place>,
+    ) -> Option<RootCause> {
+        let location = self.instances[instance].location;
+        let here = |fault: &Fault| {
+            fault.active && acts(&fault.kind).is_some_and(|place| contains(place, location))
+        };
+        let number = self.faults.iter().position(here)?;
+        Some(RootCause::Fault(number as u32))
+    }
+}

@@ -1,0 +1,185 @@
+//! What the workers of a service are doing, for requests that wait for one of them.
+//!
+//! For each waiting request one of the workers is sampled, in rotation, so that everything that keeps workers
+//! busy is named in proportion. An inspection of the workers goes over all requests in progress. So there is
+//! one only when as many events have passed as there are requests; in between, its results are reported again.
+//! Only instances with waiting requests are inspected.
+
+use super::CauseTracker;
+use super::waits::MAX_QUEUES;
+use crate::cause::{ChainId, Link};
+use crate::core::handler::task::TaskState;
+use crate::core::id::ChannelId;
+use crate::core::{CallId, Core, InstanceId, Op, TaskId};
+use clock::Instant;
+use engine::{Bits, Keyed};
+
+/// How many workers of an instance, and calls of a channel, are kept from one inspection.
+const SAMPLE_SIZE: usize = 6;
+
+/// The results of the last inspection.
+#[derive(Debug, Default)]
+pub(super) struct Samples {
+    /// By instance, then by channel, then by pool of connections.
+    resources: Vec<Resource>,
+    /// The number of events at the last inspection.
+    inspected_at: u64,
+    /// The number of inspections.
+    inspections: u64,
+    /// An inspection is in progress: the tasks found are followed, instead of using what was recorded about
+    /// them.
+    in_progress: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Resource {
+    wanted: bool,
+    /// Tasks that were found, during an inspection.
+    found: Vec<TaskId>,
+    /// The number of tasks to choose from.
+    candidates: u64,
+    causes: Vec<ChainId>,
+    /// The next one to be sampled.
+    next: usize,
+}
+
+impl CauseTracker {
+    /// What one of the workers of an instance is doing. `queues` is the number of queues that lead there.
+    pub(super) fn sample_worker(
+        &mut self,
+        core: &Core,
+        instance: InstanceId,
+        queues: u32,
+    ) -> ChainId {
+        self.sample(core, instance.index(), queues)
+    }
+
+    /// What one of the calls is waiting for that a channel has sent. `queues` is the number of queues that lead
+    /// there.
+    pub(super) fn sample_channel(
+        &mut self,
+        core: &Core,
+        channel: ChannelId,
+        queues: u32,
+    ) -> ChainId {
+        if queues == MAX_QUEUES {
+            return ChainId::EMPTY;
+        }
+        self.sample(core, core.instances.len() + channel.index(), queues)
+    }
+
+    /// What one of the tasks does that hold a connection of a pool. `queues` is how many queues lead there.
+    pub(super) fn sample_pool(&mut self, core: &Core, pool: u32, queues: u32) -> ChainId {
+        self.sample(core, first_pool(core) + pool as usize, queues)
+    }
+
+    fn sample(&mut self, core: &Core, resource: usize, queues: u32) -> ChainId {
+        let all = first_pool(core) + core.pools.len();
+        self.samples.resources.resize_with(all, Resource::default);
+        if self.samples.in_progress {
+            let one = &mut self.samples.resources[resource];
+            one.wanted = true;
+            if one.found.is_empty() {
+                return ChainId::EMPTY;
+            }
+            one.next = (one.next + 1) % one.found.len();
+            let id = one.found[one.next];
+            return self.cause_of_sampled(core, id, queues + 1);
+        }
+        let new = !std::mem::replace(&mut self.samples.resources[resource].wanted, true);
+        let events = core.engine.events();
+        if new || events >= self.samples.inspected_at + core.tasks.slots() as u64 {
+            self.inspect(core);
+        }
+        let one = &mut self.samples.resources[resource];
+        if one.causes.is_empty() {
+            return ChainId::EMPTY;
+        }
+        one.next = (one.next + 1) % one.causes.len();
+        one.causes[one.next]
+    }
+
+    fn cause_of_sampled(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
+        let chain = self.wait_cause(core, id, queues);
+        let task = &core.tasks[id];
+        if core.tasks[task.root].gave_up == Instant::NEVER {
+            return chain;
+        }
+        let service = core.instances[task.instance].service;
+        self.chains.push(Link::Abandoned { service }, chain)
+    }
+
+    #[cold]
+    fn inspect(&mut self, core: &Core) {
+        self.samples.inspected_at = core.engine.events();
+        self.samples.inspections += 1;
+        for resource in &mut self.samples.resources {
+            resource.found.clear();
+            resource.candidates = 0;
+        }
+        for id in core.tasks.ids() {
+            let task = &core.tasks[id];
+            if matches!(task.state, TaskState::Free | TaskState::Zombie) {
+                continue;
+            }
+            if task.instance == InstanceId::NONE {
+                continue;
+            }
+            let works = if core.instances[task.instance].blocking {
+                task.root == id && task.has_worker
+            } else {
+                matches!(task.state, TaskState::Computing(_))
+            };
+            if works {
+                self.samples.offer(task.instance.index(), id);
+            }
+            if let (Op::Hold { pool, .. }, TaskState::Forked(_)) =
+                (core.program.ops[task.pc as usize], task.state)
+            {
+                let pool = core.pools.index(task.instance, pool);
+                self.samples.offer(first_pool(core) + pool as usize, id);
+            }
+            if task.root == id && task.call != CallId::NONE {
+                let channel = core.calls[task.call].channel;
+                self.samples
+                    .offer(core.instances.len() + channel.index(), id);
+            }
+        }
+        self.samples.in_progress = true;
+        for resource in 0..self.samples.resources.len() {
+            let found = std::mem::take(&mut self.samples.resources[resource].found);
+            let mut causes = std::mem::take(&mut self.samples.resources[resource].causes);
+            causes.clear();
+            // A queue that leads back here finds no task, which ends the chain.
+            causes.extend(found.iter().map(|id| self.cause_of_sampled(core, *id, 1)));
+            self.samples.resources[resource].causes = causes;
+            self.samples.resources[resource].found = found;
+        }
+        self.samples.in_progress = false;
+    }
+}
+
+/// The place of the first pool, behind those of instances and channels.
+fn first_pool(core: &Core) -> usize {
+    core.instances.len() + core.channels.len()
+}
+
+impl Samples {
+    /// Keeps a sample of the tasks found, each with the same probability.
+    fn offer(&mut self, resource: usize, id: TaskId) {
+        let of = self.inspections;
+        let resource = &mut self.resources[resource];
+        if !resource.wanted {
+            return;
+        }
+        resource.candidates += 1;
+        if resource.found.len() < SAMPLE_SIZE {
+            resource.found.push(id);
+            return;
+        }
+        let drawn = Keyed::new(Keyed::child(of, u64::from(id))).next_u64() % resource.candidates;
+        if let Some(kept) = resource.found.get_mut(drawn as usize) {
+            *kept = id;
+        }
+    }
+}

@@ -1,0 +1,289 @@
+//! What a request is waiting for: from its root task down to the last cause.
+
+use super::CauseTracker;
+use crate::cause::{ChainId, Link, RootCause};
+use crate::core::handler::task::TaskState;
+use crate::core::{CallId, Core, InstanceId, NONE, Op, TaskId};
+use clock::Instant;
+use model::ServiceId;
+use policy::Outcome;
+
+/// The maximum number of queues and limits to follow, one behind the other.
+pub(super) const MAX_QUEUES: u32 = 4;
+/// The maximum number of nested tasks to follow: a model can nest them as deeply as it likes.
+const MAX_DEPTH: u32 = 64;
+
+impl CauseTracker {
+    /// What a task is waiting for. `queues` is the number of queues and limits that lead to it.
+    pub(super) fn wait_cause(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
+        if self.depth == MAX_DEPTH {
+            return ChainId::EMPTY;
+        }
+        self.depth += 1;
+        let chain = self.wait_cause_unchecked(core, id, queues);
+        self.depth -= 1;
+        chain
+    }
+
+    fn wait_cause_unchecked(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
+        let task = &core.tasks[id];
+        let root = &core.tasks[task.root];
+        if task.instance == InstanceId::NONE {
+            return self.task_cause(core, id);
+        }
+        let instance = &core.instances[task.instance];
+        let service = instance.service;
+        let on_the_way = matches!(
+            task.state,
+            TaskState::RequestInTransit | TaskState::AnswerInTransit
+        );
+        if instance.pauses > 0 && task.state != TaskState::Lost {
+            let why = core.paused_by(task.instance);
+            return self.single(Link::Paused { service, why });
+        }
+        if on_the_way || task.state == TaskState::Lost {
+            return match self.task_cause(core, id) {
+                // It has answered, and keeps its worker for branches whose outcome no longer matters.
+                ChainId::EMPTY if root.has_worker => {
+                    let why = core.slowed_by(task.instance);
+                    self.single(Link::Computing { service, why })
+                }
+                ChainId::EMPTY if root.call == CallId::NONE => self.single(Link::Unknown),
+                ChainId::EMPTY => {
+                    let (edge, why) = (core.edge_of(root.call), core.disturbed_by(id, false));
+                    self.single(Link::Travelling { edge, why })
+                }
+                chain => chain,
+            };
+        }
+        let chain = match task.state {
+            TaskState::Queued => {
+                if queues == MAX_QUEUES {
+                    return ChainId::EMPTY;
+                }
+                let why = self.why_any_down(core, service);
+                let work = self.sample_worker(core, task.instance, queues);
+                return self.chains.push(Link::Queued { service, why }, work);
+            }
+            TaskState::Calling(call) => self.call_wait_cause(core, call, queues),
+            TaskState::AtStation(_) => {
+                let link = self.station_step_link(core, id, false);
+                self.single(link)
+            }
+            TaskState::AwaitingConnection(_) => {
+                if queues == MAX_QUEUES {
+                    return ChainId::EMPTY;
+                }
+                return self.connection_wait_cause(core, id, queues, false);
+            }
+            TaskState::AwaitingLookup(_) => match core.first_to_miss(id) {
+                None => self.single(Link::Unknown),
+                Some(first) => self.wait_cause(core, first, queues),
+            },
+            TaskState::Forked(fork) => match core.tasks.list(core.forks[fork].branches).last() {
+                None => self.single(Link::Unknown),
+                Some(first) => self.wait_cause(core, first, queues),
+            },
+            TaskState::Sleeping => {
+                let why = core.faulty_revision(task.instance);
+                self.single(Link::Sleeping { service, why })
+            }
+            _ => {
+                let why = core.slowed_by(task.instance);
+                self.single(Link::Computing { service, why })
+            }
+        };
+        if core.is_miss(task.pc) {
+            return self.chains.push(Link::CacheMiss { service }, chain);
+        }
+        chain
+    }
+
+    /// Why a task has no connection: what one does that holds one.
+    pub(super) fn connection_wait_cause(
+        &mut self,
+        core: &Core,
+        id: TaskId,
+        queues: u32,
+        refused: bool,
+    ) -> ChainId {
+        let task = &core.tasks[id];
+        let Op::Hold { pool, .. } = core.program.ops[task.pc as usize] else {
+            return self.single(Link::Unknown);
+        };
+        let resource = core.pools.index(task.instance, pool);
+        let work = self.sample_pool(core, resource, queues);
+        let pool = core.pools.number(resource);
+        self.chains.push(Link::Connection { pool, refused }, work)
+    }
+
+    /// What a call of a handler is waiting for.
+    fn call_wait_cause(&mut self, core: &Core, call: CallId, queues: u32) -> ChainId {
+        let record = &core.calls[call];
+        let mut chain = match core.tasks.list(record.attempts).last() {
+            None => self.between_attempts(core, call, queues),
+            Some(first) => self.wait_cause(core, first, queues),
+        };
+        let instance = core.tasks[record.parent].instance;
+        let why = core.faulty_revision(instance);
+        if why != RootCause::Nothing {
+            let service = core.instances[instance].service;
+            chain = self.chains.push(Link::Changed { service, why }, chain);
+        }
+        let edge = core.edge_of(call);
+        self.chains.push(Link::Waiting { edge }, chain)
+    }
+
+    /// A call without an attempt in flight waits for its next attempt, or for a limit.
+    pub(super) fn between_attempts(&mut self, core: &Core, call: CallId, queues: u32) -> ChainId {
+        let edge = core.edge_of(call);
+        match self.call_cause(core, call) {
+            ChainId::EMPTY => {
+                let work = self.sample_channel(core, core.calls[call].channel, queues);
+                self.chains.push(Link::Limited { edge }, work)
+            }
+            before => self.chains.push(Link::BackingOff { edge }, before),
+        }
+    }
+
+    /// What a task is waiting for while a station does its step, or was waiting for if that failed.
+    pub(super) fn station_step_link(&self, core: &Core, id: TaskId, over: bool) -> Link {
+        let task = &core.tasks[id];
+        let service = core.instances[task.instance].service;
+        let why = || self.why_unavailable(core, service);
+        match core.program.ops[task.pc as usize] {
+            _ if over && task.outcome == Outcome::Conflict => Link::Conflict { service },
+            Op::Transaction { number } => {
+                let (_, transaction) = &core.program.transactions[number as usize];
+                let parts = transaction.participants.iter();
+                Link::Transaction {
+                    service,
+                    aborted: over,
+                    why: self.why_any_unavailable(core, id, parts.map(|part| part.work.service)),
+                }
+            }
+            Op::Publish { queue } => Link::Publishing {
+                queue,
+                full: over,
+                why: self.why_any_unavailable(
+                    core,
+                    id,
+                    core.program.brokers[queue as usize].into_iter(),
+                ),
+            },
+            _ if core.services[service as usize].leader.is_none() => Link::Leaderless {
+                service,
+                why: why(),
+            },
+            _ => Link::Replicating {
+                service,
+                why: why(),
+            },
+        }
+    }
+
+    /// Why one of the services that a task needs is missing, now or since its request was sent.
+    fn why_any_unavailable(
+        &self,
+        core: &Core,
+        task: TaskId,
+        services: impl Iterator<Item = ServiceId> + Clone,
+    ) -> RootCause {
+        let sent = core.tasks[core.tasks[task].root].sent;
+        let services = services.map(|service| service as u32);
+        let now = services.clone();
+        let now = now.map(|service| self.why_unavailable(core, service));
+        let own = services.flat_map(|service| core.instances_of(service));
+        let since = own.map(|id| self.was_down_by(id, sent));
+        let mut all = now.chain(since);
+        all.find(|why| *why != RootCause::Nothing)
+            .unwrap_or(RootCause::Nothing)
+    }
+
+    /// Why an instance of a service is down.
+    pub(super) fn why_any_down(&self, core: &Core, service: u32) -> RootCause {
+        let down = core.instances_of(service).find_map(|id| {
+            let instance = &core.instances[id];
+            let down = !instance.is_up() && !instance.is_standby || instance.terminating;
+            let why = match down && instance.is_current {
+                true => self.why_down(core, id),
+                false => RootCause::Nothing,
+            };
+            (why != RootCause::Nothing).then_some(why)
+        });
+        down.unwrap_or(RootCause::Nothing)
+    }
+
+    /// The same for the replicas of a group, which a network partition can make unavailable, too.
+    pub(super) fn why_down_or_partitioned(&self, core: &Core, service: u32) -> RootCause {
+        match (
+            self.why_any_down(core, service),
+            core.network.partitioned_by(),
+        ) {
+            (RootCause::Nothing, Some(fault)) => RootCause::Fault(fault),
+            (why, _) => why,
+        }
+    }
+
+    /// Why the instances of a service do not agree with others, or are late: what has made them unavailable, or
+    /// delays them.
+    pub(super) fn why_unavailable(&self, core: &Core, service: u32) -> RootCause {
+        let apart = std::iter::once_with(|| self.why_down_or_partitioned(core, service));
+        let own = core.instances_of(service);
+        let mut all = apart.chain(own.map(|id| core.delayed_by(id)));
+        all.find(|why| *why != RootCause::Nothing)
+            .unwrap_or(RootCause::Nothing)
+    }
+
+    /// Why an instance is down, or about to be: a fault, or the deployment that replaces it.
+    pub(super) fn why_down(&self, core: &Core, instance: InstanceId) -> RootCause {
+        match self.crashed_by.get(instance.index()) {
+            Some(&fault) if fault != NONE => RootCause::Fault(fault),
+            _ => match &core.instances[instance] {
+                stopped if stopped.is_unhealthy => RootCause::Unhealthy,
+                stopped => stopped
+                    .replaced_by
+                    .map_or(RootCause::Nothing, RootCause::Deployment),
+            },
+        }
+    }
+
+    /// Why a caller knows of no instance of a service: what has stopped, paused or isolated them; or what did so
+    /// last, if callers have not noticed yet that it is over.
+    pub(super) fn why_no_instance(&self, core: &Core, service: u32) -> RootCause {
+        let own = core.instances_of(service);
+        let paused = || own.clone().map(|id| core.paused_by(id));
+        let before = || own.clone().map(|id| self.was_down_by(id, Instant::ZERO));
+        let known = |why: &RootCause| *why != RootCause::Nothing;
+        let now = std::iter::once(self.why_down_or_partitioned(core, service));
+        let all = now.chain(paused()).chain(before());
+        all.into_iter().find(known).unwrap_or(RootCause::Nothing)
+    }
+
+    /// The cause of the last downtime of an instance that is up, if it ended at `from` or later.
+    fn was_down_by(&self, instance: InstanceId, from: Instant) -> RootCause {
+        match self.was_down_by.get(instance.index()) {
+            Some((why, until)) if *until >= from => *why,
+            _ => RootCause::Nothing,
+        }
+    }
+}
+
+impl Core {
+    pub(super) fn edge_of(&self, call: CallId) -> usize {
+        self.sites[self.calls[call].site].edge as usize
+    }
+
+    /// Whether an operation belongs to the steps of a cache miss.
+    pub(super) fn is_miss(&self, pc: u32) -> bool {
+        self.program.misses.iter().any(|miss| miss.contains(&pc))
+    }
+
+    /// The link for an instance that is down.
+    pub(super) fn down_link(&self, tracker: &CauseTracker, root: TaskId) -> Link {
+        let instance = self.tasks[root].instance;
+        let service = self.instances[instance].service;
+        let why = tracker.why_down(self, instance);
+        Link::Down { service, why }
+    }
+}

@@ -1,0 +1,292 @@
+//! The caches of instances.
+//!
+//! Each `cache` step has its own cache at each instance, and a crash empties it. A lookup takes no time; the
+//! model says what a miss costs. With `grace`, an expired entry is still a hit while a job refreshes it.
+
+use crate::core::{InstanceId, Keys, Origin};
+use clock::{Duration, Instant};
+use engine::{Bits, Keyed};
+use model::{CacheContent, Model};
+use protocol::ordered_map::OrderedMap;
+use std::collections::VecDeque;
+
+/// Separates the draw of the key from the draw of a hit.
+const LOOKUP: u64 = 0x6c6f_6f6b_7570_0000;
+
+/// All caches of a world.
+#[derive(Debug, Default)]
+pub(crate) struct Caches {
+    steps: Vec<CacheConfig>,
+    /// By step × instances + instance.
+    contents: Vec<Contents>,
+    instances: usize,
+}
+
+/// What a step's caches have in common.
+#[derive(Debug)]
+struct CacheConfig {
+    content: Content,
+    ttl: Duration,
+    grace: Duration,
+}
+
+/// The result of a lookup.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Lookup {
+    Hit,
+    /// A hit, the first since the entry has expired: it is to be refreshed.
+    Expired,
+    Miss,
+}
+
+#[derive(Debug)]
+enum Content {
+    HitRatio {
+        ratio: f64,
+        warm_after: u32,
+    },
+    Keys {
+        drawn: Option<Keys>,
+        capacity: usize,
+    },
+}
+
+/// What one cache holds.
+#[derive(Debug, Default)]
+struct Contents {
+    /// Lookups since the start.
+    lookups: u32,
+    entries: OrderedMap<u32, CacheEntry>,
+    /// The numbers of uses with their keys, the oldest first. Only the last use of an entry counts.
+    used: VecDeque<(u64, u32)>,
+    uses: u64,
+}
+
+#[derive(Debug)]
+struct CacheEntry {
+    /// The number of its last use.
+    used: u64,
+    /// When it expires.
+    until: Instant,
+    is_refreshing: bool,
+}
+
+impl Caches {
+    pub(crate) fn new(caches: &[model::Cache], model: &Model) -> Self {
+        let instances: u32 = (0..model.services.len()).map(|s| model.slots(s)).sum();
+        let instances = instances as usize;
+        let steps = caches.iter().map(|cache| CacheConfig {
+            content: match cache.content {
+                CacheContent::HitRatio { ratio, warm_after } => {
+                    Content::HitRatio { ratio, warm_after }
+                }
+                CacheContent::Keys { drawn, capacity } => Content::Keys {
+                    drawn: drawn.map(Keys::new),
+                    capacity: capacity.map_or(usize::MAX, |capacity| capacity as usize),
+                },
+            },
+            ttl: cache.ttl,
+            grace: cache.grace,
+        });
+        let steps: Vec<_> = steps.collect();
+        let mut contents = Vec::new();
+        contents.resize_with(steps.len() * instances, Contents::default);
+        Self {
+            steps,
+            contents,
+            instances,
+        }
+    }
+
+    /// What is looked up; `bits` belong to the lookup.
+    pub(in crate::core) fn key(&self, step: u32, bits: u64, origin: Origin) -> u32 {
+        match &self.steps[step as usize].content {
+            Content::Keys {
+                drawn: Some(keys), ..
+            } => keys.draw(&mut Keyed::new(bits ^ LOOKUP)),
+            _ => origin.record(),
+        }
+    }
+
+    /// Looks up a key; `bits` are the random bits of this lookup.
+    pub(super) fn look_up(
+        &mut self,
+        now: Instant,
+        step: u32,
+        instance: InstanceId,
+        bits: u64,
+        origin: Origin,
+    ) -> Lookup {
+        let key = self.key(step, bits, origin);
+        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
+        if let Content::HitRatio { ratio, warm_after } = self.steps[step as usize].content {
+            contents.lookups = contents.lookups.saturating_add(1);
+            let warm = match warm_after {
+                0 => 1.0,
+                after => (f64::from(contents.lookups - 1) / f64::from(after)).min(1.0),
+            };
+            let is_hit = Keyed::new(bits).unit() < ratio * warm;
+            return if is_hit { Lookup::Hit } else { Lookup::Miss };
+        }
+        contents.find(now, key, self.steps[step as usize].grace)
+    }
+
+    /// Stores what was fetched after a miss.
+    pub(crate) fn fill(
+        &mut self,
+        now: Instant,
+        step: u32,
+        instance: InstanceId,
+        bits: u64,
+        origin: Origin,
+    ) {
+        let key = self.key(step, bits, origin);
+        self.put(now, step, instance, key);
+    }
+
+    /// A key is there from now on.
+    pub(super) fn put(&mut self, now: Instant, step: u32, instance: InstanceId, key: u32) {
+        let CacheConfig {
+            content: Content::Keys { capacity, .. },
+            ttl,
+            ..
+        } = self.steps[step as usize]
+        else {
+            return;
+        };
+        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
+        contents.put(key, now + ttl, capacity);
+    }
+
+    /// The job that was to refresh an entry has ended. If it has failed, the next lookup begins another.
+    pub(super) fn refreshed(&mut self, step: u32, instance: InstanceId, key: u32) {
+        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
+        if let Some(entry) = contents.entries.get_mut(&key) {
+            entry.is_refreshing = false;
+        }
+    }
+
+    /// Empties the caches of an instance.
+    pub(crate) fn clear(&mut self, instance: InstanceId) {
+        for step in 0..self.steps.len() {
+            self.contents[step * self.instances + instance.index()] = Contents::default();
+        }
+    }
+}
+
+impl Contents {
+    fn find(&mut self, now: Instant, key: u32, grace: Duration) -> Lookup {
+        let Some(entry) = self.entries.get_mut(&key) else {
+            return Lookup::Miss;
+        };
+        if now >= entry.until + grace {
+            self.entries.remove(&key);
+            return Lookup::Miss;
+        }
+        entry.used = self.uses;
+        let is_expired = now >= entry.until && !std::mem::replace(&mut entry.is_refreshing, true);
+        self.record_use(key);
+        if is_expired {
+            Lookup::Expired
+        } else {
+            Lookup::Hit
+        }
+    }
+
+    fn put(&mut self, key: u32, until: Instant, capacity: usize) {
+        let entry = CacheEntry {
+            used: self.uses,
+            until,
+            is_refreshing: false,
+        };
+        self.entries.insert(key, entry);
+        self.record_use(key);
+        while self.entries.len() > capacity
+            && let Some((used, oldest)) = self.used.pop_front()
+        {
+            if self
+                .entries
+                .get(&oldest)
+                .is_some_and(|entry| entry.used == used)
+            {
+                self.entries.remove(&oldest);
+            }
+        }
+    }
+
+    /// Appends the next use. Uses that no longer count are dropped when they are three quarters of all.
+    fn record_use(&mut self, key: u32) {
+        self.used.push_back((self.uses, key));
+        self.uses += 1;
+        if self.used.len() > 4 * self.entries.len() {
+            let entries = &self.entries;
+            (self.used)
+                .retain(|(used, key)| entries.get(key).is_some_and(|entry| entry.used == *used));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(seconds: u64) -> Instant {
+        Instant::ZERO + Duration::from_secs(seconds)
+    }
+
+    impl Contents {
+        fn has(&mut self, now: Instant, key: u32) -> bool {
+            self.find(now, key, Duration::ZERO) != Lookup::Miss
+        }
+    }
+
+    #[test]
+    fn the_least_recently_used_leaves_first() {
+        let mut contents = Contents::default();
+        for key in [1, 2] {
+            contents.put(key, Instant::NEVER, 2);
+        }
+        assert!(contents.has(at(0), 1));
+        contents.put(3, Instant::NEVER, 2);
+        let found = [1, 2, 3].map(|key| contents.has(at(0), key));
+        assert_eq!(found, [true, false, true]);
+    }
+
+    #[test]
+    fn an_entry_lives_for_its_time_and_is_there_once() {
+        let mut contents = Contents::default();
+        contents.put(1, at(10), 2);
+        assert!(contents.has(at(9), 1));
+        assert!(!contents.has(at(10), 1));
+        assert!(!contents.has(at(9), 1));
+        contents.put(1, at(20), 2);
+        contents.put(1, at(30), 2);
+        contents.put(2, at(30), 2);
+        assert!(contents.has(at(25), 1) && contents.has(at(25), 2));
+    }
+
+    /// Compared with a list of the keys in the order of their last use.
+    #[test]
+    fn it_keeps_what_a_list_keeps_in_bounded_memory() {
+        let (mut contents, mut list) = (Contents::default(), Vec::new());
+        let mut bits = engine::Stream::new(1);
+        for _ in 0..5_000 {
+            let key = bits.below(24);
+            assert_eq!(contents.has(at(0), key), list.contains(&key));
+            if !list.contains(&key) {
+                contents.put(key, Instant::NEVER, 20);
+            }
+            list.retain(|&other| other != key);
+            list.insert(0, key);
+            list.truncate(20);
+            assert!(contents.used.len() <= 4 * 21);
+        }
+    }
+
+    #[test]
+    fn a_cache_of_nothing_keeps_nothing() {
+        let mut contents = Contents::default();
+        contents.put(1, Instant::NEVER, 0);
+        assert!(!contents.has(at(0), 1));
+    }
+}

@@ -1,0 +1,114 @@
+//! What a handler does with data: it reads and writes records of stores, at their owner or at a copy, and looks
+//! up entries of caches. None of this takes time; the model adds a `compute` step for its cost.
+
+pub(super) mod cache;
+pub(super) mod coalescing;
+pub(super) mod dirty_keys;
+pub(super) mod orders;
+pub(super) mod read_replicas;
+pub(super) mod store;
+
+use crate::core::handler::step_key;
+use crate::core::{Core, Pc, TaskId};
+use crate::span::{Note, SpanFact};
+use cache::Lookup;
+use store::RequestId;
+
+impl Core {
+    /// The handler of a request, as stores know it.
+    pub(crate) fn request_id(&self, root: TaskId) -> RequestId {
+        RequestId {
+            slot: root,
+            key: self.tasks[root].key,
+        }
+    }
+
+    /// A task reads a record of a table at its owner.
+    pub(super) fn read(&mut self, id: TaskId, table: u32) {
+        let task = &mut self.tasks[id];
+        let (root, record) = (task.root, task.origin.record());
+        task.pc += 1;
+        self.stores.read(self.request_id(root), (table, record));
+        if !self.dirty_keys.is_empty() {
+            self.check_dirty_read(root, table);
+        }
+    }
+
+    /// A task reads a record at a copy. The instances of a service are spread over the copies, and each always
+    /// reads at the same one.
+    #[cold]
+    pub(super) fn read_at_replica(&mut self, id: TaskId, table: u32) {
+        let task = &mut self.tasks[id];
+        task.pc += 1;
+        let (root, record) = (task.root, (table, task.origin.record()));
+        let reader = self.instances[task.instance].local;
+        let (version, missed) = self.read_replicas.read(self.now, record, reader);
+        self.stores
+            .record_read(self.request_id(root), table, version);
+        let store = self.read_replicas.store_of(table);
+        self.reporter.copy_read(store, missed);
+    }
+
+    /// A task writes a record. Returns `false` if the record must be unchanged since it was read, and is not.
+    /// An effect that an order must have once is not repeated.
+    pub(super) fn write(&mut self, id: TaskId, table: u32, if_unchanged: bool, once: bool) -> bool {
+        let task = &mut self.tasks[id];
+        let (root, record) = (task.root, (table, task.origin.record()));
+        let (pc, order) = (task.pc, task.origin.order);
+        task.pc += 1;
+        let effect = self.orders.effect(order, table);
+        if once && effect.is_some_and(|effect| self.orders.exists(effect)) {
+            return true;
+        }
+        if !self
+            .stores
+            .write(self.request_id(root), record, if_unchanged)
+        {
+            self.record_conflict_cause(id);
+            return false;
+        }
+        if self.read_replicas.any {
+            let version = self.stores.version(record);
+            self.read_replicas.written(self.now, record, version);
+        }
+        let is_corrupt = self.stores.is_logged() && self.log_write(id, pc, record, effect);
+        if let Some(effect) = effect {
+            self.effect_done(id, effect, is_corrupt);
+        }
+        true
+    }
+
+    /// A task looks up a key in a cache: it continues at `hit` if the key is there, otherwise with the steps
+    /// for a miss.
+    #[inline(never)]
+    pub(super) fn look_up_cache(&mut self, id: TaskId, cache: u32, hit: Pc) {
+        let task = &mut self.tasks[id];
+        let bits = step_key(task.key, task.pc);
+        let (instance, origin) = (task.instance, task.origin);
+        let lookup = task.pc;
+        let found = self.caches.look_up(self.now, cache, instance, bits, origin);
+        let is_hit = found != Lookup::Miss;
+        task.pc = if is_hit { hit } else { lookup + 1 };
+        if found == Lookup::Expired {
+            self.refresh(id, cache, lookup);
+        }
+        let service = self.instances[instance].service;
+        self.reporter.looked_up(service as usize, is_hit);
+        if self.reporter.details {
+            let what = match is_hit {
+                true => Note::CacheHit,
+                false => Note::CacheMiss,
+            };
+            self.reporter.span(SpanFact::Notes { task: id, what });
+        }
+    }
+
+    /// Stores what was fetched after a miss.
+    pub(super) fn fill_cache(&mut self, id: TaskId, cache: u32, lookup: Pc) {
+        let task = &mut self.tasks[id];
+        let bits = step_key(task.key, lookup);
+        task.pc += 1;
+        let (instance, origin) = (task.instance, task.origin);
+        self.caches.fill(self.now, cache, instance, bits, origin);
+    }
+}

@@ -1,0 +1,447 @@
+//! Orders: the requests of one workload, each followed to its end.
+//!
+//! An order has effects: the tables that must be written exactly once for it to be complete. Its state depends
+//! on three things: how often each effect is there, what its client was told, and whether anything is still in
+//! progress for it.
+
+use crate::core::handler::task::{NO_ORDER, TaskState};
+use crate::core::{Core, Program, TaskId, Writes};
+use model::Model;
+use policy::Outcome;
+use protocol::ordered_map::OrderedMap;
+use protocol::transaction::Txn;
+use std::collections::BTreeSet;
+
+/// The state of an order. Every order is in exactly one of them.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum OrderState {
+    /// Every effect is there once, and the client was told so.
+    Confirmed,
+    /// Every effect is there once, but the client was told that it failed, or gave up.
+    Unacknowledged,
+    /// An effect is there more than once.
+    Duplicated,
+    /// No effect is there more than once, but one of them is wrong.
+    Corrupt,
+    /// The client was told that it is done, but effects are missing.
+    Lost,
+    /// The client was told that it failed; some effects are there, others are not, and nothing will change
+    /// that.
+    Stuck,
+    /// The client was told that it failed; effects were there, and have been undone.
+    Compensated,
+    /// The client was told that it failed, and there never was any effect.
+    Refused,
+    /// The client still waits, or something is still in progress for it.
+    Open,
+}
+
+impl OrderState {
+    /// All states, the best first.
+    pub const ALL: [Self; 9] = [
+        Self::Confirmed,
+        Self::Unacknowledged,
+        Self::Duplicated,
+        Self::Corrupt,
+        Self::Lost,
+        Self::Stuck,
+        Self::Compensated,
+        Self::Refused,
+        Self::Open,
+    ];
+
+    /// The name in results.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Confirmed => "confirmed",
+            Self::Unacknowledged => "unacknowledged",
+            Self::Duplicated => "duplicated",
+            Self::Corrupt => "corrupt",
+            Self::Lost => "lost",
+            Self::Stuck => "stuck",
+            Self::Compensated => "compensated",
+            Self::Refused => "refused",
+            Self::Open => "open",
+        }
+    }
+}
+
+/// One effect of one order.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Effect {
+    pub(crate) order: u32,
+    number: u8,
+}
+
+/// All orders of a run.
+#[derive(Debug)]
+pub(crate) struct Orders {
+    /// The workload whose requests they are; the number of none where the model follows no orders.
+    workload: u32,
+    /// By table: the number of the effect.
+    numbers: Vec<Option<u8>>,
+    effects: usize,
+    orders: Vec<Order>,
+    /// By order and effect.
+    counts: Vec<EffectCount>,
+    /// The effects of transactions in progress, with the participant that has them.
+    provisional: OrderedMap<Txn, Vec<Provisional>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Order {
+    answer: ClientAnswer,
+    /// Whether one of its effects was undone.
+    undone: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum ClientAnswer {
+    None,
+    Success,
+    Failure,
+}
+
+/// How often an effect is there.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+struct EffectCount {
+    correct: u32,
+    corrupt: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Provisional {
+    part: u32,
+    effect: Effect,
+    is_corrupt: bool,
+}
+
+impl Orders {
+    pub(crate) fn new(model: &Model, program: &Program) -> Self {
+        let tables = model.stores.iter().map(|store| store.tables.len());
+        let mut numbers = vec![None; tables.sum()];
+        let Some(orders) = &model.orders else {
+            return Self {
+                workload: u32::MAX,
+                numbers,
+                effects: 0,
+                orders: Vec::new(),
+                counts: Vec::new(),
+                provisional: OrderedMap::new(),
+            };
+        };
+        for (number, &table) in orders.effects.iter().enumerate() {
+            numbers[program.table(table) as usize] = Some(number as u8);
+        }
+        Self {
+            workload: orders.workload as u32,
+            numbers,
+            effects: orders.effects.len(),
+            orders: Vec::new(),
+            counts: Vec::new(),
+            provisional: OrderedMap::new(),
+        }
+    }
+
+    /// Whether the requests of a workload are orders.
+    #[inline(always)]
+    pub(crate) fn tracks(&self, workload: u32) -> bool {
+        self.workload == workload
+    }
+
+    /// A new order.
+    #[cold]
+    pub(crate) fn begin(&mut self) -> u32 {
+        let order = self.orders.len() as u32;
+        self.orders.push(Order {
+            answer: ClientAnswer::None,
+            undone: false,
+        });
+        let counts = self.counts.len() + self.effects;
+        self.counts.resize(counts, EffectCount::default());
+        order
+    }
+
+    /// The client has an answer, or has given up.
+    #[cold]
+    pub(crate) fn client_answered(&mut self, order: u32, outcome: Outcome) {
+        self.orders[order as usize].answer = if outcome.is_success() {
+            ClientAnswer::Success
+        } else {
+            ClientAnswer::Failure
+        };
+    }
+
+    /// The effect that a write of a table has for an order.
+    pub(crate) fn effect(&self, order: u32, table: u32) -> Option<Effect> {
+        let number = *self.numbers.get(table as usize)?;
+        (order != NO_ORDER).then_some(Effect {
+            order,
+            number: number?,
+        })
+    }
+
+    fn count(&mut self, effect: Effect) -> &mut EffectCount {
+        &mut self.counts[effect.order as usize * self.effects + usize::from(effect.number)]
+    }
+
+    /// Whether an effect is there.
+    pub(crate) fn exists(&mut self, effect: Effect) -> bool {
+        *self.count(effect) != EffectCount::default()
+    }
+
+    /// Adds a final effect.
+    pub(crate) fn add(&mut self, effect: Effect, wrong: bool) {
+        let count = self.count(effect);
+        if wrong {
+            count.corrupt += 1;
+        } else {
+            count.correct += 1;
+        }
+    }
+
+    /// Removes an effect.
+    pub(crate) fn undo(&mut self, effect: Effect, wrong: bool) {
+        let count = self.count(effect);
+        let standing = if wrong {
+            &mut count.corrupt
+        } else {
+            &mut count.correct
+        };
+        *standing = standing.saturating_sub(1);
+        self.orders[effect.order as usize].undone = true;
+    }
+
+    /// Adds the effect of a participant, which is provisional until the transaction is over. Work that is
+    /// repeated after a crash has the same effect.
+    pub(crate) fn add_provisional(&mut self, (txn, part): (Txn, u32), effect: Effect, wrong: bool) {
+        let had = self.provisional.get_or_default(txn);
+        if had.iter().any(|p| p.part == part && p.effect == effect) {
+            return;
+        }
+        had.push(Provisional {
+            part,
+            effect,
+            is_corrupt: wrong,
+        });
+        self.add(effect, wrong);
+    }
+
+    /// A transaction is over.
+    pub(crate) fn end_transaction(&mut self, txn: Txn, committed: bool) {
+        for had in self.provisional.remove(&txn).into_iter().flatten() {
+            if !committed {
+                self.undo(had.effect, had.is_corrupt);
+            }
+        }
+    }
+
+    fn state(&self, number: usize, in_progress: bool) -> OrderState {
+        let order = self.orders[number];
+        let counts = &self.counts[number * self.effects..(number + 1) * self.effects];
+        let times = |count: &EffectCount| count.correct + count.corrupt;
+        if order.answer == ClientAnswer::None || in_progress {
+            OrderState::Open
+        } else if counts.iter().any(|count| times(count) > 1) {
+            OrderState::Duplicated
+        } else if counts.iter().any(|count| count.corrupt > 0) {
+            OrderState::Corrupt
+        } else if counts.iter().all(|count| times(count) == 1) {
+            match order.answer {
+                ClientAnswer::Success => OrderState::Confirmed,
+                _ => OrderState::Unacknowledged,
+            }
+        } else if order.answer == ClientAnswer::Success {
+            OrderState::Lost
+        } else if counts.iter().any(|count| times(count) > 0) {
+            OrderState::Stuck
+        } else if order.undone {
+            OrderState::Compensated
+        } else {
+            OrderState::Refused
+        }
+    }
+}
+
+impl Core {
+    /// The number of orders in each state; `None` if the model follows none. `elsewhere` has the orders for
+    /// which a station is still working.
+    pub(crate) fn orders(
+        &self,
+        elsewhere: impl Iterator<Item = u32>,
+    ) -> Option<[u64; OrderState::ALL.len()]> {
+        if self.orders.effects == 0 {
+            return None;
+        }
+        let in_progress = self.orders_in_progress(elsewhere);
+        let mut states = [0; OrderState::ALL.len()];
+        for number in 0..self.orders.orders.len() {
+            let state = self
+                .orders
+                .state(number, in_progress.contains(&(number as u32)));
+            states[state as usize] += 1;
+        }
+        Some(states)
+    }
+
+    /// Errors in the records of orders: each must be a request, and those without an answer must be the
+    /// requests whose clients wait.
+    pub(crate) fn audit_orders(&self) -> Vec<String> {
+        if self.orders.effects == 0 {
+            return Vec::new();
+        }
+        let mut wrong = Vec::new();
+        let orders = &self.orders.orders;
+        let (placed, issued) = (
+            orders.len() as u64,
+            self.workloads[self.orders.workload as usize].issued,
+        );
+        if placed != issued {
+            wrong.push(format!("{issued} requests are {placed} orders"));
+        }
+        let calls = self.live_calls().map(|call| &self.calls[call]);
+        let roots =
+            calls.filter(|call| call.parent == TaskId::NONE && call.origin.order != NO_ORDER);
+        let mut waiting: Vec<u32> = roots.map(|call| call.origin.order).collect();
+        waiting.sort_unstable();
+        let unanswered = orders
+            .iter()
+            .zip(0..)
+            .filter(|(o, _)| o.answer == ClientAnswer::None);
+        let unanswered: Vec<u32> = unanswered.map(|(_, number)| number).collect();
+        if waiting != unanswered {
+            wrong.push(format!(
+                "clients wait for {} orders, and {} have no answer",
+                waiting.len(),
+                unanswered.len()
+            ));
+        }
+        wrong
+    }
+
+    /// The orders of `elsewhere`, and those with a call or a task in progress.
+    fn orders_in_progress(&self, elsewhere: impl Iterator<Item = u32>) -> BTreeSet<u32> {
+        let calls = self.live_calls().map(|call| self.calls[call].origin);
+        let tasks = self.tasks.ids().map(|id| &self.tasks[id]);
+        let idle = [
+            TaskState::Free,
+            TaskState::Zombie,
+            TaskState::Stopped,
+            TaskState::Lost,
+        ];
+        let working = tasks.filter(|task| !idle.contains(&task.state));
+        let working = working.map(|task| task.origin);
+        let here = calls.chain(working).map(|origin| origin.order);
+        let mut in_progress: BTreeSet<u32> = here.chain(elsewhere).collect();
+        in_progress.remove(&NO_ORDER);
+        in_progress
+    }
+
+    /// A task has written a table.
+    #[cold]
+    pub(crate) fn effect_done(&mut self, id: TaskId, effect: Effect, wrong: bool) {
+        match self.writes_of(self.tasks[id].root) {
+            Writes::Final => self.orders.add(effect, wrong),
+            Writes::Provisional(txn, part) => {
+                self.orders.add_provisional((txn, part), effect, wrong)
+            }
+            Writes::Undo(_) => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn orders() -> Orders {
+        let mut orders = Orders {
+            workload: 0,
+            numbers: vec![Some(0), None, Some(1)],
+            effects: 2,
+            orders: Vec::new(),
+            counts: Vec::new(),
+            provisional: OrderedMap::new(),
+        };
+        orders.begin();
+        orders
+    }
+
+    /// What is done to the effects of the first order, then what its client is told.
+    fn state(done: impl FnOnce(&mut Orders, [Effect; 2]), answer: Outcome) -> OrderState {
+        let mut orders = orders();
+        let effect = |table| orders.effect(0, table).expect("an effect");
+        let effects = [effect(0), effect(2)];
+        done(&mut orders, effects);
+        orders.client_answered(0, answer);
+        orders.state(0, false)
+    }
+
+    #[test]
+    fn the_state_follows_from_effects_and_from_what_the_client_was_told() {
+        use OrderState::*;
+        let (well, badly) = (Outcome::Success, Outcome::Timeout);
+        let whole = |orders: &mut Orders, [a, b]: [Effect; 2]| {
+            orders.add(a, false);
+            orders.add(b, false);
+        };
+        assert_eq!(state(whole, well), Confirmed);
+        assert_eq!(state(whole, badly), Unacknowledged);
+        let half = |orders: &mut Orders, [a, _]: [Effect; 2]| orders.add(a, false);
+        assert_eq!(state(half, well), Lost);
+        assert_eq!(state(half, badly), Stuck);
+        let none = |_: &mut Orders, _: [Effect; 2]| {};
+        assert_eq!(state(none, well), Lost);
+        assert_eq!(state(none, badly), Refused);
+        let undone = |orders: &mut Orders, [a, _]: [Effect; 2]| {
+            orders.add(a, false);
+            orders.undo(a, false);
+        };
+        assert_eq!(state(undone, badly), Compensated);
+        assert_eq!(state(undone, well), Lost);
+        let twice = |orders: &mut Orders, [a, b]: [Effect; 2]| {
+            orders.add(a, false);
+            orders.add(a, true);
+            orders.add(b, false);
+        };
+        assert_eq!(state(twice, well), Duplicated);
+        let wrong = |orders: &mut Orders, [a, b]: [Effect; 2]| {
+            orders.add(a, true);
+            orders.add(b, false);
+        };
+        assert_eq!(state(wrong, well), Corrupt);
+        let mended = |orders: &mut Orders, [a, b]: [Effect; 2]| {
+            orders.add(a, true);
+            orders.add(b, false);
+            orders.undo(a, true);
+            orders.add(a, false);
+        };
+        assert_eq!(state(mended, well), Confirmed);
+    }
+
+    #[test]
+    fn a_transaction_that_does_not_commit_leaves_nothing() {
+        let txn = Txn(9);
+        for (committed, expected) in [
+            (true, OrderState::Unacknowledged),
+            (false, OrderState::Compensated),
+        ] {
+            let done = |orders: &mut Orders, [a, b]: [Effect; 2]| {
+                orders.add_provisional((txn, 0), a, false);
+                // After a crash it does its work again.
+                orders.add_provisional((txn, 0), a, false);
+                orders.add_provisional((txn, 1), b, false);
+                orders.end_transaction(txn, committed);
+            };
+            assert_eq!(state(done, Outcome::Aborted), expected);
+        }
+    }
+
+    #[test]
+    fn while_anything_is_under_way_an_order_is_open() {
+        let mut orders = orders();
+        assert_eq!(orders.state(0, false), OrderState::Open);
+        orders.client_answered(0, Outcome::Success);
+        assert_eq!(orders.state(0, true), OrderState::Open);
+    }
+}

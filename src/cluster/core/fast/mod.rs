@@ -1,0 +1,196 @@
+//! The fast path: an event loop for requests that nothing holds up.
+//!
+//! It works on the same state as the other files of the core. Before each step it checks that the step is a usual one;
+//! if not, it leaves the step and all that follows from it to them. Results do not depend on the path: the tests
+//! simulate random models with both, and compare trajectories and counters.
+//!
+//! The loop is compiled twice: with `NETWORK`, and for models whose messages all arrive at once.
+
+mod calls;
+mod workers;
+
+use crate::core::handler::step_bits;
+use crate::core::handler::task::TaskState;
+use crate::core::{AgendaItem, Core, Event, Op, TaskId};
+use clock::Instant;
+use engine::{Bits, Engine, Stamp};
+use policy::Outcome;
+
+/// Why the fast path has returned.
+pub(crate) enum Exit {
+    /// There is no event before the end.
+    Finished,
+    /// It has taken this event, and not handled it.
+    Event(Event, Stamp),
+    /// It has handled an event, from which more may follow.
+    Handled,
+}
+
+/// What follows a step of the fast path.
+#[derive(Clone, Copy)]
+enum Next {
+    /// Nothing, until another event.
+    Wait,
+    /// This task runs its next operation.
+    Run(TaskId),
+    /// The general code has taken over, and may have left work or facts.
+    Check,
+}
+
+/// Takes the next event up to a time.
+#[inline(always)]
+pub(super) fn next_event(
+    engine: &mut Engine<Event>,
+    timers: &[Stamp],
+    until: Instant,
+) -> Option<(Event, Stamp)> {
+    engine.next(until, move |event, stamp| match event {
+        Event::Timer(slot) => timers[slot as usize] == stamp,
+        _ => true,
+    })
+}
+
+impl Core {
+    /// Whether no observer follows single requests, and nothing is paused or urgent.
+    #[inline]
+    pub(super) fn may_run_fast(&self) -> bool {
+        !self.reporter.details
+            && self.paused == 0
+            && !self.urgent
+            && self.limits.steps_at_one_instant > 1
+    }
+
+    /// Time has moved on.
+    #[inline(always)]
+    pub(crate) fn set_time(&mut self, now: Instant) {
+        (self.now, self.reporter.now) = (now, now);
+        self.steps_left = self.limits.steps_at_one_instant;
+    }
+
+    /// Handles events up to `until` and before the observer's next `tick`, as long as they are usual ones.
+    pub(crate) fn run_fast(&mut self, until: Instant, tick: Instant) -> Exit {
+        if !self.may_run_fast() {
+            let next = next_event(&mut self.engine, &self.timers, until);
+            return next.map_or(Exit::Finished, |(event, stamp)| Exit::Event(event, stamp));
+        }
+        let exit = match self.network.is_instant() {
+            true => self.events::<false>(until, tick),
+            false => self.events::<true>(until, tick),
+        };
+        self.depth = 0;
+        exit
+    }
+
+    #[inline(never)]
+    fn events<const NETWORK: bool>(&mut self, until: Instant, tick: Instant) -> Exit {
+        loop {
+            let Some((event, stamp)) = next_event(&mut self.engine, &self.timers, until) else {
+                return Exit::Finished;
+            };
+            let now = self.engine.now();
+            if now >= tick || self.engine.events() >= self.limits.events {
+                return Exit::Event(event, stamp);
+            }
+            if now > self.now {
+                self.set_time(now);
+            } else if self.steps_left < 2 {
+                return Exit::Event(event, stamp);
+            }
+            self.depth = 0;
+            let mut next = match event {
+                Event::Finish(task) => self.fast_finish(task, stamp),
+                Event::Deliver(root) if NETWORK => self.fast_deliver::<NETWORK>(root),
+                Event::Answer(root) if NETWORK => self.fast_receive(root),
+                Event::Arrival(w)
+                    if self.workloads[w as usize].has_one_request(stamp)
+                        && !self.orders.tracks(w) =>
+                {
+                    self.fast_arrival::<NETWORK>(w)
+                }
+                Event::Timer(slot) => self.slow_path(|core| core.timer(slot, stamp)),
+                Event::Think(w) => self.slow_path(|core| core.issue_request(w)),
+                Event::SharedWork(instance) => {
+                    self.slow_path(|core| core.shared_work_done(instance, stamp))
+                }
+                _ => return Exit::Event(event, stamp),
+            };
+            self.steps_left -= 1;
+            loop {
+                next = match next {
+                    Next::Wait => break,
+                    Next::Run(task) => self.fast_step::<NETWORK>(task),
+                    Next::Check => match self.resume_fast_path() {
+                        Some(next) => next,
+                        None => return Exit::Handled,
+                    },
+                };
+            }
+        }
+    }
+
+    /// Leaves a step to the general code.
+    #[inline(always)]
+    fn slow_path(&mut self, step: impl FnOnce(&mut Self)) -> Next {
+        std::hint::cold_path();
+        step(self);
+        Next::Check
+    }
+
+    /// How the fast path goes on after the general code, if that has left nothing, or one task that continues.
+    #[inline(always)]
+    fn resume_fast_path(&mut self) -> Option<Next> {
+        if self.urgent || !self.reporter.is_flushed() || self.steps_left < 2 || self.is_full() {
+            return None;
+        }
+        match self.agenda[..] {
+            [] => Some(Next::Wait),
+            [AgendaItem::Resume(id)]
+                if self.tasks[id].state == TaskState::Runnable
+                    && self.tasks[id].outcome == Outcome::Success =>
+            {
+                self.agenda.clear();
+                self.steps_left -= 1;
+                self.depth = 0;
+                Some(Next::Run(id))
+            }
+            _ => None,
+        }
+    }
+
+    /// As [`Self::arrive`].
+    #[inline(always)]
+    fn fast_arrival<const NETWORK: bool>(&mut self, w: u32) -> Next {
+        let new = self.workloads[w as usize].next_request(w);
+        let next = self.fast_call::<NETWORK>(new);
+        self.workloads[w as usize].schedule_arrival(w, &mut self.engine);
+        next
+    }
+
+    /// As one round of [`Self::walk`].
+    #[inline(always)]
+    fn fast_step<const NETWORK: bool>(&mut self, id: TaskId) -> Next {
+        let task = &self.tasks[id];
+        match self.program.ops[task.pc as usize] {
+            Op::End if task.root != id => {
+                if self.steps_left < 2 || !self.rewind(id) {
+                    return self.slow_path(|core| core.task_ended(id, Outcome::Success));
+                }
+                (self.steps_left, self.depth) = (self.steps_left - 1, 0);
+                Next::Run(id)
+            }
+            Op::End => self.fast_end::<NETWORK>(id),
+            Op::Call { site, optional } if !optional || self.instances[task.instance].open => {
+                self.fast_call::<NETWORK>(self.call_of(id, site))
+            }
+            Op::Choose { table } => {
+                self.tasks[id].pc = self.program.alternative(table, step_bits(task).unit());
+                Next::Run(id)
+            }
+            Op::Jump { to } => {
+                self.tasks[id].pc = to;
+                Next::Run(id)
+            }
+            _ => self.slow_path(|core| core.run_program(id)),
+        }
+    }
+}

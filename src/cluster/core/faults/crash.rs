@@ -1,0 +1,157 @@
+//! How an instance stops, and starts again.
+
+use crate::core::handler::task::TaskState;
+use crate::core::{CallId, Core, Event, InstanceId, Notice, TaskId};
+use clock::{Duration, Instant};
+use engine::{Keyed, Stamp};
+use model::CrashMode;
+use policy::Outcome;
+
+impl Core {
+    /// The instance stops and loses the work in it.
+    pub(crate) fn crash(&mut self, id: InstanceId, mode: CrashMode) {
+        let instance = &mut self.instances[id];
+        if instance.is_up() {
+            self.down += 1;
+            if std::mem::take(&mut instance.initializing) {
+                instance.refuses_since = Instant::NEVER;
+            } else {
+                self.reporter.instance_up(instance.service as usize, false);
+            }
+        }
+        instance.crashes += 1;
+        instance.starting = Stamp::NONE;
+        instance.update_flags();
+        if instance.crashes > 1 {
+            return;
+        }
+        let queued: Vec<_> = instance
+            .queue
+            .drain()
+            .map(|(_, task)| TaskId::from(task))
+            .collect();
+        instance.queue.forget();
+        if let Some(guard) = &mut instance.guard {
+            guard.reset();
+        }
+        let waiting = std::mem::take(&mut instance.waiting) as i32;
+        instance.load_changed(self.now);
+        self.reporter.add_queued(instance.service, -waiting);
+        self.close_pools(id);
+        self.misses.clear(id);
+        for id in queued {
+            if self.tasks[id].state == TaskState::Zombie {
+                self.free_task(id);
+            } else {
+                self.tasks[id].state = TaskState::Stopped;
+            }
+        }
+        for root in self.tasks.ids() {
+            let task = &self.tasks[root];
+            if task.instance != id
+                || task.root != root
+                || matches!(
+                    task.state,
+                    TaskState::Free
+                        | TaskState::Zombie
+                        | TaskState::RequestInTransit
+                        | TaskState::Unaccepted
+                )
+            {
+                continue;
+            }
+            self.stop_tasks(root);
+            self.permits.remove(root);
+            match self.tasks[root].state {
+                // The answer was sent before.
+                TaskState::AnswerInTransit | TaskState::Lost => {}
+                _ if self.tasks[root].call == CallId::NONE => {
+                    self.lose_job(root);
+                    self.free_task(root);
+                }
+                // The connection breaks, or the caller gets no answer.
+                _ => {
+                    if self.causes.is_some() {
+                        self.record_down_cause(root);
+                    }
+                    match mode {
+                        CrashMode::Refuse => self.send_answer(root, Outcome::Unavailable),
+                        CrashMode::Blackhole => self.lose(root),
+                    }
+                }
+            }
+        }
+        if mode == CrashMode::Refuse {
+            self.disconnect(id);
+        }
+        self.caches.clear(id);
+        self.notify(Notice::Crashed(id));
+        self.release_deferred(id);
+    }
+
+    /// The crash is over, and the instance starts.
+    pub(crate) fn restart(&mut self, id: InstanceId) {
+        self.restart_after(id, Duration::ZERO);
+    }
+
+    /// The same, after a delay.
+    pub(crate) fn restart_after(&mut self, id: InstanceId, delay: Duration) {
+        let instance = &mut self.instances[id];
+        instance.crashes -= 1;
+        if instance.crashes > 0 {
+            return;
+        }
+        let service = &self.services[instance.service as usize];
+        let time = service.startup.sample(&mut Keyed::new(Keyed::child(
+            self.startup_key,
+            self.startups,
+        )));
+        self.startups += 1;
+        instance.starting = self
+            .engine
+            .schedule(self.now + delay + time, Event::ProcessStarted(id));
+        instance.update_flags();
+    }
+
+    /// The instance has started with empty memory: its policies are in their initial state.
+    pub(crate) fn process_started(&mut self, id: InstanceId, stamp: Stamp) {
+        let instance = &mut self.instances[id];
+        if instance.starting != stamp {
+            return;
+        }
+        instance.starting = Stamp::NONE;
+        instance.up_since = self.now;
+        self.down -= 1;
+        let service = instance.service as usize;
+        if self.program.startups[service].is_some() {
+            instance.initializing = true;
+            // Whenever a request was sent.
+            instance.refuses_since = Instant::ZERO;
+        }
+        instance.update_flags();
+        // It has lost its connections from before.
+        self.disconnect(id);
+        self.reset_caller_state(id);
+        match self.instances[id].initializing {
+            true => self.notify(Notice::Initializing(id)),
+            false => self.mark_started(id),
+        }
+    }
+
+    /// The instance has done what its start needs.
+    pub(crate) fn finish_initializing(&mut self, id: InstanceId) {
+        let instance = &mut self.instances[id];
+        instance.initializing = false;
+        instance.refuses_since = Instant::NEVER;
+        instance.update_flags();
+        self.mark_started(id);
+    }
+
+    fn mark_started(&mut self, id: InstanceId) {
+        let service = self.instances[id].service as usize;
+        self.reporter.instance_up(service, true);
+        self.record_downtime_cause(id);
+        self.healthy_since = self.now;
+        self.notify(Notice::Started(id));
+    }
+}

@@ -1,0 +1,191 @@
+//! Pauses: an instance does nothing for a while, loses nothing, and then continues.
+//!
+//! It handles the events that it has missed afterwards, in their order. A request that reaches it waits like
+//! any other, and is counted: in the queue if it only needs a worker, otherwise outside, because the instance
+//! has to decide first whether to accept it.
+
+use crate::core::handler::task::TaskState;
+use crate::core::{CallId, Core, Event, InstanceId, NONE, Notice, Op, TaskId};
+use crate::span;
+use engine::Stamp;
+use policy::Outcome;
+
+impl Core {
+    /// The instance stops working, and loses nothing.
+    pub(crate) fn pause(&mut self, id: InstanceId) {
+        let instance = &mut self.instances[id];
+        instance.pauses += 1;
+        instance.update_flags();
+        if instance.pauses > 1 {
+            return;
+        }
+        self.paused += 1;
+        for task_id in self.tasks.ids() {
+            let task = &mut self.tasks[task_id];
+            if task.instance == id
+                && matches!(task.state, TaskState::Computing(_))
+                && task.stamp != Stamp::NONE
+            {
+                task.stamp = Stamp::NONE;
+                instance.frozen.insert(task_id, task.due.since(self.now));
+            }
+        }
+        self.set_shared_speed(id);
+        self.notify(Notice::PauseChanged(id));
+    }
+
+    /// The instance resumes.
+    pub(crate) fn unpause(&mut self, id: InstanceId) {
+        let instance = &mut self.instances[id];
+        instance.pauses -= 1;
+        instance.update_flags();
+        if instance.pauses > 0 {
+            return;
+        }
+        self.paused -= 1;
+        for (&task_id, &left) in std::mem::take(&mut instance.frozen).iter() {
+            let task = &mut self.tasks[task_id];
+            task.due = self.now + left;
+            task.stamp = self.engine.schedule(task.due, Event::Finish(task_id));
+        }
+        self.set_shared_speed(id);
+        self.notify(Notice::PauseChanged(id));
+        self.release_deferred(id);
+        self.assign_free_workers(id);
+        self.serve_pools(id);
+        self.resume_misses(id);
+    }
+
+    /// A fault that pauses the instance is over.
+    pub(crate) fn end_pause(&mut self, id: InstanceId) {
+        let cured = &mut self.instances[id].pauses_ended_early;
+        match *cured {
+            0 => self.unpause(id),
+            _ => *cured -= 1,
+        }
+    }
+
+    /// The instance restarts, which ends every pause: a process that hung does not hang any more.
+    pub(crate) fn end_pauses(&mut self, id: InstanceId) {
+        let instance = &mut self.instances[id];
+        if instance.pauses > 0 {
+            instance.pauses_ended_early += std::mem::replace(&mut instance.pauses, 1);
+            self.unpause(id);
+        }
+    }
+
+    /// Handles what has reached the instance while it was paused.
+    pub(crate) fn release_deferred(&mut self, id: InstanceId) {
+        let deferred = std::mem::take(&mut self.instances[id].deferred);
+        self.urgent = true;
+        for (event, stamp) in deferred.into_iter().rev() {
+            if let Event::Deliver(root) = event {
+                if self.tasks[root].state == TaskState::Zombie {
+                    self.free_task(root);
+                    continue;
+                }
+                self.tasks[root].state = TaskState::RequestInTransit;
+                self.remove_unaccepted(id);
+            }
+            self.deferred_events.push((event, stamp));
+        }
+    }
+
+    /// Whether a paused instance must handle `event` later; if so, it will.
+    #[cold]
+    pub(crate) fn defer(&mut self, id: InstanceId, event: Event, stamp: Stamp) -> bool {
+        let instance = &mut self.instances[id];
+        if instance.pauses > 0 {
+            instance.deferred.push((event, stamp));
+        }
+        instance.pauses > 0
+    }
+
+    /// The same for what reaches the caller of `call`.
+    #[cold]
+    pub(crate) fn defer_for_caller(&mut self, call: CallId, event: Event, stamp: Stamp) -> bool {
+        match self.calls[call].parent {
+            TaskId::NONE => false,
+            parent => self.defer(self.tasks[parent].instance, event, stamp),
+        }
+    }
+
+    /// A request reaches a paused instance. As many wait there as the queue holds; others are refused at once,
+    /// as by the backlog of an operating system.
+    #[cold]
+    pub(crate) fn arrive_while_paused(&mut self, root: TaskId) {
+        let task = &self.tasks[root];
+        let replica = self.instances[task.instance].replica;
+        if !task.accept_delayed && replica == NONE {
+            self.report_arrival(root);
+        }
+        let task = &mut self.tasks[root];
+        let instance = &mut self.instances[task.instance];
+        if instance.waiting + instance.unaccepted >= instance.queue_capacity {
+            if replica != NONE {
+                self.report_arrival(root);
+            }
+            self.refuse_at_full_queue(root);
+            return;
+        }
+        let entry = match instance.revision {
+            NONE => task.pc,
+            revision => self.revisions.entry(revision, task.pc),
+        };
+        let needs_worker =
+            instance.blocking || matches!(self.program.ops[entry as usize], Op::Compute { .. });
+        if needs_worker && instance.guard.is_none() && replica == NONE {
+            task.pc = entry;
+            let was_late = std::mem::take(&mut task.accept_delayed);
+            let since = if was_late { task.since } else { self.now };
+            self.enqueue(root, since);
+            return;
+        }
+        task.state = TaskState::Unaccepted;
+        task.stamp = Stamp::NONE;
+        let deferred = (Event::Deliver(root), Stamp::NONE);
+        instance.deferred.push(deferred);
+        if self.reporter.details && replica == NONE {
+            self.reporter.activity(root, span::Doing::Queued);
+        }
+        self.add_unaccepted(root);
+    }
+
+    /// A request waits for its instance to accept it, and counts as queued.
+    pub(crate) fn add_unaccepted(&mut self, root: TaskId) {
+        let task = &mut self.tasks[root];
+        if !task.accept_delayed {
+            (task.accept_delayed, task.since) = (true, self.now);
+        }
+        let instance = &mut self.instances[task.instance];
+        instance.unaccepted += 1;
+        instance.load_changed(self.now);
+        self.reporter.add_queued(instance.service, 1);
+    }
+
+    /// One request fewer waits outside an instance.
+    pub(crate) fn remove_unaccepted(&mut self, id: InstanceId) {
+        let instance = &mut self.instances[id];
+        instance.unaccepted -= 1;
+        instance.load_changed(self.now);
+        self.reporter.add_queued(instance.service, -1);
+    }
+
+    /// A request that has waited outside is accepted: its wait counts from its arrival.
+    #[cold]
+    pub(crate) fn serve_delayed(&mut self, root: TaskId) {
+        let task = &mut self.tasks[root];
+        task.accept_delayed = false;
+        let since = task.since;
+        let instance = &self.instances[task.instance];
+        let first = self.program.ops[task.pc as usize];
+        if instance.blocking || matches!(first, Op::Compute { .. }) {
+            self.acquire_worker_since(root, since);
+            return;
+        }
+        task.admitted = true;
+        self.reporter.served(instance.service as usize, since);
+        self.served_after(root, self.now.since(since));
+        self.continue_task(root, Outcome::Success);
+    }
+}

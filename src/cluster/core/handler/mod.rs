@@ -1,0 +1,274 @@
+//! A handler at work: tasks run the program of their endpoint.
+//!
+//! A request reaches its instance, gets a worker, computes, waits, calls, forks, and answers. What continues at
+//! once is put on the agenda rather than called, so that a chain of empty handlers does not exhaust the stack.
+
+mod branches;
+pub(super) mod program;
+pub(super) mod task;
+
+use crate::core::caller::NewCall;
+use crate::core::id::{ShareId, SiteId};
+use crate::core::instance::workers::slowed;
+use crate::core::{Core, Event, Op, TaskId};
+use engine::{Bits, Keyed, Stamp};
+use policy::Outcome;
+use program::ServedBy;
+use task::{Task, TaskState};
+
+/// Separates the draws of a handler's steps: an odd constant, so that no two program counters give the same
+/// key.
+const STEP: u64 = 0xd1b5_4a32_d192_ed03;
+
+impl Core {
+    /// Continues after a step that ended with `outcome`: runs the program, with a shortcut for the two most
+    /// common operations.
+    #[inline(always)]
+    pub(crate) fn continue_task(&mut self, id: TaskId, outcome: Outcome) {
+        let task = &self.tasks[id];
+        if outcome != Outcome::Success {
+            self.task_ended(id, outcome);
+            return;
+        }
+        match self.program.ops[task.pc as usize] {
+            Op::End => self.task_ended(id, outcome),
+            Op::Compute { .. } if !self.instances[task.instance].blocking => {
+                self.acquire_worker(id);
+            }
+            _ => self.run_program(id),
+        }
+    }
+
+    /// Runs the program until the task has to wait for something.
+    pub(crate) fn run_program(&mut self, id: TaskId) {
+        loop {
+            let task = &mut self.tasks[id];
+            let pc = task.pc;
+            match self.program.ops[pc as usize] {
+                Op::Compute { .. } => {
+                    if self.instances[task.instance].blocking {
+                        self.compute_in_turn(id);
+                    } else {
+                        self.acquire_worker(id);
+                    }
+                    return;
+                }
+                Op::Wait { sampler } => {
+                    let time = self.program.samplers[sampler as usize].sample(&mut step_bits(task));
+                    task.stamp = self.engine.schedule(self.now + time, Event::Finish(id));
+                    self.reporter.set_state(id, task, TaskState::Sleeping);
+                    return;
+                }
+                Op::Call { site, optional } => {
+                    if optional && self.skips_optional(id) {
+                        continue;
+                    }
+                    self.start_call(self.call_of(id, site));
+                    return;
+                }
+                Op::Fork { table, require } => {
+                    self.fork(id, table, require);
+                    return;
+                }
+                Op::Repeat { times: 0, .. } => task.pc += 1,
+                Op::Repeat { times, body } => {
+                    self.repeat(id, times, body);
+                    return;
+                }
+                Op::Hold { pool, .. } => {
+                    self.hold(id, pool);
+                    return;
+                }
+                Op::Choose { table } => {
+                    task.pc = self.program.alternative(table, step_bits(task).unit());
+                }
+                Op::Jump { to } => task.pc = to,
+                Op::Fail { ratio } => {
+                    if step_bits(task).unit() < ratio {
+                        self.record_failure_cause(id);
+                        self.task_ended(id, Outcome::Error);
+                        return;
+                    }
+                    task.pc += 1;
+                }
+                Op::Read { table } => self.read(id, table),
+                Op::ReadAtReplica { table } => self.read_at_replica(id, table),
+                Op::Write {
+                    table,
+                    if_unchanged,
+                    once,
+                } => {
+                    if !self.write(id, table, if_unchanged, once) {
+                        self.task_ended(id, Outcome::Conflict);
+                        return;
+                    }
+                }
+                Op::CacheLookup { cache, hit } => self.look_up_cache(id, cache, hit),
+                Op::CoalescedMiss { .. } => {
+                    self.join_miss(id);
+                    return;
+                }
+                Op::CacheFill { cache, lookup } => self.fill_cache(id, cache, lookup),
+                Op::EnterGroup { served_by } if served_by != ServedBy::LeaderAfterCommit => {
+                    task.pc += 1
+                }
+                Op::EnterGroup { .. }
+                | Op::ReplicatedRead { .. }
+                | Op::ReplicatedWrite { .. }
+                | Op::Transaction { .. }
+                | Op::Publish { .. } => {
+                    self.delegate_step(id);
+                    return;
+                }
+                Op::End => {
+                    self.task_ended(id, Outcome::Success);
+                    return;
+                }
+            }
+        }
+    }
+
+    /// The call that a task makes at a site of the program.
+    #[inline(always)]
+    pub(super) fn call_of(&self, id: TaskId, site: u32) -> NewCall {
+        let task = &self.tasks[id];
+        NewCall {
+            site: SiteId::from(site) + self.workloads.len() as u32,
+            local: self.instances[task.instance].local,
+            key: step_key(task.key, task.pc),
+            parent: id,
+            origin: task.origin,
+        }
+    }
+
+    /// The agenda continues a task: what it waited for has happened, or it is new.
+    #[inline(never)]
+    pub(crate) fn resume(&mut self, id: TaskId) {
+        let task = &mut self.tasks[id];
+        if task.state == TaskState::Zombie {
+            self.free_task(id);
+            return;
+        }
+        debug_assert_eq!(task.state, TaskState::Runnable);
+        let outcome = task.outcome;
+        self.continue_task(id, outcome);
+    }
+
+    /// A compute or wait step is over.
+    #[inline(never)]
+    pub(crate) fn finish_step(&mut self, id: TaskId, stamp: Stamp) {
+        let task = &mut self.tasks[id];
+        if task.stamp != stamp {
+            return;
+        }
+        if task.state == TaskState::Sleeping {
+            let instance = task.instance;
+            if self.paused != 0 && self.defer(instance, Event::Finish(id), stamp) {
+                return;
+            }
+            let task = &mut self.tasks[id];
+            task.stamp = Stamp::NONE;
+            task.pc += 1;
+            self.run_program(id);
+            return;
+        }
+        self.computed(id);
+    }
+
+    /// A blocking request has one worker, so its tasks compute one at a time.
+    fn compute_in_turn(&mut self, id: TaskId) {
+        let root = self.tasks[id].root;
+        if self.tasks[root].computing {
+            let task = &mut self.tasks[id];
+            self.reporter
+                .set_state(id, task, TaskState::WaitingForSibling);
+            self.siblings.get_or_default(root).push_back(id);
+            return;
+        }
+        self.tasks[root].computing = true;
+        self.compute(id);
+    }
+
+    /// Work begins; the task has its worker.
+    #[inline]
+    pub(crate) fn compute(&mut self, id: TaskId) {
+        let task = &mut self.tasks[id];
+        let Op::Compute { sampler } = self.program.ops[task.pc as usize] else {
+            unreachable!("only compute steps need a worker");
+        };
+        let instance = &mut self.instances[task.instance];
+        let served_by = self.program.samplers[sampler as usize].sample(&mut step_bits(task));
+        self.reporter
+            .set_state(id, task, TaskState::Computing(ShareId::NONE));
+        if instance.sharing.is_some() {
+            // On shared cores, the event is that of the next job to end; the task's previous event is over.
+            task.stamp = Stamp::NONE;
+            let id_of_instance = task.instance;
+            self.start_shared_work(id_of_instance, id, served_by);
+            return;
+        }
+        task.due = self.now + slowed(served_by, instance.slowdown);
+        task.stamp = self.engine.schedule(task.due, Event::Finish(id));
+    }
+
+    /// The work of a compute step is done.
+    #[inline(always)]
+    pub(crate) fn computed(&mut self, id: TaskId) {
+        let task = &mut self.tasks[id];
+        task.stamp = Stamp::NONE;
+        task.pc += 1;
+        let (root, instance, since) = (task.root, task.instance, task.since);
+        if self.instances[instance].blocking {
+            let task = if root == id {
+                task
+            } else {
+                &mut self.tasks[root]
+            };
+            task.computing = false;
+            if task.descendants > 0 {
+                self.next_sibling(root);
+            }
+        } else {
+            task.state = TaskState::Runnable;
+            let gave_up = self.tasks[root].gave_up;
+            self.account_waste(instance, since, gave_up);
+            self.release_worker(instance);
+            // The worker may have gone to another task of this request, or a task may have been dropped for
+            // having waited too long: either can end the request.
+            match self.tasks[id].state {
+                TaskState::Runnable => {}
+                TaskState::Zombie => return self.free_task(id),
+                _ => return,
+            }
+        }
+        self.continue_task(id, Outcome::Success);
+    }
+
+    fn next_sibling(&mut self, root: TaskId) {
+        let Some(waiting) = self.siblings.get_mut(&root) else {
+            return;
+        };
+        let next = waiting.pop_front();
+        if waiting.is_empty() {
+            self.siblings.remove(&root);
+        }
+        if let Some(id) = next {
+            self.tasks[root].computing = true;
+            self.compute(id);
+        }
+    }
+}
+
+/// The key for what is drawn at a task's step, or for the call made there. It only has to differ from step to
+/// step, also along nested calls (a plain sum would not depend on the order of two steps); the generator made
+/// from it mixes the bits.
+#[inline]
+pub(crate) fn step_key(key: u64, pc: u32) -> u64 {
+    let step = (u64::from(pc) + 1).wrapping_mul(STEP);
+    key.wrapping_add(step).rotate_left(23)
+}
+
+#[inline]
+pub(crate) fn step_bits(task: &Task) -> Keyed {
+    Keyed::new(step_key(task.key, task.pc))
+}

@@ -1,0 +1,208 @@
+//! The guard of an instance: admission control, which accepts or refuses requests, and degradation, which
+//! decides when optional steps are skipped.
+//!
+//! The policies are the same code as in a live service. Every admitted request is returned to them exactly
+//! once, however it ends.
+
+use super::Instance;
+use crate::cause::Link;
+use crate::core::{Core, TaskId};
+use crate::span::{Note, Refusal, SpanFact};
+use clock::{Duration, Instant};
+use engine::{Bits, Keyed};
+use model::Service;
+use policy::config::{AdmissionConfig, DegradeConfig};
+use policy::{Admission, Admitted, Arriving, Degrader, Outcome, Pushback};
+
+/// Separates the draws of admission control from the other draws of a request.
+const ADMISSION: u64 = 0x6164_6d69_7400_0000;
+
+/// The guard of one instance.
+#[derive(Debug)]
+pub(crate) struct Guard {
+    admission: Admission,
+    degrader: Option<Degrader>,
+    // To start anew after a crash.
+    config: (AdmissionConfig, Option<DegradeConfig>),
+}
+
+impl Guard {
+    /// `None` if the service has neither admission control nor degradation.
+    pub(crate) fn new(service: &Service) -> Option<Box<Self>> {
+        if service.admission.layers.is_empty() && service.degrade.is_none() {
+            return None;
+        }
+        Some(Box::new(Self {
+            admission: Admission::new(&service.admission),
+            degrader: service.degrade.as_ref().map(Degrader::new),
+            config: (service.admission.clone(), service.degrade),
+        }))
+    }
+
+    /// The instance has lost its memory and its requests.
+    pub(crate) fn reset(&mut self) {
+        self.admission = Admission::new(&self.config.0);
+        self.degrader = self.config.1.as_ref().map(Degrader::new);
+    }
+
+    /// A request is about to be served after it has `waited`.
+    #[cold]
+    pub(crate) fn served_after(&mut self, now: Instant, waited: Duration) {
+        self.admission.dequeued(now, waited);
+    }
+
+    #[cold]
+    fn queue_changed(&mut self, now: Instant, length: u32, waited: Duration) {
+        if let Some(degrader) = &mut self.degrader {
+            degrader.observe(now, length, waited);
+        }
+    }
+
+    /// The number of requests that each concurrency limit counts.
+    pub(crate) fn in_flight(&self) -> impl Iterator<Item = u32> + '_ {
+        self.admission.in_flight()
+    }
+}
+
+impl Instance {
+    /// The queue has changed; a request that left it has `waited`.
+    #[inline]
+    pub(crate) fn queue_changed(&mut self, now: Instant, waited: Duration) {
+        if let Some(guard) = &mut self.guard {
+            guard.queue_changed(now, self.waiting, waited);
+        }
+        self.load_changed(now);
+    }
+}
+
+/// What is stored with requests, by slot, if there are guards.
+#[derive(Debug, Default)]
+pub(crate) struct Permits {
+    /// The permit of an admitted request.
+    admitted: Vec<Option<Admitted>>,
+    /// The key of the last request that was refused there, and how long its caller should wait. The key tells
+    /// whether it belongs to the slot's current owner, so that nothing has to be cleared.
+    pushbacks: Vec<(u64, Duration)>,
+}
+
+impl Permits {
+    pub(crate) fn has(&self, root: TaskId) -> bool {
+        matches!(self.admitted.get(root.index()), Some(Some(_)))
+    }
+
+    /// The number of admitted requests.
+    pub(crate) fn len(&self) -> usize {
+        self.admitted.iter().flatten().count()
+    }
+
+    /// A request is lost with its instance, which forgets it.
+    pub(crate) fn remove(&mut self, root: TaskId) {
+        if let Some(permit) = self.admitted.get_mut(root.index()) {
+            *permit = None;
+        }
+    }
+
+    fn take(&mut self, root: TaskId) -> Option<Admitted> {
+        self.admitted.get_mut(root.index())?.take()
+    }
+}
+
+/// The entry of a slot in a list, which grows as needed.
+fn entry<T: Default>(list: &mut Vec<T>, slot: TaskId) -> &mut T {
+    let slot = slot.index();
+    if list.len() <= slot {
+        list.resize_with(slot + 1, T::default);
+    }
+    &mut list[slot]
+}
+
+impl Core {
+    /// A request arrives at a guarded instance. Returns whether it is admitted; otherwise it is answered.
+    pub(crate) fn admit(&mut self, root: TaskId) -> bool {
+        let task = &self.tasks[root];
+        let instance = &mut self.instances[task.instance];
+        let Some(guard) = &mut instance.guard else {
+            return true;
+        };
+        let arriving = Arriving {
+            priority: task.origin.priority,
+            key: u64::from(task.origin.record()),
+        };
+        let mut bits = Keyed::new(task.key ^ ADMISSION);
+        let asked = guard
+            .admission
+            .admit(self.now, &arriving, &mut || bits.next_u64());
+        match asked {
+            Ok(permit) => {
+                *entry(&mut self.permits.admitted, root) = Some(permit);
+                true
+            }
+            Err(rejected) => {
+                if let Some(at) = rejected.retry_at {
+                    *entry(&mut self.permits.pushbacks, root) = (task.key, at.since(self.now));
+                }
+                self.reporter.refused(instance.service as usize);
+                if self.reporter.details {
+                    let (task, why) = (root, Refusal::Admission);
+                    self.reporter.span(SpanFact::Refused { task, why });
+                }
+                if self.causes.is_some() {
+                    self.record_refusal_cause(root, |service, _| Link::Admission { service });
+                }
+                self.send_answer(root, Outcome::Rejected);
+                false
+            }
+        }
+    }
+
+    /// A request is about to be served after it has `waited`.
+    pub(crate) fn served_after(&mut self, root: TaskId, waited: Duration) {
+        let instance = &mut self.instances[self.tasks[root].instance];
+        if let Some(guard) = &mut instance.guard {
+            guard.served_after(self.now, waited);
+        }
+    }
+
+    /// A request leaves a guarded instance: answered with this outcome, or stopped because its caller has given
+    /// up. It has no permit if it was not admitted, or has left before.
+    pub(crate) fn release_permit(&mut self, root: TaskId, outcome: Option<Outcome>) {
+        let instance = &mut self.instances[self.tasks[root].instance];
+        let (Some(guard), Some(permit)) = (&mut instance.guard, self.permits.take(root)) else {
+            return;
+        };
+        match outcome {
+            Some(outcome) => guard.admission.ended(self.now, permit, outcome),
+            None => guard.admission.dropped(self.now, permit),
+        }
+    }
+
+    /// The pushback in the refusal of a request.
+    #[inline(never)]
+    pub(crate) fn pushback_of(&self, root: TaskId) -> Pushback {
+        match self.permits.pushbacks.get(root.index()) {
+            Some(&(key, after)) if key == self.tasks[root].key => Pushback::After(after),
+            _ => Pushback::None,
+        }
+    }
+
+    /// Skips the optional call that a task has reached, if its instance is degraded. Returns whether it did.
+    #[inline(never)]
+    pub(crate) fn skips_optional(&mut self, id: TaskId) -> bool {
+        let now = self.now;
+        let task = &mut self.tasks[id];
+        let instance = &self.instances[task.instance];
+        let degrader = instance.guard.as_ref().and_then(|g| g.degrader.as_ref());
+        let degraded = degrader.is_some_and(|degrader| degrader.is_degraded(now));
+        if degraded {
+            task.degraded = true;
+            task.pc += 1;
+            self.reporter.skipped(instance.service as usize);
+            self.record_skip_cause(id);
+            if self.reporter.details {
+                let (task, what) = (id, Note::SkippedCall);
+                self.reporter.span(SpanFact::Notes { task, what });
+            }
+        }
+        degraded
+    }
+}

@@ -1,0 +1,94 @@
+//! The end of a request at its instance: the answer is sent, or reaches its caller at once.
+
+use crate::core::handler::task::TaskState;
+use crate::core::{CallId, Core, TaskId};
+use crate::span::SpanFact;
+use engine::{Bits, Keyed, Stamp};
+use policy::Outcome;
+
+/// Draws whether a fault makes an answered request fail.
+const FAULT: u64 = 0x6661_756c_7400_0000;
+
+impl Core {
+    /// The handler of a request has ended with `outcome`.
+    #[inline(always)]
+    pub(in crate::core) fn request_served(&mut self, root: TaskId, mut outcome: Outcome) {
+        let task = &self.tasks[root];
+        let instance = &self.instances[task.instance];
+        if task.degraded && outcome == Outcome::Success {
+            outcome = Outcome::Degraded;
+        }
+        if !instance.open || instance.error_ratio > 0.0 || self.reporter.details {
+            self.served_general(root, outcome);
+            return;
+        }
+        self.reporter.completed(instance.service as usize);
+        self.answer(root, outcome);
+    }
+
+    /// The same where the instance may be down, guarded or faulty, or an observer follows every request. Separate, to
+    /// keep the common path short.
+    #[inline(never)]
+    fn served_general(&mut self, root: TaskId, mut outcome: Outcome) {
+        let task = &self.tasks[root];
+        let instance = &self.instances[task.instance];
+        let (open, service) = (instance.open, instance.service as usize);
+        if instance.error_ratio > 0.0
+            && outcome.is_success()
+            && Keyed::new(task.key ^ FAULT).unit() < instance.error_ratio
+        {
+            outcome = Outcome::Error;
+            self.record_failure_cause(root);
+        }
+        self.reporter.completed(service);
+        if self.reporter.details {
+            let task = root;
+            self.reporter.span(SpanFact::Served { task, outcome });
+        }
+        if !open {
+            self.detect(root, outcome);
+        }
+        self.release_permit(root, Some(outcome));
+        self.answer(root, outcome);
+    }
+
+    /// A request has its answer, which is sent, or reaches the caller at once.
+    #[inline(always)]
+    fn answer(&mut self, root: TaskId, outcome: Outcome) {
+        let task = &self.tasks[root];
+        // Branches whose outcome no longer matters still use the worker of a blocking request.
+        if task.has_worker && task.descendants == 0 {
+            self.release_request_worker(root);
+        }
+        let task = &self.tasks[root];
+        let heard_at_once = task.call != CallId::NONE && self.network.is_instant();
+        if heard_at_once && self.paused == 0 && self.may_recurse() {
+            self.attempt_answered(root, outcome);
+        } else {
+            self.send_answer(root, outcome);
+            if self.reporter.details {
+                self.trace_loss(root);
+            }
+        }
+    }
+
+    /// The request or answer that `root` stands for is over: frees the slot, unless branches still run.
+    #[inline(always)]
+    pub(crate) fn release_root(&mut self, root: TaskId) {
+        let task = &mut self.tasks[root];
+        if task.descendants == 0 {
+            task.state = TaskState::Free;
+            task.stamp = Stamp::NONE;
+            self.tasks.remove(root);
+        } else {
+            task.state = TaskState::Lingering;
+        }
+    }
+
+    #[inline]
+    pub(crate) fn free_task(&mut self, id: TaskId) {
+        self.tasks[id].state = TaskState::Free;
+        self.tasks[id].stamp = Stamp::NONE;
+        self.tasks.remove(id);
+    }
+}

@@ -1,0 +1,151 @@
+//! A request reaches its instance, which accepts it, or is down, paused or about to stop.
+
+use crate::core::{CallId, Core, NONE, Notice, Pc, TaskId};
+use crate::span::SpanFact;
+use clock::Instant;
+use model::{Abandoned, CrashMode};
+use policy::Outcome;
+
+impl Core {
+    /// A request reaches its instance.
+    #[inline(never)]
+    pub(crate) fn deliver(&mut self, root: TaskId) {
+        let task = &self.tasks[root];
+        let instance = &self.instances[task.instance];
+        if !instance.open {
+            self.deliver_general(root);
+            return;
+        }
+        if task.gave_up != Instant::NEVER && instance.abandoned != Abandoned::Serve {
+            self.release_root(root);
+            return;
+        }
+        let blocking = instance.blocking;
+        self.report_arrival(root);
+        if blocking {
+            self.acquire_worker(root);
+        } else {
+            self.continue_task(root, Outcome::Success);
+        }
+    }
+
+    /// The same for instances that may be down, paused or guarded. Separate, to keep the common path short.
+    #[inline(never)]
+    pub(crate) fn deliver_general(&mut self, root: TaskId) {
+        let task = &mut self.tasks[root];
+        let instance = &mut self.instances[task.instance];
+        if !instance.is_up() {
+            if self.causes.is_some() {
+                self.record_down_cause(root);
+            }
+            let task = &self.tasks[root];
+            let instance = &self.instances[task.instance];
+            // A machine that has vanished does not answer; one that is starting refuses connections.
+            if instance.crashes > 0 && instance.crash_mode == CrashMode::Blackhole {
+                self.lose(root);
+            } else if task.forwarded {
+                self.return_to_forwarder(root);
+            } else {
+                self.send_answer(root, Outcome::Unavailable);
+            }
+            return;
+        }
+        if task.sent > instance.refuses_since && task.call != CallId::NONE {
+            self.refuse_while_stopping(root);
+            return;
+        }
+        if task.gave_up != Instant::NEVER && instance.abandoned != Abandoned::Serve {
+            self.release_root(root);
+            return;
+        }
+        if instance.pauses > 0 {
+            self.arrive_while_paused(root);
+            return;
+        }
+        if instance.replica != NONE && self.needs_leader(root) {
+            self.notify(Notice::AtReplica(root));
+            return;
+        }
+        self.accept(root);
+    }
+
+    /// Whether only the leader of a group may serve a request.
+    fn needs_leader(&self, root: TaskId) -> bool {
+        let task = &self.tasks[root];
+        // The outcome of a job goes to the station that runs it.
+        !task.is_job && self.program.needs_leader(self.entry(root))
+    }
+
+    /// The first operation of a request, in the program that its instance runs.
+    fn entry(&self, root: TaskId) -> Pc {
+        let task = &self.tasks[root];
+        match self.instances[task.instance].revision {
+            NONE => task.pc,
+            revision => self.revisions.entry(revision, task.pc),
+        }
+    }
+
+    /// A request has reached an instance that can serve it.
+    pub(crate) fn accept(&mut self, root: TaskId) {
+        let entry = self.entry(root);
+        let task = &mut self.tasks[root];
+        task.pc = entry;
+        let was_delayed = task.accept_delayed;
+        let instance = &self.instances[task.instance];
+        let blocking = instance.blocking;
+        if !was_delayed || instance.replica != NONE {
+            self.report_arrival(root);
+        }
+        if !self.admit(root) {
+            return;
+        }
+        if was_delayed {
+            self.serve_delayed(root);
+        } else if blocking {
+            self.acquire_worker(root);
+        } else {
+            self.continue_task(root, Outcome::Success);
+        }
+    }
+
+    /// A request has reached an instance that accepts no new ones.
+    #[cold]
+    fn refuse_while_stopping(&mut self, root: TaskId) {
+        if self.causes.is_some() {
+            self.record_down_cause(root);
+        }
+        let task = &self.tasks[root];
+        // If it was down when the request was sent, that was counted then.
+        if task.sent > self.instances[task.instance].up_since {
+            let site = &self.sites[self.calls[task.call].site];
+            self.reporter.sent_to_dead(site.edge as usize);
+        }
+        if task.forwarded {
+            self.return_to_forwarder(root);
+        } else {
+            self.send_answer(root, Outcome::Unavailable);
+        }
+    }
+
+    /// Reports that a request has reached an instance; for a replica, that it accepts the request.
+    pub(crate) fn report_arrival(&mut self, root: TaskId) {
+        let instance = &self.instances[self.tasks[root].instance];
+        self.reporter.arrived(instance.service as usize);
+        if self.reporter.details {
+            self.trace_arrival(root);
+        }
+    }
+
+    /// Reports that an instance accepts a request, with its cause if no caller waits for it.
+    fn trace_arrival(&mut self, root: TaskId) {
+        let task = &self.tasks[root];
+        let at = self.instances[task.instance].at();
+        let cause = task.job().map(|job| {
+            let entries = &self.program.entries[at.service as usize];
+            let endpoint = entries.iter().position(|&entry| entry == task.pc);
+            self.job_cause(job, endpoint.map(|number| number as u32))
+        });
+        let task = root;
+        self.reporter.span(SpanFact::Arrives { task, at, cause });
+    }
+}

@@ -1,0 +1,153 @@
+//! Cancellation: stops the tasks of a request whose caller has given up or whose instance has crashed, and releases
+//! what they hold.
+
+use super::Instance;
+use crate::core::handler::task::{Task, TaskState};
+use crate::core::{Core, Notice, Op, Slab, StepId, TaskId};
+use crate::span::SpanFact;
+use clock::Duration;
+use engine::Stamp;
+
+impl Core {
+    /// Stops a request whose caller has given up.
+    pub(crate) fn stop_request(&mut self, root: TaskId) {
+        self.stop_tasks(root);
+        self.release_permit(root, None);
+        match self.tasks[root].state {
+            // Freed by what refers to it, or about to be; or the answer is in transit, and will find no caller.
+            TaskState::Free | TaskState::Zombie | TaskState::AnswerInTransit => {}
+            _ => self.release_root(root),
+        }
+    }
+
+    /// Stops all tasks of a request and releases its workers. The slot of the root stays for the answer. If the
+    /// queue or the agenda still refers to it, it becomes dead, and they free it.
+    pub(crate) fn stop_tasks(&mut self, root: TaskId) {
+        let id_of_instance = self.tasks[root].instance;
+        let mut workers = 0;
+        if self.tasks[root].descendants > 0 {
+            for id in self.descendants(root) {
+                self.detached_branches.remove(&(root, id));
+                workers += u32::from(self.stop_task(id));
+                if self.tasks[id].state != TaskState::Zombie {
+                    self.free_task(id);
+                }
+            }
+            self.tasks[root].descendants = 0;
+            self.siblings.remove(&root);
+        }
+        if !matches!(
+            self.tasks[root].state,
+            TaskState::AnswerInTransit | TaskState::Lost
+        ) {
+            workers += u32::from(self.stop_task(root));
+        }
+        let instance = &mut self.instances[id_of_instance];
+        if instance.queue.len() > 2 * instance.waiting as usize + MAX_ZOMBIES {
+            reap_zombies(&mut self.tasks, instance);
+        }
+        // Released last, so that none of the request's own tasks can get them.
+        self.release_dropped_connections();
+        self.reassign_dropped_misses();
+        for _ in 0..workers {
+            self.release_worker(id_of_instance);
+        }
+        if self.tasks[root].has_worker {
+            self.release_request_worker(root);
+        }
+    }
+
+    /// Ends what a task is doing; returns whether a worker has to be released for it.
+    fn stop_task(&mut self, id: TaskId) -> bool {
+        let task = &mut self.tasks[id];
+        let state = std::mem::replace(&mut task.state, TaskState::Stopped);
+        let instance_id = task.instance;
+        if self.reporter.details {
+            self.reporter.span(SpanFact::Stopped { task: id });
+        }
+        match state {
+            TaskState::Computing(job) => {
+                task.stamp = Stamp::NONE;
+                let (root, since) = (task.root, task.since);
+                self.tasks[root].computing = false;
+                let instance = &mut self.instances[instance_id];
+                instance.frozen.remove(&id);
+                if let Some(sharing) = &mut instance.sharing {
+                    let ended = sharing.remove(self.now, id, job);
+                    self.shared_work_changed(instance_id);
+                    if let Some(ended) = ended {
+                        self.account_shared_waste(ended);
+                    }
+                }
+                if !self.instances[instance_id].blocking {
+                    let gave_up = self.tasks[root].gave_up;
+                    self.account_waste(instance_id, since, gave_up);
+                    return true;
+                }
+            }
+            TaskState::Sleeping => task.stamp = Stamp::NONE,
+            TaskState::Runnable => task.state = TaskState::Zombie,
+            TaskState::Queued => {
+                task.state = TaskState::Zombie;
+                let instance = &mut self.instances[instance_id];
+                instance.waiting -= 1;
+                instance.queue_changed(self.now, Duration::ZERO);
+                self.reporter.add_queued(instance.service, -1);
+            }
+            TaskState::Calling(call) => self.abandon_call(call),
+            TaskState::Unaccepted => {
+                task.state = TaskState::Zombie;
+                self.remove_unaccepted(instance_id);
+            }
+            TaskState::AtStation(number) => {
+                if task.accept_delayed {
+                    self.remove_unaccepted(instance_id);
+                }
+                self.notify(Notice::StepStopped(StepId { number, task: id }));
+            }
+            TaskState::Forked(fork) => {
+                self.forks.remove(fork);
+                self.parent_stopped(id);
+            }
+            TaskState::AwaitingConnection(turn) => {
+                self.leave_pool(id, turn);
+            }
+            TaskState::AwaitingLookup(turn) => self.leave_miss(id, turn),
+            _ => {}
+        }
+        false
+    }
+
+    /// A task is stopped that waits for one below it, for which it may hold something.
+    fn parent_stopped(&mut self, id: TaskId) {
+        let task = &self.tasks[id];
+        match self.program.ops[task.pc as usize] {
+            Op::Hold { pool, .. } => self.drop_connection(task.instance, pool),
+            Op::CoalescedMiss { .. } => self.drop_miss(id),
+            _ => {}
+        }
+    }
+}
+
+/// A queue is cleared of dead tasks if it has more of them than this, and more than live ones.
+const MAX_ZOMBIES: usize = 64;
+
+/// Removes dead tasks from a queue: those at the front, or all of them if there are many.
+#[cold]
+pub(super) fn reap_zombies(tasks: &mut Slab<TaskId, Task>, instance: &mut Instance) {
+    let mut gone = |item: u32| {
+        let item = TaskId::from(item);
+        let dead = tasks[item].state == TaskState::Zombie;
+        if dead {
+            tasks[item].state = TaskState::Free;
+            tasks[item].stamp = Stamp::NONE;
+            tasks.remove(item);
+        }
+        dead
+    };
+    if instance.queue.len() > 2 * instance.waiting as usize + MAX_ZOMBIES {
+        instance.queue.retain(|item| !gone(item));
+    } else {
+        instance.queue.trim(gone);
+    }
+}

@@ -1,0 +1,256 @@
+//! Instances and their resources.
+//!
+//! A request [arrives](arrival), passes [admission], waits for one of the [workers], and is [answered](answer) or
+//! [cancelled](cancel). Its work may need cores ([`processor_sharing`], [`quota`]) and connections ([`pool`]).
+
+pub(super) mod admission;
+mod answer;
+mod arrival;
+mod cancel;
+mod meter;
+pub(super) mod pool;
+mod processor_sharing;
+mod quota;
+pub(super) mod revision;
+mod shared_work;
+pub(super) mod workers;
+
+use crate::core::Event;
+use crate::core::network::location::Location;
+use crate::core::table::Table;
+use crate::core::{InstanceId, NONE, TaskId, sampler};
+use crate::span::At;
+use admission::Guard;
+use clock::{Duration, Instant};
+use engine::{Sampler, Stamp};
+use meter::Meter;
+use model::{Abandoned, CrashMode, Discovery, Model, Threading};
+use policy::Queue;
+use processor_sharing::ProcessorSharing;
+use protocol::ordered_map::OrderedMap;
+
+/// A running copy of a service.
+#[derive(Debug)]
+#[repr(C, align(64))] // in this order: each request needs what comes first, in two cache lines
+pub(crate) struct Instance {
+    /// Whether it is up, not paused, and has nothing that checks requests first: see [`Self::settle`].
+    pub(crate) open: bool,
+    /// Whether it is open, and has nothing but workers and a queue that is served in order: see [`super::fast`].
+    pub(crate) plain: bool,
+    /// As its service.
+    pub(crate) blocking: bool,
+    pub(crate) abandoned: Abandoned,
+    pub(crate) service: u32,
+    pub(crate) workers: u32,
+    /// The number of busy workers.
+    pub(crate) busy: u32,
+    /// The number of live tasks in the queue; dead ones are removed later.
+    pub(crate) waiting: u32,
+    pub(crate) queue_capacity: u32,
+    /// If it has admission control or degradation.
+    pub(crate) guard: Option<Box<Guard>>,
+    /// If an autoscaler measures it.
+    pub(crate) meter: Option<Box<Meter>>,
+    /// Present where the speed of work depends on other work: it shares the cores, or gets in its way.
+    pub(crate) sharing: Option<Box<ProcessorSharing>>,
+    /// The product of the current factors.
+    pub(crate) slowdown: f64,
+    /// The share of requests that fail in addition to failures of their handlers.
+    pub(crate) error_ratio: f64,
+    pub(crate) queue: Queue,
+    pub(crate) location: Location,
+    /// Its number among the instances of its service, from 0.
+    pub(crate) local: u32,
+    /// Its number among all replicas, where its service is replicated; else [`NONE`].
+    pub(crate) replica: u32,
+    /// The number of requests that wait to be accepted: for the end of a pause, or for a leader.
+    pub(crate) unaccepted: u32,
+    pub(crate) sharing_stamp: Stamp,
+    /// Whether it serves requests, or will once it is ready; otherwise it is on standby, or about to replace
+    /// others.
+    pub(crate) is_current: bool,
+    /// The deployment that is replacing it.
+    pub(crate) replaced_by: Option<u32>,
+    /// Whether it has begun to stop, and still runs.
+    pub(crate) terminating: bool,
+    /// It restarts because it has failed its liveness probe.
+    pub(crate) is_unhealthy: bool,
+    /// It was stopped on purpose, which counts as one crash.
+    pub(crate) is_standby: bool,
+    /// The number of crashes that keep it down, and how callers find out.
+    pub(crate) crashes: u32,
+    pub(crate) crash_mode: CrashMode,
+    /// The event that ends its start-up; [`Stamp::NONE`] when it is ready.
+    pub(crate) starting: Stamp,
+    /// When it last came up.
+    pub(crate) up_since: Instant,
+    /// It is up and does what its start needs, but serves no request yet.
+    pub(crate) initializing: bool,
+    /// The number of faults that pause it.
+    pub(crate) pauses: u32,
+    /// Of the faults that pause it, those that a restart has ended before their time.
+    pub(crate) pauses_ended_early: u32,
+    /// Events that have reached it while it was paused.
+    pub(crate) deferred: Vec<(Event, Stamp)>,
+    /// Work that a pause has stopped, by task, and how much of it is left.
+    pub(crate) frozen: OrderedMap<TaskId, Duration>,
+    /// It is about to stop, and refuses what is sent to it after this time.
+    pub(crate) refuses_since: Instant,
+    /// One of these factors: how much longer work takes because the instance has just started.
+    pub(crate) cold_slowdown: f64,
+    /// The edition that it runs; [`NONE`]: the model's own.
+    pub(crate) revision: u32,
+}
+
+impl Instance {
+    /// Updates `open` and `plain`, after any change that may affect them.
+    pub(crate) fn update_flags(&mut self) {
+        self.open = self.is_open();
+        self.plain = self.open
+            && self.error_ratio == 0.0
+            && self.sharing.is_none()
+            && self.queue.as_fifo().is_some();
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        self.is_up()
+            && self.pauses == 0
+            && self.refuses_since == Instant::NEVER
+            && self.guard.is_none()
+            && self.revision == NONE
+            && self.replica == NONE
+    }
+
+    /// Its name in reports.
+    pub(crate) fn at(&self) -> At {
+        At {
+            service: self.service,
+            instance: self.local,
+        }
+    }
+
+    /// Its cores, where those at work are counted, and not the workers.
+    pub(crate) fn cores(&self) -> Option<&ProcessorSharing> {
+        self.sharing
+            .as_deref()
+            .filter(|sharing| sharing.counts_cores())
+    }
+
+    /// Whether its process runs.
+    pub(crate) fn is_up(&self) -> bool {
+        self.crashes == 0 && self.starting == Stamp::NONE
+    }
+
+    /// Whether its start is over, too, so that it accepts requests.
+    pub(crate) fn has_started(&self) -> bool {
+        self.is_up() && !self.initializing
+    }
+}
+
+/// What the instances of a service have in common.
+#[derive(Debug)]
+pub(crate) struct ServiceState {
+    pub(crate) instances: u32,
+    pub(crate) startup: Sampler,
+    /// Whether callers may know fewer than all of its instances.
+    pub(crate) is_discovered: bool,
+    /// The instance that leads, where it is replicated, as the outside sees it.
+    pub(crate) leader: Option<InstanceId>,
+    /// Whether a version is being rolled out or back, so that autoscaling is suspended.
+    pub(crate) is_changing: bool,
+}
+
+/// All instances, with their locations.
+pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
+    let mut instances = Table::new();
+    let mut replicas = 0;
+    let places = model.places();
+    for (number, service) in model.services.iter().enumerate() {
+        for local in 0..model.slots(number) {
+            let is_standby = local >= service.instances;
+            let places = &places[number];
+            // An instance that can replace another one is at the same place.
+            let place = places[local as usize % places.len()];
+            let (zone, node) = place.map_or((NONE, NONE), |(zone, node)| (zone as u32, node));
+            let id = instances.next_id();
+            let service_id = number as u32;
+            let location = Location::Instance {
+                id,
+                service: service_id,
+                local,
+                zone,
+                node,
+            };
+            let replica = match service.replication {
+                Some(_) => replicas,
+                None => NONE,
+            };
+            replicas += u32::from(service.replication.is_some());
+            instances.push(Instance {
+                location,
+                service: service_id,
+                local,
+                replica,
+                workers: service.workers,
+                busy: 0,
+                queue: Queue::new(service.discipline),
+                waiting: 0,
+                unaccepted: 0,
+                sharing: ProcessorSharing::of(service),
+                sharing_stamp: Stamp::NONE,
+                blocking: service.threading == Threading::Blocking,
+                queue_capacity: service.queue_capacity.unwrap_or(u32::MAX),
+                abandoned: service.abandoned,
+                is_unhealthy: false,
+                is_standby,
+                crashes: u32::from(is_standby),
+                crash_mode: model::CrashMode::Refuse,
+                starting: Stamp::NONE,
+                up_since: Instant::ZERO,
+                initializing: false,
+                pauses: 0,
+                pauses_ended_early: 0,
+                deferred: Vec::new(),
+                frozen: OrderedMap::new(),
+                terminating: false,
+                refuses_since: Instant::NEVER,
+                is_current: !is_standby,
+                replaced_by: None,
+                slowdown: 1.0,
+                cold_slowdown: 1.0,
+                error_ratio: 0.0,
+                revision: NONE,
+                guard: Guard::new(service),
+                meter: service.autoscale.is_some().then(|| Box::new(Meter::new())),
+                open: false,
+                plain: false,
+            });
+            instances[id].update_flags();
+        }
+    }
+    instances
+}
+
+pub(super) fn services(model: &Model) -> Vec<ServiceState> {
+    let services = model.services.iter().enumerate();
+    let services = services.map(|(number, service)| ServiceState {
+        instances: model.slots(number),
+        startup: sampler::lower(&service.startup),
+        is_discovered: service.discovery != Discovery::Static
+            || service.autoscale.is_some()
+            || model.deployments.iter().any(|d| d.service == number),
+        leader: None,
+        is_changing: false,
+    });
+    services.collect()
+}
+
+/// By service, the number of its first instance.
+pub(super) fn first_instances(model: &Model) -> Vec<InstanceId> {
+    let firsts = (0..model.services.len()).scan(InstanceId::from(0), |next, service| {
+        let first = *next;
+        *next = first + model.slots(service);
+        Some(first)
+    });
+    firsts.collect()
+}

@@ -1,0 +1,428 @@
+//! Processor sharing: jobs on an instance share its cores evenly, none faster than one core. Where they get in each
+//! other's way, all are slower by the same factor.
+//!
+//! The service that jobs have received is stored as one number for all of them (virtual time): every job gains
+//! the same, so a job ends when that number has grown by the job's demand since its start. The core time that
+//! jobs use is stored in the same way. It differs from the received service if the cores are slow, or paused.
+
+use super::quota::{Quota, QuotaPeriods};
+use crate::core::id::ShareId;
+use crate::core::{Slab, TaskId};
+use clock::{Duration, Instant};
+use model::{Contention, Scheduling, Service};
+use std::collections::BTreeMap;
+
+/// The jobs of one instance.
+#[derive(Debug)]
+pub(crate) struct ProcessorSharing {
+    /// The average number of cores.
+    cores: f64,
+    /// The number of cores that can work at the same time: more than `cores` if a quota limits them.
+    max_parallel: f64,
+    quota: Option<Box<Quota>>,
+    /// How much jobs slow each other down; not at all by default.
+    contention: Contention,
+    /// Whether busy cores are counted, or busy workers as where nothing is shared.
+    counts_cores: bool,
+    /// As last reported.
+    reported: CoreUsage,
+    /// The number of parts in which a core is counted.
+    parts: f64,
+    /// 1 at the normal speed, 0 while paused.
+    speed: f64,
+    /// The service that a job has received that was there from the beginning, in nanoseconds.
+    attained: f64,
+    /// The core time that such a job has used, in nanoseconds.
+    used: f64,
+    at: Instant,
+    jobs: Slab<ShareId, Work>,
+    /// The numbers of all jobs, the next one to end first.
+    ends: BTreeMap<VirtualEnd, ShareId>,
+    started: u64,
+}
+
+/// How an instance uses its cores, for observers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct CoreUsage {
+    /// The cores at work, in the unit of [`Service::core_parts`].
+    pub(crate) busy: u32,
+    /// Whether there is work, but it is stopped because the quota is used up.
+    pub(crate) throttled: bool,
+}
+
+/// A job that is over.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct EndedWork {
+    pub(crate) task: TaskId,
+    /// Core time since its start, or since its caller gave up.
+    pub(crate) used: Duration,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Work {
+    end: VirtualEnd,
+    task: TaskId,
+    /// The core time used at its start, or when its caller gave up.
+    since: f64,
+}
+
+/// The order of jobs: by their end in virtual time, then by their start.
+#[derive(Clone, Copy, Debug)]
+struct VirtualEnd {
+    at: f64,
+    number: u64,
+}
+
+impl Ord for VirtualEnd {
+    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
+        #[cfg(test)]
+        tests::COMPARED.with(|count| count.set(count.get() + 1));
+        self.at
+            .total_cmp(&other.at)
+            .then(self.number.cmp(&other.number))
+    }
+}
+
+impl PartialOrd for VirtualEnd {
+    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl PartialEq for VirtualEnd {
+    fn eq(&self, other: &Self) -> bool {
+        self.cmp(other).is_eq()
+    }
+}
+
+impl Eq for VirtualEnd {}
+
+impl ProcessorSharing {
+    /// `None` if the speed of work does not depend on other work.
+    pub(crate) fn of(service: &Service) -> Option<Box<Self>> {
+        let mut sharing = match service.scheduling {
+            Scheduling::ProcessorSharing { cores } => Self::new(cores),
+            // Each job has a worker, and so a core, of its own.
+            Scheduling::Fcfs => Self {
+                counts_cores: false,
+                ..Self::new(f64::INFINITY)
+            },
+        };
+        if !sharing.counts_cores && service.contention.is_none() {
+            return None;
+        }
+        sharing.contention = service.contention.unwrap_or_default();
+        sharing.parts = f64::from(service.core_parts());
+        if let Some(quota) = service.quota {
+            sharing.max_parallel = quota.node_cores.map_or(f64::INFINITY, f64::from);
+            sharing.quota = Some(Box::new(Quota::new(sharing.cores, quota.period)));
+        }
+        Some(Box::new(sharing))
+    }
+
+    fn new(cores: f64) -> Self {
+        Self {
+            cores,
+            max_parallel: cores,
+            quota: None,
+            contention: Contention::default(),
+            counts_cores: true,
+            reported: CoreUsage::default(),
+            parts: 1.0,
+            speed: 1.0,
+            attained: 0.0,
+            used: 0.0,
+            at: Instant::ZERO,
+            jobs: Slab::new(),
+            ends: BTreeMap::new(),
+            started: 0,
+        }
+    }
+
+    pub(crate) fn counts_cores(&self) -> bool {
+        self.counts_cores
+    }
+
+    /// The number of cores, in the parts in which busy cores are counted.
+    pub(crate) fn capacity(&self, workers: u32) -> f64 {
+        self.cores.min(f64::from(workers)) * self.parts
+    }
+
+    /// The number of busy cores, in parts.
+    pub(crate) fn busy(&self) -> u32 {
+        (self.working() * self.parts).round() as u32
+    }
+
+    /// The number of busy cores; those of a paused instance count, too.
+    fn working(&self) -> f64 {
+        match &self.quota {
+            Some(quota) if quota.is_used_up() => 0.0,
+            _ => (self.len() as f64).min(self.max_parallel),
+        }
+    }
+
+    /// Its current state, and the one that was reported last.
+    pub(crate) fn state(&mut self) -> (CoreUsage, CoreUsage) {
+        let is_used_up = self.quota.as_ref().is_some_and(|quota| quota.is_used_up());
+        let now = CoreUsage {
+            busy: self.busy(),
+            throttled: is_used_up && self.len() > 0 && self.speed > 0.0,
+        };
+        (now, std::mem::replace(&mut self.reported, now))
+    }
+
+    /// The counts of its quota since the last report.
+    pub(crate) fn take_periods(&mut self) -> QuotaPeriods {
+        let quota = self.quota.as_mut();
+        quota.map_or_else(QuotaPeriods::default, |quota| quota.take_counts())
+    }
+
+    /// Whether there is work that waits because of its quota.
+    pub(crate) fn lacks_quota(&self, now: Instant) -> bool {
+        let quota = self.quota.as_ref();
+        quota.is_some_and(|quota| quota.was_used_up(now))
+    }
+
+    /// The number of jobs.
+    pub(crate) fn len(&self) -> usize {
+        self.ends.len()
+    }
+
+    /// Cores per job.
+    fn share(&self) -> f64 {
+        match &self.quota {
+            Some(quota) if quota.is_used_up() => 0.0,
+            _ => (self.max_parallel / self.len().max(1) as f64).min(1.0),
+        }
+    }
+
+    /// The number of cores that use the quota: those of a paused instance do not.
+    fn cores_using_quota(&self) -> f64 {
+        if self.speed > 0.0 {
+            self.working()
+        } else {
+            0.0
+        }
+    }
+
+    /// Service per job and nanosecond.
+    fn rate(&self) -> f64 {
+        self.speed * self.share() / self.contention.slowdown(self.len() as f64)
+    }
+
+    fn advance(&mut self, now: Instant) {
+        let passed = now.since(self.at).as_nanos() as f64;
+        self.attained += passed * self.rate();
+        self.used += passed * self.share();
+        let using = self.cores_using_quota();
+        if let Some(quota) = &mut self.quota {
+            quota.advance(self.at, now, using);
+        }
+        self.at = now;
+    }
+
+    /// A job starts; returns its number here.
+    pub(crate) fn add(&mut self, now: Instant, task: TaskId, demand: Duration) -> ShareId {
+        self.advance(now);
+        if let Some(quota) = &mut self.quota {
+            quota.begin(now);
+        }
+        let end = VirtualEnd {
+            at: self.attained + demand.as_nanos() as f64,
+            number: self.started,
+        };
+        self.started += 1;
+        let since = self.used;
+        let job = self.jobs.insert(Work { end, task, since });
+        self.ends.insert(end, job);
+        job
+    }
+
+    /// When the next job ends, or a quota changes how fast jobs run; `None`: never.
+    pub(crate) fn due(&self) -> Option<Instant> {
+        let (next, _) = self.ends.first_key_value()?;
+        let rate = self.rate();
+        let left = next.at - self.attained;
+        let done = (rate > 0.0).then(|| self.at + Duration::from_nanos_f64((left / rate).max(0.0)));
+        match &self.quota {
+            Some(quota) if self.speed > 0.0 => {
+                let changes = quota.next_change(self.at, self.cores_using_quota());
+                done.into_iter().chain(changes).min()
+            }
+            _ => done,
+        }
+    }
+
+    /// Handles the event of [`Self::due`]: removes the job that has ended, or stops all if the quota is used up.
+    pub(crate) fn finish(&mut self, now: Instant) -> Option<EndedWork> {
+        self.advance(now);
+        let using = self.cores_using_quota();
+        if let (Some(quota), Some((next, _))) = (&mut self.quota, self.ends.first_key_value()) {
+            // Times are whole nanoseconds, so that this much may be left of a finished job.
+            if next.at - self.attained > self.speed.max(1.0) {
+                quota.throttle_if_used_up(now, using);
+                return None;
+            }
+        }
+        let (end, job) = self.ends.pop_first()?;
+        self.attained = self.attained.max(end.at);
+        Some(self.close(job))
+    }
+
+    /// Removes the unfinished job of a task; `None` if it is finished.
+    pub(crate) fn remove(&mut self, now: Instant, task: TaskId, job: ShareId) -> Option<EndedWork> {
+        self.advance(now);
+        if !self.contains(task, job) {
+            return None;
+        }
+        self.ends.remove(&self.jobs[job].end);
+        Some(self.close(job))
+    }
+
+    fn close(&mut self, job: ShareId) -> EndedWork {
+        let Work { task, since, .. } = self.jobs[job];
+        self.jobs.remove(job);
+        let used = Duration::from_nanos_f64(self.used - since);
+        if self.ends.is_empty() {
+            // Reset while there is no job, so that the numbers do not lose precision.
+            (self.attained, self.used) = (0.0, 0.0);
+        }
+        EndedWork { task, used }
+    }
+
+    /// The caller of these tasks, each with its job, has given up.
+    pub(crate) fn abandon(
+        &mut self,
+        now: Instant,
+        jobs: impl IntoIterator<Item = (TaskId, ShareId)>,
+    ) {
+        self.advance(now);
+        for (task, job) in jobs {
+            if self.contains(task, job) {
+                self.jobs[job].since = self.used;
+            }
+        }
+    }
+
+    /// Whether a task has an unfinished job with this number.
+    pub(crate) fn contains(&self, task: TaskId, job: ShareId) -> bool {
+        job.index() < self.jobs.slots()
+            && self.jobs[job].task == task
+            && self.ends.get(&self.jobs[job].end) == Some(&job)
+    }
+
+    /// 0 pauses all jobs.
+    pub(crate) fn set_speed(&mut self, now: Instant, speed: f64) {
+        self.advance(now);
+        self.speed = speed;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::Cell;
+
+    thread_local! {
+        /// How often two jobs were compared.
+        pub(super) static COMPARED: Cell<u64> = const { Cell::new(0) };
+    }
+
+    fn at(ns: u64) -> Instant {
+        Instant::from_nanos(ns)
+    }
+
+    /// A job of 100 ns starts.
+    fn add(sharing: &mut ProcessorSharing, ns: u64, task: u32) -> ShareId {
+        sharing.add(at(ns), task.into(), Duration::from_nanos(100))
+    }
+
+    /// The task whose job ends, and how much core time it used.
+    fn finish(sharing: &mut ProcessorSharing, ns: u64) -> Option<(u32, u64)> {
+        let ended = sharing.finish(at(ns))?;
+        Some((ended.task.into(), ended.used.as_nanos()))
+    }
+
+    #[test]
+    fn the_time_of_cores_counts_from_when_the_caller_gave_up() {
+        let mut sharing = ProcessorSharing::new(1.0);
+        let jobs = [1, 2].map(|task| add(&mut sharing, 0, task));
+        sharing.abandon(at(120), [(TaskId::new(1), jobs[0])]);
+        sharing.set_speed(at(160), 0.5);
+        // 80 each by 160; 20 each at a quarter of the speed: 80 more. Half a core all the time.
+        assert_eq!(sharing.due(), Some(at(240)));
+        assert_eq!(finish(&mut sharing, 240), Some((1, 60)));
+        assert_eq!(finish(&mut sharing, 240), Some((2, 120)));
+    }
+
+    #[test]
+    fn two_jobs_on_one_core_run_at_half_speed() {
+        let mut sharing = ProcessorSharing::new(1.0);
+        add(&mut sharing, 0, 1);
+        add(&mut sharing, 50, 2);
+        // Job 1 has 50 left, at half speed: done at 150; job 2 then has 50 left: done at 200.
+        assert_eq!(sharing.due(), Some(at(150)));
+        assert_eq!(finish(&mut sharing, 150), Some((1, 100)));
+        assert_eq!(sharing.due(), Some(at(200)));
+        assert_eq!(finish(&mut sharing, 200), Some((2, 100)));
+        assert_eq!(sharing.due(), None);
+    }
+
+    #[test]
+    fn jobs_beyond_the_cores_share_them_and_a_pause_adds_its_length() {
+        let mut sharing = ProcessorSharing::new(2.0);
+        for task in 0..4 {
+            add(&mut sharing, 0, task);
+        }
+        assert_eq!(sharing.busy(), 2);
+        assert_eq!(sharing.due(), Some(at(200)));
+        sharing.set_speed(at(100), 0.0);
+        assert_eq!(sharing.due(), None);
+        sharing.set_speed(at(1000), 1.0);
+        assert_eq!(sharing.due(), Some(at(1100)));
+    }
+
+    #[test]
+    fn a_cancelled_job_leaves_its_share_to_the_others() {
+        let mut sharing = ProcessorSharing::new(1.0);
+        let jobs = [1, 2, 3].map(|task| add(&mut sharing, 0, task));
+        // 20 each by 60. Then two share the core: 80 more each take 160.
+        let used = Duration::from_nanos(20);
+        let left = sharing.remove(at(60), TaskId::new(1), jobs[0]);
+        assert_eq!(
+            left,
+            Some(EndedWork {
+                task: TaskId::new(1),
+                used,
+            })
+        );
+        assert_eq!(sharing.remove(at(60), TaskId::new(1), jobs[0]), None);
+        assert_eq!((sharing.len(), sharing.due()), (2, Some(at(220))));
+        assert_eq!(finish(&mut sharing, 220), Some((2, 100)));
+        assert_eq!(finish(&mut sharing, 220), Some((3, 100)));
+    }
+
+    /// In an overload whose callers give up, nearly every job leaves early, or its caller does.
+    #[test]
+    fn the_effort_for_a_job_does_not_grow_with_their_number() {
+        let effort = |count: u64| {
+            let mut sharing = ProcessorSharing::new(1.0);
+            COMPARED.set(0);
+            let hour = Duration::from_secs(3600);
+            let tasks = 0..count as u32;
+            let jobs = tasks.map(|task| {
+                let (now, task) = (at(task.into()), task.into());
+                (task, sharing.add(now, task, hour))
+            });
+            for (task, job) in jobs.collect::<Vec<_>>() {
+                sharing.abandon(at(count), [(task, job)]);
+                sharing.remove(at(count), task, job);
+            }
+            assert_eq!(sharing.len(), 0);
+            COMPARED.get() / count
+        };
+        // Searches take a time that grows with the logarithm: 5/3 as long in a crowd of 100,000 as in
+        // one of 1,000. A look at every job would take 100 times as long.
+        assert!(effort(100_000) < 3 * effort(1_000));
+    }
+}

@@ -1,0 +1,250 @@
+//! Editions: the program and the settings that an instance runs, while versions and configurations change.
+//!
+//! Requests in progress keep their edition; those that arrive later are served by the new one.
+
+use super::admission::Guard;
+use crate::core::handler::step_key;
+use crate::core::{Core, Effect, InstanceId, NONE, Notice, Pc, Program, Record, TaskId};
+use crate::facts::DeploymentFact;
+use engine::{Bits, Keyed};
+use model::{Model, Service};
+use protocol::ordered_map::OrderedMap;
+use std::collections::BTreeMap;
+
+/// Draws whether a write is wrong.
+const CORRUPT: u64 = 0x7772_6f6e_6700_0000;
+
+/// All editions, and the one that each instance should run.
+#[derive(Debug, Default)]
+pub(crate) struct Revisions {
+    list: Vec<Revision>,
+    by_version: BTreeMap<(u32, u32, u32), u32>,
+    /// The services of the model.
+    base: Vec<Service>,
+    /// By instance: the version and the configuration that it has.
+    assigned: Vec<(u32, u32)>,
+    /// By service and version: the deployment that brings it first.
+    introduced_by: OrderedMap<(u32, u32), u32>,
+    /// The last pushed configuration, the one before it, and the number of pushes.
+    newest: u32,
+    before: u32,
+    pushes: u32,
+}
+
+#[derive(Debug)]
+struct Revision {
+    /// By endpoint: its first operation in the model's own program, and in this one.
+    entries: Vec<(Pc, Pc)>,
+    service: Service,
+    slow: f64,
+    errors: f64,
+    corrupt: f64,
+    same_policies: bool,
+}
+
+impl Revisions {
+    pub(crate) fn new(model: &Model, program: &Program, instances: usize) -> Self {
+        if model.editions.is_empty() {
+            return Self::default();
+        }
+        let list = model.editions.iter().enumerate();
+        let list = list.map(|(number, revision)| Revision {
+            entries: {
+                let own = program.entries[revision.service].iter();
+                own.copied()
+                    .zip(program.revisions[number].iter().copied())
+                    .collect()
+            },
+            service: revision.shape.clone(),
+            slow: revision.slow,
+            errors: revision.errors,
+            corrupt: revision.corrupt,
+            same_policies: revision.policies == model.policies,
+        });
+        let by = model.editions.iter().enumerate();
+        let by = by.map(|(n, e)| ((e.service as u32, e.version, e.config), n as u32));
+        let mut introduced_by = OrderedMap::new();
+        let deployments = (0..).zip(&model.deployments);
+        for (number, deployment) in deployments.filter(|(_, d)| !d.restart) {
+            let version = (deployment.service as u32, deployment.version);
+            introduced_by.get_or_insert_with(version, || number);
+        }
+        Self {
+            list: list.collect(),
+            by_version: by.collect(),
+            base: model.services.clone(),
+            assigned: vec![(0, 0); instances],
+            introduced_by,
+            ..Self::default()
+        }
+    }
+
+    /// The last pushed configuration, and the number of pushes.
+    pub(crate) fn newest(&self) -> (u32, u32) {
+        (self.newest, self.pushes)
+    }
+
+    /// Whether a service ever changes its edition.
+    pub(crate) fn has_revisions(&self, service: u32) -> bool {
+        let first = self.by_version.range((service, 0, 0)..).next();
+        first.is_some_and(|((of, ..), _)| *of == service)
+    }
+
+    /// The version and the configuration that an instance has.
+    pub(crate) fn of(&self, instance: InstanceId) -> (u32, u32) {
+        self.assigned
+            .get(instance.index())
+            .copied()
+            .unwrap_or((0, 0))
+    }
+
+    /// Whether a version makes nothing worse: it is like the model's own, or faster.
+    pub(crate) fn is_harmless(&self, service: u32, version: u32) -> bool {
+        let Some(&revision) = self.by_version.get(&(service, version, 0)) else {
+            return true;
+        };
+        let Revision {
+            service: shape,
+            slow,
+            errors,
+            corrupt,
+            same_policies,
+            ..
+        } = &self.list[revision as usize];
+        let same = *same_policies && *shape == self.base[service as usize];
+        same && *slow <= 1.0 && *errors == 0.0 && *corrupt == 0.0
+    }
+
+    /// Whether a configuration changes anything about a service.
+    pub(crate) fn is_changed(&self, service: u32, config: u32) -> bool {
+        let Some(&revision) = self.by_version.get(&(service, 0, config)) else {
+            return false;
+        };
+        let revision = &self.list[revision as usize];
+        let same = revision.same_policies && revision.service == self.base[service as usize];
+        !same || revision.slow != 1.0 || revision.errors != 0.0
+    }
+
+    /// The version that an instance has.
+    pub(crate) fn version(&self, instance: InstanceId) -> u32 {
+        self.assigned.get(instance.index()).map_or(0, |has| has.0)
+    }
+
+    /// Where a handler begins in an edition, if it begins at `entry` in the model's own program.
+    pub(crate) fn entry(&self, revision: u32, entry: Pc) -> Pc {
+        let entries = &self.list[revision as usize].entries;
+        let found = entries.iter().find(|(own, _)| *own == entry);
+        found.map_or(entry, |(_, here)| *here)
+    }
+
+    /// The factor for the duration of work, and the share of requests that fails, because of an edition alone.
+    pub(crate) fn conditions(&self, revision: u32) -> (f64, f64) {
+        match revision {
+            NONE => (1.0, 0.0),
+            revision => {
+                let revision = &self.list[revision as usize];
+                (revision.slow, revision.errors)
+            }
+        }
+    }
+
+    /// The share of writes that are wrong.
+    pub(crate) fn corrupt(&self, revision: u32) -> f64 {
+        match revision {
+            NONE => 0.0,
+            revision => self.list[revision as usize].corrupt,
+        }
+    }
+}
+
+impl Core {
+    /// A configuration is the newest from now on.
+    pub(crate) fn push_config(&mut self, config: u32) {
+        let revisions = &mut self.revisions;
+        revisions.before = std::mem::replace(&mut revisions.newest, config);
+        revisions.pushes += 1;
+        self.reporter.config_pushed(config);
+        self.notify(Notice::ConfigPushed);
+    }
+
+    /// Reverts a bad push.
+    pub(in crate::core) fn revert_config(&mut self) {
+        self.push_config(self.revisions.before);
+    }
+
+    /// A task has written a record at its step `pc`. Returns whether the write is wrong, as those of some
+    /// versions are.
+    #[cold]
+    pub(in crate::core) fn log_write(
+        &mut self,
+        id: TaskId,
+        pc: u32,
+        record: Record,
+        effect: Option<Effect>,
+    ) -> bool {
+        let task = &self.tasks[id];
+        let instance = &self.instances[task.instance];
+        let corrupt = self.revisions.corrupt(instance.revision);
+        let mut bits = Keyed::new(step_key(task.key, pc) ^ CORRUPT);
+        let is_corrupt = corrupt > 0.0 && bits.unit() < corrupt;
+        self.stores.log_write(self.now, record, is_corrupt, effect);
+        if is_corrupt {
+            let version = (instance.service, self.revisions.version(task.instance));
+            if let Some(&change) = self.revisions.introduced_by.get(&version) {
+                let fact = DeploymentFact::WroteWrong;
+                self.reporter.deployment(change as usize, fact);
+            }
+        }
+        is_corrupt
+    }
+
+    /// An instance gets a version of its service. It has no requests, or keeps them.
+    pub(crate) fn set_version(&mut self, id: InstanceId, version: u32) {
+        if let Some(has) = self.revisions.assigned.get_mut(id.index()) {
+            has.0 = version;
+            self.switch_revision(id);
+        }
+    }
+
+    /// An instance learns of a configuration.
+    pub(crate) fn set_config(&mut self, id: InstanceId, config: u32) {
+        if let Some(has) = self.revisions.assigned.get_mut(id.index()) {
+            has.1 = config;
+            self.switch_revision(id);
+        }
+    }
+
+    /// Switches an instance to the edition for its version and configuration.
+    fn switch_revision(&mut self, id: InstanceId) {
+        let service = self.instances[id].service;
+        let (version, config) = self.revisions.assigned[id.index()];
+        let revision = self.revisions.by_version.get(&(service, version, config));
+        let revision = revision.copied().unwrap_or(NONE);
+        if self.instances[id].revision == revision {
+            return;
+        }
+        let shape = |revision| match revision {
+            NONE => &self.revisions.base[service as usize],
+            revision => &self.revisions.list[revision as usize].service,
+        };
+        let instance = &mut self.instances[id];
+        let before = shape(std::mem::replace(&mut instance.revision, revision));
+        let shape = shape(revision);
+        instance.workers = shape.workers;
+        instance.queue_capacity = shape.queue_capacity.unwrap_or(u32::MAX);
+        instance.abandoned = shape.abandoned;
+        if (&before.admission, &before.degrade) != (&shape.admission, &shape.degrade) {
+            instance.guard = Guard::new(shape);
+            // The new admission control has not admitted any request yet.
+            for root in self.tasks.ids() {
+                if self.tasks[root].instance == id && self.tasks[root].root == root {
+                    self.permits.remove(root);
+                }
+            }
+        }
+        instance.update_flags();
+        self.update_conditions(&[id]);
+        self.assign_free_workers(id);
+        self.reporter.adopted(service as usize, version, config);
+    }
+}

@@ -1,0 +1,91 @@
+//! Compute steps on shared cores: schedules their events, and reports how the cores are used.
+
+use super::processor_sharing::EndedWork;
+use crate::core::handler::task::TaskState;
+use crate::core::{Core, Event, InstanceId, TaskId};
+use crate::facts::QuotaFact;
+use clock::{Duration, Instant};
+use engine::Stamp;
+
+impl Core {
+    /// Work on shared cores begins.
+    pub(crate) fn start_shared_work(&mut self, id: InstanceId, task: TaskId, demand: Duration) {
+        let sharing = self.instances[id]
+            .sharing
+            .as_mut()
+            .expect("asked by the caller");
+        self.tasks[task].state = TaskState::Computing(sharing.add(self.now, task, demand));
+        self.shared_work_changed(id);
+    }
+
+    /// The next job on shared cores is complete, or the quota stops work or allows it again.
+    pub(crate) fn shared_work_done(&mut self, id: InstanceId, stamp: Stamp) {
+        let instance = &mut self.instances[id];
+        if instance.sharing_stamp != stamp {
+            return;
+        }
+        let sharing = instance
+            .sharing
+            .as_mut()
+            .expect("only shared cores set this event");
+        let ended = sharing.finish(self.now);
+        self.shared_work_changed(id);
+        if let Some(ended) = ended {
+            self.account_shared_waste(ended);
+            self.computed(ended.task);
+        }
+    }
+
+    /// Reports the number of busy cores, and schedules the next change.
+    pub(crate) fn shared_work_changed(&mut self, id: InstanceId) {
+        let instance = &mut self.instances[id];
+        let sharing = instance.sharing.as_mut().expect("asked by the caller");
+        let (now, before) = sharing.state();
+        let number = instance.service as usize;
+        let periods = sharing.take_periods();
+        let fact = QuotaFact {
+            worked: periods.worked,
+            used_up: periods.used_up,
+            throttled: (before.throttled, now.throttled),
+        };
+        if !fact.is_empty() {
+            self.reporter.quota(number, fact);
+        }
+        instance.sharing_stamp = match sharing.due() {
+            Some(at) => self
+                .engine
+                .schedule(at.max(self.now), Event::SharedWork(id)),
+            None => Stamp::NONE,
+        };
+        if instance.cores().is_none() {
+            return;
+        }
+        instance.load_changed(self.now);
+        self.reporter
+            .add_busy(instance.service, now.busy.wrapping_sub(before.busy) as i32);
+    }
+
+    /// The caller of `root` gives up: the time that its work uses on shared cores is wasted from now on.
+    pub(crate) fn abandon_shared_work(&mut self, root: TaskId) {
+        let mut own = self.descendants(root);
+        own.push(root);
+        let tasks = &self.tasks;
+        let instance = &mut self.instances[tasks[root].instance];
+        if let Some(sharing) = &mut instance.sharing {
+            let job = |id: TaskId| match tasks[id].state {
+                TaskState::Computing(job) => Some((id, job)),
+                _ => None,
+            };
+            sharing.abandon(self.now, own.into_iter().filter_map(job));
+        }
+    }
+
+    /// The same for work on shared cores.
+    pub(super) fn account_shared_waste(&mut self, ended: EndedWork) {
+        let task = &self.tasks[ended.task];
+        let instance = &self.instances[task.instance];
+        if self.tasks[task.root].gave_up != Instant::NEVER && instance.cores().is_some() {
+            self.reporter.wasted(instance.service as usize, ended.used);
+        }
+    }
+}

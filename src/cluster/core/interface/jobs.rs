@@ -1,0 +1,116 @@
+//! Jobs: handlers that run for a station rather than for a caller (the work of a participant, the consumer of a
+//! message, a probe). A job queues for a worker, computes and fails like any request. The station that started
+//! it learns of its end at the same instant, without the network.
+
+use crate::core::handler::task::{Task, TaskState};
+use crate::core::id::JobId;
+use crate::core::{AgendaItem, CallId, Core, InstanceId, Notice, Origin, TaskId};
+use crate::events::Job;
+use crate::span::Cause;
+use policy::Outcome;
+use protocol::transaction::Txn;
+
+/// A job that a station starts.
+#[derive(Debug)]
+pub(crate) struct NewJob {
+    pub(crate) job: Job,
+    pub(crate) instance: InstanceId,
+    /// The first operation of the handler.
+    pub(crate) entry: u32,
+    /// The key from which everything is drawn that belongs to it.
+    pub(crate) key: u64,
+    pub(crate) origin: Origin,
+    pub(crate) cause: Cause,
+    pub(crate) writes: Writes,
+}
+
+/// What happens to the writes of a job.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Writes {
+    /// They are final.
+    Final,
+    /// They are final if the transaction commits; the number is that of the participant.
+    Provisional(Txn, u32),
+    /// They undo a part of a transaction.
+    Undo(Txn),
+}
+
+impl Writes {
+    /// The transaction for which the job runs.
+    pub(in crate::core) fn txn(self) -> Option<Txn> {
+        match self {
+            Self::Final => None,
+            Self::Provisional(txn, _) | Self::Undo(txn) => Some(txn),
+        }
+    }
+}
+
+/// A job in progress, or one that has ended without the station knowing yet.
+#[derive(Debug)]
+pub(crate) struct RunningJob {
+    job: Job,
+    cause: Cause,
+    writes: Writes,
+    outcome: Outcome,
+}
+
+impl Core {
+    /// Starts a job. A crash of its instance ends it without an outcome.
+    pub(crate) fn run_job(&mut self, new: NewJob) {
+        let running = self.jobs.insert(RunningJob {
+            job: new.job,
+            cause: new.cause,
+            writes: new.writes,
+            outcome: Outcome::Success,
+        });
+        let slot = self.tasks.take(Task::blank);
+        let task = &mut self.tasks[slot];
+        task.init(new.key, new.instance, new.entry);
+        task.call = CallId::NONE;
+        task.state = TaskState::RequestInTransit;
+        task.root = slot;
+        task.sent = self.now;
+        task.attempt = 0;
+        task.origin = new.origin;
+        task.set_job(running);
+        self.agenda.push(AgendaItem::Deliver(slot));
+    }
+
+    /// The cause of a job, for reports: what it runs for, and its endpoint.
+    pub(in crate::core) fn job_cause(&self, running: JobId, endpoint: Option<u32>) -> Cause {
+        self.jobs[running].cause.at_endpoint(endpoint)
+    }
+
+    /// What happens to the writes of a root task's request.
+    pub(in crate::core) fn writes_of(&self, root: TaskId) -> Writes {
+        let job = self.tasks[root].job();
+        job.map_or(Writes::Final, |job| self.jobs[job].writes)
+    }
+
+    /// The handler of a job has ended.
+    #[cold]
+    pub(in crate::core) fn job_served(&mut self, root: TaskId, outcome: Outcome) {
+        // Branches whose outcome no longer matters may continue. They do not belong to the job any more.
+        if let Some(running) = self.tasks[root].take_job() {
+            if matches!(self.jobs[running].job, Job::Startup(_)) && !outcome.is_success() {
+                self.record_startup_cause(root);
+            }
+            self.jobs[running].outcome = outcome;
+            self.notify(Notice::JobEnded(running));
+        }
+    }
+
+    /// The job of a root task, if there is one, is lost with its instance.
+    pub(in crate::core) fn lose_job(&mut self, root: TaskId) {
+        if let Some(running) = self.tasks[root].take_job() {
+            self.notify(Notice::JobLost(running));
+        }
+    }
+
+    /// Removes a job that has ended, and returns it with its outcome.
+    pub(crate) fn take_job(&mut self, running: JobId) -> (Job, Outcome) {
+        let RunningJob { job, outcome, .. } = self.jobs[running];
+        self.jobs.remove(running);
+        (job, outcome)
+    }
+}

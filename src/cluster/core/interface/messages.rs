@@ -1,0 +1,202 @@
+//! Messages and timers of the stations.
+//!
+//! A message takes network time, and may be lost. If the receiving instance is down, the message is dropped; if
+//! it is paused, the message waits. The core does not look at the contents of messages and timers.
+
+use crate::core::network::location::Location;
+use crate::core::{Core, Event, InstanceId, MessageId, Slab, TimerId};
+use crate::events::{Message, Timer};
+use clock::{Duration, Instant};
+use engine::{Keyed, Stamp};
+
+/// The sender or receiver of a message, or the owner of a timer.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Address {
+    /// An instance, by its number in the core.
+    Instance(InstanceId),
+    /// The clients of a workload, which are always up.
+    Clients(u32),
+    /// No machine: only for timers.
+    Nowhere,
+}
+
+/// A timer that was set, to cancel it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct TimerHandle {
+    slot: TimerId,
+    stamp: Stamp,
+}
+
+#[derive(Debug)]
+struct InFlight {
+    from: Address,
+    to: Address,
+    /// `None` in a free slot.
+    message: Option<Message>,
+}
+
+#[derive(Debug)]
+struct PendingTimer {
+    owner: Address,
+    timer: Timer,
+    stamp: Stamp,
+}
+
+/// A message that has reached its address.
+#[derive(Debug)]
+pub(crate) struct Arrived {
+    pub(crate) from: Address,
+    pub(crate) to: Address,
+    pub(crate) message: Message,
+    /// Whether the receiver is up.
+    pub(crate) is_delivered: bool,
+}
+
+/// Messages in transit, and timers that are set.
+#[derive(Debug)]
+pub(crate) struct Messages {
+    in_flight: Slab<MessageId, InFlight>,
+    timers: Slab<TimerId, PendingTimer>,
+    /// The number of messages sent, by instance, then by workload; each message has its own draws.
+    sent: Vec<u64>,
+    instances: u32,
+    key: u64,
+}
+
+impl Messages {
+    pub(in crate::core) fn new(instances: u32, workloads: u32, key: u64) -> Self {
+        Self {
+            in_flight: Slab::new(),
+            timers: Slab::new(),
+            sent: vec![0; (instances + workloads) as usize],
+            instances,
+            key,
+        }
+    }
+
+    /// Messages in transit.
+    pub(crate) fn in_flight(&self) -> impl Iterator<Item = &Message> {
+        let slots = self.in_flight.ids();
+        slots.filter_map(|slot| self.in_flight[slot].message.as_ref())
+    }
+
+    /// Whether a timer of an address is still to fire.
+    pub(crate) fn is_set(&self, handle: TimerHandle, owner: Address) -> bool {
+        let pending = &self.timers[handle.slot];
+        pending.stamp == handle.stamp && pending.owner == owner
+    }
+
+    fn next_key(&mut self, from: Address) -> u64 {
+        let place = match from {
+            Address::Instance(id) => id.into(),
+            Address::Clients(workload) => self.instances + workload,
+            Address::Nowhere => unreachable!("nothing is sent from nowhere"),
+        };
+        let number = &mut self.sent[place as usize];
+        *number += 1;
+        Keyed::child(Keyed::child(self.key, place.into()), *number)
+    }
+}
+
+impl Core {
+    /// Sends a message. It arrives by an event of its own, even if the network takes no time. Returns whether
+    /// it is in transit, rather than lost.
+    pub(crate) fn send(&mut self, from: Address, to: Address, message: Message) -> bool {
+        let key = self.messages.next_key(from);
+        let (here, there) = (self.location(from), self.location(to));
+        let Some(time) = self.network.latency(here, there, key) else {
+            return false;
+        };
+        let message = Some(message);
+        let slot = (self.messages.in_flight).insert(InFlight { from, to, message });
+        self.engine.schedule(self.now + time, Event::Message(slot));
+        true
+    }
+
+    /// A message has arrived; `None` if its receiver is paused, and gets it later.
+    pub(crate) fn take_message(&mut self, slot: MessageId, stamp: Stamp) -> Option<Arrived> {
+        let InFlight { from, to, .. } = self.messages.in_flight[slot];
+        let is_delivered = self.is_up(to);
+        if is_delivered && self.is_paused(to, Event::Message(slot), stamp) {
+            return None;
+        }
+        let message = self.messages.in_flight[slot].message.take();
+        self.messages.in_flight.remove(slot);
+        Some(Arrived {
+            from,
+            to,
+            message: message.expect("a message arrives once"),
+            is_delivered,
+        })
+    }
+
+    /// Sets a timer. It does not fire if its owner is down at that time, and fires late if its owner is paused.
+    pub(crate) fn set_timer(&mut self, at: Instant, owner: Address, timer: Timer) -> TimerHandle {
+        let slot = self.messages.timers.insert(PendingTimer {
+            owner,
+            timer,
+            stamp: Stamp::NONE,
+        });
+        let stamp = self.engine.schedule(at, Event::StationTimer(slot));
+        self.messages.timers[slot].stamp = stamp;
+        TimerHandle { slot, stamp }
+    }
+
+    /// Starts a forced write to the disk of an instance, which takes `time` unless a fault slows it down, and sets a
+    /// timer for its end. `None`: it takes no time, and has ended.
+    pub(crate) fn force_write(
+        &mut self,
+        time: Duration,
+        owner: Address,
+        timer: Timer,
+    ) -> Option<TimerHandle> {
+        let time = self.write_time(time, owner);
+        (!time.is_zero()).then(|| self.set_timer(self.now + time, owner, timer))
+    }
+
+    /// Cancels a timer, if it has not fired.
+    pub(crate) fn cancel_timer(&mut self, handle: TimerHandle) {
+        let pending = &mut self.messages.timers[handle.slot];
+        if pending.stamp == handle.stamp {
+            pending.stamp = Stamp::NONE;
+            self.messages.timers.remove(handle.slot);
+        }
+    }
+
+    /// A timer is due; `None` if it does not fire, or not yet.
+    pub(crate) fn take_timer(&mut self, slot: TimerId, stamp: Stamp) -> Option<(Address, Timer)> {
+        let PendingTimer {
+            owner,
+            timer,
+            stamp: set,
+        } = self.messages.timers[slot];
+        let is_up = self.is_up(owner);
+        if set != stamp || is_up && self.is_paused(owner, Event::StationTimer(slot), stamp) {
+            return None;
+        }
+        self.messages.timers[slot].stamp = Stamp::NONE;
+        self.messages.timers.remove(slot);
+        is_up.then_some((owner, timer))
+    }
+
+    /// Whether an address can send and receive: clients always can, instances while they are up.
+    pub(crate) fn is_up(&self, address: Address) -> bool {
+        match address {
+            Address::Instance(id) => self.instances[id].is_up(),
+            Address::Clients(_) | Address::Nowhere => true,
+        }
+    }
+
+    /// Whether an event has to wait for the end of a pause.
+    fn is_paused(&mut self, address: Address, event: Event, stamp: Stamp) -> bool {
+        matches!(address, Address::Instance(id) if self.defer(id, event, stamp))
+    }
+
+    fn location(&self, address: Address) -> Location {
+        match address {
+            Address::Instance(id) => self.instances[id].location,
+            Address::Clients(workload) => Location::Client(workload),
+            Address::Nowhere => unreachable!("nothing is sent from nowhere, or to there"),
+        }
+    }
+}

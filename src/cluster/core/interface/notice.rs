@@ -1,0 +1,72 @@
+//! Notices from the core to the stations, and requests between stations, which the world passes on.
+//!
+//! The world delivers notices, the oldest first, before anything else happens at the instant.
+
+use crate::core::id::JobId;
+use crate::core::{Core, InstanceId, StepId, TaskId};
+
+/// One notice. Instances, roots and jobs are named by their numbers in the core.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Notice {
+    /// An instance has crashed: what was in its memory is gone.
+    Crashed(InstanceId),
+    /// An instance has started.
+    Started(InstanceId),
+    /// An instance is up, and does what its start needs.
+    Initializing(InstanceId),
+    /// An instance is paused from now on, or resumes.
+    PauseChanged(InstanceId),
+    /// An instance has begun to stop, and still serves.
+    Terminating(InstanceId),
+    /// An instance that is about to stop accepts nothing new.
+    Draining(InstanceId),
+    /// The readiness probe of an instance has changed its result.
+    Readiness {
+        instance: InstanceId,
+        is_ready: bool,
+    },
+    /// An instance has failed its liveness probe, and is to restart.
+    Unhealthy(InstanceId),
+    /// A request that only the leader of a group may serve has reached one of its replicas.
+    AtReplica(TaskId),
+    /// A task waits for a station to do its step.
+    Step(StepId),
+    /// That task was stopped, and waits no longer.
+    StepStopped(StepId),
+    /// The handler of a job has ended.
+    JobEnded(JobId),
+    /// A job was lost with its instance.
+    JobLost(JobId),
+    /// A configuration is the newest from now on.
+    ConfigPushed,
+    /// A planned push was made, which replaces one configuration by another.
+    PlannedPush { config: u32, before: u32 },
+    /// An autoscaler requests this number of instances of a service.
+    Scale { service: u32, instances: u32 },
+    /// A deployment or configuration push, by its number, has an instruction for a queue.
+    Queue {
+        queue: u32,
+        change: u32,
+        control: QueueControl,
+    },
+}
+
+/// An instruction for a queue.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum QueueControl {
+    /// Remember this time: a rollback would replay from here.
+    Mark,
+    /// Stop deliveries.
+    Stop,
+    /// Replay from that time, and resume deliveries.
+    Replay,
+}
+
+impl Core {
+    /// Sends a notice to the stations, which they get before anything else happens.
+    #[inline(never)]
+    pub(crate) fn notify(&mut self, notice: Notice) {
+        self.notices.push_back(notice);
+        self.urgent = true;
+    }
+}

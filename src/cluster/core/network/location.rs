@@ -1,0 +1,50 @@
+//! Locations: the ends of a message, as network rules and faults name them.
+
+use crate::core::{Core, InstanceId};
+use model::Place;
+
+/// One end of a message.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Location {
+    /// The clients of a workload, outside every zone.
+    Client(u32),
+    /// An instance, with what it belongs to. An instance of an external service has [`crate::core::slab::NONE`]
+    /// as its zone and its node, which no model can name.
+    Instance {
+        id: InstanceId,
+        service: u32,
+        local: u32,
+        zone: u32,
+        node: u32,
+    },
+}
+
+/// Whether `location` lies in `place`.
+pub(crate) fn contains(place: Place, location: Location) -> bool {
+    match (place, location) {
+        (Place::Workload(w), Location::Client(client)) => w == client as usize,
+        (Place::Zone(z), Location::Instance { zone, .. }) => z == zone as usize,
+        (Place::Service(s), Location::Instance { service, .. }) => s == service as usize,
+        (Place::Node(z, n), Location::Instance { zone, node, .. }) => {
+            z == zone as usize && n == node
+        }
+        (Place::Instance(s, i), Location::Instance { service, local, .. }) => {
+            s == service as usize && i == local
+        }
+        _ => false,
+    }
+}
+
+impl Core {
+    /// See [`crate::World::instances_outside`].
+    pub(crate) fn instances_outside(&self, places: &[Place]) -> Vec<u32> {
+        let mut left = vec![0; self.services.len()];
+        for instance in self.instances.iter() {
+            let is_in = |place: &Place| contains(*place, instance.location);
+            if !places.iter().any(is_in) {
+                left[instance.service as usize] += 1;
+            }
+        }
+        left
+    }
+}

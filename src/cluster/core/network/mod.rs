@@ -1,0 +1,331 @@
+//! The network: delays and loses messages.
+//!
+//! Between two instances the most specific rule applies; the current faults come on top. The clients of a
+//! workload count as being in the zone of the instance that they call, so that their messages take
+//! `within_zone` unless a rule names them.
+
+pub(super) mod location;
+pub(super) mod transit;
+
+use crate::core::{NONE, sampler};
+use clock::Duration;
+use engine::{Bits, Keyed, Sampler};
+use location::{Location, contains};
+use model::{Model, Place};
+use std::hint::select_unpredictable;
+
+/// The delay and the loss of messages.
+#[derive(Debug)]
+struct Path {
+    latency: Sampler,
+    /// The probability, in units of 2^-53.
+    loss: u64,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Rule {
+    from: Place,
+    to: Place,
+}
+
+/// A current disturbance, and the fault that causes it.
+#[derive(Debug)]
+struct Disturbance {
+    fault: u32,
+    kind: DisturbanceKind,
+}
+
+#[derive(Debug)]
+pub(crate) enum DisturbanceKind {
+    Delay {
+        from: Option<Place>,
+        to: Option<Place>,
+        add: Sampler,
+    },
+    Loss {
+        from: Option<Place>,
+        to: Option<Place>,
+        ratio: f64,
+    },
+    Partition {
+        groups: Vec<Vec<Place>>,
+    },
+}
+
+/// The number of a path, [`BY_ZONES`], or [`NONE`] where the path depends on the instances in another way.
+pub(crate) type PathId = u32;
+
+/// Stands for one of the two paths without a rule.
+pub(crate) const BY_ZONES: PathId = NONE - 1;
+
+/// The numbers of the paths without a rule; those of the rules follow.
+const WITHIN_ZONE: PathId = 0;
+const BETWEEN_ZONES: PathId = 1;
+const FIRST_RULE: PathId = 2;
+
+/// Delays and losses between all places.
+#[derive(Debug)]
+pub(crate) struct Network {
+    /// By [`PathId`].
+    paths: Vec<Path>,
+    /// The ends of the paths with a rule.
+    rules: Vec<Rule>,
+    disturbances: Vec<Disturbance>,
+    /// There is no delay, loss, rule or disturbance: every message arrives at once.
+    ideal: bool,
+    /// Whether any path loses messages.
+    loses: bool,
+}
+
+impl Network {
+    pub(crate) fn new(model: &Model) -> Self {
+        let path = |link: &model::Link| Path {
+            latency: sampler::lower(&link.latency),
+            loss: (link.loss * (1_u64 << 53) as f64).ceil() as u64,
+        };
+        let links = model.network.links.iter();
+        let mut links: Vec<_> = links.rev().collect(); // among equally close rules, the later one
+        links.sort_by_key(|rule| std::cmp::Reverse(closeness(rule.from) + closeness(rule.to)));
+        let all = [&model.network.within_zone, &model.network.between_zones];
+        let all = all
+            .into_iter()
+            .chain(links.iter().map(|rule| &rule.link))
+            .map(path);
+        let rules = links.iter().map(|rule| Rule {
+            from: rule.from,
+            to: rule.to,
+        });
+        let mut network = Self {
+            paths: all.collect(),
+            rules: rules.collect(),
+            disturbances: Vec::new(),
+            ideal: false,
+            loses: false,
+        };
+        network.loses = network.paths.iter().any(|path| path.loss > 0);
+        network.ideal = network.is_ideal();
+        network
+    }
+
+    fn is_ideal(&self) -> bool {
+        let instant = |path: &Path| path.loss == 0 && matches!(path.latency, Sampler::Constant(0));
+        self.rules.is_empty() && self.disturbances.is_empty() && self.paths.iter().all(instant)
+    }
+
+    /// Whether every message arrives at once, whatever its destination.
+    #[inline]
+    pub(crate) fn is_instant(&self) -> bool {
+        self.ideal
+    }
+
+    /// Whether no fault disturbs the network, and most messages arrive.
+    pub(crate) fn is_healthy(&self) -> bool {
+        let most = |path: &Path| path.loss <= 1 << 52;
+        self.disturbances.is_empty() && self.paths.iter().all(most)
+    }
+
+    /// How long a message takes; `None` if it is lost. `key` is that of the message.
+    pub(crate) fn latency(&self, from: Location, to: Location, key: u64) -> Option<Duration> {
+        if let (Location::Instance { id: a, .. }, Location::Instance { id: b, .. }) = (from, to)
+            && a == b
+        {
+            return Some(Duration::ZERO);
+        }
+        let (latency, mut bits) = self.survive(self.path(from, to), key)?;
+        let time = latency.sample(&mut bits);
+        if self.disturbances.is_empty() {
+            return Some(time);
+        }
+        self.disturbed_latency(from, to, time, bits)
+    }
+
+    /// Whether a fault delays or loses messages.
+    #[inline]
+    pub(crate) fn is_disturbed(&self) -> bool {
+        !self.disturbances.is_empty()
+    }
+
+    /// As [`Self::carry`] where the path is known, and not disturbed.
+    #[inline(always)]
+    pub(crate) fn latency_on(&self, path: PathId, key: u64) -> Option<Duration> {
+        let (latency, bits) = self.survive(path, key)?;
+        Some(latency.draw(bits))
+    }
+
+    /// The latency of a path, and the bits to draw it with; `None` if the message is lost.
+    #[inline(always)]
+    fn survive(&self, path: PathId, key: u64) -> Option<(&Sampler, Keyed)> {
+        let mut bits = Keyed::new(key);
+        let path = &self.paths[path as usize];
+        if self.loses {
+            if bits.next_u64() >> 11 < path.loss {
+                return None;
+            }
+            // A path without loss uses up no draw.
+            bits = select_unpredictable(path.loss > 0, bits, Keyed::new(key));
+        }
+        Some((&path.latency, bits))
+    }
+
+    /// The rest of [`Self::carry`] while faults disturb the network. Separate, to keep the common path short.
+    #[cold]
+    fn disturbed_latency(
+        &self,
+        from: Location,
+        to: Location,
+        mut time: Duration,
+        mut bits: Keyed,
+    ) -> Option<Duration> {
+        for disturbance in &self.disturbances {
+            match &disturbance.kind {
+                DisturbanceKind::Delay {
+                    from: a,
+                    to: b,
+                    add,
+                } => {
+                    if matches(*a, from) && matches(*b, to) {
+                        time = time.saturating_add(add.sample(&mut bits));
+                    }
+                }
+                DisturbanceKind::Loss {
+                    from: a,
+                    to: b,
+                    ratio,
+                } => {
+                    if matches(*a, from) && matches(*b, to) && bits.unit() < *ratio {
+                        return None;
+                    }
+                }
+                DisturbanceKind::Partition { groups } => {
+                    if divides(groups, from, to) {
+                        return None;
+                    }
+                }
+            }
+        }
+        Some(time)
+    }
+
+    fn path(&self, from: Location, to: Location) -> PathId {
+        let fits = |rule: &Rule| contains(rule.from, from) && contains(rule.to, to);
+        match self.rules.iter().position(fits) {
+            Some(rule) => FIRST_RULE + rule as PathId,
+            None if are_apart(from, to) => BETWEEN_ZONES,
+            None => WITHIN_ZONE,
+        }
+    }
+
+    /// The path of all messages from one of these locations to one of those, or [`NONE`] if it is not always the same.
+    /// None of them is in both lists.
+    pub(crate) fn common_path(&self, from: &[Location], to: &[Location]) -> PathId {
+        let (Some(&first), Some(&last)) = (from.first(), to.first()) else {
+            return NONE;
+        };
+        for (number, rule) in self.rules.iter().enumerate() {
+            let inside =
+                |place, all: &[Location]| all.iter().filter(|&&one| contains(place, one)).count();
+            let (senders, receivers) = (inside(rule.from, from), inside(rule.to, to));
+            if senders == from.len() && receivers == to.len() {
+                return FIRST_RULE + number as PathId;
+            }
+            if senders > 0 && receivers > 0 {
+                return NONE;
+            }
+        }
+        // Clients are in the zone that they call.
+        let has_client = [first, last]
+            .iter()
+            .any(|end| matches!(end, Location::Client(_)));
+        let alike = |all: &[Location]| all.iter().all(|&one| zone(one) == zone(all[0]));
+        if !(has_client || alike(from) && alike(to)) {
+            return BY_ZONES;
+        }
+        match are_apart(first, last) {
+            true => BETWEEN_ZONES,
+            false => WITHIN_ZONE,
+        }
+    }
+
+    /// The fault that affects a message between two places: one that loses it, or one that delays it.
+    pub(crate) fn disturbed_by(&self, from: Location, to: Location, lost: bool) -> Option<u32> {
+        let joins = |a: Option<Place>, b: Option<Place>| {
+            matches(a, from) && matches(b, to) || matches(a, to) && matches(b, from)
+        };
+        let met = self.disturbances.iter().find(|one| match &one.kind {
+            DisturbanceKind::Delay { from: a, to: b, .. } => !lost && joins(*a, *b),
+            DisturbanceKind::Loss { from: a, to: b, .. } => lost && joins(*a, *b),
+            DisturbanceKind::Partition { groups } => lost && divides(groups, from, to),
+        });
+        met.map(|one| one.fault)
+    }
+
+    /// A fault that partitions the network.
+    pub(crate) fn partitioned_by(&self) -> Option<u32> {
+        let mut disturbances = self.disturbances.iter();
+        let divides = |one: &&Disturbance| matches!(one.kind, DisturbanceKind::Partition { .. });
+        disturbances.find(divides).map(|one| one.fault)
+    }
+
+    pub(crate) fn add_disturbance(&mut self, fault: u32, kind: DisturbanceKind) {
+        self.disturbances.push(Disturbance { fault, kind });
+        self.ideal = false;
+    }
+
+    pub(crate) fn remove_disturbance(&mut self, fault: u32) {
+        self.disturbances
+            .retain(|disturbance| disturbance.fault != fault);
+        self.ideal = self.is_ideal();
+    }
+}
+
+/// The path between two instances that [`BY_ZONES`] stands for.
+#[inline(always)]
+pub(crate) fn path_by_zones(one: Location, other: Location) -> PathId {
+    let apart = (zone(one) != zone(other)) | (zone(one) == NONE);
+    select_unpredictable(apart, BETWEEN_ZONES, WITHIN_ZONE)
+}
+
+fn zone(location: Location) -> u32 {
+    match location {
+        Location::Client(_) => NONE,
+        Location::Instance { zone, .. } => zone,
+    }
+}
+
+/// Whether two instances are in different zones. An instance outside all zones is apart from all but the
+/// instances of its own service.
+fn are_apart(from: Location, to: Location) -> bool {
+    let of = |location| match location {
+        Location::Client(_) => None,
+        Location::Instance { zone, service, .. } => Some((zone, service)),
+    };
+    match (of(from), of(to)) {
+        (Some((NONE, a)), Some((NONE, b))) => a != b,
+        (Some((a, _)), Some((b, _))) => a != b,
+        _ => false,
+    }
+}
+
+/// Whether two locations are in different groups of a partition.
+fn divides(groups: &[Vec<Place>], from: Location, to: Location) -> bool {
+    let group = |l| {
+        groups
+            .iter()
+            .position(|g| g.iter().any(|p| contains(*p, l)))
+    };
+    matches!((group(from), group(to)), (Some(a), Some(b)) if a != b)
+}
+
+/// How specific a place is: a service more than a zone, an instance more than a service.
+fn closeness(place: Place) -> u32 {
+    match place {
+        Place::Zone(_) => 1,
+        Place::Node(..) => 2,
+        Place::Service(_) | Place::Workload(_) => 4,
+        Place::Instance(..) => 8,
+    }
+}
+
+fn matches(place: Option<Place>, location: Location) -> bool {
+    place.is_none_or(|place| contains(place, location))
+}

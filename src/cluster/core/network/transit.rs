@@ -1,0 +1,156 @@
+//! Requests and answers in transit: how long they take, and what happens if they are lost.
+
+use super::location::Location;
+use super::{BY_ZONES, PathId, path_by_zones};
+use crate::core::caller::state::Site;
+use crate::core::handler::task::{Task, TaskState};
+use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, TaskId};
+use crate::span::SpanFact;
+use clock::Duration;
+use policy::Outcome;
+
+/// Separates the draws that are made from one key.
+pub(in crate::core) mod purpose {
+    pub(crate) const REQUEST: u64 = 0x7265_7175_6573_7400;
+    pub(crate) const ANSWER: u64 = 0x616e_7377_6572_0000;
+}
+
+impl Core {
+    /// The handler of a request has ended with `outcome`, or the request was refused: sends the answer, if
+    /// there is still a caller.
+    pub(crate) fn send_answer(&mut self, root: TaskId, outcome: Outcome) {
+        let task = &mut self.tasks[root];
+        if task.call == CallId::NONE {
+            if task.is_job {
+                self.job_served(root, outcome);
+            }
+            self.release_root(root);
+            return;
+        }
+        task.state = TaskState::AnswerInTransit;
+        task.outcome = outcome;
+        if self.network.is_instant() {
+            self.agenda.push(AgendaItem::Answer(root));
+            return;
+        }
+        self.transmit(root, self.answer_time(root), Event::Answer(root));
+    }
+
+    /// A request or its answer arrives after this time, or never.
+    pub(in crate::core) fn transmit(
+        &mut self,
+        root: TaskId,
+        time: Option<Duration>,
+        arrival: Event,
+    ) {
+        match (time, arrival) {
+            (Some(Duration::ZERO), Event::Deliver(_)) => {
+                self.agenda.push(AgendaItem::Deliver(root))
+            }
+            (Some(Duration::ZERO), _) => self.agenda.push(AgendaItem::Answer(root)),
+            (Some(time), _) => {
+                self.tasks[root].stamp = self.engine.schedule(self.now + time, arrival)
+            }
+            (None, _) => self.lose_in_transit(root),
+        }
+    }
+
+    /// How long a request takes to its instance; `None` if it is lost.
+    pub(in crate::core) fn request_time(&self, root: TaskId) -> Option<Duration> {
+        let task = &self.tasks[root];
+        let key = task.key ^ purpose::REQUEST;
+        match self.paths_of(task) {
+            Some([request_path, _]) => self.network.latency_on(request_path, key),
+            None => self.network.latency(
+                self.caller_location(task.call),
+                self.instances[task.instance].location,
+                key,
+            ),
+        }
+    }
+
+    /// The same for its answer.
+    fn answer_time(&self, root: TaskId) -> Option<Duration> {
+        let task = &self.tasks[root];
+        let key = task.key ^ purpose::ANSWER;
+        match self.paths_of(task) {
+            Some([_, answer_path]) => self.network.latency_on(answer_path, key),
+            None => self.network.latency(
+                self.instances[task.instance].location,
+                self.caller_location(task.call),
+                key,
+            ),
+        }
+    }
+
+    /// The paths of a request and of its answer, if they are known without a search, and not disturbed.
+    #[inline(always)]
+    fn paths_of(&self, root: &Task) -> Option<[PathId; 2]> {
+        let call = &self.calls[root.call];
+        let from = match call.parent {
+            TaskId::NONE => InstanceId::NONE,
+            parent => self.tasks[parent].instance,
+        };
+        self.paths_between(&self.sites[call.site], from, root.instance)
+    }
+
+    /// The same from an instance, or from none for a workload, whose paths never depend on zones.
+    #[inline(always)]
+    pub(in crate::core) fn paths_between(
+        &self,
+        site: &Site,
+        from: InstanceId,
+        to: InstanceId,
+    ) -> Option<[PathId; 2]> {
+        let Site {
+            request_path,
+            answer_path,
+            ..
+        } = *site;
+        if request_path == NONE || answer_path == NONE || self.network.is_disturbed() {
+            return None;
+        }
+        if request_path != BY_ZONES && answer_path != BY_ZONES {
+            return Some([request_path, answer_path]);
+        }
+        let by_zones = path_by_zones(self.instances[from].location, self.instances[to].location);
+        let known = |path| if path == BY_ZONES { by_zones } else { path };
+        Some([known(request_path), known(answer_path)])
+    }
+
+    /// The location of a call's caller.
+    #[inline(always)]
+    pub(crate) fn caller_location(&self, call: CallId) -> Location {
+        let record = &self.calls[call];
+        match record.parent {
+            TaskId::NONE => Location::Client(record.site.into()),
+            parent => self.instances[self.tasks[parent].instance].location,
+        }
+    }
+
+    /// The network loses a message.
+    pub(crate) fn lose_in_transit(&mut self, root: TaskId) {
+        if self.causes.is_some() {
+            self.record_loss_cause(root);
+        }
+        self.lose(root);
+    }
+
+    /// The message that a root task stands for is lost. Its caller does not know, and keeps waiting.
+    pub(crate) fn lose(&mut self, root: TaskId) {
+        let task = &mut self.tasks[root];
+        if task.call == CallId::NONE {
+            self.lose_job(root);
+            self.release_root(root);
+        } else {
+            task.state = TaskState::Lost;
+        }
+    }
+
+    /// Reports the loss of an attempt's message, if it was lost.
+    pub(crate) fn trace_loss(&mut self, root: TaskId) {
+        if self.tasks[root].state == TaskState::Lost {
+            self.reporter.span(SpanFact::Vanished { task: root });
+        }
+    }
+}

@@ -1,0 +1,263 @@
+//! A workload: draws arrivals and starts requests; the users of a closed workload think in between.
+
+pub(super) mod keys;
+mod mmpp;
+mod source;
+
+use crate::core::caller::{EndedRequest, NewCall};
+use crate::core::{Core, Event, Keys, Origin, TaskId, sampler};
+use clock::{Duration, Instant};
+use engine::{Engine, Keyed, Stamp, Stream, stream_key};
+use mmpp::Mmpp;
+use source::{RateProcess, Renewal, Source};
+
+/// A workload while it runs. Its call site has the same number.
+#[derive(Debug)]
+pub(crate) struct Workload {
+    source: Source,
+    /// The random stream for arrivals, in order.
+    stream: Stream,
+    /// The key from which those of its requests are derived.
+    key: u64,
+    pub(crate) issued: u64,
+    batch: u32,
+    surge: f64,
+    /// Users that began to think while a surge factor of 0 kept them from finishing, with their think times.
+    stalled_users: Vec<Duration>,
+    stamp: Stamp,
+    origin: Origin,
+    keys: Option<Box<Keys>>,
+}
+
+impl Workload {
+    pub(crate) fn new(workload: &model::Workload, seed: u64, replication: u32) -> Self {
+        let key = |purpose| stream_key(seed, replication, &workload.name, purpose);
+        let source = match &workload.source {
+            model::Source::Poisson(profile) => {
+                Source::Rate(RateProcess::new(profile.clone(), false))
+            }
+            model::Source::Deterministic(profile) => {
+                Source::Rate(RateProcess::new(profile.clone(), true))
+            }
+            model::Source::Renewal(gap) => Source::Renewal(Renewal::new(gap)),
+            model::Source::Mmpp(states) => {
+                Source::Mmpp(Mmpp::new(states, Stream::new(key("mmpp states"))))
+            }
+            model::Source::Times(times) => Source::Times {
+                times: times.clone().into(),
+                next: 0,
+            },
+            model::Source::Closed { think, .. } => Source::Closed {
+                think: sampler::lower(think),
+            },
+            model::Source::Batch { .. } => Source::Batch,
+        };
+        let batch = if let model::Source::Batch { size, .. } = workload.source {
+            size
+        } else {
+            1
+        };
+        Self {
+            source,
+            stream: Stream::new(key("arrivals")),
+            key: key("requests"),
+            issued: 0,
+            batch,
+            surge: 1.0,
+            stalled_users: Vec::new(),
+            stamp: Stamp::NONE,
+            origin: Origin::new(workload.priority),
+            keys: workload.keys.map(|keys| Box::new(Keys::new(keys))),
+        }
+    }
+
+    /// Whether the event with this stamp is the arrival of one request.
+    #[inline(always)]
+    pub(super) fn has_one_request(&self, stamp: Stamp) -> bool {
+        self.stamp == stamp && self.batch == 1 && !self.source.is_wake_up()
+    }
+
+    /// Whether its requests follow its answers.
+    #[inline(always)]
+    pub(super) fn is_closed(&self) -> bool {
+        matches!(self.source, Source::Closed { .. })
+    }
+
+    /// Whether each of its events is one request without a key or a priority.
+    pub(super) fn is_simple(&self) -> bool {
+        self.keys.is_none()
+            && self.origin.priority == 0
+            && matches!(
+                self.source,
+                Source::Rate(_) | Source::Renewal(_) | Source::Times { .. }
+            )
+    }
+
+    /// Schedules its next arrival; `w` is its own number.
+    #[inline(always)]
+    pub(super) fn schedule_arrival(&mut self, w: u32, engine: &mut Engine<Event>) {
+        let at = self.draw_arrival(engine.now());
+        self.schedule(w, at, engine);
+    }
+
+    /// The first half of that.
+    #[inline(always)]
+    pub(super) fn draw_arrival(&mut self, now: Instant) -> Option<Instant> {
+        self.source.next(now, self.surge, &mut self.stream)
+    }
+
+    /// The second half.
+    #[inline(always)]
+    pub(super) fn schedule(&mut self, w: u32, at: Option<Instant>, engine: &mut Engine<Event>) {
+        self.stamp = match at {
+            Some(at) => engine.schedule_aside(at, Event::Arrival(w)),
+            None => Stamp::NONE,
+        };
+    }
+
+    /// The key from which everything of its next request is drawn.
+    #[inline(always)]
+    pub(super) fn next_key(&mut self) -> u64 {
+        self.issued += 1;
+        Keyed::child(self.key, self.issued - 1)
+    }
+
+    /// The call that its next request is; `w` is its own number.
+    #[inline(always)]
+    pub(super) fn next_request(&mut self, w: u32) -> NewCall {
+        let key = self.next_key();
+        let mut origin = self.origin;
+        if let Some(keys) = &self.keys {
+            origin.key = keys.draw(&mut Keyed::new(key ^ KEY));
+        }
+        NewCall {
+            site: w.into(),
+            local: 0,
+            key,
+            parent: TaskId::NONE,
+            origin,
+        }
+    }
+}
+
+impl Core {
+    /// Schedules the first event of every workload.
+    pub(crate) fn start_workloads(&mut self) {
+        for w in 0..self.workloads.len() {
+            match self.starts[w] {
+                Start::Users(users) => {
+                    let users_key = Keyed::child(self.workloads[w].key, u64::MAX);
+                    for user in 0..users {
+                        self.think(w as u32, Keyed::child(users_key, u64::from(user)));
+                    }
+                }
+                Start::At(at) => {
+                    self.workloads[w].stamp = self.engine.schedule(at, Event::Arrival(w as u32));
+                }
+                Start::Drawn => self.workloads[w].schedule_arrival(w as u32, &mut self.engine),
+            }
+        }
+    }
+
+    /// The event of an open workload: its next request, and the one after that.
+    #[inline(never)]
+    pub(crate) fn arrive(&mut self, w: u32, stamp: Stamp) {
+        let workload = &self.workloads[w as usize];
+        if workload.stamp != stamp {
+            return;
+        }
+        // The source only wants to be asked again: there is no request yet.
+        let requests = if workload.source.is_wake_up() {
+            0
+        } else {
+            workload.batch
+        };
+        for number in 0..requests {
+            // Before the first one, the event loop has checked it.
+            if number > 0 && self.is_full() {
+                return;
+            }
+            self.issue_request(w);
+        }
+        self.workloads[w as usize].schedule_arrival(w, &mut self.engine);
+    }
+
+    /// One request of a workload.
+    pub(crate) fn issue_request(&mut self, w: u32) {
+        let mut new = self.workloads[w as usize].next_request(w);
+        if self.orders.tracks(w) {
+            new.origin.order = self.orders.begin();
+        }
+        self.start_call(new);
+    }
+
+    /// A request of a workload has ended.
+    #[inline(always)]
+    pub(crate) fn request_ended(&mut self, done: EndedRequest) {
+        if self.workloads[done.workload as usize].is_closed() {
+            self.think(done.workload, Keyed::child(done.key, THINK));
+        }
+    }
+
+    fn think(&mut self, w: u32, key: u64) {
+        let workload = &mut self.workloads[w as usize];
+        let Source::Closed { think } = &workload.source else {
+            return;
+        };
+        let time = think.sample(&mut Keyed::new(key));
+        if workload.surge == 1.0 {
+            self.engine.schedule(self.now + time, Event::Think(w));
+        } else if workload.surge > 0.0 {
+            let time = time.mul_f64(1.0 / workload.surge);
+            self.engine.schedule(self.now + time, Event::Think(w));
+        } else {
+            workload.stalled_users.push(time);
+        }
+    }
+
+    /// A fault changes the load of a workload.
+    pub(crate) fn surge(&mut self, w: usize, surge: f64) {
+        let workload = &mut self.workloads[w];
+        let old = std::mem::replace(&mut workload.surge, surge);
+        if let Some(at) = workload.source.surge_changed(self.now, old, surge) {
+            workload.stamp = match at {
+                Some(at) => self
+                    .engine
+                    .schedule(at.max(self.now), Event::Arrival(w as u32)),
+                None => Stamp::NONE,
+            };
+        } else if surge > 0.0 {
+            for time in std::mem::take(&mut workload.stalled_users) {
+                let at = self.now + time.mul_f64(1.0 / surge);
+                self.engine.schedule(at, Event::Think(w as u32));
+            }
+        }
+    }
+}
+
+/// Separates the draw of a user's think time from those of the request before it.
+const THINK: u64 = u64::MAX;
+
+/// Draws the key of a request.
+const KEY: u64 = 0x6b65_7973_0000_0000;
+
+/// The first event of a workload.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Start {
+    /// As its source determines.
+    Drawn,
+    /// All requests at this time.
+    At(Instant),
+    /// This number of users begins to think.
+    Users(u32),
+}
+
+impl From<&model::Source> for Start {
+    fn from(source: &model::Source) -> Self {
+        match *source {
+            model::Source::Closed { users, .. } => Self::Users(users),
+            model::Source::Batch { at, .. } => Self::At(at),
+            _ => Self::Drawn,
+        }
+    }
+}
