@@ -4,7 +4,7 @@
 //! stations. To add one: a folder, a field in [`crate::World`], and a line in the lists of `events.rs` and `world.rs`
 //! for what it uses.
 
-use crate::core::{Core, InstanceId, StepId};
+use crate::core::{Core, InstanceId, OrderId, StepId};
 
 /// Events that concern all stations. By default they are ignored.
 #[allow(unused_variables)]
@@ -28,7 +28,7 @@ pub(crate) trait Station {
         false
     }
     /// The orders for which it has work in progress.
-    fn orders(&self, core: &Core) -> Vec<u32> {
+    fn orders(&self, core: &Core) -> Vec<OrderId> {
         Vec::new()
     }
     /// Errors in its records.

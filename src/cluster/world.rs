@@ -50,7 +50,7 @@ impl World {
         let core = Core::new(model, seed, replication);
         let mut world = Self {
             counters: Counters::default(),
-            groups: Groups::new(model, seed, replication),
+            groups: Groups::new(model, &core, seed, replication),
             transactions: Transactions::new(model, &core),
             discovery: ServiceDiscovery::new(model, &core, seed, replication),
             config: ConfigServer::new(model, &core, seed, replication),

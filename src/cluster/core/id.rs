@@ -5,7 +5,7 @@ use protocol::ordered_map::Key;
 use std::fmt;
 use std::ops::Add;
 
-/// Declares types of numbers. They index a [`crate::core::slab::Slab`] or a [`crate::core::table::Table`].
+/// Declares types of numbers. They index a [`super::Slab`] or a [`super::Table`].
 macro_rules! ids {
     ($($(#[$doc:meta])* $vis:vis $name:ident;)*) => {$(
         $(#[$doc])*
@@ -92,6 +92,12 @@ ids! {
     pub(crate) ShareId;
     /// An instance, among those of all services.
     pub(crate) InstanceId;
+    /// An instance of a replicated service, among those of all such services.
+    pub(crate) ReplicaId;
+    /// A service with a version and a configuration other than the model's own.
+    pub(crate) RevisionId;
+    /// An order.
+    pub(crate) OrderId;
     /// A place in the model that calls.
     pub(crate) SiteId;
     /// What one caller instance stores for one service and one policy.

@@ -60,7 +60,7 @@ use policy::config::PolicyConfig;
 use policy::{Action, Frame, Pushback};
 use protocol::ordered_map::OrderedMap;
 use std::collections::{BTreeSet, VecDeque};
-use table::Table;
+
 use workload::{Start, Workload};
 
 // All that the stations and the world can name.
@@ -72,13 +72,16 @@ pub(crate) use event::{Event, SLOT_BITS};
 pub(crate) use fast::Exit;
 pub(crate) use handler::program::{Op, Pc, Program};
 pub(crate) use handler::task::{NO_KEY, Origin};
-pub(crate) use id::{CacheKey, InstanceId, MessageId, PeersId, StepId, TimerId};
+pub(crate) use id::{
+    CacheKey, InstanceId, MessageId, OrderId, PeersId, ReplicaId, StepId, TimerId,
+};
 pub(crate) use in_flight::InFlightAlarm;
 pub(crate) use interface::detectors::WatchTarget;
 pub(crate) use interface::jobs::{NewJob, Writes};
 pub(crate) use interface::messages::{Address, TimerHandle};
 pub(crate) use interface::notice::{Notice, QueueControl};
 pub(crate) use slab::{NONE, Slab};
+pub(crate) use table::Table;
 pub(crate) use workload::keys::Keys;
 
 pub use caller::state::Edge;

@@ -3,7 +3,7 @@
 //! There are no generations. A reference to a slot is either linked from both sides, so that freeing one end
 //! unlinks the other, or it is an event, which has a stamp that the slot must still hold.
 
-use crate::core::table::Table;
+use crate::core::Table;
 use std::ops::{Index, IndexMut};
 
 /// "No slot".

@@ -42,6 +42,12 @@ impl<K: From<u32>, V> Table<K, V> {
     }
 }
 
+impl<K: From<u32>, V> Default for Table<K, V> {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl<K: From<u32>, V> FromIterator<V> for Table<K, V> {
     fn from_iter<I: IntoIterator<Item = V>>(values: I) -> Self {
         Self {

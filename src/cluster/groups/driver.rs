@@ -4,7 +4,7 @@
 use super::log::{ApplyResult, IndexedEntry, Operation};
 use super::replica::ReplicaState;
 use super::{Groups, Timer};
-use crate::core::{Address, Core, StepId, TimerHandle};
+use crate::core::{Address, Core, ReplicaId, StepId, TimerHandle};
 use crate::facts::GroupFact;
 use clock::{Duration, Instant};
 use policy::Outcome;
@@ -42,9 +42,9 @@ impl ReplicaState {
 
 impl Groups {
     /// Reports an event to a replica, and carries out its actions.
-    pub(super) fn handle_input(&mut self, core: &mut Core, id: u32, input: Input) {
+    pub(super) fn handle_input(&mut self, core: &mut Core, id: ReplicaId, input: Input) {
         let mut out = std::mem::take(&mut self.out);
-        self.replicas[id as usize].handle(core.now, input, &mut out);
+        self.replicas[id].handle(core.now, input, &mut out);
         self.apply_actions(core, id, out);
     }
 
@@ -52,11 +52,11 @@ impl Groups {
     pub(super) fn propose_entry(
         &mut self,
         core: &mut Core,
-        id: u32,
+        id: ReplicaId,
         entry: u64,
     ) -> Result<(), NotLeader> {
         let mut out = std::mem::take(&mut self.out);
-        let replica = &mut self.replicas[id as usize];
+        let replica = &mut self.replicas[id];
         let entry = Entry(entry);
         let proposed = replica.machine.propose(core.now, entry, &mut out);
         if proposed.is_ok() {
@@ -67,13 +67,13 @@ impl Groups {
         proposed
     }
 
-    fn apply_actions(&mut self, core: &mut Core, id: u32, mut out: Vec<Action>) {
+    fn apply_actions(&mut self, core: &mut Core, id: ReplicaId, mut out: Vec<Action>) {
         loop {
             for action in out.drain(..) {
                 self.apply_action(core, id, action);
             }
             // Writes that take no time are stable as soon as all actions are done.
-            let replica = &mut self.replicas[id as usize];
+            let replica = &mut self.replicas[id];
             if replica.disk.timer.is_some() || replica.disk.next.is_empty() {
                 break;
             }
@@ -87,30 +87,30 @@ impl Groups {
         self.report_violations(core, id);
     }
 
-    fn apply_action(&mut self, core: &mut Core, id: u32, action: Action) {
+    fn apply_action(&mut self, core: &mut Core, id: ReplicaId, action: Action) {
         match action {
             Action::Send(to, message) => self.send_to_replica(core, id, to, message),
             Action::SetTimer(timer, at) => {
                 let handle = self.set_timer(core, at, id, Timer::Protocol(timer));
-                let replica = &mut self.replicas[id as usize];
+                let replica = &mut self.replicas[id];
                 if let Some(old) = replica.timers.set(timer, handle) {
                     core.cancel_timer(old);
                 }
             }
             Action::CancelTimer(timer) => {
-                let replica = &mut self.replicas[id as usize];
+                let replica = &mut self.replicas[id];
                 if let Some(old) = replica.timers.take(timer) {
                     core.cancel_timer(old);
                 }
             }
-            Action::Force(token) => self.replicas[id as usize].disk.next.push(token),
+            Action::Force(token) => self.replicas[id].disk.next.push(token),
             Action::Role(role) => self.role_changed(core, id, role),
             Action::Committed { index, entry } => self.committed(core, id, index, entry),
             Action::Restored { index } => self.restored(core, id, index),
         }
     }
 
-    fn set_timer(&self, core: &mut Core, at: Instant, id: u32, timer: Timer) -> TimerHandle {
+    fn set_timer(&self, core: &mut Core, at: Instant, id: ReplicaId, timer: Timer) -> TimerHandle {
         let owner = Address::Instance(self.instance(id));
         core.set_timer(at, owner, crate::events::Timer::Group(timer))
     }
@@ -119,9 +119,9 @@ impl Groups {
 
     /// Starts a forced write if the disk is idle and there is something to force; completes it at once if it
     /// takes no time.
-    fn force_log(&mut self, core: &mut Core, id: u32, out: &mut Vec<Action>) {
+    fn force_log(&mut self, core: &mut Core, id: ReplicaId, out: &mut Vec<Action>) {
         let service = self.group(id).service as usize;
-        let replica = &mut self.replicas[id as usize];
+        let replica = &mut self.replicas[id];
         let time = self.groups[replica.group as usize]
             .force
             .sample(&mut replica.costs);
@@ -129,7 +129,7 @@ impl Groups {
         let tokens = std::mem::take(&mut replica.disk.next);
         let owner = Address::Instance(self.instance(id));
         let timer = core.force_write(time, owner, crate::events::Timer::Group(Timer::Disk));
-        let replica = &mut self.replicas[id as usize];
+        let replica = &mut self.replicas[id];
         replica.disk.timer = timer;
         if timer.is_some() {
             replica.disk.running = tokens;
@@ -141,9 +141,9 @@ impl Groups {
     }
 
     /// A write to stable storage has ended.
-    pub(super) fn forced(&mut self, core: &mut Core, id: u32) {
+    pub(super) fn forced(&mut self, core: &mut Core, id: ReplicaId) {
         let mut out = std::mem::take(&mut self.out);
-        let replica = &mut self.replicas[id as usize];
+        let replica = &mut self.replicas[id];
         replica.disk.timer = None;
         for token in std::mem::take(&mut replica.disk.running) {
             replica.handle(core.now, Input::Forced(token), &mut out);
@@ -154,11 +154,11 @@ impl Groups {
     // The link.
 
     /// Sends a message, which waits until those before it have left.
-    fn send_to_replica(&mut self, core: &mut Core, id: u32, to: Node, message: Message) {
+    fn send_to_replica(&mut self, core: &mut Core, id: ReplicaId, to: Node, message: Message) {
         core.reporter
             .group(self.group(id).service as usize, GroupFact::Message);
         let time = self.time_on_link(id, &message);
-        let replica = &mut self.replicas[id as usize];
+        let replica = &mut self.replicas[id];
         if replica.link.timer.is_some() {
             replica.link.queue.push_back((to, message));
         } else if time.is_zero() {
@@ -169,40 +169,40 @@ impl Groups {
         }
     }
 
-    fn time_on_link(&mut self, id: u32, message: &Message) -> Duration {
-        let replica = &mut self.replicas[id as usize];
+    fn time_on_link(&mut self, id: ReplicaId, message: &Message) -> Duration {
+        let replica = &mut self.replicas[id];
         let send = &self.groups[replica.group as usize].send;
         let each = (0..message.entries()).map(|_| send.sample(&mut replica.costs));
         each.fold(Duration::ZERO, Duration::saturating_add)
     }
 
-    fn occupy_link(&mut self, core: &mut Core, id: u32, time: Duration) {
+    fn occupy_link(&mut self, core: &mut Core, id: ReplicaId, time: Duration) {
         let timer = self.set_timer(core, core.now + time, id, Timer::Outbox);
-        self.replicas[id as usize].link.timer = Some(timer);
+        self.replicas[id].link.timer = Some(timer);
     }
 
     /// The first message has left, and with it those behind it that take no time.
-    pub(super) fn link_free(&mut self, core: &mut Core, id: u32) {
+    pub(super) fn link_free(&mut self, core: &mut Core, id: ReplicaId) {
         let mut left = Duration::ZERO;
         while left.is_zero() {
-            let link = &mut self.replicas[id as usize].link;
+            let link = &mut self.replicas[id].link;
             link.timer = None;
             let Some((to, message)) = link.queue.pop_front() else {
                 return;
             };
             self.transmit(core, id, to, message);
-            let link = &mut self.replicas[id as usize].link;
+            let link = &mut self.replicas[id].link;
             let Some((to, message)) = link.queue.pop_front() else {
                 return;
             };
             left = self.time_on_link(id, &message);
-            let link = &mut self.replicas[id as usize].link;
+            let link = &mut self.replicas[id].link;
             link.queue.push_front((to, message));
         }
         self.occupy_link(core, id, left);
     }
 
-    fn transmit(&self, core: &mut Core, id: u32, to: Node, message: Message) {
+    fn transmit(&self, core: &mut Core, id: ReplicaId, to: Node, message: Message) {
         let group = self.group(id);
         let from = Address::Instance(self.instance(id));
         let to = Address::Instance(group.first_instance + to.0);
@@ -217,8 +217,8 @@ impl Groups {
 
     /// A replica reports a committed entry. It is applied, unless it or an earlier one still has to be caught
     /// up on.
-    fn committed(&mut self, core: &mut Core, id: u32, index: u64, entry: Option<Entry>) {
-        let replica = &mut self.replicas[id as usize];
+    fn committed(&mut self, core: &mut Core, id: ReplicaId, index: u64, entry: Option<Entry>) {
+        let replica = &mut self.replicas[id];
         let group = &mut self.groups[replica.group as usize];
         group.checker.committed(replica.node, index, entry);
         group.log.commit(index, entry.map(|entry| entry.0));
@@ -232,8 +232,8 @@ impl Groups {
     }
 
     /// A replica has restored the state up to an index, instead of reporting the entries.
-    fn restored(&mut self, core: &mut Core, id: u32, index: u64) {
-        let replica = &mut self.replicas[id as usize];
+    fn restored(&mut self, core: &mut Core, id: ReplicaId, index: u64) {
+        let replica = &mut self.replicas[id];
         let group = &mut self.groups[replica.group as usize];
         group.checker.restored(replica.node, index);
         let pending = index.saturating_sub(replica.applied.index());
@@ -244,9 +244,9 @@ impl Groups {
     }
 
     /// Applies the reported entries, up to one that takes time to catch up on.
-    fn apply_entries(&mut self, core: &mut Core, id: u32) {
+    fn apply_entries(&mut self, core: &mut Core, id: ReplicaId) {
         loop {
-            let replica = &mut self.replicas[id as usize];
+            let replica = &mut self.replicas[id];
             if replica.catch_up.pending == 0 {
                 return;
             }
@@ -255,7 +255,7 @@ impl Groups {
                 let time = catch_up.sample(&mut replica.costs);
                 if !time.is_zero() {
                     let timer = self.set_timer(core, core.now + time, id, Timer::CaughtUp);
-                    self.replicas[id as usize].catch_up.timer = Some(timer);
+                    self.replicas[id].catch_up.timer = Some(timer);
                     return;
                 }
             }
@@ -264,8 +264,8 @@ impl Groups {
     }
 
     /// The replica has caught up on the current entry.
-    pub(super) fn caught_up(&mut self, core: &mut Core, id: u32) {
-        self.replicas[id as usize].catch_up.timer = None;
+    pub(super) fn caught_up(&mut self, core: &mut Core, id: ReplicaId) {
+        self.replicas[id].catch_up.timer = None;
         self.apply_next(core, id);
         self.apply_entries(core, id);
         self.release_buffer(core, id);
@@ -274,8 +274,8 @@ impl Groups {
 
     /// Applies the next entry at a replica. The step that waits for it there ends, and so do steps whose
     /// entries cannot be committed any more.
-    fn apply_next(&mut self, core: &mut Core, id: u32) {
-        let replica = &mut self.replicas[id as usize];
+    fn apply_next(&mut self, core: &mut Core, id: ReplicaId) {
+        let replica = &mut self.replicas[id];
         let group = &mut self.groups[replica.group as usize];
         replica.catch_up.pending -= 1;
         let index = replica.applied.index() + 1;
@@ -315,12 +315,11 @@ impl Groups {
     }
 
     /// Drops what all replicas of a group have applied.
-    fn truncate_log(&mut self, id: u32) {
-        let number = self.replicas[id as usize].group as usize;
+    fn truncate_log(&mut self, id: ReplicaId) {
+        let number = self.replicas[id].group as usize;
         let group = &mut self.groups[number];
-        let members = group.first_replica as usize..(group.first_replica + group.size) as usize;
-        let applied = self.replicas[members].iter();
-        if let Some(upto) = applied.map(|replica| replica.applied.index()).min() {
+        let applied = group.replicas().map(|id| self.replicas[id].applied.index());
+        if let Some(upto) = applied.min() {
             group.log.truncate(upto);
         }
         group.checker.forget(group.checker.everywhere());
@@ -338,7 +337,7 @@ impl Groups {
         let Some(wait) = wait.filter(|_| core.is_waiting(step)) else {
             return;
         };
-        let replica = &self.replicas[wait.replica as usize];
+        let replica = &self.replicas[wait.replica];
         let group = &mut self.groups[replica.group as usize];
         let outcome = match (logged.operation, result) {
             (_, ApplyResult::Conflict) => Outcome::Conflict,
@@ -363,8 +362,8 @@ impl Groups {
     }
 
     /// Reports the new violations that the checker of a group has found.
-    fn report_violations(&mut self, core: &mut Core, id: u32) {
-        let number = self.replicas[id as usize].group as usize;
+    fn report_violations(&mut self, core: &mut Core, id: ReplicaId) {
+        let number = self.replicas[id].group as usize;
         let group = &mut self.groups[number];
         let found = group.checker.violations();
         if found.len() == group.reported {

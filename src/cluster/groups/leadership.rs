@@ -2,7 +2,7 @@
 //! the one with the latest term.
 
 use super::Groups;
-use crate::core::{Core, InstanceId};
+use crate::core::{Core, InstanceId, ReplicaId};
 use crate::facts::GroupFact;
 use clock::Instant;
 use protocol::replication::{Role, Term};
@@ -11,7 +11,7 @@ use protocol::replication::{Role, Term};
 #[derive(Debug, Default)]
 pub(super) struct Leadership {
     /// By member, with its term.
-    leader: Option<(u32, Term)>,
+    leader: Option<(ReplicaId, Term)>,
     /// Since when there has been no leader, if there is none.
     since: Instant,
     election: Election,
@@ -43,21 +43,26 @@ impl Election {
 impl Groups {
     /// The member that leads now: the one with the latest term among those that run and consider themselves the
     /// leader.
-    fn current_leader(&self, id: u32, runs: impl Fn(InstanceId) -> bool) -> Option<(u32, Term)> {
-        let group = self.group(id);
-        let members = group.first_replica..group.first_replica + group.size;
-        let leads = |id: u32| match self.replicas[id as usize].role {
+    fn current_leader(
+        &self,
+        id: ReplicaId,
+        runs: impl Fn(InstanceId) -> bool,
+    ) -> Option<(ReplicaId, Term)> {
+        let leads = |id: ReplicaId| match self.replicas[id].role {
             Some(Role::Leader(term)) if runs(self.instance(id)) => Some((id, term)),
             _ => None,
         };
-        members.filter_map(leads).max_by_key(|(_, term)| *term)
+        self.group(id)
+            .replicas()
+            .filter_map(leads)
+            .max_by_key(|(_, term)| *term)
     }
 }
 
 impl Groups {
     /// The role of a replica has changed.
-    pub(super) fn role_changed(&mut self, core: &mut Core, id: u32, role: Role) {
-        let replica = &mut self.replicas[id as usize];
+    pub(super) fn role_changed(&mut self, core: &mut Core, id: ReplicaId, role: Role) {
+        let replica = &mut self.replicas[id];
         replica.role = Some(role);
         let group = &mut self.groups[replica.group as usize];
         let service = group.service as usize;
@@ -83,14 +88,14 @@ impl Groups {
     }
 
     /// Determines the leader of a member's group again, and reports a change.
-    pub(super) fn find_leader(&mut self, core: &mut Core, id: u32) {
+    pub(super) fn find_leader(&mut self, core: &mut Core, id: ReplicaId) {
         let instances = &core.instances;
         let runs = |instance_id: InstanceId| {
             let instance = &instances[instance_id];
             instance.is_up() && instance.pauses == 0
         };
         let leader = self.current_leader(id, runs);
-        let group = self.replicas[id as usize].group;
+        let group = self.replicas[id].group;
         let group = &mut self.groups[group as usize];
         let before = std::mem::replace(&mut group.leadership.leader, leader);
         if before == leader {

@@ -13,7 +13,7 @@ mod replica;
 mod routing;
 mod steps;
 
-use crate::core::{Address, Core, InstanceId, NONE, StepId, TimerHandle, sampler};
+use crate::core::{Address, Core, InstanceId, ReplicaId, StepId, Table, TimerHandle, sampler};
 use crate::stations::Station;
 use clock::{Duration, Instant};
 use driver::Input;
@@ -31,7 +31,7 @@ use replica::{ReplicaSetup, ReplicaState};
 pub(crate) struct Groups {
     groups: Vec<Group>,
     /// Those of the first group, then those of the second, …
-    replicas: Vec<ReplicaState>,
+    replicas: Table<ReplicaId, ReplicaState>,
     /// What steps are waiting for.
     waits: OrderedMap<StepId, Wait>,
     /// A buffer, empty between events.
@@ -45,7 +45,7 @@ struct Group {
     name: String,
     /// The world's number of its instance 0.
     first_instance: InstanceId,
-    first_replica: u32,
+    first_replica: ReplicaId,
     size: u32,
     buffer: FailoverBuffer,
     staleness: Option<Duration>,
@@ -62,7 +62,7 @@ struct Group {
 /// What a step is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Wait {
-    replica: u32,
+    replica: ReplicaId,
     on: WaitsFor,
     since: Instant,
     /// The last acknowledged index when it began to wait.
@@ -77,13 +77,20 @@ enum WaitsFor {
     Entry(u64),
 }
 
+impl Group {
+    fn replicas(&self) -> impl Iterator<Item = ReplicaId> + use<> {
+        let first = self.first_replica;
+        (0..self.size).map(move |node| first + node)
+    }
+}
+
 impl Groups {
-    pub(crate) fn new(model: &Model, seed: u64, replication: u32) -> Self {
+    pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
         let mut groups = Self::default();
-        let mut first_instance = InstanceId::from(0);
+
         for (number, service) in model.services.iter().enumerate() {
             if let Some(settings) = &service.replication {
-                let first_member = groups.replicas.len() as u32;
+                let first_replica = groups.replicas.next_id();
                 let least = settings.election_timeout.least_ns();
                 let config = GroupConfig {
                     size: service.instances,
@@ -106,8 +113,8 @@ impl Groups {
                 groups.groups.push(Group {
                     service: number as u32,
                     name: service.name.clone(),
-                    first_instance,
-                    first_replica: first_member,
+                    first_instance: core.first_instances[number],
+                    first_replica,
                     size: service.instances,
                     buffer: settings.failover_buffer,
                     staleness: settings.staleness,
@@ -121,19 +128,17 @@ impl Groups {
                     reported: 0,
                 });
             }
-            first_instance = first_instance + model.slots(number);
         }
         groups
     }
 
-    fn group(&self, id: u32) -> &Group {
-        &self.groups[self.replicas[id as usize].group as usize]
+    fn group(&self, id: ReplicaId) -> &Group {
+        &self.groups[self.replicas[id].group as usize]
     }
 
     /// The instance of a replica.
-    fn instance(&self, id: u32) -> InstanceId {
-        let group = self.group(id);
-        group.first_instance + (id - group.first_replica)
+    fn instance(&self, id: ReplicaId) -> InstanceId {
+        self.group(id).first_instance + self.replicas[id].node.0
     }
 }
 
@@ -154,7 +159,7 @@ impl Groups {
         match timer {
             Timer::Start => self.handle_input(core, id, Input::Start),
             Timer::Protocol(timer) => {
-                self.replicas[id as usize].timers.take(timer);
+                self.replicas[id].timers.take(timer);
                 self.handle_input(core, id, Input::Timer(timer));
             }
             Timer::Disk => self.forced(core, id),
@@ -166,7 +171,7 @@ impl Groups {
 
     /// See [`crate::World::replace_replicas`].
     pub(crate) fn replace(&mut self, make: impl Fn(Node) -> Box<dyn Replica>) {
-        for state in &mut self.replicas {
+        for state in self.replicas.iter_mut() {
             state.machine = make(state.node);
         }
     }
@@ -179,7 +184,7 @@ impl Groups {
         else {
             return;
         };
-        let state = &mut self.replicas[id as usize];
+        let state = &mut self.replicas[id];
         match on {
             WaitsFor::Leader(timer) => {
                 state.buffer.retain(|held| *held != step);
@@ -193,7 +198,7 @@ impl Groups {
 impl Station for Groups {
     /// Every replica starts with the first event.
     fn start(&mut self, core: &mut Core) {
-        for id in 0..self.replicas.len() as u32 {
+        for id in self.replicas.ids() {
             let instance = Address::Instance(self.instance(id));
             let timer = crate::events::Timer::Group(Timer::Start);
             core.set_timer(Instant::ZERO, instance, timer);
@@ -204,13 +209,13 @@ impl Station for Groups {
     fn crashed(&mut self, core: &mut Core, instance: InstanceId) {
         let id = core.instances[instance].replica;
         // It may have crashed again while it was starting.
-        if id == NONE || !self.replicas[id as usize].running {
+        if id == ReplicaId::NONE || !self.replicas[id].running {
             return;
         }
-        for timer in self.replicas[id as usize].crash() {
+        for timer in self.replicas[id].crash() {
             core.cancel_timer(timer);
         }
-        let replica = &self.replicas[id as usize];
+        let replica = &self.replicas[id];
         let group = &mut self.groups[replica.group as usize];
         group.checker.crashed(replica.node);
         self.find_leader(core, id);
@@ -218,19 +223,19 @@ impl Station for Groups {
 
     fn started(&mut self, core: &mut Core, instance: InstanceId) {
         let id = core.instances[instance].replica;
-        if id == NONE {
+        if id == ReplicaId::NONE {
             return;
         }
         let log = &self.group(id).log;
         let (applied, committed) = (log.base().clone(), log.last());
-        self.replicas[id as usize].restart(applied, committed);
+        self.replicas[id].restart(applied, committed);
         self.handle_input(core, id, Input::Start);
     }
 
     /// A paused replica does not lead.
     fn pause_changed(&mut self, core: &mut Core, instance: InstanceId) {
         let id = core.instances[instance].replica;
-        if id != NONE {
+        if id != ReplicaId::NONE {
             self.find_leader(core, id);
         }
     }
@@ -241,7 +246,7 @@ impl Station for Groups {
 
     fn owns_step(&self, step: StepId) -> bool {
         self.waits.get(&step).is_some_and(|known| {
-            let state = &self.replicas[known.replica as usize];
+            let state = &self.replicas[known.replica];
             match known.on {
                 WaitsFor::Leader(_) => state.buffer.contains(&step),
                 WaitsFor::Entry(entry) => state.proposed.get(&entry) == Some(&step),

@@ -1,7 +1,7 @@
 //! Requests at a replica: it serves them, forwards them to the leader, or keeps them until there is a leader.
 
 use super::{Groups, Timer, Wait, WaitsFor};
-use crate::core::{Address, Core, NONE, StepId, TaskId};
+use crate::core::{Address, Core, ReplicaId, StepId, TaskId};
 use crate::facts::GroupFact;
 use crate::span;
 use protocol::replication::Node;
@@ -20,7 +20,7 @@ impl Groups {
     pub(crate) fn request(&mut self, core: &mut Core, root: TaskId) {
         let instance = core.tasks[root].instance;
         let id = core.instances[instance].replica;
-        debug_assert_ne!(id, NONE);
+        debug_assert_ne!(id, ReplicaId::NONE);
         if let Some(refused_at) = core.take_refusal(root) {
             if !self.group(id).buffer.forwarded {
                 // The replica only learns of its leader's failure by the next election.
@@ -40,8 +40,8 @@ impl Groups {
         }
     }
 
-    fn destination(&self, id: u32) -> Destination {
-        let replica = &self.replicas[id as usize];
+    fn destination(&self, id: ReplicaId) -> Destination {
+        let replica = &self.replicas[id];
         if replica.serves() {
             return Destination::Local;
         }
@@ -53,18 +53,18 @@ impl Groups {
     }
 
     /// A replica has forwarded a request to a leader that is down, and does not do so again.
-    fn forget_leader(&mut self, id: u32, refused_by: Node) {
-        let replica = &mut self.replicas[id as usize];
+    fn forget_leader(&mut self, id: ReplicaId, refused_by: Node) {
+        let replica = &mut self.replicas[id];
         if replica.machine.leader() == Some(refused_by) {
             replica.unreachable_leader = Some((replica.role, refused_by));
         }
     }
 
     /// A request waits until there is a leader, if the buffer has room.
-    fn buffer(&mut self, core: &mut Core, root: TaskId, id: u32) {
+    fn buffer(&mut self, core: &mut Core, root: TaskId, id: ReplicaId) {
         let group = self.group(id);
         let (service, buffer) = (group.service as usize, group.buffer);
-        if self.replicas[id as usize].buffer.len() >= buffer.capacity as usize {
+        if self.replicas[id].buffer.len() >= buffer.capacity as usize {
             core.reporter.group(service, GroupFact::Refused);
             core.refuse_leaderless(root);
             return;
@@ -84,7 +84,7 @@ impl Groups {
             floor: 0,
         };
         self.waits.insert(step, wait);
-        self.replicas[id as usize].buffer.push_back(step);
+        self.replicas[id].buffer.push_back(step);
     }
 
     /// A request has waited for a leader for the maximum time.
@@ -92,7 +92,7 @@ impl Groups {
         let Some(Wait { replica: id, .. }) = self.waits.remove(&step) else {
             return;
         };
-        let replica = &mut self.replicas[id as usize];
+        let replica = &mut self.replicas[id];
         replica.buffer.retain(|held| *held != step);
         let service = self.group(id).service as usize;
         core.reporter.group(service, GroupFact::Refused);
@@ -101,13 +101,11 @@ impl Groups {
 
     /// Once there is a leader, requests that have waited for one reach their replica again, in the order of
     /// their arrival.
-    pub(super) fn release_buffer(&mut self, core: &mut Core, id: u32) {
-        if self.replicas[id as usize].buffer.is_empty()
-            || self.destination(id) == Destination::Unknown
-        {
+    pub(super) fn release_buffer(&mut self, core: &mut Core, id: ReplicaId) {
+        if self.replicas[id].buffer.is_empty() || self.destination(id) == Destination::Unknown {
             return;
         }
-        let held = std::mem::take(&mut self.replicas[id as usize].buffer);
+        let held = std::mem::take(&mut self.replicas[id].buffer);
         // The agenda returns the last entry first.
         for step in held.into_iter().rev() {
             if let Some(Wait {

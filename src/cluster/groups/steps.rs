@@ -41,7 +41,7 @@ impl Groups {
 
     fn read(&mut self, core: &mut Core, step: StepId, anywhere: bool) {
         let instance = core.tasks[step.task].instance;
-        let replica = &self.replicas[core.instances[instance].replica as usize];
+        let replica = &self.replicas[core.instances[instance].replica];
         let is_leader = !anywhere && replica.serves() && replica.machine.may_read(core.now);
         if !anywhere && !is_leader {
             // A replica that only believes to lead finds out by proposing an entry.
@@ -66,7 +66,7 @@ impl Groups {
         };
         let (root, record) = (task.root, (table, task.origin.record()));
         let id = core.instances[task.instance].replica;
-        let version = self.replicas[id as usize].applied.version(record);
+        let version = self.replicas[id].applied.version(record);
         if !core.dirty_keys.is_empty() {
             core.check_dirty_read(root, table);
         }
@@ -81,7 +81,7 @@ impl Groups {
         let fact = GroupFact::StaleRead(behind);
         core.reporter.group(group.service as usize, fact);
         if !anywhere || group.staleness.is_some_and(|bound| behind > bound) {
-            let reader = format!("{}-{}", group.name, id - group.first_replica + 1);
+            let reader = format!("{}-{}", group.name, self.replicas[id].node.0 + 1);
             let what = format!(
                 "{reader} read version {version} of a record at {now}, after a later one had been \
                  acknowledged {behind} before"
@@ -94,7 +94,7 @@ impl Groups {
     fn replicate(&mut self, core: &mut Core, step: StepId, operation: Operation) {
         let instance = core.tasks[step.task].instance;
         let id = core.instances[instance].replica;
-        let replica = &mut self.replicas[id as usize];
+        let replica = &mut self.replicas[id];
         let group = &mut self.groups[replica.group as usize];
         let term = match replica.role {
             Some(Role::Leader(term)) => term.0,

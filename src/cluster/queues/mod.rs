@@ -15,7 +15,7 @@ mod recovery;
 mod rollback;
 mod setup;
 
-use crate::core::{Address, Core, InstanceId, StepId};
+use crate::core::{Address, Core, InstanceId, OrderId, StepId};
 use clock::Instant;
 use events::{Body, Delivery, Packet, Poller, Timer};
 use ledger::Ledger;
@@ -171,7 +171,7 @@ impl Queues {
     }
 
     /// The orders of messages in transit, waiting or delivered.
-    fn orders_of_messages(&self, core: &Core) -> Vec<u32> {
+    fn orders_of_messages(&self, core: &Core) -> Vec<OrderId> {
         let hosts = self.queues.iter().flat_map(|hosted| &hosted.brokers);
         let open = hosts.flat_map(|host| {
             let places = host.machine.open();

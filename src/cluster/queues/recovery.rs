@@ -2,7 +2,7 @@
 //! consumer loses its connection, and connects again once it has started.
 
 use super::Queues;
-use crate::core::{Core, InstanceId, StepId};
+use crate::core::{Core, InstanceId, OrderId, StepId};
 use crate::stations::Station;
 use protocol::broker::{Action, Broker, Consumer, Group};
 
@@ -64,7 +64,7 @@ impl Station for Queues {
         self.unconfirmed.contains_key(&step)
     }
 
-    fn orders(&self, core: &Core) -> Vec<u32> {
+    fn orders(&self, core: &Core) -> Vec<OrderId> {
         self.orders_of_messages(core)
     }
 

@@ -98,9 +98,9 @@ impl Transactions {
         let plan = &self.plans[number];
         let coordinator = match plan.coordinator {
             None => Some(handler),
-            Some(participation) => {
+            Some(service) => {
                 let after_all = plan.parts.len() as u64;
-                let picked = plan::pick_at(core, participation, key, after_all, origin, handler);
+                let picked = plan::pick_at(core, service, key, after_all, origin, handler);
                 picked.map(|(instance, _)| instance)
             }
         };

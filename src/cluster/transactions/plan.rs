@@ -38,7 +38,7 @@ pub(crate) struct Plan {
     pub(crate) undo: Vec<Option<u32>>,
     pub(crate) confirm: Vec<Option<u32>>,
     /// The coordinating service, if that is not the handler's own.
-    pub(crate) coordinator: Option<Participation>,
+    pub(crate) coordinator: Option<u32>,
     pub(crate) timeout: Duration,
     pub(crate) retry: Duration,
     pub(crate) cooperative: bool,
@@ -87,14 +87,11 @@ impl Plan {
         entries: &[Vec<u32>],
     ) -> Self {
         let entry = |target: Target| entries[target.service][target.endpoint];
-        let participation = |service: usize, entry: u32| Participation {
-            service: service as u32,
-            entry,
-        };
         let all = transaction.participants.iter();
-        let parts = all
-            .clone()
-            .map(|part| participation(part.work.service, entry(part.work)));
+        let parts = all.clone().map(|part| Participation {
+            service: part.work.service as u32,
+            entry: entry(part.work),
+        });
         let parts = parts.collect();
         let undo = all.clone().map(|part| part.undo.map(entry)).collect();
         let confirm = all.map(|part| part.confirm.map(entry)).collect();
@@ -105,7 +102,7 @@ impl Plan {
             parts,
             undo,
             confirm,
-            coordinator: coordinator.map(|service| participation(service, NONE)),
+            coordinator: coordinator.map(|service| service as u32),
             timeout: transaction.prepare_timeout,
             retry: transaction.retry_interval,
             cooperative: match transaction.protocol {
@@ -158,7 +155,8 @@ impl Plan {
         let mut picked = Vec::new();
         for (number, participation) in (0..).zip(&self.parts) {
             let keys = self.keys(key, number, origin);
-            let (instance, peers) = pick_at(core, *participation, key, number, origin, handler)?;
+            let (instance, peers) =
+                pick_at(core, participation.service, key, number, origin, handler)?;
             picked.push(Part::new(instance, peers, keys));
         }
         // Only after all were found are the balancers informed that something is sent.
@@ -170,28 +168,23 @@ impl Plan {
     }
 }
 
-/// The instance of a service that the handler's instance picks, with the peers that picked it; [`NONE`] if it
+/// The instance of a service that the handler's instance picks, with the peers that picked it; none if it
 /// is the handler's own.
 pub(crate) fn pick_at(
     core: &mut Core,
-    participation: Participation,
+    service: u32,
     key: u64,
     number: u64,
     origin: Origin,
     handler: InstanceId,
 ) -> Option<(InstanceId, PeersId)> {
-    if participation.service == core.instances[handler].service {
+    if service == core.instances[handler].service {
         return Some((handler, PeersId::NONE));
     }
-    let peers = core.peers_of(handler, participation.service);
+    let peers = core.peers_of(handler, service);
     let key = Keyed::child(key ^ purpose::PICK, number);
     let local = core.peers[peers].pick(core.now, key, origin);
-    (local != NONE).then(|| {
-        (
-            core.first_instances[participation.service as usize] + local,
-            peers,
-        )
-    })
+    (local != NONE).then(|| (core.first_instances[service as usize] + local, peers))
 }
 
 impl Transactions {

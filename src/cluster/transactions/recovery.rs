@@ -3,7 +3,7 @@
 //! participants that have voted.
 
 use super::{Transactions, Txn, saga, tcc, two_phase};
-use crate::core::{Core, InstanceId, StepId};
+use crate::core::{Core, InstanceId, OrderId, StepId};
 use crate::facts::TransactionFact;
 use crate::stations::Station;
 use crate::transactions::disk::Record;
@@ -62,7 +62,7 @@ impl Station for Transactions {
         ongoing.any(|transaction| transaction.waiting == step && !transaction.concluded)
     }
 
-    fn orders(&self, _: &Core) -> Vec<u32> {
+    fn orders(&self, _: &Core) -> Vec<OrderId> {
         let ongoing = self.ongoing.iter();
         ongoing
             .map(|transaction| transaction.origin.order)

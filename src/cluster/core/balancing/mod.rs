@@ -9,7 +9,7 @@ mod slow_start;
 
 use crate::core::instance::Instance;
 use crate::core::network::location::Location;
-use crate::core::{Core, InstanceId, NONE};
+use crate::core::{Core, InstanceId, NONE, ReplicaId};
 use crate::observer::Reporter;
 use clock::{Duration, Instant};
 use max_per_instance::MaxPerInstance;
@@ -159,7 +159,7 @@ impl Peers {
         let first = all_instances.partition_point(|instance| instance.service < self.service);
         let has_leader = all_instances
             .get(first)
-            .is_some_and(|first| first.replica != NONE);
+            .is_some_and(|first| first.replica != ReplicaId::NONE);
         self.tracks_attempts = self.tracks_outcomes || self.balancer.watches() || has_leader;
         self.slow_start = choice
             .slow_start

@@ -9,9 +9,9 @@ mod call_graph;
 pub(super) mod decision;
 pub(super) mod state;
 
-use crate::core::handler::task::{NO_ORDER, TaskState};
+use crate::core::handler::task::TaskState;
 use crate::core::id::{ChannelId, SiteId};
-use crate::core::{AgendaItem, CallId, Core, Event, NONE, Op, Origin, TaskId};
+use crate::core::{AgendaItem, CallId, Core, Event, NONE, Op, OrderId, Origin, TaskId};
 use crate::span::SpanFact;
 use attempt::GiveUpReason;
 use clock::Instant;
@@ -164,7 +164,7 @@ impl Core {
         }
         self.calls.remove(call);
         if parent == TaskId::NONE {
-            if order != NO_ORDER {
+            if order != OrderId::NONE {
                 self.orders.client_answered(order, outcome);
             }
             self.request_ended(EndedRequest {

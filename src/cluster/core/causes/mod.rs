@@ -31,7 +31,7 @@ pub(crate) struct CauseTracker {
     /// By channel: why the last attempt has failed.
     channels: Vec<ChainId>,
     /// By instance: the last fault that took it down.
-    crashed_by: Vec<u32>,
+    crashed_by: Vec<Option<u32>>,
     /// By instance that is up: the cause and the end of its last downtime.
     was_down_by: Vec<(RootCause, Instant)>,
     samples: Samples,

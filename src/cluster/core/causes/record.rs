@@ -3,7 +3,7 @@
 use super::set;
 use crate::cause::{ChainId, Link, RootCause};
 use crate::core::caller::decision::PolicyEvent;
-use crate::core::{CallId, Core, InstanceId, NONE, TaskId};
+use crate::core::{CallId, Core, InstanceId, TaskId};
 use clock::Instant;
 use policy::{Outcome, TimerId};
 
@@ -143,7 +143,7 @@ impl Core {
 
     /// A fault takes an instance down.
     pub(crate) fn record_crash_cause(&mut self, instance: InstanceId, fault: u32) {
-        self.with_causes(|tracker, _| set(&mut tracker.crashed_by, instance, fault, NONE));
+        self.with_causes(|tracker, _| set(&mut tracker.crashed_by, instance, Some(fault), None));
     }
 
     /// The steps with which an instance starts have failed: the fault behind that keeps it down from now on.
@@ -157,7 +157,7 @@ impl Core {
             });
             if let Some(fault) = fault.last() {
                 let instance = core.tasks[root].instance;
-                set(&mut tracker.crashed_by, instance, fault, NONE);
+                set(&mut tracker.crashed_by, instance, Some(fault), None);
             }
         });
     }
@@ -168,7 +168,7 @@ impl Core {
             let why = tracker.why_down(core, instance);
             let none = (RootCause::Nothing, Instant::ZERO);
             set(&mut tracker.was_down_by, instance, (why, core.now), none);
-            set(&mut tracker.crashed_by, instance, NONE, NONE);
+            set(&mut tracker.crashed_by, instance, None, None);
         });
     }
 

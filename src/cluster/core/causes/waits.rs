@@ -3,7 +3,7 @@
 use super::CauseTracker;
 use crate::cause::{ChainId, Link, RootCause};
 use crate::core::handler::task::TaskState;
-use crate::core::{CallId, Core, InstanceId, NONE, Op, TaskId};
+use crate::core::{CallId, Core, InstanceId, Op, TaskId};
 use clock::Instant;
 use model::ServiceId;
 use policy::Outcome;
@@ -238,7 +238,7 @@ impl CauseTracker {
     /// Why an instance is down, or about to be: a fault, or the deployment that replaces it.
     pub(super) fn why_down(&self, core: &Core, instance: InstanceId) -> RootCause {
         match self.crashed_by.get(instance.index()) {
-            Some(&fault) if fault != NONE => RootCause::Fault(fault),
+            Some(&Some(fault)) => RootCause::Fault(fault),
             _ => match &core.instances[instance] {
                 stopped if stopped.is_unhealthy => RootCause::Unhealthy,
                 stopped => stopped

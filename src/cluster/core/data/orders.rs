@@ -4,8 +4,8 @@
 //! on three things: how often each effect is there, what its client was told, and whether anything is still in
 //! progress for it.
 
-use crate::core::handler::task::{NO_ORDER, TaskState};
-use crate::core::{Core, Program, TaskId, Writes};
+use crate::core::handler::task::TaskState;
+use crate::core::{Core, OrderId, Program, Table, TaskId, Writes};
 use model::Model;
 use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
@@ -69,7 +69,7 @@ impl OrderState {
 /// One effect of one order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Effect {
-    pub(crate) order: u32,
+    pub(crate) order: OrderId,
     number: u8,
 }
 
@@ -81,7 +81,7 @@ pub(crate) struct Orders {
     /// By table: the number of the effect.
     numbers: Vec<Option<u8>>,
     effects: usize,
-    orders: Vec<Order>,
+    orders: Table<OrderId, Order>,
     /// By order and effect.
     counts: Vec<EffectCount>,
     /// The effects of transactions in progress, with the participant that has them.
@@ -120,24 +120,16 @@ impl Orders {
     pub(crate) fn new(model: &Model, program: &Program) -> Self {
         let tables = model.stores.iter().map(|store| store.tables.len());
         let mut numbers = vec![None; tables.sum()];
-        let Some(orders) = &model.orders else {
-            return Self {
-                workload: u32::MAX,
-                numbers,
-                effects: 0,
-                orders: Vec::new(),
-                counts: Vec::new(),
-                provisional: OrderedMap::new(),
-            };
-        };
-        for (number, &table) in orders.effects.iter().enumerate() {
+        let orders = model.orders.as_ref();
+        let effects = orders.map_or(&[][..], |orders| &orders.effects);
+        for (number, &table) in effects.iter().enumerate() {
             numbers[program.table(table) as usize] = Some(number as u8);
         }
         Self {
-            workload: orders.workload as u32,
+            workload: orders.map_or(u32::MAX, |orders| orders.workload as u32),
             numbers,
-            effects: orders.effects.len(),
-            orders: Vec::new(),
+            effects: effects.len(),
+            orders: Table::new(),
             counts: Vec::new(),
             provisional: OrderedMap::new(),
         }
@@ -151,9 +143,8 @@ impl Orders {
 
     /// A new order.
     #[cold]
-    pub(crate) fn begin(&mut self) -> u32 {
-        let order = self.orders.len() as u32;
-        self.orders.push(Order {
+    pub(crate) fn begin(&mut self) -> OrderId {
+        let order = self.orders.push(Order {
             answer: ClientAnswer::None,
             undone: false,
         });
@@ -164,8 +155,8 @@ impl Orders {
 
     /// The client has an answer, or has given up.
     #[cold]
-    pub(crate) fn client_answered(&mut self, order: u32, outcome: Outcome) {
-        self.orders[order as usize].answer = if outcome.is_success() {
+    pub(crate) fn client_answered(&mut self, order: OrderId, outcome: Outcome) {
+        self.orders[order].answer = if outcome.is_success() {
             ClientAnswer::Success
         } else {
             ClientAnswer::Failure
@@ -173,16 +164,16 @@ impl Orders {
     }
 
     /// The effect that a write of a table has for an order.
-    pub(crate) fn effect(&self, order: u32, table: u32) -> Option<Effect> {
+    pub(crate) fn effect(&self, order: OrderId, table: u32) -> Option<Effect> {
         let number = *self.numbers.get(table as usize)?;
-        (order != NO_ORDER).then_some(Effect {
+        (order != OrderId::NONE).then_some(Effect {
             order,
             number: number?,
         })
     }
 
     fn count(&mut self, effect: Effect) -> &mut EffectCount {
-        &mut self.counts[effect.order as usize * self.effects + usize::from(effect.number)]
+        &mut self.counts[effect.order.index() * self.effects + usize::from(effect.number)]
     }
 
     /// Whether an effect is there.
@@ -209,7 +200,7 @@ impl Orders {
             &mut count.correct
         };
         *standing = standing.saturating_sub(1);
-        self.orders[effect.order as usize].undone = true;
+        self.orders[effect.order].undone = true;
     }
 
     /// Adds the effect of a participant, which is provisional until the transaction is over. Work that is
@@ -236,8 +227,8 @@ impl Orders {
         }
     }
 
-    fn state(&self, number: usize, in_progress: bool) -> OrderState {
-        let order = self.orders[number];
+    fn state(&self, id: OrderId, in_progress: bool) -> OrderState {
+        let (order, number) = (self.orders[id], id.index());
         let counts = &self.counts[number * self.effects..(number + 1) * self.effects];
         let times = |count: &EffectCount| count.correct + count.corrupt;
         if order.answer == ClientAnswer::None || in_progress {
@@ -268,17 +259,15 @@ impl Core {
     /// which a station is still working.
     pub(crate) fn orders(
         &self,
-        elsewhere: impl Iterator<Item = u32>,
+        elsewhere: impl Iterator<Item = OrderId>,
     ) -> Option<[u64; OrderState::ALL.len()]> {
         if self.orders.effects == 0 {
             return None;
         }
         let in_progress = self.orders_in_progress(elsewhere);
         let mut states = [0; OrderState::ALL.len()];
-        for number in 0..self.orders.orders.len() {
-            let state = self
-                .orders
-                .state(number, in_progress.contains(&(number as u32)));
+        for id in self.orders.orders.ids() {
+            let state = self.orders.state(id, in_progress.contains(&id));
             states[state as usize] += 1;
         }
         Some(states)
@@ -301,14 +290,13 @@ impl Core {
         }
         let calls = self.live_calls().map(|call| &self.calls[call]);
         let roots =
-            calls.filter(|call| call.parent == TaskId::NONE && call.origin.order != NO_ORDER);
-        let mut waiting: Vec<u32> = roots.map(|call| call.origin.order).collect();
+            calls.filter(|call| call.parent == TaskId::NONE && call.origin.order != OrderId::NONE);
+        let mut waiting: Vec<OrderId> = roots.map(|call| call.origin.order).collect();
         waiting.sort_unstable();
         let unanswered = orders
-            .iter()
-            .zip(0..)
-            .filter(|(o, _)| o.answer == ClientAnswer::None);
-        let unanswered: Vec<u32> = unanswered.map(|(_, number)| number).collect();
+            .entries()
+            .filter(|(_, o)| o.answer == ClientAnswer::None);
+        let unanswered: Vec<OrderId> = unanswered.map(|(id, _)| id).collect();
         if waiting != unanswered {
             wrong.push(format!(
                 "clients wait for {} orders, and {} have no answer",
@@ -320,7 +308,7 @@ impl Core {
     }
 
     /// The orders of `elsewhere`, and those with a call or a task in progress.
-    fn orders_in_progress(&self, elsewhere: impl Iterator<Item = u32>) -> BTreeSet<u32> {
+    fn orders_in_progress(&self, elsewhere: impl Iterator<Item = OrderId>) -> BTreeSet<OrderId> {
         let calls = self.live_calls().map(|call| self.calls[call].origin);
         let tasks = self.tasks.ids().map(|id| &self.tasks[id]);
         let idle = [
@@ -332,8 +320,8 @@ impl Core {
         let working = tasks.filter(|task| !idle.contains(&task.state));
         let working = working.map(|task| task.origin);
         let here = calls.chain(working).map(|origin| origin.order);
-        let mut in_progress: BTreeSet<u32> = here.chain(elsewhere).collect();
-        in_progress.remove(&NO_ORDER);
+        let mut in_progress: BTreeSet<OrderId> = here.chain(elsewhere).collect();
+        in_progress.remove(&OrderId::NONE);
         in_progress
     }
 
@@ -354,12 +342,14 @@ impl Core {
 mod tests {
     use super::*;
 
+    const FIRST: OrderId = OrderId::new(0);
+
     fn orders() -> Orders {
         let mut orders = Orders {
             workload: 0,
             numbers: vec![Some(0), None, Some(1)],
             effects: 2,
-            orders: Vec::new(),
+            orders: Table::new(),
             counts: Vec::new(),
             provisional: OrderedMap::new(),
         };
@@ -370,11 +360,11 @@ mod tests {
     /// What is done to the effects of the first order, then what its client is told.
     fn state(done: impl FnOnce(&mut Orders, [Effect; 2]), answer: Outcome) -> OrderState {
         let mut orders = orders();
-        let effect = |table| orders.effect(0, table).expect("an effect");
+        let effect = |table| orders.effect(FIRST, table).expect("an effect");
         let effects = [effect(0), effect(2)];
         done(&mut orders, effects);
-        orders.client_answered(0, answer);
-        orders.state(0, false)
+        orders.client_answered(FIRST, answer);
+        orders.state(FIRST, false)
     }
 
     #[test]
@@ -440,8 +430,8 @@ mod tests {
     #[test]
     fn while_anything_is_under_way_an_order_is_open() {
         let mut orders = orders();
-        assert_eq!(orders.state(0, false), OrderState::Open);
-        orders.client_answered(0, Outcome::Success);
-        assert_eq!(orders.state(0, true), OrderState::Open);
+        assert_eq!(orders.state(FIRST, false), OrderState::Open);
+        orders.client_answered(FIRST, Outcome::Success);
+        assert_eq!(orders.state(FIRST, true), OrderState::Open);
     }
 }

@@ -5,10 +5,10 @@ use crate::core::caller::NewCall;
 use crate::core::caller::decision::{Decision, PolicyEvent, report_breakers};
 use crate::core::caller::state::{CallMode, SINGLE_INSTANCE};
 use crate::core::handler::step_bits;
-use crate::core::handler::task::{NO_ORDER, TaskState};
+use crate::core::handler::task::TaskState;
 use crate::core::network::PathId;
 use crate::core::network::transit::purpose;
-use crate::core::{CallId, Core, Event, InstanceId, NONE, Op, TaskId};
+use crate::core::{CallId, Core, Event, InstanceId, NONE, Op, OrderId, TaskId};
 use engine::Stamp;
 use policy::Outcome;
 
@@ -189,7 +189,7 @@ impl Core {
             self.depth += 1;
             return Next::Run(parent);
         }
-        if record.origin.order != NO_ORDER || self.workloads[site.index()].is_closed() {
+        if record.origin.order != OrderId::NONE || self.workloads[site.index()].is_closed() {
             return self.slow_path(|core| core.end_call(call, Outcome::Success));
         }
         // A workload, its site and its edge have the same number.

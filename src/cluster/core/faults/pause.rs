@@ -5,7 +5,7 @@
 //! has to decide first whether to accept it.
 
 use crate::core::handler::task::TaskState;
-use crate::core::{CallId, Core, Event, InstanceId, NONE, Notice, Op, TaskId};
+use crate::core::{CallId, Core, Event, InstanceId, Notice, Op, ReplicaId, TaskId};
 use crate::span;
 use engine::Stamp;
 use policy::Outcome;
@@ -116,25 +116,22 @@ impl Core {
     pub(crate) fn arrive_while_paused(&mut self, root: TaskId) {
         let task = &self.tasks[root];
         let replica = self.instances[task.instance].replica;
-        if !task.accept_delayed && replica == NONE {
+        if !task.accept_delayed && replica == ReplicaId::NONE {
             self.report_arrival(root);
         }
         let task = &mut self.tasks[root];
         let instance = &mut self.instances[task.instance];
         if instance.waiting + instance.unaccepted >= instance.queue_capacity {
-            if replica != NONE {
+            if replica != ReplicaId::NONE {
                 self.report_arrival(root);
             }
             self.refuse_at_full_queue(root);
             return;
         }
-        let entry = match instance.revision {
-            NONE => task.pc,
-            revision => self.revisions.entry(revision, task.pc),
-        };
+        let entry = self.revisions.entry(instance.revision, task.pc);
         let needs_worker =
             instance.blocking || matches!(self.program.ops[entry as usize], Op::Compute { .. });
-        if needs_worker && instance.guard.is_none() && replica == NONE {
+        if needs_worker && instance.guard.is_none() && replica == ReplicaId::NONE {
             task.pc = entry;
             let was_late = std::mem::take(&mut task.accept_delayed);
             let since = if was_late { task.since } else { self.now };
@@ -145,7 +142,7 @@ impl Core {
         task.stamp = Stamp::NONE;
         let deferred = (Event::Deliver(root), Stamp::NONE);
         instance.deferred.push(deferred);
-        if self.reporter.details && replica == NONE {
+        if self.reporter.details && replica == ReplicaId::NONE {
             self.reporter.activity(root, span::Doing::Queued);
         }
         self.add_unaccepted(root);

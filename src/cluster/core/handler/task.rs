@@ -1,7 +1,7 @@
 //! Tasks: a request at an instance, and the branches of its handler. This is plain data, which the other files change.
 
 use crate::core::id::{ForkId, JobId, ShareId};
-use crate::core::{CallId, InstanceId, Slab, TaskId};
+use crate::core::{CallId, InstanceId, OrderId, Slab, TaskId};
 use crate::observer::Reporter;
 use crate::span::{self};
 use clock::{Duration, Instant};
@@ -243,12 +243,9 @@ pub(crate) struct Origin {
     pub(crate) priority: u32,
     /// Its key, such as a customer; [`NO_KEY`] where its workload has none.
     pub(crate) key: u32,
-    /// The number of its order; [`NO_ORDER`] if the model follows none.
-    pub(crate) order: u32,
+    /// Its order; none if the model follows no orders.
+    pub(crate) order: OrderId,
 }
-
-/// Stands for no order. No run has so many.
-pub(crate) const NO_ORDER: u32 = u32::MAX;
 
 /// The key of requests of a workload without keys. No workload has so many.
 pub(crate) const NO_KEY: u32 = u32::MAX;
@@ -258,7 +255,7 @@ impl Origin {
         Self {
             priority,
             key: NO_KEY,
-            order: NO_ORDER,
+            order: OrderId::NONE,
         }
     }
 

@@ -1,6 +1,6 @@
 //! A request reaches its instance, which accepts it, or is down, paused or about to stop.
 
-use crate::core::{CallId, Core, NONE, Notice, Pc, TaskId};
+use crate::core::{CallId, Core, Notice, Pc, ReplicaId, TaskId};
 use crate::span::SpanFact;
 use clock::Instant;
 use model::{Abandoned, CrashMode};
@@ -62,7 +62,7 @@ impl Core {
             self.arrive_while_paused(root);
             return;
         }
-        if instance.replica != NONE && self.needs_leader(root) {
+        if instance.replica != ReplicaId::NONE && self.needs_leader(root) {
             self.notify(Notice::AtReplica(root));
             return;
         }
@@ -79,10 +79,8 @@ impl Core {
     /// The first operation of a request, in the program that its instance runs.
     fn entry(&self, root: TaskId) -> Pc {
         let task = &self.tasks[root];
-        match self.instances[task.instance].revision {
-            NONE => task.pc,
-            revision => self.revisions.entry(revision, task.pc),
-        }
+        self.revisions
+            .entry(self.instances[task.instance].revision, task.pc)
     }
 
     /// A request has reached an instance that can serve it.
@@ -93,7 +91,7 @@ impl Core {
         let was_delayed = task.accept_delayed;
         let instance = &self.instances[task.instance];
         let blocking = instance.blocking;
-        if !was_delayed || instance.replica != NONE {
+        if !was_delayed || instance.replica != ReplicaId::NONE {
             self.report_arrival(root);
         }
         if !self.admit(root) {

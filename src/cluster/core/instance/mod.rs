@@ -15,9 +15,9 @@ pub(super) mod revision;
 mod shared_work;
 pub(super) mod workers;
 
-use crate::core::Event;
+use crate::core::id::RevisionId;
 use crate::core::network::location::Location;
-use crate::core::table::Table;
+use crate::core::{Event, ReplicaId, Table};
 use crate::core::{InstanceId, NONE, TaskId, sampler};
 use crate::span::At;
 use admission::Guard;
@@ -61,8 +61,8 @@ pub(crate) struct Instance {
     pub(crate) location: Location,
     /// Its number among the instances of its service, from 0.
     pub(crate) local: u32,
-    /// Its number among all replicas, where its service is replicated; else [`NONE`].
-    pub(crate) replica: u32,
+    /// Its number among all replicas, where its service is replicated; else none.
+    pub(crate) replica: ReplicaId,
     /// The number of requests that wait to be accepted: for the end of a pause, or for a leader.
     pub(crate) unaccepted: u32,
     pub(crate) sharing_stamp: Stamp,
@@ -98,8 +98,8 @@ pub(crate) struct Instance {
     pub(crate) refuses_since: Instant,
     /// One of these factors: how much longer work takes because the instance has just started.
     pub(crate) cold_slowdown: f64,
-    /// The edition that it runs; [`NONE`]: the model's own.
-    pub(crate) revision: u32,
+    /// The revision that it runs; none for the model's own.
+    pub(crate) revision: RevisionId,
 }
 
 impl Instance {
@@ -117,8 +117,8 @@ impl Instance {
             && self.pauses == 0
             && self.refuses_since == Instant::NEVER
             && self.guard.is_none()
-            && self.revision == NONE
-            && self.replica == NONE
+            && self.revision == RevisionId::NONE
+            && self.replica == ReplicaId::NONE
     }
 
     /// Its name in reports.
@@ -182,8 +182,8 @@ pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 node,
             };
             let replica = match service.replication {
-                Some(_) => replicas,
-                None => NONE,
+                Some(_) => ReplicaId::from(replicas),
+                None => ReplicaId::NONE,
             };
             replicas += u32::from(service.replication.is_some());
             instances.push(Instance {
@@ -219,7 +219,7 @@ pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 slowdown: 1.0,
                 cold_slowdown: 1.0,
                 error_ratio: 0.0,
-                revision: NONE,
+                revision: RevisionId::NONE,
                 guard: Guard::new(service),
                 meter: service.autoscale.is_some().then(|| Box::new(Meter::new())),
                 open: false,

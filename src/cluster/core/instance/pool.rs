@@ -5,9 +5,8 @@
 
 use super::Instance;
 use crate::core::handler::task::TaskState;
-use crate::core::table::Table;
 use crate::core::wait_queue::WaitQueue;
-use crate::core::{Core, Event, InstanceId, Op, TaskId};
+use crate::core::{Core, Event, InstanceId, Op, Table, TaskId};
 use crate::facts::BulkheadFact;
 use crate::span::BranchKind;
 use clock::{Duration, Instant};

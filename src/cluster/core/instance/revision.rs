@@ -4,7 +4,8 @@
 
 use super::admission::Guard;
 use crate::core::handler::step_key;
-use crate::core::{Core, Effect, InstanceId, NONE, Notice, Pc, Program, Record, TaskId};
+use crate::core::id::RevisionId;
+use crate::core::{Core, Effect, InstanceId, Notice, Pc, Program, Record, Table, TaskId};
 use crate::facts::DeploymentFact;
 use engine::{Bits, Keyed};
 use model::{Model, Service};
@@ -17,8 +18,8 @@ const CORRUPT: u64 = 0x7772_6f6e_6700_0000;
 /// All editions, and the one that each instance should run.
 #[derive(Debug, Default)]
 pub(crate) struct Revisions {
-    list: Vec<Revision>,
-    by_version: BTreeMap<(u32, u32, u32), u32>,
+    list: Table<RevisionId, Revision>,
+    by_version: BTreeMap<(u32, u32, u32), RevisionId>,
     /// The services of the model.
     base: Vec<Service>,
     /// By instance: the version and the configuration that it has.
@@ -61,8 +62,8 @@ impl Revisions {
             corrupt: revision.corrupt,
             same_policies: revision.policies == model.policies,
         });
-        let by = model.editions.iter().enumerate();
-        let by = by.map(|(n, e)| ((e.service as u32, e.version, e.config), n as u32));
+        let by = (0..).map(RevisionId::new).zip(&model.editions);
+        let by = by.map(|(n, e)| ((e.service as u32, e.version, e.config), n));
         let mut introduced_by = OrderedMap::new();
         let deployments = (0..).zip(&model.deployments);
         for (number, deployment) in deployments.filter(|(_, d)| !d.restart) {
@@ -110,7 +111,7 @@ impl Revisions {
             corrupt,
             same_policies,
             ..
-        } = &self.list[revision as usize];
+        } = &self.list[revision];
         let same = *same_policies && *shape == self.base[service as usize];
         same && *slow <= 1.0 && *errors == 0.0 && *corrupt == 0.0
     }
@@ -120,7 +121,7 @@ impl Revisions {
         let Some(&revision) = self.by_version.get(&(service, 0, config)) else {
             return false;
         };
-        let revision = &self.list[revision as usize];
+        let revision = &self.list[revision];
         let same = revision.same_policies && revision.service == self.base[service as usize];
         !same || revision.slow != 1.0 || revision.errors != 0.0
     }
@@ -131,28 +132,31 @@ impl Revisions {
     }
 
     /// Where a handler begins in an edition, if it begins at `entry` in the model's own program.
-    pub(crate) fn entry(&self, revision: u32, entry: Pc) -> Pc {
-        let entries = &self.list[revision as usize].entries;
+    pub(crate) fn entry(&self, revision: RevisionId, entry: Pc) -> Pc {
+        if revision == RevisionId::NONE {
+            return entry;
+        }
+        let entries = &self.list[revision].entries;
         let found = entries.iter().find(|(own, _)| *own == entry);
         found.map_or(entry, |(_, here)| *here)
     }
 
     /// The factor for the duration of work, and the share of requests that fails, because of an edition alone.
-    pub(crate) fn conditions(&self, revision: u32) -> (f64, f64) {
+    pub(crate) fn conditions(&self, revision: RevisionId) -> (f64, f64) {
         match revision {
-            NONE => (1.0, 0.0),
+            RevisionId::NONE => (1.0, 0.0),
             revision => {
-                let revision = &self.list[revision as usize];
+                let revision = &self.list[revision];
                 (revision.slow, revision.errors)
             }
         }
     }
 
     /// The share of writes that are wrong.
-    pub(crate) fn corrupt(&self, revision: u32) -> f64 {
+    pub(crate) fn corrupt(&self, revision: RevisionId) -> f64 {
         match revision {
-            NONE => 0.0,
-            revision => self.list[revision as usize].corrupt,
+            RevisionId::NONE => 0.0,
+            revision => self.list[revision].corrupt,
         }
     }
 }
@@ -219,13 +223,13 @@ impl Core {
         let service = self.instances[id].service;
         let (version, config) = self.revisions.assigned[id.index()];
         let revision = self.revisions.by_version.get(&(service, version, config));
-        let revision = revision.copied().unwrap_or(NONE);
+        let revision = revision.copied().unwrap_or(RevisionId::NONE);
         if self.instances[id].revision == revision {
             return;
         }
         let shape = |revision| match revision {
-            NONE => &self.revisions.base[service as usize],
-            revision => &self.revisions.list[revision as usize].service,
+            RevisionId::NONE => &self.revisions.base[service as usize],
+            revision => &self.revisions.list[revision].service,
         };
         let instance = &mut self.instances[id];
         let before = shape(std::mem::replace(&mut instance.revision, revision));
