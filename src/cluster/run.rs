@@ -200,7 +200,7 @@ impl World {
             self.core.wake();
             // What follows from a missed event is done before the next one.
             if self.core.agenda.is_empty()
-                && let Some((event, stamp)) = self.core.deferred_events.pop()
+                && let Some((event, stamp)) = self.core.urgent_work.deferred_events.pop()
             {
                 match event {
                     // The short path would treat it as if it had just arrived.
@@ -209,7 +209,7 @@ impl World {
                 }
             }
             self.core.reporter.flush(observer);
-            self.core.urgent |= !self.core.deferred_events.is_empty();
+            self.core.urgent |= !self.core.urgent_work.deferred_events.is_empty();
             if !self.core.agenda.is_empty() {
                 break;
             }

@@ -114,7 +114,7 @@ impl World {
     /// Passes the core's notices to the stations.
     #[cold]
     pub(crate) fn dispatch_notices(&mut self) {
-        while let Some(notice) = self.core.notices.pop_front() {
+        while let Some(notice) = self.core.urgent_work.notices.pop_front() {
             self.dispatch_notice(notice);
         }
     }

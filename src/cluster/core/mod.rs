@@ -32,16 +32,12 @@ mod workload;
 use crate::counters::Counters;
 use crate::limits::{Limits, Violation};
 use crate::observer::Reporter;
-use balancing::{BalancingConfig, Peers};
+use balancing::Peers;
+use caller::call_graph::CallGraph;
 use caller::state::{Call, Channel, Site};
 use causes::CauseTracker;
 use clock::Instant;
-use data::cache::Caches;
-use data::coalescing::Misses;
-use data::dirty_keys::DirtyKeys;
-use data::orders::Orders;
-use data::read_replicas::ReadReplicas;
-use data::store::Stores;
+use data::Data;
 use engine::{Engine, Sampler, Stamp, stream_key};
 use faults::Fault;
 use handler::task::{Fork, Task, TaskState};
@@ -56,7 +52,6 @@ use interface::jobs::RunningJob;
 use interface::messages::Messages;
 use model::Model;
 use network::Network;
-use policy::config::PolicyConfig;
 use policy::{Action, Frame, Pushback};
 use protocol::ordered_map::OrderedMap;
 use std::collections::{BTreeSet, VecDeque};
@@ -101,6 +96,7 @@ pub(crate) enum AgendaItem {
 
 /// The state of the core at the current instant.
 pub(crate) struct Core {
+    // The event loop.
     /// The current instant.
     pub(crate) now: Instant,
     pub(crate) reporter: Reporter,
@@ -108,102 +104,99 @@ pub(crate) struct Core {
     /// The work that remains at this instant, the last first.
     pub(crate) agenda: Vec<AgendaItem>,
     /// The nesting depth of what follows from the current event.
-    pub(crate) depth: u32,
+    depth: u32,
     /// How many more events and entries of the agenda this instant may have.
     pub(crate) steps_left: u64,
-    /// Whether any policy is more than a constant timeout.
-    pub(crate) has_pipelines: bool,
-    /// Whether less frequent work comes first: one of the four lists below is not empty.
+    /// Whether less frequent work comes first: `urgent_work` is not empty.
     pub(crate) urgent: bool,
-    /// Notices that the stations have not got yet.
-    pub(crate) notices: VecDeque<Notice>,
-    /// Calls whose callers are gone.
-    pub(crate) orphaned_calls: Vec<CallId>,
-    /// Calls that were admitted because another one has ended.
-    pub(crate) woken: VecDeque<CallId>,
-    /// Events that a paused instance has missed, the last first.
-    pub(crate) deferred_events: Vec<(Event, Stamp)>,
-    pub(crate) calls: Slab<CallId, Call>,
-    pub(crate) tasks: Slab<TaskId, Task>,
-    pub(crate) forks: Slab<ForkId, Fork>,
-    /// By call × stride: the state of the call in its policy, and its timers.
-    pub(crate) frames: Vec<Frame>,
-    pub(crate) timers: Vec<Stamp>,
-    pub(crate) stride: usize,
-    pub(crate) instances: Table<InstanceId, Instance>,
-    pub(crate) services: Vec<ServiceState>,
-    pub(crate) workloads: Vec<Workload>,
-    pub(crate) starts: Vec<Start>,
+    pub(crate) urgent_work: UrgentWork,
+
+    // Workloads and callers.
+    workloads: Vec<Workload>,
+    starts: Vec<Start>,
+    pub(crate) edges: Vec<Edge>,
     /// Those of the workloads, then those of the program.
     pub(crate) sites: Table<SiteId, Site>,
     pub(crate) channels: Table<ChannelId, Channel>,
     pub(crate) peers: Table<PeersId, Peers>,
-    pub(crate) program: Program,
-    pub(crate) stores: Stores,
-    pub(crate) orders: Orders,
-    pub(crate) read_replicas: ReadReplicas,
-    pub(crate) messages: Messages,
-    pub(crate) jobs: Slab<JobId, RunningJob>,
-    /// The number of steps that have waited for a station.
-    station_waits: u32,
-    pub(crate) forwarded: Vec<Forwarded>,
-    pub(crate) dirty_keys: DirtyKeys,
-    pub(crate) detectors: Detectors,
-    pub(crate) caches: Caches,
-    pub(crate) pools: Pools,
-    pub(crate) misses: Misses,
-    pub(crate) revisions: Revisions,
-    /// What guarded instances store with requests.
-    pub(crate) permits: Permits,
-    /// The pushback in the refusal that is about to be reported to a policy.
-    pub(crate) pushback: Pushback,
+    pub(crate) calls: Slab<CallId, Call>,
+    /// By call × stride: the state of the call in its policy, and its timers.
+    frames: Vec<Frame>,
+    timers: Vec<Stamp>,
+    pub(crate) stride: usize,
+    /// Whether any policy is more than a constant timeout.
+    has_pipelines: bool,
     /// The distributions of the policies.
-    pub(crate) policy_samplers: Vec<Sampler>,
+    policy_samplers: Vec<Sampler>,
+    /// The pushback in the refusal that is about to be reported to a policy.
+    pushback: Pushback,
+    /// The less frequent actions of a policy; empty between events.
+    extra_actions: Vec<Action>,
+    /// The instances with attempts of a hedged call in flight, by their numbers in the service.
+    attempted: Vec<u32>,
+    call_graph: CallGraph,
+
+    // Instances and their handlers.
+    pub(crate) services: Vec<ServiceState>,
+    pub(crate) instances: Table<InstanceId, Instance>,
+    /// By service: its instance 0.
+    pub(crate) first_instances: Vec<InstanceId>,
+    pub(crate) revisions: Revisions,
+    pools: Pools,
+    /// What guarded instances store with requests.
+    permits: Permits,
+    pub(crate) program: Program,
+    pub(crate) tasks: Slab<TaskId, Task>,
+    forks: Slab<ForkId, Fork>,
+    /// By root: tasks that wait for the worker of their request.
+    siblings: OrderedMap<TaskId, VecDeque<TaskId>>,
+    /// Branches whose outcome no longer matters: (root, task).
+    detached_branches: BTreeSet<(TaskId, TaskId)>,
+    pub(crate) data: Data,
+
+    // The network and faults.
     pub(crate) network: Network,
-    pub(crate) faults: Vec<Fault>,
+    faults: Vec<Fault>,
     /// The number of paused instances.
-    pub(crate) paused: u32,
+    paused: u32,
     /// The number of instances that are down or starting.
-    pub(crate) down: u32,
-    pub(crate) startup_key: u64,
-    pub(crate) startups: u64,
-    /// Violations that the checkers of protocols have found.
-    pub(crate) violations: Vec<Violation>,
-    pub(crate) limits: Limits,
+    down: u32,
+    startup_key: u64,
+    startups: u64,
     /// When the last fault ended, or the last instance had started.
     pub(crate) healthy_since: Instant,
+
+    // What is kept for the stations.
+    pub(crate) messages: Messages,
+    jobs: Slab<JobId, RunningJob>,
+    /// The number of steps that have waited for a station.
+    station_waits: u32,
+    forwarded: Vec<Forwarded>,
+    pub(crate) detectors: Detectors,
+
+    // Limits and diagnostics.
+    pub(crate) limits: Limits,
     /// The number of requests or calls in flight at which to check the limit, or to call the callback of
     /// [`InFlightAlarm`].
     pub(crate) in_flight_check_at: usize,
     pub(crate) in_flight_alarm: Option<InFlightAlarm>,
+    /// Violations that the checkers of protocols have found.
+    pub(crate) violations: Vec<Violation>,
     /// Why requests fail; only if an observer asks for it.
-    pub(crate) causes: Option<Box<CauseTracker>>,
-    // Buffers, empty between events except for the last two.
-    /// The less frequent actions of a policy.
-    pub(crate) extra_actions: Vec<Action>,
-    /// The instances with attempts of a hedged call in flight, by their numbers in the service.
-    pub(crate) attempted: Vec<u32>,
-    /// By root: tasks that wait for the worker of their request.
-    pub(crate) siblings: OrderedMap<TaskId, VecDeque<TaskId>>,
-    /// Branches whose outcome no longer matters: (root, task).
-    pub(crate) detached_branches: BTreeSet<(TaskId, TaskId)>,
-    // To create policies anew.
-    policies: Vec<PolicyConfig>,
-    balancing: Vec<BalancingConfig>,
-    /// By calling and called service: the peers of the caller's first instance; those of the others follow.
-    peers_between: OrderedMap<(u32, u32), PeersId>,
-    /// By service: the channels and the peers of its first instance; those of the others follow.
-    callers: Vec<CallerState>,
-    pub(crate) edges: Vec<Edge>,
-    /// By service: its instance 0.
-    pub(crate) first_instances: Vec<InstanceId>,
+    causes: Option<Box<CauseTracker>>,
 }
 
-/// What the instances of a service use to call others: the numbers of the first instance's.
-#[derive(Clone, Debug, Default)]
-struct CallerState {
-    channels: Vec<ChannelId>,
-    peers: Vec<PeersId>,
+/// Work at the current instant that comes before the agenda.
+#[derive(Default)]
+pub(crate) struct UrgentWork {
+    /// Notices that the stations have not got yet.
+    pub(crate) notices: VecDeque<Notice>,
+    /// Calls whose callers are gone.
+    orphaned_calls: Vec<CallId>,
+    /// Calls that were admitted because another one has ended.
+    woken: VecDeque<CallId>,
+    /// Events that a paused instance has missed, the last first.
+    pub(crate) deferred_events: Vec<(Event, Stamp)>,
 }
 
 impl Core {
@@ -215,8 +208,7 @@ impl Core {
         let workloads: Vec<_> = workloads
             .map(|workload| Workload::new(workload, seed, replication))
             .collect();
-        let own = model.policies.iter().map(|policy| &policy.config);
-        let policies = own.chain(&program.revision_policies).cloned().collect();
+
         let messages = Messages::new(
             instances.len() as u32,
             workloads.len() as u32,
@@ -228,13 +220,10 @@ impl Core {
             engine: Engine::new(),
             agenda: Vec::new(),
             urgent: false,
+            urgent_work: UrgentWork::default(),
             depth: 0,
             steps_left: 0,
             has_pipelines: false,
-            notices: VecDeque::new(),
-            orphaned_calls: Vec::new(),
-            woken: VecDeque::new(),
-            deferred_events: Vec::new(),
             calls: Slab::new(),
             tasks: Slab::new(),
             forks: Slab::new(),
@@ -246,7 +235,6 @@ impl Core {
             revisions: Revisions::new(model, &program, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
-            misses: Misses::default(),
             instances,
             workloads,
             starts: model
@@ -257,16 +245,13 @@ impl Core {
             sites: Table::new(),
             channels: Table::new(),
             peers: Table::new(),
-            caches: Caches::new(&program.caches, model),
-            orders: Orders::new(model, &program),
-            read_replicas: ReadReplicas::new(model, seed, replication),
+            data: Data::new(model, &program, seed, replication),
+            call_graph: CallGraph::new(model, &program),
             program,
-            stores: Stores::new(model),
             messages,
             jobs: Slab::new(),
             station_waits: 0,
             forwarded: Vec::new(),
-            dirty_keys: DirtyKeys::new(model.services.len()),
             detectors: Detectors::default(),
             permits: Permits::default(),
             pushback: Pushback::None,
@@ -285,10 +270,6 @@ impl Core {
             attempted: Vec::new(),
             siblings: OrderedMap::new(),
             detached_branches: BTreeSet::new(),
-            policies,
-            balancing: BalancingConfig::of(model),
-            peers_between: OrderedMap::new(),
-            callers: vec![CallerState::default(); model.services.len()],
             edges: Vec::new(),
             first_instances: instance::first_instances(model),
         };
@@ -370,7 +351,12 @@ impl Core {
     pub(crate) fn live_calls(&self) -> impl Iterator<Item = CallId> {
         let mut live = vec![true; self.calls.slots()];
         // A limit may have stopped the run before the calls were removed whose callers are gone.
-        for &slot in self.calls.free_slots().iter().chain(&self.orphaned_calls) {
+        for &slot in self
+            .calls
+            .free_slots()
+            .iter()
+            .chain(&self.urgent_work.orphaned_calls)
+        {
             live[slot.index()] = false;
         }
         self.calls.ids().filter(move |&call| live[call.index()])

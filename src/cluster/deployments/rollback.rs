@@ -51,7 +51,10 @@ impl Deployments {
                 let key = self.next_key();
                 let change = &self.changes[number as usize];
                 let time = change.restore_time.sample(&mut engine::Keyed::new(key));
-                let applying = core.stores.restore_time(change.restore[place as usize]);
+                let applying = core
+                    .data
+                    .stores
+                    .restore_time(change.restore[place as usize]);
                 self.set_timer(
                     core,
                     core.now + time + applying,
@@ -113,10 +116,12 @@ impl Deployments {
             .and_then(|rollback| rollback.present());
         if let Some(Task::Restore(place)) = done {
             let (undone, wrong) =
-                core.stores
-                    .restore(stores[place as usize], from, &mut core.orders);
-            let restored = &core.stores;
-            core.read_replicas
+                core.data
+                    .stores
+                    .restore(stores[place as usize], from, &mut core.data.orders);
+            let restored = &core.data.stores;
+            core.data
+                .read_replicas
                 .restored(stores[place as usize], |record| restored.version(record));
             let fact = DeploymentFact::Restored { undone, wrong };
             self.report(core, number, fact);
@@ -295,7 +300,7 @@ impl Deployments {
             !change.restore.is_empty() && !matches!(change.phase, Phase::Pending | Phase::Finished)
         };
         let kept = self.changes.iter().any(needs_log);
-        core.stores.set_log_retained(core.now, kept);
+        core.data.stores.set_log_retained(core.now, kept);
     }
 
     fn finish_rollback(&mut self, core: &mut Core, number: u32, end: End) {

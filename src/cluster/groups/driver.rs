@@ -284,9 +284,9 @@ impl Groups {
             .applied
             .apply(index, logged.map(|logged| logged.operation));
         if let Some((effect, once)) = group.log.first_effect(index, logged, result)
-            && !(once && core.orders.exists(effect))
+            && !(once && core.data.orders.exists(effect))
         {
-            core.orders.add(effect, false);
+            core.data.orders.add(effect, false);
         }
         let mut waiting = None;
         let mut lost: Vec<StepId> = Vec::new();

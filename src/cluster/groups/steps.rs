@@ -23,10 +23,10 @@ impl Groups {
                 if_unchanged,
                 once,
             } => {
-                let effect = core.orders.effect(task.origin.order, table);
+                let effect = core.data.orders.effect(task.origin.order, table);
                 let (root, record) = (task.root, (table, task.origin.record()));
                 let handler = core.request_id(root);
-                let seen = core.stores.read_version(handler, table);
+                let seen = core.data.stores.read_version(handler, table);
                 let write = Operation::Write {
                     record,
                     by: handler.key,
@@ -67,11 +67,11 @@ impl Groups {
         let (root, record) = (task.root, (table, task.origin.record()));
         let id = core.instances[task.instance].replica;
         let version = self.replicas[id].applied.version(record);
-        if !core.dirty_keys.is_empty() {
+        if !core.data.dirty_keys.is_empty() {
             core.check_dirty_read(root, table);
         }
         let handler = core.request_id(root);
-        core.stores.record_read(handler, table, version);
+        core.data.stores.record_read(handler, table, version);
         let (now, group) = (core.now, self.group(id));
         let missed = group.log.first_missed(record, version);
         let Some(missed) = missed.filter(|missed| *missed < since || since == now) else {

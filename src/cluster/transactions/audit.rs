@@ -143,7 +143,7 @@ impl Transactions {
         }
         let mut errors = Vec::new();
         for (service, mut expected) in expected.into_iter().enumerate() {
-            let mut actual: Vec<_> = core.dirty_keys.of(service).collect();
+            let mut actual: Vec<_> = core.data.dirty_keys.of(service).collect();
             actual.sort_unstable();
             expected.sort_unstable();
             if actual != expected {

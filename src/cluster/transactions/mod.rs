@@ -294,7 +294,7 @@ impl Transactions {
         }
         self.checkers.forget(txn);
         let committed = transaction.progress.outcome == Some(Decision::Commit);
-        core.orders.end_transaction(txn, committed);
+        core.data.orders.end_transaction(txn, committed);
         self.ongoing.remove(txn);
     }
 }

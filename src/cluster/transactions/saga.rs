@@ -138,10 +138,12 @@ impl Transactions {
         let is_change = std::mem::replace(&mut part.is_dirty, marked) != marked;
         for &key in part.keys.iter().filter(|_| is_change) {
             match marked {
-                true => core
-                    .dirty_keys
-                    .insert(service, key, DirtyWrite { txn, step, started }),
-                false => core.dirty_keys.remove(service, key, txn),
+                true => {
+                    core.data
+                        .dirty_keys
+                        .insert(service, key, DirtyWrite { txn, step, started })
+                }
+                false => core.data.dirty_keys.remove(service, key, txn),
             }
         }
         is_change

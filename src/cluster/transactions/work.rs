@@ -78,7 +78,7 @@ impl Transactions {
             part.lock_acquired(core.now);
         }
         part.stage = Stage::Working;
-        if !core.dirty_keys.is_empty() {
+        if !core.data.dirty_keys.is_empty() {
             for &key in &part.keys {
                 core.check_dirty_key(participation.service, key, Some(txn));
             }

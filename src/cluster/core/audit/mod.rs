@@ -25,10 +25,10 @@ impl Core {
     #[cold]
     pub(crate) fn audit(&self, owns_step: &dyn Fn(StepId) -> bool) -> Option<Vec<String>> {
         let is_at_rest = self.agenda.is_empty()
-            && self.notices.is_empty()
-            && self.orphaned_calls.is_empty()
-            && self.woken.is_empty()
-            && self.deferred_events.is_empty();
+            && self.urgent_work.notices.is_empty()
+            && self.urgent_work.orphaned_calls.is_empty()
+            && self.urgent_work.woken.is_empty()
+            && self.urgent_work.deferred_events.is_empty();
         if !is_at_rest {
             return None;
         }

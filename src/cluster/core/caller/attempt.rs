@@ -15,7 +15,13 @@ impl Core {
     /// Sends an attempt to the instance that the balancer picks, or that the policy asked for. With `at_once`
     /// the request is delivered directly; this requires that the functions on the stack have nothing left to
     /// do.
-    pub(crate) fn send_attempt(&mut self, call: CallId, attempt: u8, picked: u32, at_once: bool) {
+    pub(in crate::core) fn send_attempt(
+        &mut self,
+        call: CallId,
+        attempt: u8,
+        picked: u32,
+        at_once: bool,
+    ) {
         let record = &mut self.calls[call];
         let site = &self.sites[record.site];
         // The first attempt uses the key of the call, which saves a hash on the critical path of every hop.
@@ -143,7 +149,7 @@ impl Core {
     }
 
     /// The caller of an attempt, which still waits for it, gets its outcome.
-    pub(crate) fn attempt_answered(&mut self, root: TaskId, outcome: Outcome) {
+    pub(in crate::core) fn attempt_answered(&mut self, root: TaskId, outcome: Outcome) {
         if self.reporter.details {
             let task = root;
             self.reporter.span(SpanFact::Heard { task, outcome });
@@ -220,7 +226,7 @@ impl Core {
     }
 
     /// The caller no longer waits for an attempt.
-    pub(crate) fn give_up(&mut self, call: CallId, attempt: u8, why: GiveUpReason) {
+    pub(super) fn give_up(&mut self, call: CallId, attempt: u8, why: GiveUpReason) {
         let tasks = &self.tasks;
         let is_it = |root: &TaskId| tasks[*root].attempt == attempt;
         let Some(root) = tasks.list(self.calls[call].attempts).find(is_it) else {

@@ -1,17 +1,46 @@
 //! The call graph: for each call site the caller's policies and its view of the service that it calls.
 
 use super::state::{CallMode, Channel, Site};
-use crate::core::balancing::Peers;
+use crate::core::balancing::{BalancingConfig, Peers};
 use crate::core::id::ChannelId;
 use crate::core::network::PathId;
 use crate::core::network::location::Location;
-use crate::core::{Core, Edge, InstanceId, NONE, PeersId};
+use crate::core::{Core, Edge, InstanceId, NONE, PeersId, Program};
 use crate::facts::BulkheadFact;
 use engine::stream_key;
 use model::{Model, PolicyId};
 use policy::config::PolicyConfig;
 use policy::{BulkheadCounts, Pipeline};
 use protocol::ordered_map::OrderedMap;
+
+/// What is needed to find the channels and peers of an instance, and to create them anew after a crash.
+pub(crate) struct CallGraph {
+    policies: Vec<PolicyConfig>,
+    balancing: Vec<BalancingConfig>,
+    /// By calling and called service: the peers of the caller's first instance; those of the others follow.
+    peers_between: OrderedMap<(u32, u32), PeersId>,
+    /// By service: the channels and the peers of its first instance; those of the others follow.
+    callers: Vec<CallerState>,
+}
+
+/// What the instances of a service use to call others: the numbers of the first instance's.
+#[derive(Clone, Debug, Default)]
+struct CallerState {
+    channels: Vec<ChannelId>,
+    peers: Vec<PeersId>,
+}
+
+impl CallGraph {
+    pub(crate) fn new(model: &Model, program: &Program) -> Self {
+        let own = model.policies.iter().map(|policy| &policy.config);
+        Self {
+            policies: own.chain(&program.revision_policies).cloned().collect(),
+            balancing: BalancingConfig::of(model),
+            peers_between: OrderedMap::new(),
+            callers: vec![CallerState::default(); model.services.len()],
+        }
+    }
+}
 
 #[derive(Clone, Copy)]
 enum Caller {
@@ -31,7 +60,7 @@ impl Caller {
 
 /// What exists already, by the number of the caller and the called service.
 #[derive(Default)]
-struct Layout {
+struct Existing {
     /// Also by endpoint.
     edges: OrderedMap<(u32, u32, u32), u32>,
     peers: OrderedMap<(u32, u32), PeersId>,
@@ -42,11 +71,11 @@ struct Layout {
 impl Core {
     /// Sites, edges, channels and peers.
     pub(in crate::core) fn build_call_graph(&mut self, model: &Model, seed: u64, replication: u32) {
-        let mut layout = Layout::default();
+        let mut existing = Existing::default();
         for (w, workload) in model.workloads.iter().enumerate() {
             self.add_site(
                 model,
-                &mut layout,
+                &mut existing,
                 Caller::Workload(w),
                 workload.target,
                 workload.policy,
@@ -55,16 +84,19 @@ impl Core {
         for site in self.program.sites.clone() {
             self.add_site(
                 model,
-                &mut layout,
+                &mut existing,
                 Caller::Service(site.caller),
                 site.target,
                 site.policy,
             );
         }
-        self.add_participants(model, &mut layout);
+        self.add_participants(model, &mut existing);
         for (number, peers) in self.peers.iter_mut().enumerate() {
             peers.salt = stream_key(seed, replication, &number.to_string(), "balancer");
-            peers.reset(&self.balancing[peers.service as usize], &self.instances);
+            peers.reset(
+                &self.call_graph.balancing[peers.service as usize],
+                &self.instances,
+            );
         }
         self.has_pipelines = self
             .channels
@@ -81,7 +113,7 @@ impl Core {
     fn add_site(
         &mut self,
         model: &Model,
-        layout: &mut Layout,
+        existing: &mut Existing,
         caller: Caller,
         target: model::Target,
         policy: Option<PolicyId>,
@@ -91,7 +123,7 @@ impl Core {
             target.service as u32,
             target.endpoint as u32,
         );
-        let edge = *layout.edges.get_or_insert_with(edge, || {
+        let edge = *existing.edges.get_or_insert_with(edge, || {
             self.edges.push(Edge {
                 caller: match caller {
                     Caller::Workload(w) => model.workloads[w].name.clone(),
@@ -108,10 +140,10 @@ impl Core {
             Caller::Workload(_) => 1,
             Caller::Service(s) => model.slots(s),
         };
-        let peers = self.add_peers(layout, caller, callers, target.service);
+        let peers = self.add_peers(existing, caller, callers, target.service);
         let policy_key = policy.map_or(0, |policy| policy as u32 + 1);
         let key = (caller.number(), target.service as u32, policy_key);
-        let channels = match layout.channels.get(&key) {
+        let channels = match existing.channels.get(&key) {
             Some(&channels) => channels,
             None => {
                 let first = self.channels.next_id();
@@ -120,9 +152,9 @@ impl Core {
                     self.channels.push(channel);
                 }
                 if let Caller::Service(s) = caller {
-                    self.callers[s].channels.push(first);
+                    self.call_graph.callers[s].channels.push(first);
                 }
-                layout.channels.insert(key, first);
+                existing.channels.insert(key, first);
                 let places = self.channels[first].pipeline.bulkhead_places();
                 self.edges[edge as usize].bulkhead_places += places;
                 first
@@ -164,13 +196,13 @@ impl Core {
     /// Adds the peers of `callers` callers towards a service; returns the first.
     fn add_peers(
         &mut self,
-        layout: &mut Layout,
+        existing: &mut Existing,
         caller: Caller,
         callers: u32,
         service: usize,
     ) -> PeersId {
         let key = (caller.number(), service as u32);
-        *layout.peers.get_or_insert_with(key, || {
+        *existing.peers.get_or_insert_with(key, || {
             let first = self.peers.next_id();
             let instances = self.services[service].instances;
             let first_caller = match caller {
@@ -183,16 +215,16 @@ impl Core {
                     .push(Peers::new(service as u32, instances, caller));
             }
             if let Caller::Service(s) = caller {
-                self.callers[s].peers.push(first);
+                self.call_graph.callers[s].peers.push(first);
                 let between = (s as u32, service as u32);
-                self.peers_between.insert(between, first);
+                self.call_graph.peers_between.insert(between, first);
             }
             first
         })
     }
 
     /// Adds what the handlers of transactions need to reach the participating services.
-    fn add_participants(&mut self, model: &Model, layout: &mut Layout) {
+    fn add_participants(&mut self, model: &Model, existing: &mut Existing) {
         let steps = self.program.transactions.iter();
         let pairs = steps.flat_map(|(handler, transaction)| {
             let parts = transaction
@@ -204,7 +236,7 @@ impl Core {
         });
         let pairs: Vec<_> = pairs.filter(|(own, service)| own != service).collect();
         for (own, service) in pairs {
-            self.add_peers(layout, Caller::Service(own), model.slots(own), service);
+            self.add_peers(existing, Caller::Service(own), model.slots(own), service);
         }
     }
 
@@ -215,7 +247,9 @@ impl Core {
         peers: PeersId,
         edge: u32,
     ) -> Channel {
-        let config = policy.map_or(PolicyConfig::default(), |p| self.policies[p].clone());
+        let config = policy.map_or(PolicyConfig::default(), |p| {
+            self.call_graph.policies[p].clone()
+        });
         let pipeline = Pipeline::new(&config, self.services[service].instances);
         let timers = (0..pipeline.slots())
             .map(|slot| pipeline.is_constant_timeout(slot as u8))
@@ -248,19 +282,22 @@ impl Core {
     /// The peers towards a service of an instance of another one.
     pub(crate) fn peers_of(&self, instance: InstanceId, service: u32) -> PeersId {
         let caller = &self.instances[instance];
-        let first = self.peers_between.get(&(caller.service, service));
+        let first = self
+            .call_graph
+            .peers_between
+            .get(&(caller.service, service));
         *first.expect("they were laid out") + caller.local
     }
 
     /// An instance has lost its memory: resets its policies and balancers.
-    pub(crate) fn reset_caller_state(&mut self, id: InstanceId) {
+    pub(in crate::core) fn reset_caller_state(&mut self, id: InstanceId) {
         let instance = &self.instances[id];
-        let memory = &self.callers[instance.service as usize];
+        let memory = &self.call_graph.callers[instance.service as usize];
         for &first in &memory.channels {
             let channel = &mut self.channels[first + instance.local];
             let service = self.peers[channel.peers].service as usize;
             if let Some(policy) = channel.policy {
-                let config = &self.policies[policy as usize];
+                let config = &self.call_graph.policies[policy as usize];
                 channel.pipeline = Pipeline::new(config, self.services[service].instances);
             }
             if channel.reported_breakers != (0, 0) {
@@ -281,7 +318,7 @@ impl Core {
         for &first in &memory.peers {
             let peers = &mut self.peers[first + instance.local];
             let service = peers.service as usize;
-            let ejected = peers.reset(&self.balancing[service], &self.instances);
+            let ejected = peers.reset(&self.call_graph.balancing[service], &self.instances);
             if ejected != 0 {
                 self.reporter.ejected(service, ejected, 0);
             }

@@ -220,7 +220,7 @@ fn report_bulkheads(reporter: &mut Reporter, channel: &mut Channel) {
 
 impl Core {
     /// Reports an event of a call to its policy, and carries out what the policy decides.
-    pub(crate) fn decide(&mut self, call: CallId, event: PolicyEvent) {
+    pub(super) fn decide(&mut self, call: CallId, event: PolicyEvent) {
         let decision = self.ask_policy(call, event);
         self.apply_decision(call, event, decision);
     }
@@ -382,7 +382,7 @@ impl Core {
     fn wake_others(&mut self) {
         for action in self.extra_actions.drain(..) {
             if let Action::Wake(other) = action {
-                self.woken.push_back(other.into());
+                self.urgent_work.woken.push_back(other.into());
                 self.urgent = true;
             }
         }
@@ -390,7 +390,7 @@ impl Core {
 
     /// Continues the calls that were waiting for what another one has returned.
     pub(crate) fn wake(&mut self) {
-        while let Some(call) = self.woken.pop_front() {
+        while let Some(call) = self.urgent_work.woken.pop_front() {
             self.decide(call, PolicyEvent::Wake);
         }
     }

@@ -5,7 +5,7 @@
 //! handles a single attempt.
 
 mod attempt;
-mod call_graph;
+pub(super) mod call_graph;
 pub(super) mod decision;
 pub(super) mod state;
 
@@ -56,7 +56,7 @@ impl Call {
 
 impl Core {
     /// Begins a call.
-    pub(crate) fn start_call(&mut self, new: NewCall) {
+    pub(super) fn start_call(&mut self, new: NewCall) {
         let NewCall {
             site, key, parent, ..
         } = new;
@@ -123,20 +123,20 @@ impl Core {
     }
 
     /// The caller is gone, and its call with it.
-    pub(crate) fn abandon_call(&mut self, call: CallId) {
+    pub(super) fn abandon_call(&mut self, call: CallId) {
         let record = &self.calls[call];
         let edge = self.sites[record.site].edge;
         self.reporter.call_lost(edge as usize, record.started);
         if self.reporter.details {
             self.reporter.span(SpanFact::CallLost { call });
         }
-        self.orphaned_calls.push(call);
+        self.urgent_work.orphaned_calls.push(call);
         self.urgent = true;
     }
 
     /// Ends the calls whose callers are gone. Done later, because giving up may stop further callers.
     pub(crate) fn abandon_calls(&mut self) {
-        while let Some(call) = self.orphaned_calls.pop() {
+        while let Some(call) = self.urgent_work.orphaned_calls.pop() {
             match self.calls[call].mode {
                 CallMode::NoPolicy => self.give_up(call, 0, GiveUpReason::Unwanted),
                 CallMode::TimeoutOnly(_) => {
@@ -150,7 +150,7 @@ impl Core {
     }
 
     /// A call ends: its handler continues, or its request is over.
-    pub(crate) fn end_call(&mut self, call: CallId, outcome: Outcome) {
+    pub(super) fn end_call(&mut self, call: CallId, outcome: Outcome) {
         if outcome != Outcome::Success && self.causes.is_some() {
             self.record_call_cause(call, outcome);
         }
@@ -165,7 +165,7 @@ impl Core {
         self.calls.remove(call);
         if parent == TaskId::NONE {
             if order != OrderId::NONE {
-                self.orders.client_answered(order, outcome);
+                self.data.orders.client_answered(order, outcome);
             }
             self.request_ended(EndedRequest {
                 workload: site.into(),
@@ -206,7 +206,7 @@ impl Core {
     /// Whether what follows can be called directly, rather than put on the agenda: a chain of calls that take
     /// no time must not exhaust the stack, and urgent work comes first.
     #[inline]
-    pub(crate) fn may_recurse(&self) -> bool {
+    pub(super) fn may_recurse(&self) -> bool {
         self.depth < MAX_DEPTH && !self.urgent
     }
 }

@@ -23,7 +23,7 @@ impl CauseTracker {
 
 impl Core {
     /// An overloaded instance skips an optional call.
-    pub(crate) fn record_skip_cause(&mut self, id: TaskId) {
+    pub(in crate::core) fn record_skip_cause(&mut self, id: TaskId) {
         self.with_causes(|tracker, core| {
             let instance = core.tasks[id].instance;
             let service = core.instances[instance].service;
@@ -34,7 +34,7 @@ impl Core {
     }
 
     /// A task gets the degraded result of a cache miss that `below` has handled for several tasks.
-    pub(crate) fn record_shared_miss_cause(&mut self, id: TaskId, below: TaskId) {
+    pub(in crate::core) fn record_shared_miss_cause(&mut self, id: TaskId, below: TaskId) {
         self.with_causes(|tracker, core| {
             let chain = tracker.degraded_cause(core, core.tasks[below].root);
             tracker.set_degraded_cause(core, id, chain);

@@ -9,7 +9,7 @@ use policy::{Outcome, TimerId};
 
 impl Core {
     /// A task has failed, or its answer reports a failure, for this reason alone.
-    pub(crate) fn record_cause(&mut self, id: TaskId, reason: impl FnOnce(&Self) -> Link) {
+    fn record_cause(&mut self, id: TaskId, reason: impl FnOnce(&Self) -> Link) {
         self.with_causes(|tracker, core| {
             let chain = tracker.single(reason(core));
             tracker.set_task_cause(core, id, chain);
@@ -17,7 +17,7 @@ impl Core {
     }
 
     /// A request meets an instance that is down, or is there when it goes down.
-    pub(crate) fn record_down_cause(&mut self, root: TaskId) {
+    pub(in crate::core) fn record_down_cause(&mut self, root: TaskId) {
         self.with_causes(|tracker, core| {
             let link = core.down_link(tracker, root);
             let chain = tracker.single(link);
@@ -27,7 +27,7 @@ impl Core {
 
     /// An instance refuses a request: its queue is full, the request has waited too long, or admission control
     /// refuses it.
-    pub(crate) fn record_refusal_cause(
+    pub(in crate::core) fn record_refusal_cause(
         &mut self,
         id: TaskId,
         reason: impl FnOnce(u32, RootCause) -> Link,
@@ -45,7 +45,7 @@ impl Core {
     }
 
     /// A request has waited for a connection as long as it may.
-    pub(crate) fn record_pool_cause(&mut self, id: TaskId) {
+    pub(in crate::core) fn record_pool_cause(&mut self, id: TaskId) {
         self.with_causes(|tracker, core| {
             let chain = tracker.connection_wait_cause(core, id, 0, true);
             tracker.set_task_cause(core, id, chain);
@@ -53,7 +53,7 @@ impl Core {
     }
 
     /// A handler fails by itself, or because of a fault.
-    pub(crate) fn record_failure_cause(&mut self, id: TaskId) {
+    pub(in crate::core) fn record_failure_cause(&mut self, id: TaskId) {
         if self.causes.is_some() {
             self.record_cause(id, |core| {
                 let instance = core.tasks[id].instance;
@@ -66,7 +66,7 @@ impl Core {
     }
 
     /// A write conflicts with an earlier one.
-    pub(crate) fn record_conflict_cause(&mut self, id: TaskId) {
+    pub(in crate::core) fn record_conflict_cause(&mut self, id: TaskId) {
         if self.causes.is_some() {
             self.record_cause(id, |core| {
                 let instance = core.tasks[id].instance;
@@ -78,7 +78,7 @@ impl Core {
     }
 
     /// A request has no leader to go to.
-    pub(crate) fn record_leaderless_cause(&mut self, id: TaskId) {
+    pub(in crate::core) fn record_leaderless_cause(&mut self, id: TaskId) {
         self.with_causes(|tracker, core| {
             let instance = core.tasks[id].instance;
             let service = core.instances[instance].service;
@@ -89,7 +89,7 @@ impl Core {
     }
 
     /// A branch has failed, so that its parent may fail for the same reason.
-    pub(crate) fn record_branch_cause(&mut self, parent: TaskId, branch: TaskId) {
+    pub(in crate::core) fn record_branch_cause(&mut self, parent: TaskId, branch: TaskId) {
         self.with_causes(|tracker, core| {
             let chain = tracker.task_cause(core, branch);
             tracker.set_task_cause(core, parent, chain);
@@ -97,7 +97,7 @@ impl Core {
     }
 
     /// A step has failed that a station did for a task.
-    pub(crate) fn record_step_cause(&mut self, id: TaskId) {
+    pub(in crate::core) fn record_step_cause(&mut self, id: TaskId) {
         self.with_causes(|tracker, core| {
             let link = tracker.station_step_link(core, id, true);
             let chain = tracker.single(link);
@@ -106,7 +106,7 @@ impl Core {
     }
 
     /// A caller knows of no instance for an attempt.
-    pub(crate) fn record_no_instance_cause(&mut self, call: CallId, root: TaskId) {
+    pub(in crate::core) fn record_no_instance_cause(&mut self, call: CallId, root: TaskId) {
         self.with_causes(|tracker, core| {
             let record = &core.calls[call];
             let site = &core.sites[record.site];
@@ -129,7 +129,7 @@ impl Core {
     }
 
     /// A message between the caller of a root task and its instance is lost.
-    pub(crate) fn record_loss_cause(&mut self, root: TaskId) {
+    pub(in crate::core) fn record_loss_cause(&mut self, root: TaskId) {
         self.with_causes(|tracker, core| {
             let why = core.disturbed_by(root, true);
             let call = core.tasks[root].call;
@@ -142,12 +142,12 @@ impl Core {
     }
 
     /// A fault takes an instance down.
-    pub(crate) fn record_crash_cause(&mut self, instance: InstanceId, fault: u32) {
+    pub(in crate::core) fn record_crash_cause(&mut self, instance: InstanceId, fault: u32) {
         self.with_causes(|tracker, _| set(&mut tracker.crashed_by, instance, Some(fault), None));
     }
 
     /// The steps with which an instance starts have failed: the fault behind that keeps it down from now on.
-    pub(crate) fn record_startup_cause(&mut self, root: TaskId) {
+    pub(in crate::core) fn record_startup_cause(&mut self, root: TaskId) {
         self.with_causes(|tracker, core| {
             let chain = tracker.task_cause(core, root);
             let links = tracker.chains.links(chain);
@@ -163,7 +163,7 @@ impl Core {
     }
 
     /// An instance is up again.
-    pub(crate) fn record_downtime_cause(&mut self, instance: InstanceId) {
+    pub(in crate::core) fn record_downtime_cause(&mut self, instance: InstanceId) {
         self.with_causes(|tracker, core| {
             let why = tracker.why_down(core, instance);
             let none = (RootCause::Nothing, Instant::ZERO);
@@ -173,7 +173,7 @@ impl Core {
     }
 
     /// The answer to an attempt reports a failure, or is degraded.
-    pub(crate) fn record_answer_cause(&mut self, root: TaskId, outcome: Outcome) {
+    pub(in crate::core) fn record_answer_cause(&mut self, root: TaskId, outcome: Outcome) {
         self.with_causes(|tracker, core| {
             let call = core.tasks[root].call;
             let is_degraded = outcome.is_success();
@@ -193,7 +193,7 @@ impl Core {
     }
 
     /// The caller of an attempt has timed out.
-    pub(crate) fn record_timeout_cause(&mut self, root: TaskId) {
+    pub(in crate::core) fn record_timeout_cause(&mut self, root: TaskId) {
         self.with_causes(|tracker, core| {
             let call = core.tasks[root].call;
             let chain = tracker.wait_cause(core, root, 0);
@@ -203,7 +203,7 @@ impl Core {
 
     /// A policy has decided: calls that it has refused, or has given up without an attempt in flight, fail
     /// because of that.
-    pub(crate) fn record_decision_cause(
+    pub(in crate::core) fn record_decision_cause(
         &mut self,
         call: CallId,
         event: PolicyEvent,
@@ -256,7 +256,7 @@ impl Core {
     /// because of it; if it is the request of a workload, the cause is reported.
     #[cold]
     #[inline(never)]
-    pub(crate) fn record_call_cause(&mut self, call: CallId, outcome: Outcome) {
+    pub(in crate::core) fn record_call_cause(&mut self, call: CallId, outcome: Outcome) {
         let mut reported = None;
         self.with_causes(|tracker, core| {
             let mut chain = match tracker.call_cause(core, call) {

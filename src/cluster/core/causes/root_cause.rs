@@ -27,7 +27,7 @@ impl Core {
     }
 
     /// What makes requests fail at an instance.
-    pub(crate) fn failed_by(&self, instance: InstanceId) -> RootCause {
+    pub(super) fn failed_by(&self, instance: InstanceId) -> RootCause {
         let acts = |kind: &FaultKind| match kind {
             FaultKind::Errors { place, .. } => Some(*place),
             _ => None,
@@ -53,7 +53,7 @@ impl Core {
 
     /// What affects the message of a root task between its caller and its instance; nothing if its caller is
     /// gone.
-    pub(in crate::core) fn disturbed_by(&self, root: TaskId, lost: bool) -> RootCause {
+    pub(super) fn disturbed_by(&self, root: TaskId, lost: bool) -> RootCause {
         let task = &self.tasks[root];
         if task.call == CallId::NONE {
             return RootCause::Nothing;

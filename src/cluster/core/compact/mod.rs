@@ -78,7 +78,8 @@ struct Route {
 impl Compact {
     /// For a world in which nothing has happened yet; `None` if its model or its observer needs more.
     pub(crate) fn of(core: &Core) -> Option<Self> {
-        let is_simple = |w: usize| core.workloads[w].is_simple() && !core.orders.tracks(w as u32);
+        let is_simple =
+            |w: usize| core.workloads[w].is_simple() && !core.data.orders.tracks(w as u32);
         let fits = core.tasks.slots() == 0
             && core.calls.slots() == 0
             && core.may_run_fast()

@@ -45,6 +45,7 @@ impl Core {
             unreachable!("only misses that wait for each other ask");
         };
         let key = self
+            .data
             .caches
             .key(cache, step_key(task.key, lookup), task.origin);
         (task.instance, cache, key)
@@ -54,7 +55,7 @@ impl Core {
     #[cold]
     pub(in crate::core) fn join_miss(&mut self, id: TaskId) {
         let key = self.missed_key(id);
-        if let Some(miss) = self.misses.in_progress.get_mut(&key) {
+        if let Some(miss) = self.data.misses.in_progress.get_mut(&key) {
             let turn = miss.wait_queue.push(id);
             let task = &mut self.tasks[id];
             task.stamp = Stamp::NONE;
@@ -63,7 +64,8 @@ impl Core {
             return;
         }
         let (first, wait_queue) = (id, WaitQueue::default());
-        self.misses
+        self.data
+            .misses
             .in_progress
             .insert(key, Miss { first, wait_queue });
         self.run_miss(id);
@@ -74,7 +76,10 @@ impl Core {
     pub(super) fn refresh(&mut self, id: TaskId, cache: u32, lookup: Pc) {
         let task = &self.tasks[id];
         let (instance, origin) = (task.instance, task.origin);
-        let looked_up = self.caches.key(cache, step_key(task.key, lookup), origin);
+        let looked_up = self
+            .data
+            .caches
+            .key(cache, step_key(task.key, lookup), origin);
         // With the random numbers of the task, the job draws the same entry.
         let key = task.key;
         self.run_job(NewJob {
@@ -90,7 +95,7 @@ impl Core {
 
     /// The job that was to refresh an entry has ended.
     pub(crate) fn refreshed(&mut self, (instance, cache, key): CacheKey) {
-        self.caches.refreshed(cache, instance, key);
+        self.data.caches.refreshed(cache, instance, key);
     }
 
     fn run_miss(&mut self, id: TaskId) {
@@ -105,9 +110,9 @@ impl Core {
         let key = self.missed_key(first);
         let (instance, cache, looked_up) = key;
         if outcome.is_success() {
-            self.caches.put(self.now, cache, instance, looked_up);
+            self.data.caches.put(self.now, cache, instance, looked_up);
         }
-        let Some(mut miss) = self.misses.in_progress.remove(&key) else {
+        let Some(mut miss) = self.data.misses.in_progress.remove(&key) else {
             return;
         };
         let degraded = self.tasks[below].degraded && outcome.is_success();
@@ -131,10 +136,10 @@ impl Core {
     /// A task that waits for the miss of another one is stopped.
     pub(in crate::core) fn leave_miss(&mut self, id: TaskId, turn: u32) {
         let key = self.missed_key(id);
-        if let Some(miss) = self.misses.in_progress.get_mut(&key) {
+        if let Some(miss) = self.data.misses.in_progress.get_mut(&key) {
             miss.wait_queue.remove(turn);
             if miss.first == TaskId::NONE && miss.wait_queue.len() == 0 {
-                self.misses.in_progress.remove(&key);
+                self.data.misses.in_progress.remove(&key);
             }
         }
     }
@@ -142,18 +147,18 @@ impl Core {
     /// The request of a task that runs a miss for others, too, is being stopped.
     pub(in crate::core) fn drop_miss(&mut self, id: TaskId) {
         let key = self.missed_key(id);
-        self.misses.dropped.push(key);
+        self.data.misses.dropped.push(key);
     }
 
     /// The requests have been stopped that ran these misses: others run them.
     pub(in crate::core) fn reassign_dropped_misses(&mut self) {
-        while let Some(key) = self.misses.dropped.pop() {
+        while let Some(key) = self.data.misses.dropped.pop() {
             self.reassign_miss(key);
         }
     }
 
     fn reassign_miss(&mut self, key: CacheKey) {
-        let Some(miss) = self.misses.in_progress.get_mut(&key) else {
+        let Some(miss) = self.data.misses.in_progress.get_mut(&key) else {
             return;
         };
         if miss.wait_queue.len() > 0 && self.instances[key.0].pauses > 0 {
@@ -162,14 +167,14 @@ impl Core {
             miss.first = next;
             self.run_miss(next);
         } else {
-            self.misses.in_progress.remove(&key);
+            self.data.misses.in_progress.remove(&key);
         }
     }
 
     /// An instance goes on after a pause, in which requests may have been stopped.
     pub(in crate::core) fn resume_misses(&mut self, instance: InstanceId) {
         let own = (instance, 0, 0)..(instance + 1, 0, 0);
-        let left = self.misses.in_progress.range(own);
+        let left = self.data.misses.in_progress.range(own);
         let left = left.filter(|(_, miss)| miss.first == TaskId::NONE);
         let left: Vec<CacheKey> = left.map(|(key, _)| *key).collect();
         left.into_iter().for_each(|key| self.reassign_miss(key));
@@ -177,13 +182,13 @@ impl Core {
 
     /// Whether a task waits for a miss, with this turn.
     pub(in crate::core) fn awaits_lookup(&self, id: TaskId, turn: u32) -> bool {
-        let miss = self.misses.in_progress.get(&self.missed_key(id));
+        let miss = self.data.misses.in_progress.get(&self.missed_key(id));
         miss.is_some_and(|miss| miss.wait_queue.contains(turn, id))
     }
 
     /// The task that runs the miss for which another one waits.
     pub(in crate::core) fn first_to_miss(&self, id: TaskId) -> Option<TaskId> {
-        let miss = self.misses.in_progress.get(&self.missed_key(id))?;
+        let miss = self.data.misses.in_progress.get(&self.missed_key(id))?;
         (miss.first != TaskId::NONE).then_some(miss.first)
     }
 
@@ -195,7 +200,7 @@ impl Core {
             is_miss && matches!(task.state, TaskState::Forked(_))
         };
         let mut running: Vec<TaskId> = tasks.iter().filter(runs).copied().collect();
-        let misses = self.misses.in_progress.values().map(|miss| miss.first);
+        let misses = self.data.misses.in_progress.values().map(|miss| miss.first);
         let mut known: Vec<TaskId> = misses.filter(|first| *first != TaskId::NONE).collect();
         running.sort_unstable();
         known.sort_unstable();

@@ -85,7 +85,7 @@ impl Core {
     /// A handler, perhaps of a transaction, uses a key. This is an anomaly if an unfinished saga has changed
     /// the key.
     pub(crate) fn check_dirty_key(&mut self, service: u32, key: u32, own: Option<Txn>) {
-        if let Some(write) = self.dirty_keys.visible(service, key, own) {
+        if let Some(write) = self.data.dirty_keys.visible(service, key, own) {
             let (step, started) = (write.step as usize, write.started);
             let fact = TransactionFact::Anomaly;
             self.reporter.transaction(step, started, fact);

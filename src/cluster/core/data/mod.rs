@@ -1,18 +1,46 @@
 //! What a handler does with data: it reads and writes records of stores, at their owner or at a copy, and looks
 //! up entries of caches. None of this takes time; the model adds a `compute` step for its cost.
 
-pub(super) mod cache;
-pub(super) mod coalescing;
+mod cache;
+mod coalescing;
 pub(super) mod dirty_keys;
 pub(super) mod orders;
-pub(super) mod read_replicas;
+mod read_replicas;
 pub(super) mod store;
 
 use crate::core::handler::step_key;
-use crate::core::{Core, Pc, TaskId};
+use crate::core::{Core, Pc, Program, TaskId};
 use crate::span::{Note, SpanFact};
-use cache::Lookup;
-use store::RequestId;
+use cache::{Caches, Lookup};
+use coalescing::Misses;
+use dirty_keys::DirtyKeys;
+use model::Model;
+use orders::Orders;
+use read_replicas::ReadReplicas;
+use store::{RequestId, Stores};
+
+/// The data that handlers read and write.
+pub(crate) struct Data {
+    pub(crate) stores: Stores,
+    pub(crate) read_replicas: ReadReplicas,
+    pub(crate) caches: Caches,
+    pub(crate) misses: Misses,
+    pub(crate) orders: Orders,
+    pub(crate) dirty_keys: DirtyKeys,
+}
+
+impl Data {
+    pub(super) fn new(model: &Model, program: &Program, seed: u64, replication: u32) -> Self {
+        Self {
+            stores: Stores::new(model),
+            read_replicas: ReadReplicas::new(model, seed, replication),
+            caches: Caches::new(&program.caches, model),
+            misses: Misses::default(),
+            orders: Orders::new(model, program),
+            dirty_keys: DirtyKeys::new(model.services.len()),
+        }
+    }
+}
 
 impl Core {
     /// The handler of a request, as stores know it.
@@ -28,8 +56,10 @@ impl Core {
         let task = &mut self.tasks[id];
         let (root, record) = (task.root, task.origin.record());
         task.pc += 1;
-        self.stores.read(self.request_id(root), (table, record));
-        if !self.dirty_keys.is_empty() {
+        self.data
+            .stores
+            .read(self.request_id(root), (table, record));
+        if !self.data.dirty_keys.is_empty() {
             self.check_dirty_read(root, table);
         }
     }
@@ -42,10 +72,11 @@ impl Core {
         task.pc += 1;
         let (root, record) = (task.root, (table, task.origin.record()));
         let reader = self.instances[task.instance].local;
-        let (version, missed) = self.read_replicas.read(self.now, record, reader);
-        self.stores
+        let (version, missed) = self.data.read_replicas.read(self.now, record, reader);
+        self.data
+            .stores
             .record_read(self.request_id(root), table, version);
-        let store = self.read_replicas.store_of(table);
+        let store = self.data.read_replicas.store_of(table);
         self.reporter.copy_read(store, missed);
     }
 
@@ -56,22 +87,23 @@ impl Core {
         let (root, record) = (task.root, (table, task.origin.record()));
         let (pc, order) = (task.pc, task.origin.order);
         task.pc += 1;
-        let effect = self.orders.effect(order, table);
-        if once && effect.is_some_and(|effect| self.orders.exists(effect)) {
+        let effect = self.data.orders.effect(order, table);
+        if once && effect.is_some_and(|effect| self.data.orders.exists(effect)) {
             return true;
         }
         if !self
+            .data
             .stores
             .write(self.request_id(root), record, if_unchanged)
         {
             self.record_conflict_cause(id);
             return false;
         }
-        if self.read_replicas.any {
-            let version = self.stores.version(record);
-            self.read_replicas.written(self.now, record, version);
+        if self.data.read_replicas.any {
+            let version = self.data.stores.version(record);
+            self.data.read_replicas.written(self.now, record, version);
         }
-        let is_corrupt = self.stores.is_logged() && self.log_write(id, pc, record, effect);
+        let is_corrupt = self.data.stores.is_logged() && self.log_write(id, pc, record, effect);
         if let Some(effect) = effect {
             self.effect_done(id, effect, is_corrupt);
         }
@@ -86,7 +118,10 @@ impl Core {
         let bits = step_key(task.key, task.pc);
         let (instance, origin) = (task.instance, task.origin);
         let lookup = task.pc;
-        let found = self.caches.look_up(self.now, cache, instance, bits, origin);
+        let found = self
+            .data
+            .caches
+            .look_up(self.now, cache, instance, bits, origin);
         let is_hit = found != Lookup::Miss;
         task.pc = if is_hit { hit } else { lookup + 1 };
         if found == Lookup::Expired {
@@ -109,6 +144,8 @@ impl Core {
         let bits = step_key(task.key, lookup);
         task.pc += 1;
         let (instance, origin) = (task.instance, task.origin);
-        self.caches.fill(self.now, cache, instance, bits, origin);
+        self.data
+            .caches
+            .fill(self.now, cache, instance, bits, origin);
     }
 }

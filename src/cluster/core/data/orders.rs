@@ -261,13 +261,13 @@ impl Core {
         &self,
         elsewhere: impl Iterator<Item = OrderId>,
     ) -> Option<[u64; OrderState::ALL.len()]> {
-        if self.orders.effects == 0 {
+        if self.data.orders.effects == 0 {
             return None;
         }
         let in_progress = self.orders_in_progress(elsewhere);
         let mut states = [0; OrderState::ALL.len()];
-        for id in self.orders.orders.ids() {
-            let state = self.orders.state(id, in_progress.contains(&id));
+        for id in self.data.orders.orders.ids() {
+            let state = self.data.orders.state(id, in_progress.contains(&id));
             states[state as usize] += 1;
         }
         Some(states)
@@ -275,15 +275,15 @@ impl Core {
 
     /// Errors in the records of orders: each must be a request, and those without an answer must be the
     /// requests whose clients wait.
-    pub(crate) fn audit_orders(&self) -> Vec<String> {
-        if self.orders.effects == 0 {
+    pub(in crate::core) fn audit_orders(&self) -> Vec<String> {
+        if self.data.orders.effects == 0 {
             return Vec::new();
         }
         let mut wrong = Vec::new();
-        let orders = &self.orders.orders;
+        let orders = &self.data.orders.orders;
         let (placed, issued) = (
             orders.len() as u64,
-            self.workloads[self.orders.workload as usize].issued,
+            self.workloads[self.data.orders.workload as usize].issued,
         );
         if placed != issued {
             wrong.push(format!("{issued} requests are {placed} orders"));
@@ -327,11 +327,11 @@ impl Core {
 
     /// A task has written a table.
     #[cold]
-    pub(crate) fn effect_done(&mut self, id: TaskId, effect: Effect, wrong: bool) {
+    pub(super) fn effect_done(&mut self, id: TaskId, effect: Effect, wrong: bool) {
         match self.writes_of(self.tasks[id].root) {
-            Writes::Final => self.orders.add(effect, wrong),
+            Writes::Final => self.data.orders.add(effect, wrong),
             Writes::Provisional(txn, part) => {
-                self.orders.add_provisional((txn, part), effect, wrong)
+                self.data.orders.add_provisional((txn, part), effect, wrong)
             }
             Writes::Undo(_) => {}
         }

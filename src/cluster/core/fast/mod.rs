@@ -103,7 +103,7 @@ impl Core {
                 Event::Answer(root) if NETWORK => self.fast_receive(root),
                 Event::Arrival(w)
                     if self.workloads[w as usize].has_one_request(stamp)
-                        && !self.orders.tracks(w) =>
+                        && !self.data.orders.tracks(w) =>
                 {
                     self.fast_arrival::<NETWORK>(w)
                 }

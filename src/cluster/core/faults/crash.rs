@@ -38,7 +38,7 @@ impl Core {
         instance.load_changed(self.now);
         self.reporter.add_queued(instance.service, -waiting);
         self.close_pools(id);
-        self.misses.clear(id);
+        self.data.misses.clear(id);
         for id in queued {
             if self.tasks[id].state == TaskState::Zombie {
                 self.free_task(id);
@@ -84,13 +84,13 @@ impl Core {
         if mode == CrashMode::Refuse {
             self.disconnect(id);
         }
-        self.caches.clear(id);
+        self.data.caches.clear(id);
         self.notify(Notice::Crashed(id));
         self.release_deferred(id);
     }
 
     /// The crash is over, and the instance starts.
-    pub(crate) fn restart(&mut self, id: InstanceId) {
+    pub(super) fn restart(&mut self, id: InstanceId) {
         self.restart_after(id, Duration::ZERO);
     }
 

@@ -90,7 +90,7 @@ pub(crate) fn delays_agreement(kind: &FaultKind) -> Option<Place> {
 
 impl Core {
     /// Schedules the beginning of every fault.
-    pub(crate) fn schedule_faults(&mut self) {
+    pub(super) fn schedule_faults(&mut self) {
         for number in 0..self.faults.len() {
             let fault = &mut self.faults[number];
             let at = match &fault.when {
@@ -265,7 +265,7 @@ impl Core {
     }
 
     /// How long a forced write takes that begins now, at a disk that would otherwise need `time`.
-    pub(crate) fn write_time(&self, time: Duration, owner: Address) -> Duration {
+    pub(super) fn write_time(&self, time: Duration, owner: Address) -> Duration {
         let Address::Instance(id) = owner else {
             return time;
         };
@@ -281,7 +281,7 @@ impl Core {
         time.mul_f64(slower).saturating_add(more)
     }
 
-    pub(crate) fn set_shared_speed(&mut self, id: InstanceId) {
+    fn set_shared_speed(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         let Some(sharing) = &mut instance.sharing else {
             return;

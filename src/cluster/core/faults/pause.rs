@@ -12,7 +12,7 @@ use policy::Outcome;
 
 impl Core {
     /// The instance stops working, and loses nothing.
-    pub(crate) fn pause(&mut self, id: InstanceId) {
+    pub(super) fn pause(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         instance.pauses += 1;
         instance.update_flags();
@@ -35,7 +35,7 @@ impl Core {
     }
 
     /// The instance resumes.
-    pub(crate) fn unpause(&mut self, id: InstanceId) {
+    fn unpause(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         instance.pauses -= 1;
         instance.update_flags();
@@ -57,7 +57,7 @@ impl Core {
     }
 
     /// A fault that pauses the instance is over.
-    pub(crate) fn end_pause(&mut self, id: InstanceId) {
+    pub(super) fn end_pause(&mut self, id: InstanceId) {
         let cured = &mut self.instances[id].pauses_ended_early;
         match *cured {
             0 => self.unpause(id),
@@ -75,7 +75,7 @@ impl Core {
     }
 
     /// Handles what has reached the instance while it was paused.
-    pub(crate) fn release_deferred(&mut self, id: InstanceId) {
+    pub(super) fn release_deferred(&mut self, id: InstanceId) {
         let deferred = std::mem::take(&mut self.instances[id].deferred);
         self.urgent = true;
         for (event, stamp) in deferred.into_iter().rev() {
@@ -87,13 +87,13 @@ impl Core {
                 self.tasks[root].state = TaskState::RequestInTransit;
                 self.remove_unaccepted(id);
             }
-            self.deferred_events.push((event, stamp));
+            self.urgent_work.deferred_events.push((event, stamp));
         }
     }
 
     /// Whether a paused instance must handle `event` later; if so, it will.
     #[cold]
-    pub(crate) fn defer(&mut self, id: InstanceId, event: Event, stamp: Stamp) -> bool {
+    pub(in crate::core) fn defer(&mut self, id: InstanceId, event: Event, stamp: Stamp) -> bool {
         let instance = &mut self.instances[id];
         if instance.pauses > 0 {
             instance.deferred.push((event, stamp));
@@ -103,7 +103,12 @@ impl Core {
 
     /// The same for what reaches the caller of `call`.
     #[cold]
-    pub(crate) fn defer_for_caller(&mut self, call: CallId, event: Event, stamp: Stamp) -> bool {
+    pub(in crate::core) fn defer_for_caller(
+        &mut self,
+        call: CallId,
+        event: Event,
+        stamp: Stamp,
+    ) -> bool {
         match self.calls[call].parent {
             TaskId::NONE => false,
             parent => self.defer(self.tasks[parent].instance, event, stamp),
@@ -113,7 +118,7 @@ impl Core {
     /// A request reaches a paused instance. As many wait there as the queue holds; others are refused at once,
     /// as by the backlog of an operating system.
     #[cold]
-    pub(crate) fn arrive_while_paused(&mut self, root: TaskId) {
+    pub(in crate::core) fn arrive_while_paused(&mut self, root: TaskId) {
         let task = &self.tasks[root];
         let replica = self.instances[task.instance].replica;
         if !task.accept_delayed && replica == ReplicaId::NONE {
@@ -149,7 +154,7 @@ impl Core {
     }
 
     /// A request waits for its instance to accept it, and counts as queued.
-    pub(crate) fn add_unaccepted(&mut self, root: TaskId) {
+    pub(in crate::core) fn add_unaccepted(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
         if !task.accept_delayed {
             (task.accept_delayed, task.since) = (true, self.now);
@@ -161,7 +166,7 @@ impl Core {
     }
 
     /// One request fewer waits outside an instance.
-    pub(crate) fn remove_unaccepted(&mut self, id: InstanceId) {
+    pub(in crate::core) fn remove_unaccepted(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         instance.unaccepted -= 1;
         instance.load_changed(self.now);
@@ -170,7 +175,7 @@ impl Core {
 
     /// A request that has waited outside is accepted: its wait counts from its arrival.
     #[cold]
-    pub(crate) fn serve_delayed(&mut self, root: TaskId) {
+    pub(in crate::core) fn serve_delayed(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
         task.accept_delayed = false;
         let since = task.since;

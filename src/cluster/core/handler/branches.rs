@@ -84,7 +84,7 @@ impl Core {
     }
 
     /// A task has reached its end, or failed.
-    pub(crate) fn task_ended(&mut self, id: TaskId, outcome: Outcome) {
+    pub(in crate::core) fn task_ended(&mut self, id: TaskId, outcome: Outcome) {
         let task = &self.tasks[id];
         if task.root == id {
             self.request_served(id, outcome);
@@ -196,7 +196,7 @@ impl Core {
     }
 
     /// The tasks below the root of a request, by their numbers.
-    pub(crate) fn descendants(&self, root: TaskId) -> Vec<TaskId> {
+    pub(in crate::core) fn descendants(&self, root: TaskId) -> Vec<TaskId> {
         if self.tasks[root].descendants == 0 {
             return Vec::new();
         }

@@ -24,7 +24,7 @@ impl Core {
     /// Continues after a step that ended with `outcome`: runs the program, with a shortcut for the two most
     /// common operations.
     #[inline(always)]
-    pub(crate) fn continue_task(&mut self, id: TaskId, outcome: Outcome) {
+    pub(super) fn continue_task(&mut self, id: TaskId, outcome: Outcome) {
         let task = &self.tasks[id];
         if outcome != Outcome::Success {
             self.task_ended(id, outcome);
@@ -40,7 +40,7 @@ impl Core {
     }
 
     /// Runs the program until the task has to wait for something.
-    pub(crate) fn run_program(&mut self, id: TaskId) {
+    pub(super) fn run_program(&mut self, id: TaskId) {
         loop {
             let task = &mut self.tasks[id];
             let pc = task.pc;
@@ -191,7 +191,7 @@ impl Core {
 
     /// Work begins; the task has its worker.
     #[inline]
-    pub(crate) fn compute(&mut self, id: TaskId) {
+    pub(super) fn compute(&mut self, id: TaskId) {
         let task = &mut self.tasks[id];
         let Op::Compute { sampler } = self.program.ops[task.pc as usize] else {
             unreachable!("only compute steps need a worker");
@@ -213,7 +213,7 @@ impl Core {
 
     /// The work of a compute step is done.
     #[inline(always)]
-    pub(crate) fn computed(&mut self, id: TaskId) {
+    pub(super) fn computed(&mut self, id: TaskId) {
         let task = &mut self.tasks[id];
         task.stamp = Stamp::NONE;
         task.pc += 1;

@@ -118,7 +118,7 @@ fn entry<T: Default>(list: &mut Vec<T>, slot: TaskId) -> &mut T {
 
 impl Core {
     /// A request arrives at a guarded instance. Returns whether it is admitted; otherwise it is answered.
-    pub(crate) fn admit(&mut self, root: TaskId) -> bool {
+    pub(super) fn admit(&mut self, root: TaskId) -> bool {
         let task = &self.tasks[root];
         let instance = &mut self.instances[task.instance];
         let Some(guard) = &mut instance.guard else {
@@ -156,7 +156,7 @@ impl Core {
     }
 
     /// A request is about to be served after it has `waited`.
-    pub(crate) fn served_after(&mut self, root: TaskId, waited: Duration) {
+    pub(in crate::core) fn served_after(&mut self, root: TaskId, waited: Duration) {
         let instance = &mut self.instances[self.tasks[root].instance];
         if let Some(guard) = &mut instance.guard {
             guard.served_after(self.now, waited);
@@ -165,7 +165,7 @@ impl Core {
 
     /// A request leaves a guarded instance: answered with this outcome, or stopped because its caller has given
     /// up. It has no permit if it was not admitted, or has left before.
-    pub(crate) fn release_permit(&mut self, root: TaskId, outcome: Option<Outcome>) {
+    pub(super) fn release_permit(&mut self, root: TaskId, outcome: Option<Outcome>) {
         let instance = &mut self.instances[self.tasks[root].instance];
         let (Some(guard), Some(permit)) = (&mut instance.guard, self.permits.take(root)) else {
             return;
@@ -178,7 +178,7 @@ impl Core {
 
     /// The pushback in the refusal of a request.
     #[inline(never)]
-    pub(crate) fn pushback_of(&self, root: TaskId) -> Pushback {
+    pub(in crate::core) fn pushback_of(&self, root: TaskId) -> Pushback {
         match self.permits.pushbacks.get(root.index()) {
             Some(&(key, after)) if key == self.tasks[root].key => Pushback::After(after),
             _ => Pushback::None,
@@ -187,7 +187,7 @@ impl Core {
 
     /// Skips the optional call that a task has reached, if its instance is degraded. Returns whether it did.
     #[inline(never)]
-    pub(crate) fn skips_optional(&mut self, id: TaskId) -> bool {
+    pub(in crate::core) fn skips_optional(&mut self, id: TaskId) -> bool {
         let now = self.now;
         let task = &mut self.tasks[id];
         let instance = &self.instances[task.instance];

@@ -74,7 +74,7 @@ impl Core {
 
     /// The request or answer that `root` stands for is over: frees the slot, unless branches still run.
     #[inline(always)]
-    pub(crate) fn release_root(&mut self, root: TaskId) {
+    pub(in crate::core) fn release_root(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
         if task.descendants == 0 {
             task.state = TaskState::Free;
@@ -86,7 +86,7 @@ impl Core {
     }
 
     #[inline]
-    pub(crate) fn free_task(&mut self, id: TaskId) {
+    pub(in crate::core) fn free_task(&mut self, id: TaskId) {
         self.tasks[id].state = TaskState::Free;
         self.tasks[id].stamp = Stamp::NONE;
         self.tasks.remove(id);

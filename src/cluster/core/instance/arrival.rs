@@ -126,7 +126,7 @@ impl Core {
     }
 
     /// Reports that a request has reached an instance; for a replica, that it accepts the request.
-    pub(crate) fn report_arrival(&mut self, root: TaskId) {
+    pub(in crate::core) fn report_arrival(&mut self, root: TaskId) {
         let instance = &self.instances[self.tasks[root].instance];
         self.reporter.arrived(instance.service as usize);
         if self.reporter.details {

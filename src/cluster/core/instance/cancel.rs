@@ -10,7 +10,7 @@ use engine::Stamp;
 
 impl Core {
     /// Stops a request whose caller has given up.
-    pub(crate) fn stop_request(&mut self, root: TaskId) {
+    pub(in crate::core) fn stop_request(&mut self, root: TaskId) {
         self.stop_tasks(root);
         self.release_permit(root, None);
         match self.tasks[root].state {
@@ -22,7 +22,7 @@ impl Core {
 
     /// Stops all tasks of a request and releases its workers. The slot of the root stays for the answer. If the
     /// queue or the agenda still refers to it, it becomes dead, and they free it.
-    pub(crate) fn stop_tasks(&mut self, root: TaskId) {
+    pub(in crate::core) fn stop_tasks(&mut self, root: TaskId) {
         let id_of_instance = self.tasks[root].instance;
         let mut workers = 0;
         if self.tasks[root].descendants > 0 {

@@ -191,7 +191,9 @@ impl Core {
         let corrupt = self.revisions.corrupt(instance.revision);
         let mut bits = Keyed::new(step_key(task.key, pc) ^ CORRUPT);
         let is_corrupt = corrupt > 0.0 && bits.unit() < corrupt;
-        self.stores.log_write(self.now, record, is_corrupt, effect);
+        self.data
+            .stores
+            .log_write(self.now, record, is_corrupt, effect);
         if is_corrupt {
             let version = (instance.service, self.revisions.version(task.instance));
             if let Some(&change) = self.revisions.introduced_by.get(&version) {

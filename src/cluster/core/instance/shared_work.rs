@@ -9,7 +9,12 @@ use engine::Stamp;
 
 impl Core {
     /// Work on shared cores begins.
-    pub(crate) fn start_shared_work(&mut self, id: InstanceId, task: TaskId, demand: Duration) {
+    pub(in crate::core) fn start_shared_work(
+        &mut self,
+        id: InstanceId,
+        task: TaskId,
+        demand: Duration,
+    ) {
         let sharing = self.instances[id]
             .sharing
             .as_mut()
@@ -37,7 +42,7 @@ impl Core {
     }
 
     /// Reports the number of busy cores, and schedules the next change.
-    pub(crate) fn shared_work_changed(&mut self, id: InstanceId) {
+    pub(in crate::core) fn shared_work_changed(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         let sharing = instance.sharing.as_mut().expect("asked by the caller");
         let (now, before) = sharing.state();
@@ -66,7 +71,7 @@ impl Core {
     }
 
     /// The caller of `root` gives up: the time that its work uses on shared cores is wasted from now on.
-    pub(crate) fn abandon_shared_work(&mut self, root: TaskId) {
+    pub(in crate::core) fn abandon_shared_work(&mut self, root: TaskId) {
         let mut own = self.descendants(root);
         own.push(root);
         let tasks = &self.tasks;

@@ -14,13 +14,13 @@ use policy::{Outcome, Popped, Verdict};
 impl Core {
     /// A task needs a worker: it gets one, waits for one, or is refused.
     #[inline(always)]
-    pub(crate) fn acquire_worker(&mut self, id: TaskId) {
+    pub(in crate::core) fn acquire_worker(&mut self, id: TaskId) {
         self.acquire_worker_since(id, self.now);
     }
 
     /// The same for a task that has been waiting since an earlier time.
     #[inline(always)]
-    pub(crate) fn acquire_worker_since(&mut self, id: TaskId, since: Instant) {
+    pub(in crate::core) fn acquire_worker_since(&mut self, id: TaskId, since: Instant) {
         let task = &mut self.tasks[id];
         let instance = &mut self.instances[task.instance];
         if instance.busy < instance.workers {
@@ -45,7 +45,7 @@ impl Core {
     }
 
     /// A task meets a full queue.
-    pub(crate) fn refuse_at_full_queue(&mut self, id: TaskId) {
+    pub(in crate::core) fn refuse_at_full_queue(&mut self, id: TaskId) {
         let instance = &self.instances[self.tasks[id].instance];
         self.reporter.refused(instance.service as usize);
         if self.causes.is_some() {
@@ -55,7 +55,7 @@ impl Core {
     }
 
     /// A task waits in the queue, where its wait counts from `since`.
-    pub(crate) fn enqueue(&mut self, id: TaskId, since: Instant) {
+    pub(in crate::core) fn enqueue(&mut self, id: TaskId, since: Instant) {
         let task = &mut self.tasks[id];
         let instance = &mut self.instances[task.instance];
         enqueue(&mut self.reporter, (id, task), instance, since);
@@ -135,7 +135,7 @@ impl Core {
 
     /// A worker is free: the next task in the queue gets it.
     #[inline(always)]
-    pub(crate) fn release_worker(&mut self, id: InstanceId) {
+    pub(in crate::core) fn release_worker(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         // There may be fewer workers than before.
         let passes_on = instance.waiting > 0
@@ -159,7 +159,7 @@ impl Core {
     }
 
     /// Gives free workers to waiting tasks.
-    pub(crate) fn assign_free_workers(&mut self, id: InstanceId) {
+    pub(in crate::core) fn assign_free_workers(&mut self, id: InstanceId) {
         loop {
             let instance = &self.instances[id];
             if instance.busy >= instance.workers || instance.pauses > 0 {
@@ -222,7 +222,7 @@ impl Core {
 
     /// A blocking request gives its worker back.
     #[inline(always)]
-    pub(crate) fn release_request_worker(&mut self, root: TaskId) {
+    pub(in crate::core) fn release_request_worker(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
         task.has_worker = false;
         let (id, since, gave_up) = (task.instance, task.since, task.gave_up);
@@ -232,7 +232,12 @@ impl Core {
 
     /// The work since `since` was wasted from the moment at which the caller of the request gave up.
     #[inline(always)]
-    pub(crate) fn account_waste(&mut self, id: InstanceId, since: Instant, gave_up: Instant) {
+    pub(in crate::core) fn account_waste(
+        &mut self,
+        id: InstanceId,
+        since: Instant,
+        gave_up: Instant,
+    ) {
         if gave_up == Instant::NEVER {
             return;
         }

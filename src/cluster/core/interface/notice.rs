@@ -66,7 +66,7 @@ impl Core {
     /// Sends a notice to the stations, which they get before anything else happens.
     #[inline(never)]
     pub(crate) fn notify(&mut self, notice: Notice) {
-        self.notices.push_back(notice);
+        self.urgent_work.notices.push_back(notice);
         self.urgent = true;
     }
 }

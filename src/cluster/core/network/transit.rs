@@ -18,7 +18,7 @@ pub(in crate::core) mod purpose {
 impl Core {
     /// The handler of a request has ended with `outcome`, or the request was refused: sends the answer, if
     /// there is still a caller.
-    pub(crate) fn send_answer(&mut self, root: TaskId, outcome: Outcome) {
+    pub(in crate::core) fn send_answer(&mut self, root: TaskId, outcome: Outcome) {
         let task = &mut self.tasks[root];
         if task.call == CallId::NONE {
             if task.is_job {
@@ -120,7 +120,7 @@ impl Core {
 
     /// The location of a call's caller.
     #[inline(always)]
-    pub(crate) fn caller_location(&self, call: CallId) -> Location {
+    pub(in crate::core) fn caller_location(&self, call: CallId) -> Location {
         let record = &self.calls[call];
         match record.parent {
             TaskId::NONE => Location::Client(record.site.into()),
@@ -137,7 +137,7 @@ impl Core {
     }
 
     /// The message that a root task stands for is lost. Its caller does not know, and keeps waiting.
-    pub(crate) fn lose(&mut self, root: TaskId) {
+    pub(in crate::core) fn lose(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
         if task.call == CallId::NONE {
             self.lose_job(root);
@@ -148,7 +148,7 @@ impl Core {
     }
 
     /// Reports the loss of an attempt's message, if it was lost.
-    pub(crate) fn trace_loss(&mut self, root: TaskId) {
+    pub(in crate::core) fn trace_loss(&mut self, root: TaskId) {
         if self.tasks[root].state == TaskState::Lost {
             self.reporter.span(SpanFact::Vanished { task: root });
         }

@@ -142,7 +142,7 @@ impl Workload {
 
 impl Core {
     /// Schedules the first event of every workload.
-    pub(crate) fn start_workloads(&mut self) {
+    pub(super) fn start_workloads(&mut self) {
         for w in 0..self.workloads.len() {
             match self.starts[w] {
                 Start::Users(users) => {
@@ -185,15 +185,15 @@ impl Core {
     /// One request of a workload.
     pub(crate) fn issue_request(&mut self, w: u32) {
         let mut new = self.workloads[w as usize].next_request(w);
-        if self.orders.tracks(w) {
-            new.origin.order = self.orders.begin();
+        if self.data.orders.tracks(w) {
+            new.origin.order = self.data.orders.begin();
         }
         self.start_call(new);
     }
 
     /// A request of a workload has ended.
     #[inline(always)]
-    pub(crate) fn request_ended(&mut self, done: EndedRequest) {
+    pub(super) fn request_ended(&mut self, done: EndedRequest) {
         if self.workloads[done.workload as usize].is_closed() {
             self.think(done.workload, Keyed::child(done.key, THINK));
         }
@@ -216,7 +216,7 @@ impl Core {
     }
 
     /// A fault changes the load of a workload.
-    pub(crate) fn surge(&mut self, w: usize, surge: f64) {
+    pub(super) fn surge(&mut self, w: usize, surge: f64) {
         let workload = &mut self.workloads[w];
         let old = std::mem::replace(&mut workload.surge, surge);
         if let Some(at) = workload.source.surge_changed(self.now, old, surge) {
