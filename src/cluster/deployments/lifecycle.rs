@@ -21,9 +21,9 @@ pub(super) enum Lifecycle {
     Terminating {
         version: Option<u32>,
         /// From then on it refuses new requests.
-        refuses: Instant,
+        refuses_at: Instant,
         /// Then it stops in any case.
-        by: Instant,
+        deadline: Instant,
     },
     /// It starts with its new version.
     Starting,
@@ -42,22 +42,23 @@ impl Deployments {
         match (self.lifecycle(core, id), version) {
             (Some(Lifecycle::Standby), None) => {}
             (Some(Lifecycle::Standby), Some(version)) => self.start_instance(core, id, version),
-            (Some(Lifecycle::Terminating { refuses, by, .. }), _) => {
-                let leaves = Lifecycle::Terminating {
+            (
+                Some(Lifecycle::Terminating {
+                    refuses_at,
+                    deadline,
+                    ..
+                }),
+                _,
+            ) => {
+                let terminating = Lifecycle::Terminating {
                     version,
-                    refuses,
-                    by,
+                    refuses_at,
+                    deadline,
                 };
-                self.set_lifecycle(core, id, leaves);
+                self.set_lifecycle(core, id, terminating);
             }
             (Some(Lifecycle::Starting) | None, _) => {
-                let shutdown = self.shutdown[service];
-                let leaves = Lifecycle::Terminating {
-                    version,
-                    refuses: core.now + shutdown.pre_stop,
-                    by: core.now + shutdown.grace,
-                };
-                self.set_lifecycle(core, id, leaves);
+                self.set_lifecycle(core, id, self.termination(core, service, version));
                 if core.instances[id].has_started() {
                     core.notify(Notice::Terminating(id));
                 }
@@ -66,9 +67,24 @@ impl Deployments {
         }
     }
 
-    fn set_lifecycle(&mut self, core: &mut Core, id: InstanceId, action: Lifecycle) {
-        core.instances[id].terminating = matches!(action, Lifecycle::Terminating { .. });
-        self.lifecycles[id.index()] = Some(action);
+    /// The state of an instance of a service that begins to stop now.
+    pub(super) fn termination(
+        &self,
+        core: &Core,
+        service: usize,
+        version: Option<u32>,
+    ) -> Lifecycle {
+        let shutdown = self.shutdown[service];
+        Lifecycle::Terminating {
+            version,
+            refuses_at: core.now + shutdown.pre_stop,
+            deadline: core.now + shutdown.grace,
+        }
+    }
+
+    fn set_lifecycle(&mut self, core: &mut Core, id: InstanceId, lifecycle: Lifecycle) {
+        core.instances[id].terminating = matches!(lifecycle, Lifecycle::Terminating { .. });
+        self.lifecycles[id.index()] = Some(lifecycle);
     }
 
     /// What will happen to an instance. One that the model created on standby has no entry.
@@ -93,17 +109,17 @@ impl Deployments {
     pub(super) fn drain(&mut self, core: &mut Core, id: InstanceId) {
         let Some(Lifecycle::Terminating {
             version,
-            refuses,
-            by,
+            refuses_at,
+            deadline,
         }) = self.lifecycles[id.index()]
         else {
             return;
         };
         // An instance that has crashed in the meantime has nothing to wait for.
-        if core.now < refuses && core.instances[id].has_started() {
+        if core.now < refuses_at && core.instances[id].has_started() {
             self.set_timer(
                 core,
-                (core.now + DRAIN_CHECK).min(refuses),
+                (core.now + DRAIN_CHECK).min(refuses_at),
                 Timer::Drain(id),
             );
             return;
@@ -111,8 +127,12 @@ impl Deployments {
         if core.instances[id].refuses_since == Instant::NEVER {
             self.stop_accepting(core, id);
         }
-        if core.now < by && core.has_work(id) {
-            self.set_timer(core, (core.now + DRAIN_CHECK).min(by), Timer::Drain(id));
+        if core.now < deadline && core.has_work(id) {
+            self.set_timer(
+                core,
+                (core.now + DRAIN_CHECK).min(deadline),
+                Timer::Drain(id),
+            );
             return;
         }
         self.stop_instance(core, id);
@@ -136,8 +156,7 @@ impl Deployments {
         if core.instances[id].is_unhealthy {
             core.end_pauses(id);
         }
-        let instance = &mut core.instances[id];
-        instance.is_standby = true;
+        core.instances[id].is_standby = true;
         core.instances[id].crash_mode = core.crash_mode(id);
     }
 
@@ -151,10 +170,8 @@ impl Deployments {
 
     /// Sets whether callers may choose an instance.
     pub(super) fn set_serving(&mut self, core: &mut Core, id: InstanceId, serves: bool) {
-        let (service, local) = {
-            let instance = &core.instances[id];
-            (instance.service, instance.local as usize)
-        };
+        let instance = &core.instances[id];
+        let (service, local) = (instance.service, instance.local as usize);
         let serving = &mut self.serving[service as usize][local];
         if std::mem::replace(serving, serves) != serves {
             self.publish_rotation(core, service);

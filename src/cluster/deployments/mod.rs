@@ -6,6 +6,7 @@
 //! balancers and pipelines involved never fail.
 
 mod alarms;
+mod change;
 pub(crate) mod events;
 mod lifecycle;
 mod restarts;
@@ -15,19 +16,18 @@ mod rollout;
 mod scale;
 mod verification;
 
-use crate::core::{Address, Core, InstanceId, NONE, sampler};
+use crate::core::{Address, Core, InstanceId, NONE};
 use crate::facts::DeploymentFact;
 use crate::stations::Station;
+use change::{Change, ChangeTarget, Operator, Phase};
 use clock::{Duration, Instant};
-use engine::{Keyed, Sampler, stream_key};
+use engine::{Keyed, stream_key};
 use events::{Job, Timer};
 use lifecycle::Lifecycle;
-use model::{Detector, Discovery, Model, RollbackMode, Service, Shutdown, Strategy, Verify};
-use protocol::deploy::{Delay, Roll, Rollback, Signal};
+use model::{Discovery, Model, Service, Shutdown};
+use protocol::deploy::{Delay, Roll, Rollback};
 use restarts::Restarts;
-use rolling_update::Update;
 use std::collections::BTreeMap;
-use verification::Verification;
 
 /// All deployments, and all configuration pushes with a rollback.
 #[derive(Debug, Default)]
@@ -52,78 +52,6 @@ pub(crate) struct Deployments {
     stable: Vec<u32>,
     key: u64,
     draws: u64,
-}
-
-/// A deployment or a configuration push.
-#[derive(Debug)]
-struct Change {
-    target: ChangeTarget,
-    /// When it begins, if that is planned.
-    at: Option<Instant>,
-    mode: Operator,
-    signals: Vec<Signal>,
-    /// The queues to stop and replay, and the stores to restore.
-    replay: Vec<u32>,
-    restore: Vec<u32>,
-    restore_time: Sampler,
-    verify: Option<Verify>,
-    attempts: u32,
-    /// Whether it makes nothing worse, so that any alarm is false.
-    harmless: bool,
-    /// Whether it keeps the version.
-    restart: bool,
-    phase: Phase,
-    began_at: Instant,
-    /// The version, or the configuration, that it replaces.
-    previous: u32,
-    /// Counts up to make earlier timers invalid.
-    round: u32,
-    /// The order in which instances are being replaced.
-    roll: Option<Roll<InstanceId>>,
-    /// The same for an update whose new instances start beside the old ones.
-    update: Option<Update>,
-    /// The number of instances outside of updates.
-    desired: u32,
-    rollback: Option<Rollback>,
-    verification: Option<Verification>,
-    /// Restored instances that have not passed their probes.
-    unverified: Vec<InstanceId>,
-    /// Whether they have failed the probes in the last attempt.
-    failed: bool,
-}
-
-#[derive(Clone, Copy, Debug)]
-enum ChangeTarget {
-    Version {
-        service: u32,
-        version: u32,
-        strategy: Strategy,
-    },
-    Push {
-        config: u32,
-    },
-}
-
-#[derive(Clone, Debug)]
-enum Operator {
-    None,
-    Automatic,
-    Manual { notice: Sampler, per_step: Sampler },
-}
-
-/// The phase of a change.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Phase {
-    /// It has not begun.
-    Pending,
-    /// It is being deployed, or is deployed, and is watched.
-    Active,
-    /// There was an alarm, but the rollback has not begun.
-    Alarmed,
-    /// It is being rolled back.
-    RollingBack,
-    /// Nothing more happens to it.
-    Finished,
 }
 
 impl Deployments {
@@ -202,92 +130,7 @@ impl Deployments {
             (Operator::None | Operator::Automatic, _) => Duration::ZERO,
         }
     }
-}
 
-impl Change {
-    /// Whether it deploys a version of this service.
-    fn is_of(&self, service: u32) -> bool {
-        matches!(self.target, ChangeTarget::Version { service: of, .. } if of == service)
-    }
-
-    fn new(
-        model: &Model,
-        target: ChangeTarget,
-        rollback: &model::Rollback,
-        harmless: bool,
-    ) -> Self {
-        // Without an objective, all failures are allowed and nothing burns. The reader of models refuses that.
-        let budget = 1.0 - model.slo.availability.unwrap_or(0.0);
-        let signals = rollback.detect.iter().map(|detector| match *detector {
-            Detector::ErrorRate {
-                above,
-                over,
-                minimum,
-            } => Signal::ErrorRate {
-                above,
-                over,
-                minimum,
-            },
-            Detector::Latency {
-                quantile,
-                above,
-                over,
-                minimum,
-            } => Signal::Latency {
-                quantile,
-                above,
-                over,
-                minimum,
-            },
-            Detector::BurnRate {
-                above,
-                long,
-                short,
-                minimum,
-            } => Signal::BurnRate {
-                above,
-                budget,
-                long,
-                short,
-                minimum,
-            },
-            Detector::Health { over } => Signal::Health { over },
-        });
-        Self {
-            target,
-            at: None,
-            mode: match &rollback.mode {
-                RollbackMode::None => Operator::None,
-                RollbackMode::Automatic => Operator::Automatic,
-                RollbackMode::Manual { notice, per_step } => Operator::Manual {
-                    notice: sampler::lower(notice),
-                    per_step: sampler::lower(per_step),
-                },
-            },
-            signals: signals.collect(),
-            replay: rollback.replay.iter().map(|&queue| queue as u32).collect(),
-            restore: rollback.restore.iter().map(|&store| store as u32).collect(),
-            restore_time: sampler::lower(&rollback.restore_time),
-            verify: rollback.verify,
-            attempts: rollback.attempts,
-            harmless,
-            restart: false,
-            phase: Phase::Pending,
-            began_at: Instant::ZERO,
-            previous: 0,
-            round: 0,
-            roll: None,
-            update: None,
-            desired: 0,
-            rollback: None,
-            verification: None,
-            unverified: Vec::new(),
-            failed: false,
-        }
-    }
-}
-
-impl Deployments {
     /// Reports a fact about a change.
     fn report(&self, core: &mut Core, change: u32, fact: DeploymentFact) {
         core.reporter.deployment(change as usize, fact);

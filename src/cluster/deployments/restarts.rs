@@ -4,7 +4,6 @@
 //! that doubles.
 
 use super::Deployments;
-use super::lifecycle::Lifecycle;
 use crate::core::{Core, InstanceId};
 use clock::{Duration, Instant};
 
@@ -30,12 +29,8 @@ impl Deployments {
         instance.is_unhealthy = true;
         let service = instance.service as usize;
         core.reporter.restarted(service);
-        let shutdown = self.shutdown[service];
-        self.lifecycles[id.index()] = Some(Lifecycle::Terminating {
-            version: Some(core.revisions.version(id)),
-            refuses: core.now + shutdown.pre_stop,
-            by: core.now + shutdown.grace,
-        });
+        let version = Some(core.revisions.version(id));
+        self.lifecycles[id.index()] = Some(self.termination(core, service, version));
         self.drain(core, id);
     }
 

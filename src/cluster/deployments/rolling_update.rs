@@ -55,15 +55,8 @@ impl Deployments {
     /// Starts and stops as many instances as the update allows now.
     pub(super) fn continue_update(&mut self, core: &mut Core, number: u32) {
         let change = &self.changes[number as usize];
-        let ChangeTarget::Version {
-            service, version, ..
-        } = change.target
-        else {
+        let Some((service, version)) = change.destination() else {
             return;
-        };
-        let version = match change.phase {
-            Phase::RollingBack => change.previous,
-            _ => version,
         };
         while let Some(mut update) = self.changes[number as usize].update.take() {
             let (mut idle, mut old): (Vec<InstanceId>, Vec<InstanceId>) = (Vec::new(), Vec::new());

@@ -121,12 +121,8 @@ impl Deployments {
     /// Replaces the next batch, with the new or the previous version.
     pub(super) fn next_batch(&mut self, core: &mut Core, number: u32) {
         let change = &mut self.changes[number as usize];
-        let ChangeTarget::Version { version, .. } = change.target else {
+        let Some((_, version)) = change.destination() else {
             return;
-        };
-        let version = match change.phase {
-            Phase::RollingBack => change.previous,
-            _ => version,
         };
         let batch = change.roll.as_mut().and_then(Roll::next_batch);
         let batch = batch.unwrap_or_default();

@@ -45,9 +45,7 @@ impl ServiceDiscovery {
         let machine = Gossip::new(&member.config, address, &seeds, now, seed);
         member.machine = Some(machine.expect("a model states spans that fit"));
     }
-}
 
-impl ServiceDiscovery {
     pub(super) fn start_gossip(&mut self, core: &mut Core) {
         for member in 0..self.members.len() as u32 {
             self.new_member(Instant::ZERO, member);

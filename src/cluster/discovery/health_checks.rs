@@ -13,41 +13,21 @@ impl ServiceDiscovery {
             let ViewSource::Checks(checkers) = &view.source else {
                 continue;
             };
-            for local in 0..checkers.len() as u32 {
+            let intervals = Vec::from_iter(checkers.iter().map(|one| one.config().interval));
+            for (local, interval) in (0_u32..).zip(intervals) {
                 let number = u64::from(view_id) << 32 | u64::from(local);
-                let Some(interval) = self.check_interval(view_id) else {
-                    continue;
-                };
                 let first = self.jitter(purpose::CHECK, number, interval);
                 self.start_check(core, view_id, local, first);
             }
         }
     }
 
-    fn check_interval(&self, view_id: u32) -> Option<Duration> {
-        match &self.views[view_id as usize].source {
-            ViewSource::Checks(checkers) => Some(checkers.first()?.config().interval),
-            _ => None,
-        }
-    }
-
     fn start_check(&mut self, core: &mut Core, view_id: u32, local: u32, first: Duration) {
         let mut actions = Vec::new();
-        let view = &mut self.views[view_id as usize];
-        let address = view.address;
-        if let ViewSource::Checks(checkers) = &mut view.source {
+        if let ViewSource::Checks(checkers) = &mut self.views[view_id as usize].source {
             checkers[local as usize].start(core.now, first, &mut actions);
         }
-        for action in actions {
-            if let HealthAction::SetTimer(timer, at) = action {
-                let kind = TimerKind::Check {
-                    view_id,
-                    local,
-                    timer,
-                };
-                self.set_timer(core, at, address, kind);
-            }
-        }
+        self.apply_check_actions(core, view_id, local, actions);
     }
 
     /// A caller that restarts forgets all results, and probes at once.

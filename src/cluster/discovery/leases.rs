@@ -53,9 +53,7 @@ impl ServiceDiscovery {
             host.registry = None;
         }
     }
-}
 
-impl ServiceDiscovery {
     pub(super) fn start_leases(&mut self, core: &mut Core) {
         let now = Instant::ZERO;
         for number in 0..self.hosts.len() as u32 {
@@ -80,16 +78,7 @@ impl ServiceDiscovery {
             let mut actions = Vec::new();
             let machine = &self.holders[holder as usize].machine;
             machine.go_on(now, span, &mut actions);
-            for action in actions {
-                if let LeaseAction::SetTimer(at) = action {
-                    self.set_timer(
-                        core,
-                        at,
-                        Address::Instance(instance),
-                        TimerKind::Heartbeat { holder },
-                    );
-                }
-            }
+            self.apply_lease_actions(core, holder, actions);
         }
         for view_id in 0..self.views.len() as u32 {
             let ViewSource::Leases { subscriber, .. } = &self.views[view_id as usize].source else {
@@ -103,16 +92,10 @@ impl ServiceDiscovery {
 
     fn start_fetching(&mut self, core: &mut Core, view_id: u32, first: Duration) {
         let mut actions = Vec::new();
-        let view = &mut self.views[view_id as usize];
-        let address = view.address;
-        if let ViewSource::Leases { subscriber, .. } = &mut view.source {
+        if let ViewSource::Leases { subscriber, .. } = &mut self.views[view_id as usize].source {
             subscriber.start(core.now, first, &mut actions);
         }
-        for action in actions {
-            if let SubscriberAction::SetTimer(timer, at) = action {
-                self.set_timer(core, at, address, TimerKind::Fetch { view_id, timer });
-            }
-        }
+        self.apply_fetch_actions(core, view_id, actions);
     }
 
     /// A registry starts, without leases.
@@ -209,25 +192,20 @@ impl ServiceDiscovery {
                     continue;
                 }
             };
-            let LeaseClient {
-                instance,
-                service,
-                host,
-                ..
-            } = self.holders[holder as usize];
-            match self.hosts[host as usize].at {
-                Some(id) => {
-                    let route = (Address::Instance(instance), Address::Instance(id));
-                    self.send(core, service, route, message);
-                }
-                None => {
-                    core.reporter
-                        .discovery(service as usize, DiscoveryFact::Message);
-                    match message {
-                        Message::Register { .. } => self.on_register(core, holder),
-                        _ => self.on_renew(core, holder),
-                    }
-                }
+            self.send_to_registry(core, holder, message);
+        }
+    }
+
+    /// An instance sends a message to its registry. The ideal one gets it at once.
+    pub(super) fn send_to_registry(&mut self, core: &mut Core, holder: u32, message: Message) {
+        let client = &self.holders[holder as usize];
+        let (from, service) = (Address::Instance(client.instance), client.service);
+        match self.hosts[client.host as usize].at {
+            Some(id) => self.send(core, service, (from, Address::Instance(id)), message),
+            None => {
+                core.reporter
+                    .discovery(service as usize, DiscoveryFact::Message);
+                self.message(core, (from, Address::Nowhere), message);
             }
         }
     }

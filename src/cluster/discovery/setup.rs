@@ -29,18 +29,18 @@ impl ServiceDiscovery {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
         let context = &Context { model, core };
         let services = &context.model.services;
-        let mut directory = Self {
+        let mut discovery = Self {
             key: stream_key(seed, replication, "services", "discovery"),
             watchers: vec![0; services.len()],
             ..Self::default()
         };
         let is_static = |s: usize| services[s].discovery == Discovery::Static;
         if (0..services.len()).all(is_static) {
-            return directory;
+            return discovery;
         }
-        let instances: u32 = (0..services.len()).map(|s| context.model.slots(s)).sum();
-        directory.down_since = vec![Instant::NEVER; instances as usize];
-        directory.incarnations = vec![0; instances as usize];
+
+        discovery.down_since = vec![Instant::NEVER; core.instances.len()];
+        discovery.incarnations = vec![0; core.instances.len()];
         for (service, callers) in callers(context).into_iter().enumerate() {
             match &services[service].discovery {
                 Discovery::Static => continue,
@@ -55,25 +55,25 @@ impl ServiceDiscovery {
                     let checkers = vec![checker.assured(); context.model.slots(service) as usize];
                     for caller in &callers {
                         let source = ViewSource::Checks(checkers.clone().into());
-                        directory.add_view(context, service, *caller, source);
+                        discovery.add_view(context, service, *caller, source);
                     }
                 }
-                Discovery::Lease(lease) => directory.add_leases(context, service, lease, &callers),
+                Discovery::Lease(lease) => discovery.add_leases(context, service, lease, &callers),
                 Discovery::Gossip(gossip) => {
-                    directory.add_gossip_group(context, service, gossip, &callers)
+                    discovery.add_gossip_group(context, service, gossip, &callers)
                 }
                 Discovery::Kubernetes(kubernetes) => {
                     let endpoints =
                         Endpoints::new(service, context.model.slots(service), kubernetes);
                     for caller in &callers {
-                        directory.add_view(context, service, *caller, endpoints.current_view());
+                        discovery.add_view(context, service, *caller, endpoints.current_view());
                     }
-                    directory.endpoints.push(endpoints);
+                    discovery.endpoints.push(endpoints);
                 }
             }
-            directory.watchers[service] = callers.len() as u32;
+            discovery.watchers[service] = callers.len() as u32;
         }
-        directory
+        discovery
     }
 
     fn add_view(

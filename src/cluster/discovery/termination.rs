@@ -3,28 +3,14 @@
 
 use super::{Message, ServiceDiscovery};
 use crate::core::{Address, Core, InstanceId};
-use crate::facts::DiscoveryFact;
 use protocol::discovery::GossipAction;
 
 impl ServiceDiscovery {
     /// An instance has begun to stop, and announces it. Its probes fail without any action.
     pub(super) fn announce_termination(&mut self, core: &mut Core, id: InstanceId) {
         for holder in 0..self.holders.len() as u32 {
-            let mine = &self.holders[holder as usize];
-            if mine.instance != id {
-                continue;
-            }
-            let (service, host) = (mine.service, mine.host);
-            match self.hosts[host as usize].at {
-                Some(registry) => {
-                    let route = (Address::Instance(id), Address::Instance(registry));
-                    self.send(core, service, route, Message::Deregister { holder });
-                }
-                None => {
-                    core.reporter
-                        .discovery(service as usize, DiscoveryFact::Message);
-                    self.on_deregister(holder);
-                }
+            if self.holders[holder as usize].instance == id {
+                self.send_to_registry(core, holder, Message::Deregister { holder });
             }
         }
         self.leave_group(core, id);

@@ -89,10 +89,8 @@ impl ServiceDiscovery {
 
     /// An instance is down: callers that know it have not noticed yet, and its own knowledge is lost.
     pub(super) fn instance_went_down(&mut self, core: &mut Core, id: InstanceId) {
-        let (service, local) = {
-            let instance = &core.instances[id];
-            (instance.service, instance.local as usize)
-        };
+        let instance = &core.instances[id];
+        let (service, local) = (instance.service, instance.local as usize);
         for view_id in 0..self.views.len() {
             let view = &mut self.views[view_id];
             if view.address == Address::Instance(id) {
@@ -107,11 +105,7 @@ impl ServiceDiscovery {
                 continue;
             }
             if view.service == service {
-                let is_up = match view.address {
-                    Address::Instance(id) => core.instances[id].is_up(),
-                    Address::Clients(_) | Address::Nowhere => true,
-                };
-                view.undetected[local] = view.known[local] && is_up;
+                view.undetected[local] = view.known[local] && core.is_up(view.address);
             }
         }
     }

@@ -57,9 +57,7 @@ impl Groups {
             .filter_map(leads)
             .max_by_key(|(_, term)| *term)
     }
-}
 
-impl Groups {
     /// The role of a replica has changed.
     pub(super) fn role_changed(&mut self, core: &mut Core, id: ReplicaId, role: Role) {
         let replica = &mut self.replicas[id];
@@ -67,18 +65,17 @@ impl Groups {
         let group = &mut self.groups[replica.group as usize];
         let service = group.service as usize;
         let election = &mut group.leadership.election;
+        if let Role::Candidate(term) | Role::Leader(term) = role
+            && election.advance_to(term)
+        {
+            core.reporter.group(service, GroupFact::SplitVote);
+        }
         match role {
             Role::Candidate(term) => {
-                if election.advance_to(term) {
-                    core.reporter.group(service, GroupFact::SplitVote);
-                }
                 election.candidates += u32::from(term == election.term);
                 core.reporter.group(service, GroupFact::Candidate);
             }
             Role::Leader(term) => {
-                if election.advance_to(term) {
-                    core.reporter.group(service, GroupFact::SplitVote);
-                }
                 election.won |= term == election.term;
                 group.checker.leads(replica.node, term);
             }

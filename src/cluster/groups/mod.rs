@@ -140,9 +140,7 @@ impl Groups {
     fn instance(&self, id: ReplicaId) -> InstanceId {
         self.group(id).first_instance + self.replicas[id].node.0
     }
-}
 
-impl Groups {
     pub(crate) fn message(&mut self, core: &mut Core, route: (Address, Address), message: Message) {
         if let (Address::Instance(from), Address::Instance(to)) = route {
             let from = Node(core.instances[from].local);

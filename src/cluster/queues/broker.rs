@@ -84,7 +84,7 @@ impl Queues {
             }
             let timer = crate::events::Timer::Queue(Timer::Due { queue, broker });
             let due_timer = core.set_timer(due.max(core.now), owner, timer);
-            let host = &mut self.queues[queue as usize].brokers[broker as usize];
+            let host = self.host_mut(queue, broker);
             host.due_timer = Some((due, due_timer));
         }
         for violation in found {
@@ -141,14 +141,8 @@ impl Queues {
                         };
                         self.polled.entry(poller).or_default().push(delivery);
                     }
-                    Some(host_instance) => {
-                        self.send(
-                            core,
-                            host_instance,
-                            consumer.0.into(),
-                            queue,
-                            Body::Deliver(delivery),
-                        );
+                    Some(at) => {
+                        self.send(core, at, consumer.0.into(), queue, Body::Deliver(delivery));
                     }
                     None => self.consume(core, queue, consumer.0.into(), delivery),
                 }
@@ -217,12 +211,11 @@ impl Queues {
             return;
         };
         let producer = InstanceId::from(producer);
-        let hosted = &self.queues[queue as usize];
-        match hosted.brokers[broker as usize].instance {
+        match self.host(queue, broker).instance {
             None => self.confirmed(core, queue, producer, sequence, accepted),
-            Some(host_instance) => {
+            Some(at) => {
                 let body = Body::Confirm { sequence, accepted };
-                self.send(core, host_instance, producer, queue, body);
+                self.send(core, at, producer, queue, body);
             }
         }
     }

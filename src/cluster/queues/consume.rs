@@ -125,9 +125,9 @@ impl Queues {
                 self.polled_message_done(core, poller, receipt, done);
             }
             None => self.acknowledge_or_reject(core, queue, broker, receipt, done),
-            Some(host_instance) => {
+            Some(at) => {
                 let body = Body::Acknowledge { receipt, done };
-                self.send(core, instance, host_instance, queue, body);
+                self.send(core, instance, at, queue, body);
             }
         }
         self.ledger.release(message);

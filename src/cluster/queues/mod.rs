@@ -24,7 +24,7 @@ use poll::Poll;
 use produce::{ProducerState, UnconfirmedMessage};
 use protocol::broker::{Action, Message, Publish};
 use protocol::ordered_map::OrderedMap;
-use setup::HostedQueue;
+use setup::{BrokerHost, HostedQueue};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -73,9 +73,15 @@ impl Queues {
             out: Vec::new(),
         }
     }
-}
 
-impl Queues {
+    fn host(&self, queue: u32, broker: u32) -> &BrokerHost {
+        &self.queues[queue as usize].brokers[broker as usize]
+    }
+
+    fn host_mut(&mut self, queue: u32, broker: u32) -> &mut BrokerHost {
+        &mut self.queues[queue as usize].brokers[broker as usize]
+    }
+
     pub(crate) fn message(&mut self, core: &mut Core, route: (Address, Address), packet: Packet) {
         let (_, Address::Instance(to)) = route else {
             return;
@@ -135,14 +141,14 @@ impl Queues {
         let now = core.now;
         match timer {
             Timer::Due { queue, broker } => {
-                self.queues[queue as usize].brokers[broker as usize].due_timer = None;
+                self.host_mut(queue, broker).due_timer = None;
                 self.with_broker(core, queue, broker, |machine, out| {
                     machine.on_timer(now, out);
                 });
                 self.rejoin_idle(core, queue, broker);
             }
             Timer::Forced { queue, broker } => {
-                self.queues[queue as usize].brokers[broker as usize].disk_timer = None;
+                self.host_mut(queue, broker).disk_timer = None;
                 self.with_broker(core, queue, broker, |machine, out| {
                     machine.forced(now, out);
                 });

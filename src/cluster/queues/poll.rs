@@ -24,12 +24,12 @@ impl Queues {
             return;
         }
         while let Some((poller, messages)) = self.polled.pop_first() {
-            let host = &self.queues[poller.queue as usize].brokers[poller.broker as usize];
+            let host = self.host(poller.queue, poller.broker);
             match host.instance {
                 None => self.take_polled(core, poller.instance, poller.queue, &messages),
-                Some(host_instance) => {
+                Some(at) => {
                     let body = Body::Polled(messages.into());
-                    self.send(core, host_instance, poller.instance, poller.queue, body);
+                    self.send(core, at, poller.instance, poller.queue, body);
                 }
             }
         }
@@ -116,7 +116,7 @@ impl Queues {
             }
             // The consumer remembers it.
             let answer = (message.receipt, PollResult::Handled);
-            let host = &mut self.queues[poller.queue as usize].brokers[poller.broker as usize];
+            let host = self.host_mut(poller.queue, poller.broker);
             host.checker.consumed(message.receipt);
             self.ledger.release(message.message);
             if let Some(poll) = self.polls.get_mut(&poller) {
@@ -135,11 +135,11 @@ impl Queues {
             broker,
             ..
         } = poller;
-        match self.queues[queue as usize].brokers[broker as usize].instance {
+        match self.host(queue, broker).instance {
             None => self.answer_polled(core, poller, &poll.answers),
-            Some(host_instance) => {
+            Some(at) => {
                 let body = Body::PollAgain(poller, poll.answers.into());
-                self.send(core, instance, host_instance, queue, body);
+                self.send(core, instance, at, queue, body);
             }
         }
     }
@@ -168,7 +168,7 @@ impl Queues {
     fn rejoin(&mut self, core: &mut Core, poller: Poller) {
         let instance = &core.instances[poller.instance];
         let takes_more = instance.is_up() && instance.refuses_since == Instant::NEVER;
-        let host = &self.queues[poller.queue as usize].brokers[poller.broker as usize];
+        let host = self.host(poller.queue, poller.broker);
         if takes_more && host.is_up && !self.polls.contains_key(&poller) {
             let now = core.now;
             let (group, consumer) = (Group(poller.group), Consumer(poller.instance.into()));
@@ -214,7 +214,7 @@ impl Queues {
                     self.ledger.release(message.message);
                 }
             }
-            let host = &self.queues[poller.queue as usize].brokers[poller.broker as usize];
+            let host = self.host(poller.queue, poller.broker);
             if host.is_up {
                 self.answer_polled(core, poller, &answers);
             }

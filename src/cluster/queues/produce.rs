@@ -89,9 +89,9 @@ impl Queues {
         let broker = hosted.broker_of(publish.partition);
         let now = core.now;
         match hosted.brokers[broker as usize].instance {
-            Some(host_instance) => {
+            Some(at) => {
                 self.ledger.retain(message);
-                self.send(core, instance, host_instance, queue, Body::Publish(publish));
+                self.send(core, instance, at, queue, Body::Publish(publish));
             }
             None => self.with_broker(core, queue, broker, |machine, out| {
                 machine.publish(now, publish, out);

@@ -11,7 +11,7 @@ impl Station for Queues {
     /// moves.
     fn start(&mut self, core: &mut Core) {
         for (queue, broker) in self.brokers() {
-            if self.queues[queue as usize].brokers[broker as usize].is_up {
+            if self.host(queue, broker).is_up {
                 self.broker_up(core, queue, broker);
             }
         }
@@ -20,7 +20,7 @@ impl Station for Queues {
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
         self.drop_polls(id);
         for (queue, broker) in self.brokers() {
-            if self.queues[queue as usize].brokers[broker as usize].instance == Some(id) {
+            if self.host(queue, broker).instance == Some(id) {
                 self.broker_down(core, queue, broker);
             }
         }
@@ -42,7 +42,7 @@ impl Station for Queues {
 
     fn started(&mut self, core: &mut Core, id: InstanceId) {
         for (queue, broker) in self.brokers() {
-            let host = &self.queues[queue as usize].brokers[broker as usize];
+            let host = self.host(queue, broker);
             if host.instance == Some(id) && !host.is_up {
                 self.broker_up(core, queue, broker);
             }
@@ -105,7 +105,7 @@ impl Queues {
     }
 
     fn broker_down(&mut self, core: &mut Core, queue: u32, broker: u32) {
-        let host = &mut self.queues[queue as usize].brokers[broker as usize];
+        let host = self.host_mut(queue, broker);
         host.is_up = false;
         let due = host.due_timer.take().map(|(_, timer)| timer);
         for timer in [due, host.disk_timer.take()].into_iter().flatten() {

@@ -80,30 +80,27 @@ impl HostedQueue {
             }
         };
         let count = homes.len().min(queue.partitions as usize) as u32;
-        let brokers = homes
-            .into_iter()
-            .zip(0..count)
-            .map(|(host_instance, broker)| {
-                let numbers = (broker..queue.partitions).step_by(count as usize);
-                let share = numbers.clone().count() as u64;
-                let config = config(queue, retain, share);
-                let machine = Broker::new(config.clone(), numbers);
-                let Ok(machine) = machine else {
-                    unreachable!("a model has no group, prefetch or delivery of 0");
-                };
-                let machine = match queue.sharing {
-                    model::Sharing::Exclusive { session, .. } => machine.with_session(session),
-                    model::Sharing::Competing => machine,
-                };
-                BrokerHost {
-                    machine,
-                    checker: Checker::new(config),
-                    instance: host_instance,
-                    is_up: true,
-                    due_timer: None,
-                    disk_timer: None,
-                }
-            });
+        let brokers = homes.into_iter().zip(0..count).map(|(at, broker)| {
+            let numbers = (broker..queue.partitions).step_by(count as usize);
+            let share = numbers.clone().count() as u64;
+            let config = config(queue, retain, share);
+            let machine = Broker::new(config.clone(), numbers);
+            let Ok(machine) = machine else {
+                unreachable!("a model has no group, prefetch or delivery of 0");
+            };
+            let machine = match queue.sharing {
+                model::Sharing::Exclusive { session, .. } => machine.with_session(session),
+                model::Sharing::Competing => machine,
+            };
+            BrokerHost {
+                machine,
+                checker: Checker::new(config),
+                instance: at,
+                is_up: true,
+                due_timer: None,
+                disk_timer: None,
+            }
+        });
         let groups = queue.consumers.iter().map(|consumer| ConsumerGroup {
             service: consumer.service as u32,
             entry: core.program.entries[consumer.service][consumer.endpoint],

@@ -225,13 +225,13 @@ impl Audit<'_> {
         let core = self.core;
         let slots = core.tasks.slots();
         let (mut descendants, mut computing) = (vec![0; slots], vec![0; slots]);
-        let (mut forks, mut waiting_forks) = (0, 0);
+        let mut waiting = 0;
         for id in self.live_tasks() {
             let task = &core.tasks[id];
             if task.state == TaskState::Zombie {
                 continue;
             }
-            forks += usize::from(matches!(task.state, TaskState::Forked(_)));
+            waiting += usize::from(matches!(task.state, TaskState::Forked(_)));
             if task.root != id {
                 descendants[task.root.index()] += 1;
             }
@@ -239,11 +239,11 @@ impl Audit<'_> {
                 u32::from(matches!(task.state, TaskState::Computing(_)));
         }
         let live_forks = core.forks.ids().filter(|&f| Self::is_live(&self.forks, f));
-        waiting_forks += live_forks.count();
+        let forks = live_forks.count();
         expect!(
             self,
-            forks == waiting_forks,
-            "{waiting_forks} forks, but {forks} tasks wait for one"
+            forks == waiting,
+            "{forks} forks, but {waiting} tasks wait for one"
         );
         for id in self.live_tasks() {
             let task = &core.tasks[id];

@@ -330,10 +330,8 @@ impl Core {
 
     /// An instance closes its connections; callers open new ones when they need them.
     pub(crate) fn disconnect(&mut self, id: InstanceId) {
-        let (service, local) = {
-            let instance = &self.instances[id];
-            (instance.service, instance.local)
-        };
+        let instance = &self.instances[id];
+        let (service, local) = (instance.service, instance.local);
         let callers = self.peers.iter_mut();
         for peers in callers.filter(|peers| peers.service == service) {
             peers.disconnect(self.now, local);

@@ -2,7 +2,7 @@
 //!
 //! The reason is recorded for the root task of a request, whichever of its branches goes without something.
 
-use super::{CauseTracker, SlotRecord, recorded, set};
+use super::{CauseTracker, recorded, set_record};
 use crate::cause::{ChainId, Link};
 use crate::core::{Core, TaskId};
 
@@ -15,9 +15,7 @@ impl CauseTracker {
     /// A task goes on without a full answer to one of its calls, if it does not fail.
     pub(super) fn set_degraded_cause(&mut self, core: &Core, id: TaskId, chain: ChainId) {
         let root = core.tasks[id].root;
-        let key = core.tasks[root].key;
-        let recorded = SlotRecord { key, chain };
-        set(&mut self.degraded, root, recorded, SlotRecord::default());
+        set_record(&mut self.degraded, root, core.tasks[root].key, chain);
     }
 }
 

@@ -47,15 +47,6 @@ struct SlotRecord {
     chain: ChainId,
 }
 
-impl Default for SlotRecord {
-    fn default() -> Self {
-        Self {
-            key: 0,
-            chain: ChainId::EMPTY,
-        }
-    }
-}
-
 /// Sets an entry of a list, which grows as needed.
 fn set<T: Clone>(list: &mut Vec<T>, slot: impl Into<u32>, value: T, none: T) {
     let slot = slot.into() as usize;
@@ -63,6 +54,15 @@ fn set<T: Clone>(list: &mut Vec<T>, slot: impl Into<u32>, value: T, none: T) {
         list.resize(slot + 1, none);
     }
     list[slot] = value;
+}
+
+/// Sets the record of a slot whose owner has this key.
+fn set_record(list: &mut Vec<SlotRecord>, slot: impl Into<u32>, key: u64, chain: ChainId) {
+    let none = SlotRecord {
+        key: 0,
+        chain: ChainId::EMPTY,
+    };
+    set(list, slot, SlotRecord { key, chain }, none);
 }
 
 /// The record of a slot, if its owner has this key.
@@ -76,6 +76,14 @@ fn recorded(list: &[SlotRecord], slot: usize, key: u64) -> ChainId {
 impl CauseTracker {
     fn single(&mut self, link: Link) -> ChainId {
         self.chains.push(link, ChainId::EMPTY)
+    }
+
+    /// Replaces an empty chain by [`Link::Unknown`].
+    fn or_unknown(&mut self, chain: ChainId) -> ChainId {
+        match chain {
+            ChainId::EMPTY => self.single(Link::Unknown),
+            chain => chain,
+        }
     }
 
     fn task_cause(&self, core: &Core, id: TaskId) -> ChainId {
@@ -92,23 +100,11 @@ impl CauseTracker {
     }
 
     fn set_task_cause(&mut self, core: &Core, id: TaskId, chain: ChainId) {
-        let key = core.tasks[id].key;
-        set(
-            &mut self.tasks,
-            id,
-            SlotRecord { key, chain },
-            SlotRecord::default(),
-        );
+        set_record(&mut self.tasks, id, core.tasks[id].key, chain);
     }
 
     fn set_call_cause(&mut self, core: &Core, call: CallId, chain: ChainId) {
-        let key = core.calls[call].key;
-        set(
-            &mut self.calls,
-            call,
-            SlotRecord { key, chain },
-            SlotRecord::default(),
-        );
+        set_record(&mut self.calls, call, core.calls[call].key, chain);
     }
 }
 

@@ -181,10 +181,7 @@ impl Core {
                 true => tracker.degraded_cause(core, root),
                 false => tracker.task_cause(core, root),
             };
-            let chain = match recorded {
-                ChainId::EMPTY => tracker.single(Link::Unknown),
-                chain => chain,
-            };
+            let chain = tracker.or_unknown(recorded);
             match is_degraded {
                 true => tracker.set_call_cause(core, call, chain),
                 false => tracker.attempt_failed(core, call, chain),
@@ -259,10 +256,7 @@ impl Core {
     pub(in crate::core) fn record_call_cause(&mut self, call: CallId, outcome: Outcome) {
         let mut reported = None;
         self.with_causes(|tracker, core| {
-            let mut chain = match tracker.call_cause(core, call) {
-                ChainId::EMPTY => tracker.single(Link::Unknown),
-                chain => chain,
-            };
+            let chain = tracker.or_unknown(tracker.call_cause(core, call));
             let record = &core.calls[call];
             let edge = core.edge_of(call);
             if record.parent == TaskId::NONE {
@@ -270,11 +264,7 @@ impl Core {
                 return;
             }
             let instance = core.tasks[record.parent].instance;
-            let why = core.faulty_revision(instance);
-            if why != RootCause::Nothing {
-                let service = core.instances[instance].service;
-                chain = tracker.chains.push(Link::Changed { service, why }, chain);
-            }
+            let chain = tracker.with_revision(core, instance, chain);
             let mut chain = tracker.chains.push(Link::Failed { edge, outcome }, chain);
             if core.is_miss(core.tasks[record.parent].pc) {
                 let service = core.instances[instance].service;

@@ -10,7 +10,7 @@ use super::waits::MAX_QUEUES;
 use crate::cause::{ChainId, Link};
 use crate::core::handler::task::TaskState;
 use crate::core::id::ChannelId;
-use crate::core::{CallId, Core, InstanceId, Op, TaskId};
+use crate::core::{CallId, Core, InstanceId, TaskId};
 use clock::Instant;
 use engine::{Bits, Keyed};
 
@@ -133,10 +133,7 @@ impl CauseTracker {
             if works {
                 self.samples.offer(task.instance.index(), id);
             }
-            if let (Op::Hold { pool, .. }, TaskState::Forked(_)) =
-                (core.program.ops[task.pc as usize], task.state)
-            {
-                let pool = core.pools.index(task.instance, pool);
+            if let (TaskState::Forked(_), Some(pool)) = (task.state, core.pool_of(id)) {
                 self.samples.offer(first_pool(core) + pool as usize, id);
             }
             if task.root == id && task.call != CallId::NONE {

@@ -1,8 +1,7 @@
 //! What requests are waiting for at the end of a run.
 
-use super::CauseTracker;
-use crate::cause::{ChainId, Link};
-use crate::core::{CallId, Core};
+use crate::cause::ChainId;
+use crate::core::Core;
 use crate::facts::EdgeId;
 use clock::Instant;
 
@@ -18,24 +17,11 @@ impl Core {
             for call in core.live_calls() {
                 let (edge, started) = (core.edge_of(call), core.calls[call].started);
                 if is_wanted(edge, started) {
-                    found.push((edge, started, tracker.unanswered_cause(core, call)));
+                    let chain = tracker.attempts_cause(core, call, 0);
+                    found.push((edge, started, tracker.or_unknown(chain)));
                 }
             }
         });
         found
-    }
-}
-
-impl CauseTracker {
-    fn unanswered_cause(&mut self, core: &Core, call: CallId) -> ChainId {
-        let attempts = core.tasks.list(core.calls[call].attempts);
-        let chain = match attempts.last() {
-            None => self.between_attempts(core, call, 0),
-            Some(first) => self.wait_cause(core, first, 0),
-        };
-        match chain {
-            ChainId::EMPTY => self.single(Link::Unknown),
-            chain => chain,
-        }
     }
 }

@@ -107,11 +107,9 @@ impl CauseTracker {
         queues: u32,
         refused: bool,
     ) -> ChainId {
-        let task = &core.tasks[id];
-        let Op::Hold { pool, .. } = core.program.ops[task.pc as usize] else {
+        let Some(resource) = core.pool_of(id) else {
             return self.single(Link::Unknown);
         };
-        let resource = core.pools.index(task.instance, pool);
         let work = self.sample_pool(core, resource, queues);
         let pool = core.pools.number(resource);
         self.chains.push(Link::Connection { pool, refused }, work)
@@ -120,18 +118,28 @@ impl CauseTracker {
     /// What a call of a handler is waiting for.
     fn call_wait_cause(&mut self, core: &Core, call: CallId, queues: u32) -> ChainId {
         let record = &core.calls[call];
-        let mut chain = match core.tasks.list(record.attempts).last() {
-            None => self.between_attempts(core, call, queues),
-            Some(first) => self.wait_cause(core, first, queues),
-        };
-        let instance = core.tasks[record.parent].instance;
-        let why = core.faulty_revision(instance);
-        if why != RootCause::Nothing {
-            let service = core.instances[instance].service;
-            chain = self.chains.push(Link::Changed { service, why }, chain);
-        }
+        let chain = self.attempts_cause(core, call, queues);
+        let chain = self.with_revision(core, core.tasks[record.parent].instance, chain);
         let edge = core.edge_of(call);
         self.chains.push(Link::Waiting { edge }, chain)
+    }
+
+    /// What the oldest attempt of a call is waiting for, or why there is none.
+    pub(super) fn attempts_cause(&mut self, core: &Core, call: CallId, queues: u32) -> ChainId {
+        match core.tasks.list(core.calls[call].attempts).last() {
+            None => self.between_attempts(core, call, queues),
+            Some(first) => self.wait_cause(core, first, queues),
+        }
+    }
+
+    /// Prepends the version or configuration of a caller to a chain, if that makes something worse.
+    pub(super) fn with_revision(&mut self, core: &Core, id: InstanceId, chain: ChainId) -> ChainId {
+        let why = core.faulty_revision(id);
+        if why == RootCause::Nothing {
+            return chain;
+        }
+        let service = core.instances[id].service;
+        self.chains.push(Link::Changed { service, why }, chain)
     }
 
     /// A call without an attempt in flight waits for its next attempt, or for a limit.
@@ -195,23 +203,17 @@ impl CauseTracker {
         let now = now.map(|service| self.why_unavailable(core, service));
         let own = services.flat_map(|service| core.instances_of(service));
         let since = own.map(|id| self.was_down_by(id, sent));
-        let mut all = now.chain(since);
-        all.find(|why| *why != RootCause::Nothing)
-            .unwrap_or(RootCause::Nothing)
+        first_known(now.chain(since))
     }
 
     /// Why an instance of a service is down.
     pub(super) fn why_any_down(&self, core: &Core, service: u32) -> RootCause {
-        let down = core.instances_of(service).find_map(|id| {
+        let down = core.instances_of(service).filter(|&id| {
             let instance = &core.instances[id];
-            let down = !instance.is_up() && !instance.is_standby || instance.terminating;
-            let why = match down && instance.is_current {
-                true => self.why_down(core, id),
-                false => RootCause::Nothing,
-            };
-            (why != RootCause::Nothing).then_some(why)
+            let is_down = !instance.is_up() && !instance.is_standby || instance.terminating;
+            is_down && instance.is_current
         });
-        down.unwrap_or(RootCause::Nothing)
+        first_known(down.map(|id| self.why_down(core, id)))
     }
 
     /// The same for the replicas of a group, which a network partition can make unavailable, too.
@@ -230,9 +232,7 @@ impl CauseTracker {
     pub(super) fn why_unavailable(&self, core: &Core, service: u32) -> RootCause {
         let apart = std::iter::once_with(|| self.why_down_or_partitioned(core, service));
         let own = core.instances_of(service);
-        let mut all = apart.chain(own.map(|id| core.delayed_by(id)));
-        all.find(|why| *why != RootCause::Nothing)
-            .unwrap_or(RootCause::Nothing)
+        first_known(apart.chain(own.map(|id| core.delayed_by(id))))
     }
 
     /// Why an instance is down, or about to be: a fault, or the deployment that replaces it.
@@ -254,10 +254,8 @@ impl CauseTracker {
         let own = core.instances_of(service);
         let paused = || own.clone().map(|id| core.paused_by(id));
         let before = || own.clone().map(|id| self.was_down_by(id, Instant::ZERO));
-        let known = |why: &RootCause| *why != RootCause::Nothing;
         let now = std::iter::once(self.why_down_or_partitioned(core, service));
-        let all = now.chain(paused()).chain(before());
-        all.into_iter().find(known).unwrap_or(RootCause::Nothing)
+        first_known(now.chain(paused()).chain(before()))
     }
 
     /// The cause of the last downtime of an instance that is up, if it ended at `from` or later.
@@ -267,6 +265,11 @@ impl CauseTracker {
             _ => RootCause::Nothing,
         }
     }
+}
+
+fn first_known(mut causes: impl Iterator<Item = RootCause>) -> RootCause {
+    let known = causes.find(|why| *why != RootCause::Nothing);
+    known.unwrap_or(RootCause::Nothing)
 }
 
 impl Core {

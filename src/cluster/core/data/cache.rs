@@ -98,6 +98,10 @@ impl Caches {
         }
     }
 
+    fn contents(&mut self, step: u32, instance: InstanceId) -> &mut Contents {
+        &mut self.contents[step as usize * self.instances + instance.index()]
+    }
+
     /// What is looked up; `bits` belong to the lookup.
     pub(in crate::core) fn key(&self, step: u32, bits: u64, origin: Origin) -> u32 {
         match &self.steps[step as usize].content {
@@ -118,8 +122,10 @@ impl Caches {
         origin: Origin,
     ) -> Lookup {
         let key = self.key(step, bits, origin);
-        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
-        if let Content::HitRatio { ratio, warm_after } = self.steps[step as usize].content {
+        let config = &self.steps[step as usize];
+        let grace = config.grace;
+        if let Content::HitRatio { ratio, warm_after } = config.content {
+            let contents = self.contents(step, instance);
             contents.lookups = contents.lookups.saturating_add(1);
             let warm = match warm_after {
                 0 => 1.0,
@@ -128,20 +134,7 @@ impl Caches {
             let is_hit = Keyed::new(bits).unit() < ratio * warm;
             return if is_hit { Lookup::Hit } else { Lookup::Miss };
         }
-        contents.find(now, key, self.steps[step as usize].grace)
-    }
-
-    /// Stores what was fetched after a miss.
-    pub(crate) fn fill(
-        &mut self,
-        now: Instant,
-        step: u32,
-        instance: InstanceId,
-        bits: u64,
-        origin: Origin,
-    ) {
-        let key = self.key(step, bits, origin);
-        self.put(now, step, instance, key);
+        self.contents(step, instance).find(now, key, grace)
     }
 
     /// A key is there from now on.
@@ -154,13 +147,12 @@ impl Caches {
         else {
             return;
         };
-        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
-        contents.put(key, now + ttl, capacity);
+        self.contents(step, instance).put(key, now + ttl, capacity);
     }
 
     /// The job that was to refresh an entry has ended. If it has failed, the next lookup begins another.
     pub(super) fn refreshed(&mut self, step: u32, instance: InstanceId, key: u32) {
-        let contents = &mut self.contents[step as usize * self.instances + instance.index()];
+        let contents = self.contents(step, instance);
         if let Some(entry) = contents.entries.get_mut(&key) {
             entry.is_refreshing = false;
         }
@@ -168,8 +160,8 @@ impl Caches {
 
     /// Empties the caches of an instance.
     pub(crate) fn clear(&mut self, instance: InstanceId) {
-        for step in 0..self.steps.len() {
-            self.contents[step * self.instances + instance.index()] = Contents::default();
+        for step in 0..self.steps.len() as u32 {
+            *self.contents(step, instance) = Contents::default();
         }
     }
 }

@@ -144,8 +144,7 @@ impl Core {
         let bits = step_key(task.key, lookup);
         task.pc += 1;
         let (instance, origin) = (task.instance, task.origin);
-        self.data
-            .caches
-            .fill(self.now, cache, instance, bits, origin);
+        let key = self.data.caches.key(cache, bits, origin);
+        self.data.caches.put(self.now, cache, instance, key);
     }
 }

@@ -110,9 +110,7 @@ impl Task {
             origin: Origin::new(0),
         }
     }
-}
 
-impl Task {
     /// It gets a worker, which a blocking request keeps until it ends.
     #[inline(always)]
     pub(crate) fn take_worker(&mut self, now: Instant, blocking: bool) {

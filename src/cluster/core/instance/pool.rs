@@ -85,7 +85,7 @@ impl Pools {
         pools
     }
 
-    /// The place in the list of a pool of an instance.
+    /// The index in the list of a pool of an instance.
     pub(in crate::core) fn index(&self, instance: InstanceId, pool: u32) -> u32 {
         self.first[instance.index()] + pool
     }
@@ -130,6 +130,15 @@ impl Core {
         };
     }
 
+    /// The index of the pool at whose `hold` a task is.
+    pub(in crate::core) fn pool_of(&self, id: TaskId) -> Option<u32> {
+        let task = &self.tasks[id];
+        let Op::Hold { pool, .. } = self.program.ops[task.pc as usize] else {
+            return None;
+        };
+        Some(self.pools.index(task.instance, pool))
+    }
+
     /// Runs the steps for which a task has its connection.
     fn run_hold_body(&mut self, id: TaskId) {
         let task = &mut self.tasks[id];
@@ -140,7 +149,7 @@ impl Core {
         self.run_as_child(id, 1, body, BranchKind::Hold);
     }
 
-    /// Tells what has changed at a pool: connections that are held and tasks that wait, then how many tasks began to
+    /// Reports what has changed at a pool: connections that are held and tasks that wait, then how many tasks began to
     /// wait and how many were refused.
     fn report_pool(&mut self, index: u32, (held, waiting): (i32, i32), counts: [u64; 2]) {
         let pool = &self.pools.list[index as usize];
@@ -178,23 +187,15 @@ impl Core {
 
     /// The end of a task's waiting time, if it began anew with the last race that the task lost.
     fn extended_deadline(&self, id: TaskId) -> Option<Instant> {
-        let task = &self.tasks[id];
-        let Op::Hold { pool, .. } = self.program.ops[task.pc as usize] else {
-            unreachable!("only a `hold` waits for a connection");
-        };
-        let pool = &self.pools.list[self.pools.index(task.instance, pool) as usize];
+        let pool = &self.pools.list[self.pool_of(id)? as usize];
         let end = pool.race.as_ref()?.last + pool.max_wait;
         (end > self.now).then_some(end)
     }
 
     /// A task no longer waits for a connection; returns which pool.
     pub(super) fn leave_pool(&mut self, id: TaskId, turn: u32) -> u32 {
-        let task = &mut self.tasks[id];
-        task.stamp = Stamp::NONE;
-        let Op::Hold { pool, .. } = self.program.ops[task.pc as usize] else {
-            unreachable!("only a `hold` waits for a connection");
-        };
-        let index = self.pools.index(task.instance, pool);
+        self.tasks[id].stamp = Stamp::NONE;
+        let index = self.pool_of(id).expect("only a `hold` waits");
         if self.pools.list[index as usize].wait_queue.remove(turn) {
             self.report_pool(index, (0, -1), [0, 0]);
         }
@@ -232,8 +233,8 @@ impl Core {
                 None => pool.wait_queue.pop(),
                 Some(race) => {
                     race.last = self.now;
-                    let index = race.draws.below(pool.wait_queue.len() as u32);
-                    pool.wait_queue.take(index)
+                    let position = race.draws.below(pool.wait_queue.len() as u32);
+                    pool.wait_queue.take(position)
                 }
             };
             let Some(id) = next else {
@@ -264,14 +265,12 @@ impl Core {
 
     /// Whether a task waits for a connection, with this turn.
     pub(in crate::core) fn awaits_connection(&self, id: TaskId, turn: u32) -> bool {
-        let task = &self.tasks[id];
-        let Op::Hold { pool, .. } = self.program.ops[task.pc as usize] else {
-            return false;
+        let waits = |index| {
+            self.pools.list[index as usize]
+                .wait_queue
+                .contains(turn, id)
         };
-        let index = self.pools.index(task.instance, pool);
-        self.pools.list[index as usize]
-            .wait_queue
-            .contains(turn, id)
+        self.pool_of(id).is_some_and(waits)
     }
 
     /// Compares the counts of the pools with all tasks. Returns the pools whose counts are wrong, or in which a task

@@ -180,7 +180,7 @@ impl Core {
     }
 
     /// Whether an address can send and receive: clients always can, instances while they are up.
-    pub(in crate::core) fn is_up(&self, address: Address) -> bool {
+    pub(crate) fn is_up(&self, address: Address) -> bool {
         match address {
             Address::Instance(id) => self.instances[id].is_up(),
             Address::Clients(_) | Address::Nowhere => true,

@@ -1,0 +1,178 @@
+//! The state of one change: a deployment, or a configuration push with a rollback.
+
+use super::rolling_update::Update;
+use super::verification::Verification;
+use crate::core::{InstanceId, sampler};
+use clock::Instant;
+use engine::Sampler;
+use model::{Detector, Model, RollbackMode, Strategy, Verify};
+use protocol::deploy::{Roll, Rollback, Signal};
+
+/// A deployment or a configuration push.
+#[derive(Debug)]
+pub(super) struct Change {
+    pub(super) target: ChangeTarget,
+    /// When it begins, if that is planned.
+    pub(super) at: Option<Instant>,
+    pub(super) mode: Operator,
+    pub(super) signals: Vec<Signal>,
+    /// The queues to stop and replay, and the stores to restore.
+    pub(super) replay: Vec<u32>,
+    pub(super) restore: Vec<u32>,
+    pub(super) restore_time: Sampler,
+    pub(super) verify: Option<Verify>,
+    pub(super) attempts: u32,
+    /// Whether it makes nothing worse, so that any alarm is false.
+    pub(super) harmless: bool,
+    /// Whether it keeps the version.
+    pub(super) restart: bool,
+    pub(super) phase: Phase,
+    pub(super) began_at: Instant,
+    /// The version, or the configuration, that it replaces.
+    pub(super) previous: u32,
+    /// Counts up to make earlier timers invalid.
+    pub(super) round: u32,
+    /// The order in which instances are being replaced.
+    pub(super) roll: Option<Roll<InstanceId>>,
+    /// The same for an update whose new instances start beside the old ones.
+    pub(super) update: Option<Update>,
+    /// The number of instances outside of updates.
+    pub(super) desired: u32,
+    pub(super) rollback: Option<Rollback>,
+    pub(super) verification: Option<Verification>,
+    /// Restored instances that have not passed their probes.
+    pub(super) unverified: Vec<InstanceId>,
+    /// Whether they have failed the probes in the last attempt.
+    pub(super) failed: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum ChangeTarget {
+    Version {
+        service: u32,
+        version: u32,
+        strategy: Strategy,
+    },
+    Push {
+        config: u32,
+    },
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum Operator {
+    None,
+    Automatic,
+    Manual { notice: Sampler, per_step: Sampler },
+}
+
+/// The phase of a change.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Phase {
+    /// It has not begun.
+    Pending,
+    /// It is being deployed, or is deployed, and is watched.
+    Active,
+    /// There was an alarm, but the rollback has not begun.
+    Alarmed,
+    /// It is being rolled back.
+    RollingBack,
+    /// Nothing more happens to it.
+    Finished,
+}
+
+impl Change {
+    /// The service and the version that its instances are to get now: the previous one during a rollback. `None` for a
+    /// configuration push.
+    pub(super) fn destination(&self) -> Option<(u32, u32)> {
+        match self.target {
+            ChangeTarget::Version { service, .. } if self.phase == Phase::RollingBack => {
+                Some((service, self.previous))
+            }
+            ChangeTarget::Version {
+                service, version, ..
+            } => Some((service, version)),
+            ChangeTarget::Push { .. } => None,
+        }
+    }
+
+    /// Whether it deploys a version of this service.
+    pub(super) fn is_of(&self, service: u32) -> bool {
+        matches!(self.target, ChangeTarget::Version { service: of, .. } if of == service)
+    }
+
+    pub(super) fn new(
+        model: &Model,
+        target: ChangeTarget,
+        rollback: &model::Rollback,
+        harmless: bool,
+    ) -> Self {
+        // Without an objective, all failures are allowed and nothing burns. The reader of models refuses that.
+        let budget = 1.0 - model.slo.availability.unwrap_or(0.0);
+        let signals = rollback.detect.iter().map(|detector| match *detector {
+            Detector::ErrorRate {
+                above,
+                over,
+                minimum,
+            } => Signal::ErrorRate {
+                above,
+                over,
+                minimum,
+            },
+            Detector::Latency {
+                quantile,
+                above,
+                over,
+                minimum,
+            } => Signal::Latency {
+                quantile,
+                above,
+                over,
+                minimum,
+            },
+            Detector::BurnRate {
+                above,
+                long,
+                short,
+                minimum,
+            } => Signal::BurnRate {
+                above,
+                budget,
+                long,
+                short,
+                minimum,
+            },
+            Detector::Health { over } => Signal::Health { over },
+        });
+        Self {
+            target,
+            at: None,
+            mode: match &rollback.mode {
+                RollbackMode::None => Operator::None,
+                RollbackMode::Automatic => Operator::Automatic,
+                RollbackMode::Manual { notice, per_step } => Operator::Manual {
+                    notice: sampler::lower(notice),
+                    per_step: sampler::lower(per_step),
+                },
+            },
+            signals: signals.collect(),
+            replay: rollback.replay.iter().map(|&queue| queue as u32).collect(),
+            restore: rollback.restore.iter().map(|&store| store as u32).collect(),
+            restore_time: sampler::lower(&rollback.restore_time),
+            verify: rollback.verify,
+            attempts: rollback.attempts,
+            harmless,
+            restart: false,
+            phase: Phase::Pending,
+            began_at: Instant::ZERO,
+            previous: 0,
+            round: 0,
+            roll: None,
+            update: None,
+            desired: 0,
+            rollback: None,
+            verification: None,
+            unverified: Vec::new(),
+            failed: false,
+        }
+    }
+}
