@@ -1,7 +1,7 @@
 //! Chains of causes: what a failed call was waiting for, from its caller down to what held it up.
 //!
 //! A chain is stored as its first link and the number of the rest. So equal chains have the same number, and a
-//! run has only as many as it has ways to fail. The folder `core/blame` finds the causes.
+//! run has only as many as it has ways to fail. The folder `core/causes` finds the causes.
 
 use crate::facts::EdgeId;
 use policy::Outcome;

@@ -31,7 +31,7 @@ impl CauseCounts {
         self.0.is_empty()
     }
 
-    /// Returns the counts, and begins anew.
+    /// Returns the counts, and resets them.
     pub fn take(&mut self) -> impl Iterator<Item = ((EdgeId, Outcome, ChainId), Occurrences)> {
         std::mem::take(&mut self.0).into_iter()
     }

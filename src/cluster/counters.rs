@@ -95,7 +95,8 @@ pub struct ServiceCounters {
     pub queue: Gauge,
     /// Busy workers, or busy cores in parts if work shares them.
     pub busy: Gauge,
-    /// Of the requests that arrived in the measured time: how many got a worker at once, and how long the others waited.
+    /// Of the requests that arrived in the measured time: how many got a worker at once, and how long the others
+    /// waited.
     served_at_once: u64,
     waits: Histogram,
     /// Requests that were refused.

@@ -3,10 +3,9 @@
 //! A [`World`] is created from a checked model and runs on its own. It counts the most frequent facts in its
 //! [`Counters`], and reports the others to an [`Observer`], which cannot change what happens.
 //!
-//! `core` has the path of a request: `workload` → `client` (with `decision` and `attempt`) → `network` →
-//! `instance` → `handler`, and back. Features that only some models use (transactions, replicated services,
-//! discovery, configuration, queues, deployments, autoscaling) are `stations` around it, each in a folder of
-//! its own.
+//! `core` has the path of a request: `workload` → `caller` → `network` → `instance` → `handler`, and back. Features
+//! that only some models use (transactions, replicated services, discovery, configuration, queues, deployments,
+//! autoscaling) are `stations` around it, each in a folder of its own.
 //!
 //! This crate reads no files, computes no statistics, and uses no threads.
 

@@ -247,7 +247,7 @@ facts! {
     fn message(queue: usize, published: Instant, fact: MessageFact);
     /// The number of messages in a queue from now on, waiting or delivered and not acknowledged.
     fn queue_depth(queue: usize, depth: u64);
-    /// A copy of a store was read; `behind`: how long ago the first write was made that it missed.
+    /// A read replica of a store was read; `behind`: how long ago the first write was made that it missed.
     fn copy_read(store: usize, behind: Option<Duration>);
     /// A fact about what callers know of the instances of a service.
     fn discovery(service: usize, fact: DiscoveryFact);

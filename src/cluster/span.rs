@@ -1,7 +1,8 @@
 //! Facts about single requests, from which an observer can follow a request on its whole path.
 //!
-//! The numbers of calls and tasks are used again after their end. These facts give a number a new owner: [`SpanFact::CallBegins`], [`SpanFact::Sent`], [`SpanFact::Branches`], and
-//! [`SpanFact::Arrives`] with a cause. Facts about a number after its owner has ended have no meaning.
+//! The numbers of calls and tasks are used again after their end. These facts give a number a new owner:
+//! [`SpanFact::CallBegins`], [`SpanFact::Sent`], [`SpanFact::Branches`], and [`SpanFact::Arrives`] with a cause.
+//! Facts about a number after its owner has ended have no meaning.
 
 use crate::core::{CallId, TaskId};
 use policy::Outcome;
@@ -242,7 +243,7 @@ pub enum Cause {
     },
     /// A rollback probes what it has restored.
     Probe,
-    /// An instance does what its start needs.
+    /// An instance runs its start-up steps.
     Startup,
     /// An entry of a cache is refreshed in the background.
     Refresh,

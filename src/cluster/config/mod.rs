@@ -111,9 +111,9 @@ impl ConfigServer {
             }
             (Timer::Learn { config, pushes }, Address::Instance(id)) => {
                 // A later push may arrive first.
-                let heard = &mut self.known_pushes[id.index()];
-                if *heard < pushes {
-                    *heard = pushes;
+                let known = &mut self.known_pushes[id.index()];
+                if *known < pushes {
+                    *known = pushes;
                     core.set_config(id, config);
                 }
             }

@@ -1,9 +1,10 @@
 //! Deployments, configuration pushes with a rollback, and autoscaling in the simulated world.
 //!
-//! `lifecycle` stops and starts instances, `rollout` deploys a version, `rollback` rolls a change back, `verification` checks what
-//! was restored, `alarms` raises alarms, `rolling_update` replaces instances by new ones beside them, `scale` starts and stops
-//! instances for an autoscaler. The decisions are made by the state machines of [`protocol::deploy`]. The people,
-//! balancers and pipelines involved never fail.
+//! `change` has the state of one deployment or push. `rollout` deploys a version in batches, `rolling_update` as
+//! Kubernetes does. `alarms` evaluates the detectors, `rollback` reverts a change, and `verification` probes what was
+//! restored. `lifecycle` stops and starts instances, also for an autoscaler (`scale`) and after a failed liveness probe
+//! (`restarts`). The decisions are made by the state machines of [`protocol::deploy`]. The people, balancers and
+//! pipelines involved never fail.
 
 mod alarms;
 mod change;

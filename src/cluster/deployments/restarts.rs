@@ -8,7 +8,7 @@ use crate::core::{Core, InstanceId};
 use clock::{Duration, Instant};
 
 /// The kubelet's back-off: the second restart waits for the first of these, and none for more than the second. It
-/// begins anew after twice that time without a restart.
+/// is reset after twice that time without a restart.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(10);
 const MAX_BACKOFF: Duration = Duration::from_secs(300);
 

@@ -81,7 +81,7 @@ impl Deployments {
         });
     }
 
-    /// A step of the rollback is done. `holds`: what was restored has passed its probes.
+    /// A step of the rollback is done. `is_verified`: what was restored has passed its probes.
     pub(super) fn rollback_step_done(&mut self, core: &mut Core, number: u32, is_verified: bool) {
         let Some(mut rollback) = self.changes[number as usize].rollback.take() else {
             return;

@@ -126,14 +126,14 @@ impl ServiceDiscovery {
         (change, state): (u32, EndpointState),
     ) {
         let view = &mut self.views[view_id as usize];
-        let ViewSource::Endpoints(heard) = &mut view.source else {
+        let ViewSource::Endpoints(known_state) = &mut view.source else {
             return;
         };
-        let heard = &mut heard[local as usize];
-        if heard.0 >= change {
+        let known_state = &mut known_state[local as usize];
+        if known_state.0 >= change {
             return;
         }
-        *heard = (change, state);
+        *known_state = (change, state);
         let service = view.service as usize;
         core.reporter.discovery(service, DiscoveryFact::Message);
         self.set_alive(core, view_id, local, state == EndpointState::Ready);
@@ -176,7 +176,7 @@ impl ServiceDiscovery {
         }
         for view_id in 0..self.views.len() as u32 {
             let view = &mut self.views[view_id as usize];
-            let ViewSource::Endpoints(heard) = &mut view.source else {
+            let ViewSource::Endpoints(known_state) = &mut view.source else {
                 continue;
             };
             if view.address != Address::Instance(id) {
@@ -185,8 +185,8 @@ impl ServiceDiscovery {
             let mut all = self.endpoints.iter();
             let of = all.find(|endpoints| endpoints.service == view.service);
             let of = of.expect("a view of this kind has endpoints");
-            for (heard, state) in heard.iter_mut().zip(&of.states) {
-                *heard = (of.changes, *state);
+            for (known_state, state) in known_state.iter_mut().zip(&of.states) {
+                *known_state = (of.changes, *state);
             }
             for (local, state) in (0..).zip(of.states.clone()) {
                 self.set_alive(core, view_id, local, state == EndpointState::Ready);

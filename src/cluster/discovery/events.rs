@@ -3,7 +3,7 @@
 use crate::core::InstanceId;
 use protocol::discovery::{GossipTimer, HealthTimer, SubscriberTimer};
 
-/// Messages about the state of instances. `watch` is the number of the caller's view.
+/// Messages about the state of instances. `view_id` is the number of the caller's view.
 #[derive(Debug)]
 pub(crate) enum Message {
     Probe {
@@ -16,16 +16,16 @@ pub(crate) enum Message {
         is_healthy: bool,
     },
     Register {
-        holder: u32,
+        client_id: u32,
     },
     Renew {
-        holder: u32,
+        client_id: u32,
     },
     UnknownLease {
-        holder: u32,
+        client_id: u32,
     },
     Deregister {
-        holder: u32,
+        client_id: u32,
     },
     Fetch {
         view_id: u32,
@@ -66,7 +66,7 @@ pub(super) enum TimerKind {
         timer: SubscriberTimer,
     },
     Heartbeat {
-        holder: u32,
+        client_id: u32,
     },
     Evict {
         host: u32,
@@ -89,7 +89,7 @@ pub(super) enum TimerKind {
         change: u32,
         state: EndpointState,
     },
-    /// The machine of an instance has been silent for too long, since the end of the given life of the
+    /// The machine of an instance has been silent for too long, since the end of the given incarnation of the
     /// instance.
     NodeLost {
         instance: InstanceId,

@@ -27,8 +27,8 @@ pub(super) struct GossipMember {
 impl ServiceDiscovery {
     /// The members at an instance are down.
     pub(super) fn stop_gossip(&mut self, id: InstanceId) {
-        let mine = |member: &&mut GossipMember| member.address == Address::Instance(id);
-        for member in self.members.iter_mut().filter(mine) {
+        let entry = |member: &&mut GossipMember| member.address == Address::Instance(id);
+        for member in self.members.iter_mut().filter(entry) {
             member.machine = None;
         }
     }
@@ -49,9 +49,9 @@ impl ServiceDiscovery {
     pub(super) fn start_gossip(&mut self, core: &mut Core) {
         for member in 0..self.members.len() as u32 {
             self.new_member(Instant::ZERO, member);
-            let mine = &mut self.members[member as usize];
-            mine.has_joined = true;
-            let (address, period) = (mine.address, mine.config.probe_interval);
+            let entry = &mut self.members[member as usize];
+            entry.has_joined = true;
+            let (address, period) = (entry.address, entry.config.probe_interval);
             let first = self.jitter(purpose::BEGIN, member.into(), period);
             self.set_timer(
                 core,

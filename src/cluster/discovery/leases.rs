@@ -61,24 +61,24 @@ impl ServiceDiscovery {
             let first = self.jitter(purpose::EVICTION, number.into(), period);
             self.start_registry(core, number, first, true);
         }
-        for holder in 0..self.holders.len() as u32 {
+        for client_id in 0..self.lease_clients.len() as u32 {
             let LeaseClient {
                 host,
                 instance,
                 terms,
                 ..
-            } = self.holders[holder as usize];
+            } = self.lease_clients[client_id as usize];
             // An instance on standby has not registered.
             if core.instances[instance].is_up()
                 && let Some(registry) = &mut self.hosts[host as usize].registry
             {
                 registry.register(now, instance.into(), terms);
             }
-            let span = self.jitter(purpose::HEARTBEAT, holder.into(), terms.heartbeat);
+            let delay = self.jitter(purpose::HEARTBEAT, client_id.into(), terms.heartbeat);
             let mut actions = Vec::new();
-            let machine = &self.holders[holder as usize].machine;
-            machine.go_on(now, span, &mut actions);
-            self.apply_lease_actions(core, holder, actions);
+            let machine = &self.lease_clients[client_id as usize].machine;
+            machine.go_on(now, delay, &mut actions);
+            self.apply_lease_actions(core, client_id, actions);
         }
         for view_id in 0..self.views.len() as u32 {
             let ViewSource::Leases { subscriber, .. } = &self.views[view_id as usize].source else {
@@ -131,7 +131,7 @@ impl ServiceDiscovery {
         self.set_eviction(core, due, number);
     }
 
-    /// The registries at an instance that restarts start anew.
+    /// The registries at an instance that restarts start again.
     pub(super) fn start_registries(&mut self, core: &mut Core, id: InstanceId) {
         for number in 0..self.hosts.len() as u32 {
             let host = &self.hosts[number as usize];
@@ -144,12 +144,12 @@ impl ServiceDiscovery {
 
     /// An instance that restarts requests its leases; as a caller, it fetches the list at once.
     pub(super) fn restart_leases(&mut self, core: &mut Core, id: InstanceId) {
-        for holder in 0..self.holders.len() as u32 {
-            let mine = &self.holders[holder as usize];
-            if mine.instance == id {
+        for client_id in 0..self.lease_clients.len() as u32 {
+            let entry = &self.lease_clients[client_id as usize];
+            if entry.instance == id {
                 let mut actions = Vec::new();
-                mine.machine.start(core.now, &mut actions);
-                self.apply_lease_actions(core, holder, actions);
+                entry.machine.start(core.now, &mut actions);
+                self.apply_lease_actions(core, client_id, actions);
             }
         }
         let first_number = u64::from(self.incarnations[id.index()]) << INCARNATION_SHIFT;
@@ -166,39 +166,39 @@ impl ServiceDiscovery {
         }
     }
 
-    pub(super) fn on_heartbeat_timer(&mut self, core: &mut Core, holder: u32) {
-        if core.instances[self.holders[holder as usize].instance].terminating {
+    pub(super) fn on_heartbeat_timer(&mut self, core: &mut Core, client_id: u32) {
+        if core.instances[self.lease_clients[client_id as usize].instance].terminating {
             return;
         }
         let mut actions = Vec::new();
-        let machine = &self.holders[holder as usize].machine;
+        let machine = &self.lease_clients[client_id as usize].machine;
         machine.on_timer(core.now, &mut actions);
-        self.apply_lease_actions(core, holder, actions);
+        self.apply_lease_actions(core, client_id, actions);
     }
 
-    fn apply_lease_actions(&mut self, core: &mut Core, holder: u32, actions: Vec<LeaseAction>) {
+    fn apply_lease_actions(&mut self, core: &mut Core, client_id: u32, actions: Vec<LeaseAction>) {
         for action in actions {
             let message = match action {
-                LeaseAction::Register => Message::Register { holder },
-                LeaseAction::Renew => Message::Renew { holder },
+                LeaseAction::Register => Message::Register { client_id },
+                LeaseAction::Renew => Message::Renew { client_id },
                 LeaseAction::SetTimer(at) => {
-                    let instance = self.holders[holder as usize].instance;
+                    let instance = self.lease_clients[client_id as usize].instance;
                     self.set_timer(
                         core,
                         at,
                         Address::Instance(instance),
-                        TimerKind::Heartbeat { holder },
+                        TimerKind::Heartbeat { client_id },
                     );
                     continue;
                 }
             };
-            self.send_to_registry(core, holder, message);
+            self.send_to_registry(core, client_id, message);
         }
     }
 
     /// An instance sends a message to its registry. The ideal one gets it at once.
-    pub(super) fn send_to_registry(&mut self, core: &mut Core, holder: u32, message: Message) {
-        let client = &self.holders[holder as usize];
+    pub(super) fn send_to_registry(&mut self, core: &mut Core, client_id: u32, message: Message) {
+        let client = &self.lease_clients[client_id as usize];
         let (from, service) = (Address::Instance(client.instance), client.service);
         match self.hosts[client.host as usize].at {
             Some(id) => self.send(core, service, (from, Address::Instance(id)), message),
@@ -210,25 +210,25 @@ impl ServiceDiscovery {
         }
     }
 
-    pub(super) fn on_register(&mut self, core: &mut Core, holder: u32) {
+    pub(super) fn on_register(&mut self, core: &mut Core, client_id: u32) {
         let LeaseClient {
             instance,
             host,
             terms,
             ..
-        } = self.holders[holder as usize];
+        } = self.lease_clients[client_id as usize];
         if let Some(registry) = &mut self.hosts[host as usize].registry {
             registry.register(core.now, instance.into(), terms);
         }
     }
 
-    pub(super) fn on_renew(&mut self, core: &mut Core, holder: u32) {
+    pub(super) fn on_renew(&mut self, core: &mut Core, client_id: u32) {
         let LeaseClient {
             instance,
             service,
             host,
             ..
-        } = self.holders[holder as usize];
+        } = self.lease_clients[client_id as usize];
         let host = &mut self.hosts[host as usize];
         let Some(registry) = &mut host.registry else {
             return;
@@ -239,20 +239,20 @@ impl ServiceDiscovery {
         match host.at {
             Some(id) => {
                 let route = (Address::Instance(id), Address::Instance(instance));
-                self.send(core, service, route, Message::UnknownLease { holder });
+                self.send(core, service, route, Message::UnknownLease { client_id });
             }
-            None => self.on_unknown_lease(core, holder),
+            None => self.on_unknown_lease(core, client_id),
         }
     }
 
-    pub(super) fn on_unknown_lease(&mut self, core: &mut Core, holder: u32) {
-        if core.instances[self.holders[holder as usize].instance].terminating {
+    pub(super) fn on_unknown_lease(&mut self, core: &mut Core, client_id: u32) {
+        if core.instances[self.lease_clients[client_id as usize].instance].terminating {
             return;
         }
         let mut actions = Vec::new();
-        let machine = &self.holders[holder as usize].machine;
+        let machine = &self.lease_clients[client_id as usize].machine;
         machine.on_unknown(&mut actions);
-        self.apply_lease_actions(core, holder, actions);
+        self.apply_lease_actions(core, client_id, actions);
     }
 
     pub(super) fn on_fetch_timer(&mut self, core: &mut Core, view_id: u32, timer: SubscriberTimer) {
@@ -313,8 +313,8 @@ impl ServiceDiscovery {
         let first = u32::from(core.first_instances[service as usize]);
         let count = core.services[service as usize].instances;
         let instances = cache.instances(registry).into_iter();
-        let theirs = instances.filter_map(|id| id.checked_sub(first));
-        Some(theirs.filter(|local| *local < count).collect())
+        let matching = instances.filter_map(|id| id.checked_sub(first));
+        Some(matching.filter(|local| *local < count).collect())
     }
 
     pub(super) fn on_fetch(&mut self, core: &mut Core, at: Address, view_id: u32, number: u64) {
@@ -323,12 +323,12 @@ impl ServiceDiscovery {
         let ViewSource::Leases { hosts, .. } = view.source else {
             return;
         };
-        let mut theirs = hosts.0..hosts.0 + hosts.1;
+        let mut matching = hosts.0..hosts.0 + hosts.1;
         let here = |host: &u32| {
             let at_instance = self.hosts[*host as usize].at;
             at_instance.map(Address::Instance) == Some(at)
         };
-        let Some(host) = theirs.find(here) else {
+        let Some(host) = matching.find(here) else {
             return;
         };
         let message = match self.list(core, host, service) {

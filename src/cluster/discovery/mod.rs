@@ -32,7 +32,7 @@ pub(crate) struct ServiceDiscovery {
     /// Separates the draws of discovery from all others.
     key: u64,
     views: Vec<View>,
-    holders: Vec<LeaseClient>,
+    lease_clients: Vec<LeaseClient>,
     hosts: Vec<RegistryHost>,
     members: Vec<GossipMember>,
     endpoints: Vec<Endpoints>,
@@ -52,7 +52,7 @@ impl ServiceDiscovery {
         }
     }
 
-    /// A random duration below `most`, drawn for `purpose` and `number`.
+    /// A random duration below `max`, drawn for `purpose` and `number`.
     fn jitter(&self, purpose: u64, number: u64, max: Duration) -> Duration {
         let key = Keyed::child(Keyed::child(self.key, purpose), number);
         max.mul_f64(Keyed::new(key).unit())
@@ -117,10 +117,10 @@ impl ServiceDiscovery {
                 number,
                 is_healthy,
             } => self.probe_answered(core, from, view_id, number, is_healthy),
-            Message::Register { holder } => self.on_register(core, holder),
-            Message::Renew { holder } => self.on_renew(core, holder),
-            Message::UnknownLease { holder } => self.on_unknown_lease(core, holder),
-            Message::Deregister { holder } => self.on_deregister(holder),
+            Message::Register { client_id } => self.on_register(core, client_id),
+            Message::Renew { client_id } => self.on_renew(core, client_id),
+            Message::UnknownLease { client_id } => self.on_unknown_lease(core, client_id),
+            Message::Deregister { client_id } => self.on_deregister(client_id),
             Message::Fetch { view_id, number } => self.on_fetch(core, to, view_id, number),
             Message::List {
                 view_id,
@@ -169,7 +169,7 @@ impl ServiceDiscovery {
                 timer,
             } => self.on_check_timer(core, view_id, local, timer),
             TimerKind::Fetch { view_id, timer } => self.on_fetch_timer(core, view_id, timer),
-            TimerKind::Heartbeat { holder } => self.on_heartbeat_timer(core, holder),
+            TimerKind::Heartbeat { client_id } => self.on_heartbeat_timer(core, client_id),
             TimerKind::Evict { host } => self.on_eviction_timer(core, host),
             TimerKind::UpdateCache { host } => self.on_cache_timer(core, host),
             TimerKind::Join { member } => self.start_member(core, member),

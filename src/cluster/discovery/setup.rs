@@ -109,7 +109,7 @@ impl ServiceDiscovery {
         };
         for local in 0..context.model.slots(service) {
             for host in hosts.0..hosts.0 + hosts.1 {
-                self.holders.push(LeaseClient {
+                self.lease_clients.push(LeaseClient {
                     instance: context.core.first_instances[service] + local,
                     service: service as u32,
                     host,

@@ -8,18 +8,18 @@ use protocol::discovery::GossipAction;
 impl ServiceDiscovery {
     /// An instance has begun to stop, and announces it. Its probes fail without any action.
     pub(super) fn announce_termination(&mut self, core: &mut Core, id: InstanceId) {
-        for holder in 0..self.holders.len() as u32 {
-            if self.holders[holder as usize].instance == id {
-                self.send_to_registry(core, holder, Message::Deregister { holder });
+        for client_id in 0..self.lease_clients.len() as u32 {
+            if self.lease_clients[client_id as usize].instance == id {
+                self.send_to_registry(core, client_id, Message::Deregister { client_id });
             }
         }
         self.leave_group(core, id);
     }
 
     /// A registry learns that an instance returns its lease.
-    pub(super) fn on_deregister(&mut self, holder: u32) {
-        let holder = &self.holders[holder as usize];
-        let (instance, host) = (holder.instance, holder.host);
+    pub(super) fn on_deregister(&mut self, client_id: u32) {
+        let client_id = &self.lease_clients[client_id as usize];
+        let (instance, host) = (client_id.instance, client_id.host);
         if let Some(registry) = &mut self.hosts[host as usize].registry {
             registry.cancel(instance.into());
         }

@@ -76,10 +76,10 @@ impl ServiceDiscovery {
         let view = &self.views[view_id as usize];
         let known = (0..).zip(&view.known).filter(|(_, known)| **known);
         let mut known: Vec<u32> = known.map(|(local, _)| local).collect();
-        if let (ViewSource::Endpoints(heard), true) = (&view.source, known.is_empty()) {
+        if let (ViewSource::Endpoints(known_state), true) = (&view.source, known.is_empty()) {
             // As kube-proxy does: an instance that is about to stop is better than none.
             let leaving = (0..)
-                .zip(heard)
+                .zip(known_state)
                 .filter(|(_, (_, s))| *s == EndpointState::Terminating);
             known.extend(leaving.map(|(local, _)| local));
         }

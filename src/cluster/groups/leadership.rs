@@ -10,7 +10,7 @@ use protocol::replication::{Role, Term};
 /// The leader, and the state of elections.
 #[derive(Debug, Default)]
 pub(super) struct Leadership {
-    /// By member, with its term.
+    /// The replica, with its term.
     leader: Option<(ReplicaId, Term)>,
     /// Since when there has been no leader, if there is none.
     since: Instant,
@@ -41,7 +41,7 @@ impl Election {
 }
 
 impl Groups {
-    /// The member that leads now: the one with the latest term among those that run and consider themselves the
+    /// The replica that leads now: the one with the latest term among those that run and consider themselves the
     /// leader.
     fn current_leader(
         &self,
@@ -84,7 +84,7 @@ impl Groups {
         self.find_leader(core, id);
     }
 
-    /// Determines the leader of a member's group again, and reports a change.
+    /// Determines the leader of a replica's group again, and reports a change.
     pub(super) fn find_leader(&mut self, core: &mut Core, id: ReplicaId) {
         let instances = &core.instances;
         let runs = |instance_id: InstanceId| {

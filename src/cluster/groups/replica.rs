@@ -206,7 +206,7 @@ fn replica(
     // Only Raft uses it.
     #[cfg(not(feature = "raft"))]
     let _ = pre_vote;
-    let made: Result<Box<dyn Replica>, ConfigError> = match protocol {
+    let replica: Result<Box<dyn Replica>, ConfigError> = match protocol {
         ReplicationProtocol::PrimaryBackup => {
             PrimaryBackup::new(config, node).map(|replica| Box::new(replica) as _)
         }
@@ -225,5 +225,5 @@ fn replica(
         #[cfg(not(all(feature = "paxos", feature = "raft")))]
         _ => unreachable!("no model names a protocol that is not compiled in"),
     };
-    made.unwrap_or_else(|error| unreachable!("a checked model makes a group: {error}"))
+    replica.unwrap_or_else(|error| unreachable!("a checked model makes a group: {error}"))
 }

@@ -7,7 +7,7 @@ pub(crate) struct Job {
     pub(super) number: u32,
 }
 
-/// What a timer is for. One from an earlier `life` of the instance is ignored.
+/// What a timer is for. One from an earlier `incarnation` of the instance is ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Timer {
     /// The next probe is due.

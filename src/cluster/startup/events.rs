@@ -2,7 +2,7 @@
 
 use crate::core::InstanceId;
 
-/// An attempt to start, or the time for the next one. Those of an earlier `life` of the instance are void.
+/// An attempt to start, or the time for the next one. Those of an earlier `incarnation` of the instance are ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Attempt {
     pub(super) instance: InstanceId,

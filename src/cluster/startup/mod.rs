@@ -1,4 +1,4 @@
-//! A start that needs others: an instance that is up runs steps of its own, and serves when they have succeeded.
+//! Start-up steps: an instance whose process is up runs them, and serves requests once they have succeeded.
 
 pub(crate) mod events;
 
@@ -48,7 +48,7 @@ impl Startups {
         );
     }
 
-    /// The steps begin, or begin anew.
+    /// The steps begin, or begin again.
     pub(crate) fn attempt(&mut self, core: &mut Core, attempt: Attempt) {
         let Attempt {
             instance,

@@ -130,7 +130,7 @@ impl Transactions {
         errors
     }
 
-    /// The marked keys are those that unfinished sagas have changed, and no others.
+    /// The dirty keys are those that unfinished sagas have changed, and no others.
     fn audit_dirty_keys(&self, core: &Core) -> Vec<String> {
         let mut expected = vec![Vec::new(); self.locks.len()];
         for transaction in self.ongoing.iter() {

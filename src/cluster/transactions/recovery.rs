@@ -38,7 +38,7 @@ impl Station for Transactions {
 
     /// An instance has restarted: both roles recover from its log.
     fn started(&mut self, core: &mut Core, id: InstanceId) {
-        // Messages already come while the instance prepares, so it has recovered then.
+        // Messages already arrive while the instance runs its start-up steps, so it recovers before them.
         if self.plans.is_empty() || std::mem::replace(&mut self.disks[id.index()].recovered, true) {
             return;
         }

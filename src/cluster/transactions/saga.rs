@@ -1,7 +1,7 @@
 //! Sagas in the simulated world: carries out the actions of their state machines.
 //!
-//! Each participant is a step. It holds its keys only while it runs. Once it is done, they are marked as
-//! changed until the saga commits, or the step is undone.
+//! Each participant is a step. It holds its keys only while it runs. Once it is done, they are dirty
+//! until the saga commits, or the step is undone.
 
 use super::Transactions;
 use super::disk::{Forced, Record};
@@ -129,7 +129,7 @@ impl Transactions {
         }
     }
 
-    /// Sets whether the keys of a step are marked as changed; returns whether that is a change.
+    /// Sets whether the keys of a step are dirty; returns whether that is a change.
     fn set_dirty(&mut self, core: &mut Core, id: StepId, marked: bool) -> bool {
         let transaction = &mut self.ongoing[id.txn];
         let (txn, step, started) = (id.txn, transaction.step, transaction.started);

@@ -85,7 +85,7 @@ pub(crate) struct Part {
     pub(crate) stage: Stage,
     /// The number of its compensations or confirmations, successful or not.
     pub(crate) rounds: u32,
-    /// Sagas: its work is done and not undone, so its keys are marked.
+    /// Sagas: its work is done and not undone, so its keys are dirty.
     pub(crate) is_dirty: bool,
 }
 

@@ -2,7 +2,7 @@
 
 use crate::core::InstanceId;
 
-/// The next step of an instance is due. It is ignored if the instance has restarted since, as `life` shows.
+/// The next step of an instance is due. It is ignored if the instance has restarted since, as `incarnation` shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Timer {
     pub(super) instance: InstanceId,

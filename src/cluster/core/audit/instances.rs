@@ -109,7 +109,7 @@ impl Audit<'_> {
 struct TaskCounts {
     queued: u32,
     unaccepted: usize,
-    /// Dead tasks that are still in the queue.
+    /// Zombies that are still in the queue.
     zombies: usize,
     computing: u32,
     holding: u32,

@@ -20,7 +20,7 @@ use crate::core::{CallId, Core, InstanceId, Slab, StepId, TaskId};
 use engine::Stamp;
 
 impl Core {
-    /// What is wrong. `knows` says whether a station will end a step that a task waits for. `None` if nothing
+    /// What is wrong. `owns_step` says whether a station will end a step that a task waits for. `None` if nothing
     /// can be said, because a limit stopped the run in the middle of an instant.
     #[cold]
     pub(crate) fn audit(&self, owns_step: &dyn Fn(StepId) -> bool) -> Option<Vec<String>> {

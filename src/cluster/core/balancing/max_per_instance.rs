@@ -27,7 +27,7 @@ impl MaxPerInstance {
         *under_way = under_way.saturating_sub(1);
     }
 
-    /// Of the instances that can be used, those that the balancer may choose from: with room and not in `taken`, or
+    /// Of the instances that can be used, those that the balancer may choose from: with room and not in `attempted`, or
     /// else with room, or else all.
     pub(crate) fn candidates(&self, mut usable: Vec<u32>, attempted: &[u32]) -> Vec<u32> {
         let has_room = |instance: &u32| self.in_flight[*instance as usize] < self.max;

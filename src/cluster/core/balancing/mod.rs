@@ -47,7 +47,7 @@ pub(crate) struct Peers {
     /// The instances that it knows of and that are in the rotation, ascending, by their numbers in the
     /// service; `None`: all.
     candidates: Option<Vec<u32>>,
-    /// The same, according to the caller's knowledge alone, and to the rotation alone.
+    /// Those that it knows of, and those in the rotation, of which `candidates` is the intersection.
     discovered: Option<Vec<u32>>,
     serving: Option<Vec<u32>>,
     /// The number of excluded instances, as last reported.
@@ -92,7 +92,7 @@ impl BalancingConfig {
 }
 
 impl Peers {
-    /// Not yet configured by the service's [`BalancingConfig`]: see [`Self::begin`].
+    /// Not yet configured by the service's [`BalancingConfig`]: see [`Self::reset`].
     pub(crate) fn new(service: u32, instances: u32, caller: InstanceId) -> Self {
         Self {
             balancer: Balancer::new(&BalancerConfig::Random, instances, 0),
@@ -228,9 +228,9 @@ impl Peers {
         // Instances are in the order of their services.
         let zones_of = |service: u32| {
             let first = all_instances.partition_point(|i| i.service < service);
-            let theirs = all_instances[first..].iter();
-            let theirs = theirs.take_while(move |i| i.service == service);
-            theirs.map(|instance| zone(instance.location))
+            let own_instances = all_instances[first..].iter();
+            let own_instances = own_instances.take_while(move |i| i.service == service);
+            own_instances.map(|instance| zone(instance.location))
         };
         // Instances outside all zones count as one more zone.
         let instances = zones_of(self.service).map(|zone| zone.unwrap_or(u16::MAX));
@@ -284,8 +284,8 @@ impl Peers {
         }
     }
 
-    /// An attempt has ended for its caller. If that counts for or against the instance (`judged`), the connections and
-    /// the outlier detector learn how.
+    /// An attempt has ended for its caller. If that counts for or against the instance (`is_conclusive`), the
+    /// connections and the outlier detector learn how.
     #[inline(never)]
     pub(crate) fn ended(
         &mut self,

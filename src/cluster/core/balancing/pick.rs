@@ -32,7 +32,7 @@ impl Peers {
         !self.is_filtered && matches!(self.balancer, Balancer::Random(_) | Balancer::RoundRobin(_))
     }
 
-    /// The same with any balancer, and where not all instances can be picked.
+    /// As [`Self::pick`], with any balancer, and where not all instances can be picked.
     #[inline(never)]
     fn pick_general(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
         let usable = if self.is_filtered {
@@ -53,7 +53,7 @@ impl Peers {
         balance(&mut self.balancer, now, usable, key)
     }
 
-    /// The same among the instances with room.
+    /// Picks among the instances with room.
     #[cold]
     fn pick_below_max(&mut self, now: Instant, attempted: &[u32], key: u64, origin: Origin) -> u32 {
         let usable = usable(&mut self.detector, &self.candidates, now);
@@ -66,7 +66,7 @@ impl Peers {
         balance(&mut self.balancer, now, Usable::Some(&choice), hashed)
     }
 
-    /// The same, with fewer requests to new instances.
+    /// Picks new instances less often than others.
     #[cold]
     fn pick_with_slow_start(&mut self, now: Instant, key: u64, origin: Origin) -> u32 {
         let Some(slow_start) = self.slow_start.take() else {
@@ -88,7 +88,7 @@ impl Peers {
         picked
     }
 
-    /// The instance of one of the connections; one in `taken` only if there is no other.
+    /// The instance of one of the connections; one in `attempted` only if there is no other.
     #[cold]
     fn pick_connection(&mut self, now: Instant, attempted: &[u32], key: u64) -> u32 {
         let usable = usable(&mut self.detector, &self.candidates, now);
@@ -100,7 +100,7 @@ impl Peers {
         picked.unwrap_or(NONE)
     }
 
-    /// The same; an instance in `taken` only if there is no other.
+    /// As [`Self::pick`], but an instance in `attempted` only if there is no other.
     #[cold]
     pub(crate) fn pick_other(
         &mut self,
@@ -123,7 +123,7 @@ impl Peers {
             others => balance(&mut self.balancer, now, Usable::Some(others), hashed),
         };
         match picked {
-            // All are in `taken`, or the others have no weight.
+            // All are in `attempted`, or the others have no weight.
             NONE => self.pick(now, key, origin),
             picked => picked,
         }

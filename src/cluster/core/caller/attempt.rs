@@ -174,7 +174,7 @@ impl Core {
     }
 
     /// An attempt has ended for its caller: the balancer is informed, and the call drops the attempt. With
-    /// `judged`, its end counts for or against the instance; otherwise the caller had other reasons to end it.
+    /// `is_conclusive`, its end counts for or against the instance; otherwise the caller had other reasons to end it.
     /// Returns the call.
     #[inline(always)]
     fn detach(&mut self, root: TaskId, outcome: Outcome, is_conclusive: bool) -> CallId {

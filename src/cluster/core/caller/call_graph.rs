@@ -13,7 +13,7 @@ use policy::config::PolicyConfig;
 use policy::{BulkheadCounts, Pipeline};
 use protocol::ordered_map::OrderedMap;
 
-/// What is needed to find the channels and peers of an instance, and to create them anew after a crash.
+/// What is needed to find the channels and peers of an instance, and to create them again after a crash.
 pub(crate) struct CallGraph {
     policies: Vec<PolicyConfig>,
     balancing: Vec<BalancingConfig>,

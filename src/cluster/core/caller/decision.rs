@@ -27,7 +27,7 @@ pub(crate) enum PolicyEvent {
     Abandon,
 }
 
-/// What a policy has decided; less frequent actions are in [`Core::rest`].
+/// What a policy has decided; less frequent actions are in [`Core::extra_actions`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Decision {
     /// An attempt to send, and its instance if the policy has asked for one.
@@ -97,7 +97,7 @@ impl Env for CallEnv<'_> {
     }
 
     fn another_target(&mut self, tried: &[u32]) -> u32 {
-        // With `taken`, each answer differs from those before.
+        // With `attempted`, each answer differs from those before.
         if !self.peers[self.peers_id].repeats || self.attempted.is_some() {
             return self.target();
         }
@@ -225,7 +225,7 @@ impl Core {
         self.apply_decision(call, event, decision);
     }
 
-    /// The first half of that. Timers are set and cancelled at once.
+    /// Asks the policy. Timers are set and cancelled at once.
     #[inline(never)]
     pub(in crate::core) fn ask_policy(&mut self, call: CallId, event: PolicyEvent) -> Decision {
         let record = &mut self.calls[call];
@@ -304,7 +304,7 @@ impl Core {
         }
     }
 
-    /// The second half.
+    /// Carries out what the policy has decided.
     pub(in crate::core) fn apply_decision(
         &mut self,
         call: CallId,

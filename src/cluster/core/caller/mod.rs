@@ -1,8 +1,8 @@
 //! The caller's side of a call: it begins, its policy decides, and it ends, once.
 //!
 //! What follows at the same instant is called directly for a few levels, and then put on the agenda, so that a
-//! chain of calls that answer at once does not exhaust the stack. `decision` asks the policy, and `attempt`
-//! handles a single attempt.
+//! chain of calls that answer at once does not exhaust the stack. [`decision`] asks the policy, and
+//! [`attempt`] handles a single attempt.
 
 mod attempt;
 pub(super) mod call_graph;

@@ -22,7 +22,7 @@ pub(crate) struct Call {
     /// Those of its channel, or [`SINGLE_INSTANCE`] if there is nothing to balance.
     pub(crate) peers: PeersId,
     pub(crate) mode: CallMode,
-    /// The attempts in flight, as a list of tasks linked by [`Task::next`].
+    /// The attempts in flight, as a list of tasks linked by [`crate::core::Task::next`].
     pub(crate) attempts: TaskId,
     /// The number of random draws that its policy has made.
     pub(crate) draws: u32,
@@ -92,7 +92,7 @@ pub(crate) struct Channel {
     pub(crate) peers: PeersId,
     /// Whether the service has a single instance.
     pub(crate) single_instance: bool,
-    /// Index into the model's policies, to create it anew after a crash.
+    /// Index into the model's policies, to create it again after a crash.
     pub(crate) policy: Option<u32>,
     /// The first edge that uses it, at which its breakers are reported.
     pub(crate) edge: u32,

@@ -18,7 +18,7 @@ use crate::core::{CallId, Core, TaskId};
 use clock::Instant;
 use samples::Samples;
 
-/// The records.
+/// What is recorded about failures.
 #[derive(Debug, Default)]
 pub(crate) struct CauseTracker {
     pub(crate) chains: Chains,

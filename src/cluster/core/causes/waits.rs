@@ -216,7 +216,7 @@ impl CauseTracker {
         first_known(down.map(|id| self.why_down(core, id)))
     }
 
-    /// The same for the replicas of a group, which a network partition can make unavailable, too.
+    /// Why a replica of a group is down, or cut off by a network partition.
     pub(super) fn why_down_or_partitioned(&self, core: &Core, service: u32) -> RootCause {
         match (
             self.why_any_down(core, service),
@@ -227,8 +227,7 @@ impl CauseTracker {
         }
     }
 
-    /// Why the instances of a service do not agree with others, or are late: what has made them unavailable, or
-    /// delays them.
+    /// What has made instances of a service unavailable, or delays their replication and commits.
     pub(super) fn why_unavailable(&self, core: &Core, service: u32) -> RootCause {
         let apart = std::iter::once_with(|| self.why_down_or_partitioned(core, service));
         let own = core.instances_of(service);

@@ -1,4 +1,4 @@
-//! Misses that wait for each other: of the requests that miss the same key of a cache, one runs the steps of the
+//! Request coalescing: of the requests that miss the same key of a cache, one runs the steps of the
 //! miss, and the others wait for its answer.
 //!
 //! These steps run as a task below the one that missed first. If its request is stopped, the next in line runs them.
@@ -42,7 +42,7 @@ impl Core {
     fn missed_key(&self, id: TaskId) -> CacheKey {
         let task = &self.tasks[id];
         let Op::CoalescedMiss { cache, lookup, .. } = self.program.ops[task.pc as usize] else {
-            unreachable!("only misses that wait for each other ask");
+            unreachable!("only a coalesced miss has a key");
         };
         let key = self
             .data
@@ -71,7 +71,7 @@ impl Core {
         self.run_miss(id);
     }
 
-    /// A task has found an entry that has expired, in the lookup at `look`.
+    /// A task has found an entry that has expired, in the lookup at `lookup`.
     #[cold]
     pub(super) fn refresh(&mut self, id: TaskId, cache: u32, lookup: Pc) {
         let task = &self.tasks[id];
@@ -100,7 +100,7 @@ impl Core {
 
     fn run_miss(&mut self, id: TaskId) {
         let Op::CoalescedMiss { body, .. } = self.program.ops[self.tasks[id].pc as usize] else {
-            unreachable!("only misses that wait for each other run apart");
+            unreachable!("only a coalesced miss runs as a child task");
         };
         self.run_as_child(id, 1, body, BranchKind::Miss);
     }

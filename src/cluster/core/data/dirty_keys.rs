@@ -1,5 +1,5 @@
-//! Keys that unfinished sagas have changed: a handler that reads or writes one of them uses data that may still
-//! be undone. The keys are not locked.
+//! Dirty keys: those that unfinished sagas have changed: a handler that reads or writes one of them uses data that may
+//! still be undone. The keys are not locked.
 
 use crate::core::{Core, TaskId};
 use crate::facts::TransactionFact;
@@ -16,7 +16,7 @@ pub(crate) struct DirtyWrite {
     pub(crate) started: Instant,
 }
 
-/// The marked keys of all services.
+/// The dirty keys of all services.
 #[derive(Debug)]
 pub(crate) struct DirtyKeys {
     /// By service and key: the sagas that have changed it, the latest last. Unchanged keys have no entry.
@@ -65,7 +65,7 @@ impl DirtyKeys {
         dirty.iter().rfind(|write| Some(write.txn) != own).copied()
     }
 
-    /// All marks of a service, by key.
+    /// All dirty writes of a service, by key.
     pub(crate) fn of(&self, service: usize) -> impl Iterator<Item = (u32, Txn)> {
         let keys = self.keys[service].iter();
         keys.flat_map(|(&key, dirty)| dirty.iter().map(move |write| (key, write.txn)))

@@ -1,4 +1,4 @@
-//! What a handler does with data: it reads and writes records of stores, at their owner or at a copy, and looks
+//! What a handler does with data: it reads and writes records of stores, at their owner or at a replica, and looks
 //! up entries of caches. None of this takes time; the model adds a `compute` step for its cost.
 
 mod cache;
@@ -64,7 +64,7 @@ impl Core {
         }
     }
 
-    /// A task reads a record at a copy. The instances of a service are spread over the copies, and each always
+    /// A task reads a record at a replica. The instances of a service are spread over the replicas, and each always
     /// reads at the same one.
     #[cold]
     pub(super) fn read_at_replica(&mut self, id: TaskId, table: u32) {

@@ -1,7 +1,7 @@
-//! Read replicas of stores: each copy applies the owner's writes in their order, each after a delay.
+//! Read replicas of stores: each replica applies the owner's writes in their order, each after a delay.
 //!
-//! Nothing is scheduled. With each write, the times are drawn at which the copies have it, and a reader sees
-//! what its copy has by then. Copies never fail.
+//! Nothing is scheduled. With each write, the times are drawn at which the replicas have it, and a reader sees
+//! what its replica has by then. Replicas never fail.
 
 use crate::core::{Record, sampler};
 use clock::{Duration, Instant};
@@ -10,7 +10,7 @@ use model::Model;
 use protocol::ordered_map::OrderedMap;
 use std::collections::VecDeque;
 
-/// The copies of all stores.
+/// The replicas of all stores.
 #[derive(Debug, Default)]
 pub(crate) struct ReadReplicas {
     /// By store; `None`: all services read at the owner.
@@ -21,11 +21,11 @@ pub(crate) struct ReadReplicas {
     pub(crate) any: bool,
 }
 
-/// A store that has copies.
+/// A store that has replicas.
 #[derive(Debug)]
 struct ReplicatedStore {
     lag: Sampler,
-    /// The key for the delays: one draw for each write and copy.
+    /// The key for the delays: one draw for each write and replica.
     key: u64,
     writes: u64,
     replicas: Vec<ReadReplica>,
@@ -38,7 +38,7 @@ struct ReadReplica {
     records: OrderedMap<Record, ReplicaRecord>,
 }
 
-/// A record as a copy knows it.
+/// A record as a replica knows it.
 #[derive(Clone, Debug, Default)]
 struct ReplicaRecord {
     version: u64,
@@ -127,7 +127,7 @@ impl ReadReplicas {
         self.store_of_table[table as usize] as usize
     }
 
-    /// A store was restored, and its copies with it.
+    /// A store was restored, and its replicas with it.
     pub(crate) fn restored(&mut self, store: u32, version: impl Fn(Record) -> u64) {
         let Some(store) = &mut self.stores[store as usize] else {
             return;

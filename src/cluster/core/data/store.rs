@@ -87,7 +87,7 @@ struct UndoEntry {
     effect: Option<Effect>,
 }
 
-/// What one handler has read. The next handler in the same slot has another key, and starts anew, so that
+/// What one handler has read. The next handler in the same slot has another key, and starts again, so that
 /// nothing has to be cleared.
 #[derive(Debug, Default)]
 struct ReadSet {

@@ -93,8 +93,8 @@ impl Core {
 
     /// The network takes a request to its instance.
     ///
-    /// A draw is a long chain of operations, each of which waits for the one before. So the three that most requests need
-    /// are made here, where the processor works on them at the same time.
+    /// A draw is a long chain of operations, each of which waits for the one before. So the three that most requests
+    /// need are made here, where the processor works on them at the same time.
     #[inline(always)]
     fn fast_send(&mut self, root: TaskId, paths: Option<[PathId; 2]>) -> Next {
         if let Some([request_path, answer_path]) = paths

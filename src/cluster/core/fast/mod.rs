@@ -166,7 +166,7 @@ impl Core {
         next
     }
 
-    /// As one round of [`Self::walk`].
+    /// As one round of [`Self::run_program`].
     #[inline(always)]
     fn fast_step<const NETWORK: bool>(&mut self, id: TaskId) -> Next {
         let task = &self.tasks[id];

@@ -47,7 +47,7 @@ impl Core {
         Next::Wait
     }
 
-    /// As [`Self::finish`].
+    /// As [`Self::finish_step`].
     #[inline(always)]
     pub(super) fn fast_finish(&mut self, id: TaskId, stamp: Stamp) -> Next {
         let task = &self.tasks[id];
@@ -68,7 +68,8 @@ impl Core {
         Next::Run(id)
     }
 
-    /// As [`Self::release`]. Returns `false`, with nothing done, if the instance or the next request is not a usual one.
+    /// As [`Self::release_worker`]. Returns `false`, with nothing done, if the instance or the next request is not a
+    /// usual one.
     #[inline(always)]
     fn fast_release(&mut self, on: InstanceId) -> bool {
         let now = self.now;

@@ -138,7 +138,7 @@ impl Core {
         }
     }
 
-    /// The instance has done what its start needs.
+    /// The instance has run its start-up steps.
     pub(crate) fn finish_initializing(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         instance.initializing = false;

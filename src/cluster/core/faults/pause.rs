@@ -1,7 +1,7 @@
 //! Pauses: an instance does nothing for a while, loses nothing, and then continues.
 //!
 //! It handles the events that it has missed afterwards, in their order. A request that reaches it waits like
-//! any other, and is counted: in the queue if it only needs a worker, otherwise outside, because the instance
+//! any other, and is counted: in the queue if it only needs a worker, otherwise as unaccepted, because the instance
 //! has to decide first whether to accept it.
 
 use crate::core::handler::task::TaskState;
@@ -101,7 +101,7 @@ impl Core {
         instance.pauses > 0
     }
 
-    /// The same for what reaches the caller of `call`.
+    /// As [`Self::defer`], for an event that reaches the caller of `call`.
     #[cold]
     pub(in crate::core) fn defer_for_caller(
         &mut self,
@@ -165,7 +165,7 @@ impl Core {
         self.reporter.add_queued(instance.service, 1);
     }
 
-    /// One request fewer waits outside an instance.
+    /// One request fewer waits for an instance to accept it.
     pub(in crate::core) fn remove_unaccepted(&mut self, id: InstanceId) {
         let instance = &mut self.instances[id];
         instance.unaccepted -= 1;
@@ -173,7 +173,7 @@ impl Core {
         self.reporter.add_queued(instance.service, -1);
     }
 
-    /// A request that has waited outside is accepted: its wait counts from its arrival.
+    /// A request that had to wait is accepted: its wait counts from its arrival.
     #[cold]
     pub(in crate::core) fn serve_delayed(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];

@@ -47,7 +47,7 @@ pub(crate) enum Op {
     Fail { ratio: f64 },
     /// Reads a record of this table (counted over all stores).
     Read { table: u32 },
-    /// Reads a record at a copy of its store.
+    /// Reads a record at a read replica of its store.
     ReadAtReplica { table: u32 },
     /// Writes a record.
     Write {
@@ -72,15 +72,15 @@ pub(crate) enum Op {
     Publish { queue: u32 },
     /// Looks up a key in a cache: continues at `hit` if it is there, otherwise with the steps for a miss.
     CacheLookup { cache: u32, hit: Pc },
-    /// A miss of the [`Op::Look`] at `look` that others wait for: its steps begin at `body`.
+    /// A miss of the [`Op::CacheLookup`] at `lookup` that others wait for: its steps begin at `body`.
     CoalescedMiss { cache: u32, lookup: Pc, body: Pc },
-    /// The end of a miss of the [`Op::Look`] at `look`.
+    /// The end of a miss of the [`Op::CacheLookup`] at `lookup`.
     CacheFill { cache: u32, lookup: Pc },
     /// The end of a handler, of a branch, of a round.
     End,
 }
 
-/// Where the job begins that refreshes an entry of a cache, counted from the [`Op::Look`].
+/// Where the job begins that refreshes an entry of a cache, counted from the [`Op::CacheLookup`].
 pub(crate) const REFRESH: Pc = 3;
 
 /// A call step.
@@ -112,15 +112,15 @@ pub(crate) struct Program {
     pub(crate) entries: Vec<Vec<Pc>>,
     /// By service: what an instance does before it is ready.
     pub(crate) startups: Vec<Option<Pc>>,
-    /// By edition, by endpoint.
+    /// By revision, by endpoint.
     pub(crate) revisions: Vec<Vec<Pc>>,
-    /// Policies that differ in an edition; they are numbered after those of the model.
+    /// Policies that differ in a revision; they are numbered after those of the model.
     pub(crate) revision_policies: Vec<PolicyConfig>,
-    /// While an edition is compiled: the number of each policy there.
+    /// While a revision is compiled: the number of each policy there.
     policies: Vec<PolicyId>,
     /// By store: the number of its first table, and its owner.
     stores: Vec<(u32, ServiceId)>,
-    /// By store: whether services other than its owner read at copies.
+    /// By store: whether services other than its owner read at replicas.
     has_read_replicas: Vec<bool>,
     /// By service: which replicas answer reads, where it is replicated.
     reads: Vec<Option<Reads>>,
@@ -150,7 +150,8 @@ impl Program {
             program.table_owners.resize(tables as usize, owner);
         }
         program.brokers = model.queues.iter().map(|queue| queue.broker).collect();
-        let reads = |service: &model::Service| service.replication.as_ref().map(|told| told.reads);
+        let reads =
+            |service: &model::Service| service.replication.as_ref().map(|settings| settings.reads);
         program.reads = model.services.iter().map(reads).collect();
         for (caller, service) in model.services.iter().enumerate() {
             let entries = program.endpoints(caller, &service.endpoints);
@@ -191,7 +192,7 @@ impl Program {
         entries.collect()
     }
 
-    /// A policy that an edition does not change keeps its number, and so its state.
+    /// A policy that a revision does not change keeps its number, and so its state.
     fn number_policies(&mut self, model: &Model, edition: &Edition) {
         let pairs = model.policies.iter().zip(&edition.policies).enumerate();
         self.policies = pairs

@@ -8,7 +8,7 @@ use clock::{Duration, Instant};
 use engine::Stamp;
 use policy::Outcome;
 
-/// A line of execution at an instance. The root task of a request stands for the request; the
+/// A thread of execution at an instance. The root task of a request stands for the request; the
 /// branches of a `parallel` and the rounds of a `repeat` are tasks below it.
 #[derive(Debug)]
 #[repr(align(64))] // two cache lines, not three
@@ -197,7 +197,7 @@ pub(crate) enum TaskState {
 }
 
 impl TaskState {
-    /// The same for reports: only what takes time at the instance.
+    /// The state as spans report it: only what takes time at the instance.
     fn activity(self) -> span::Doing {
         match self {
             Self::Queued | Self::Unaccepted => span::Doing::Queued,

@@ -22,7 +22,7 @@ const ADMISSION: u64 = 0x6164_6d69_7400_0000;
 pub(crate) struct Guard {
     admission: Admission,
     degrader: Option<Degrader>,
-    // To start anew after a crash.
+    // To start again after a crash.
     config: (AdmissionConfig, Option<DegradeConfig>),
 }
 

@@ -21,7 +21,7 @@ impl Core {
     }
 
     /// Stops all tasks of a request and releases its workers. The slot of the root stays for the answer. If the
-    /// queue or the agenda still refers to it, it becomes dead, and they free it.
+    /// queue or the agenda still refers to it, it becomes a zombie, and they free it.
     pub(in crate::core) fn stop_tasks(&mut self, root: TaskId) {
         let id_of_instance = self.tasks[root].instance;
         let mut workers = 0;
@@ -129,10 +129,10 @@ impl Core {
     }
 }
 
-/// A queue is cleared of dead tasks if it has more of them than this, and more than live ones.
+/// A queue is cleared of zombies if it has more of them than this, and more than live ones.
 const MAX_ZOMBIES: usize = 64;
 
-/// Removes dead tasks from a queue: those at the front, or all of them if there are many.
+/// Removes zombies from a queue: those at the front, or all of them if there are many.
 #[cold]
 pub(super) fn reap_zombies(tasks: &mut Slab<TaskId, Task>, instance: &mut Instance) {
     let mut gone = |item: u32| {

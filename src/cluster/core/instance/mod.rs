@@ -33,25 +33,25 @@ use protocol::ordered_map::OrderedMap;
 #[derive(Debug)]
 #[repr(C, align(64))] // in this order: each request needs what comes first, in two cache lines
 pub(crate) struct Instance {
-    /// Whether it is up, not paused, and has nothing that checks requests first: see [`Self::settle`].
+    /// Whether it is up, not paused, and has nothing that checks requests first: see [`Self::update_flags`].
     pub(crate) open: bool,
     /// Whether it is open, and has nothing but workers and a queue that is served in order: see [`super::fast`].
     pub(crate) plain: bool,
-    /// As its service.
+    /// Whether a request keeps its worker while it waits.
     pub(crate) blocking: bool,
     pub(crate) abandoned: Abandoned,
     pub(crate) service: u32,
     pub(crate) workers: u32,
     /// The number of busy workers.
     pub(crate) busy: u32,
-    /// The number of live tasks in the queue; dead ones are removed later.
+    /// The number of live tasks in the queue; zombies are removed later.
     pub(crate) waiting: u32,
     pub(crate) queue_capacity: u32,
     /// If it has admission control or degradation.
     pub(crate) guard: Option<Box<Guard>>,
     /// If an autoscaler measures it.
     pub(crate) meter: Option<Box<Meter>>,
-    /// Present where the speed of work depends on other work: it shares the cores, or gets in its way.
+    /// Present where the speed of work depends on other work: it shares the cores, or there is contention.
     pub(crate) sharing: Option<Box<ProcessorSharing>>,
     /// The product of the current factors.
     pub(crate) slowdown: f64,
@@ -84,7 +84,7 @@ pub(crate) struct Instance {
     pub(crate) starting: Stamp,
     /// When it last came up.
     pub(crate) up_since: Instant,
-    /// It is up and does what its start needs, but serves no request yet.
+    /// It is up and runs its start-up steps, but serves no request yet.
     pub(crate) initializing: bool,
     /// The number of faults that pause it.
     pub(crate) pauses: u32,
@@ -96,7 +96,7 @@ pub(crate) struct Instance {
     pub(crate) frozen: OrderedMap<TaskId, Duration>,
     /// It is about to stop, and refuses what is sent to it after this time.
     pub(crate) refuses_since: Instant,
-    /// One of these factors: how much longer work takes because the instance has just started.
+    /// One of the factors of `slowdown`: how much longer work takes because the instance has just started.
     pub(crate) cold_slowdown: f64,
     /// The revision that it runs; none for the model's own.
     pub(crate) revision: RevisionId,
@@ -154,7 +154,7 @@ pub(crate) struct ServiceState {
     pub(crate) startup: Sampler,
     /// Whether callers may know fewer than all of its instances.
     pub(crate) is_discovered: bool,
-    /// The instance that leads, where it is replicated, as the outside sees it.
+    /// The instance that leads, where it is replicated, as an observer of all replicas sees it.
     pub(crate) leader: Option<InstanceId>,
     /// Whether a version is being rolled out or back, so that autoscaling is suspended.
     pub(crate) is_changing: bool,

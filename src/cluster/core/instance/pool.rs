@@ -42,7 +42,7 @@ struct Pool {
 #[derive(Debug)]
 struct Race {
     draws: Keyed,
-    /// When the others began to wait anew.
+    /// When the others began to wait again.
     last: Instant,
 }
 
@@ -185,7 +185,7 @@ impl Core {
         self.task_ended(id, Outcome::Error);
     }
 
-    /// The end of a task's waiting time, if it began anew with the last race that the task lost.
+    /// The end of a task's waiting time, if it began again with the last race that the task lost.
     fn extended_deadline(&self, id: TaskId) -> Option<Instant> {
         let pool = &self.pools.list[self.pool_of(id)? as usize];
         let end = pool.race.as_ref()?.last + pool.max_wait;
@@ -246,7 +246,7 @@ impl Core {
         }
     }
 
-    /// The same for all pools of an instance that goes on after a pause.
+    /// Gives out the free connections of an instance that resumes after a pause.
     pub(in crate::core) fn serve_pools(&mut self, instance: InstanceId) {
         for index in self.pools.of(instance) {
             self.serve_pool(index);

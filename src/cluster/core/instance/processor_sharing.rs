@@ -1,5 +1,5 @@
-//! Processor sharing: jobs on an instance share its cores evenly, none faster than one core. Where they get in each
-//! other's way, all are slower by the same factor.
+//! Processor sharing: jobs on an instance share its cores evenly, none faster than one core. With contention,
+//! all are slower by the same factor.
 //!
 //! The service that jobs have received is stored as one number for all of them (virtual time): every job gains
 //! the same, so a job ends when that number has grown by the job's demand since its start. The core time that

@@ -1,6 +1,6 @@
-//! Editions: the program and the settings that an instance runs, while versions and configurations change.
+//! Revisions: the program and the settings that an instance runs, while versions and configurations change.
 //!
-//! Requests in progress keep their edition; those that arrive later are served by the new one.
+//! Requests in progress keep their revision; those that arrive later are served by the new one.
 
 use super::admission::Guard;
 use crate::core::handler::step_key;
@@ -12,10 +12,10 @@ use model::{Model, Service};
 use protocol::ordered_map::OrderedMap;
 use std::collections::BTreeMap;
 
-/// Draws whether a write is wrong.
+/// Draws whether a write is corrupt.
 const CORRUPT: u64 = 0x7772_6f6e_6700_0000;
 
-/// All editions, and the one that each instance should run.
+/// All revisions, and the one that each instance should run.
 #[derive(Debug, Default)]
 pub(crate) struct Revisions {
     list: Table<RevisionId, Revision>,
@@ -85,7 +85,7 @@ impl Revisions {
         (self.newest, self.pushes)
     }
 
-    /// Whether a service ever changes its edition.
+    /// Whether a service ever changes its revision.
     pub(crate) fn has_revisions(&self, service: u32) -> bool {
         let first = self.by_version.range((service, 0, 0)..).next();
         first.is_some_and(|((of, ..), _)| *of == service)
@@ -105,14 +105,14 @@ impl Revisions {
             return true;
         };
         let Revision {
-            service: shape,
+            service: settings,
             slow,
             errors,
             corrupt,
             same_policies,
             ..
         } = &self.list[revision];
-        let same = *same_policies && *shape == self.base[service as usize];
+        let same = *same_policies && *settings == self.base[service as usize];
         same && *slow <= 1.0 && *errors == 0.0 && *corrupt == 0.0
     }
 
@@ -131,7 +131,7 @@ impl Revisions {
         self.assigned.get(instance.index()).map_or(0, |has| has.0)
     }
 
-    /// Where a handler begins in an edition, if it begins at `entry` in the model's own program.
+    /// Where a handler begins in a revision, if it begins at `entry` in the model's own program.
     pub(crate) fn entry(&self, revision: RevisionId, entry: Pc) -> Pc {
         if revision == RevisionId::NONE {
             return entry;
@@ -141,7 +141,7 @@ impl Revisions {
         found.map_or(entry, |(_, here)| *here)
     }
 
-    /// The factor for the duration of work, and the share of requests that fails, because of an edition alone.
+    /// The factor for the duration of work, and the share of requests that fails, because of a revision alone.
     pub(crate) fn conditions(&self, revision: RevisionId) -> (f64, f64) {
         match revision {
             RevisionId::NONE => (1.0, 0.0),
@@ -152,7 +152,7 @@ impl Revisions {
         }
     }
 
-    /// The share of writes that are wrong.
+    /// The share of writes that are corrupt.
     pub(crate) fn corrupt(&self, revision: RevisionId) -> f64 {
         match revision {
             RevisionId::NONE => 0.0,
@@ -176,7 +176,7 @@ impl Core {
         self.push_config(self.revisions.before);
     }
 
-    /// A task has written a record at its step `pc`. Returns whether the write is wrong, as those of some
+    /// A task has written a record at its step `pc`. Returns whether the write is corrupt, as those of some
     /// versions are.
     #[cold]
     pub(in crate::core) fn log_write(
@@ -220,7 +220,7 @@ impl Core {
         }
     }
 
-    /// Switches an instance to the edition for its version and configuration.
+    /// Switches an instance to the revision for its version and configuration.
     fn switch_revision(&mut self, id: InstanceId) {
         let service = self.instances[id].service;
         let (version, config) = self.revisions.assigned[id.index()];
@@ -229,18 +229,18 @@ impl Core {
         if self.instances[id].revision == revision {
             return;
         }
-        let shape = |revision| match revision {
+        let settings = |revision| match revision {
             RevisionId::NONE => &self.revisions.base[service as usize],
             revision => &self.revisions.list[revision].service,
         };
         let instance = &mut self.instances[id];
-        let before = shape(std::mem::replace(&mut instance.revision, revision));
-        let shape = shape(revision);
-        instance.workers = shape.workers;
-        instance.queue_capacity = shape.queue_capacity.unwrap_or(u32::MAX);
-        instance.abandoned = shape.abandoned;
-        if (&before.admission, &before.degrade) != (&shape.admission, &shape.degrade) {
-            instance.guard = Guard::new(shape);
+        let before = settings(std::mem::replace(&mut instance.revision, revision));
+        let settings = settings(revision);
+        instance.workers = settings.workers;
+        instance.queue_capacity = settings.queue_capacity.unwrap_or(u32::MAX);
+        instance.abandoned = settings.abandoned;
+        if (&before.admission, &before.degrade) != (&settings.admission, &settings.degrade) {
+            instance.guard = Guard::new(settings);
             // The new admission control has not admitted any request yet.
             for root in self.tasks.ids() {
                 if self.tasks[root].instance == id && self.tasks[root].root == root {

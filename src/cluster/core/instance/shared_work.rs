@@ -85,7 +85,7 @@ impl Core {
         }
     }
 
-    /// The same for work on shared cores.
+    /// Work on shared cores has ended: it was wasted from the moment at which its caller gave up.
     pub(super) fn account_shared_waste(&mut self, ended: EndedWork) {
         let task = &self.tasks[ended.task];
         let instance = &self.instances[task.instance];

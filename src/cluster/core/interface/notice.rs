@@ -12,7 +12,7 @@ pub(crate) enum Notice {
     Crashed(InstanceId),
     /// An instance has started.
     Started(InstanceId),
-    /// An instance is up, and does what its start needs.
+    /// An instance is up, and runs its start-up steps.
     Initializing(InstanceId),
     /// An instance is paused from now on, or resumes.
     PauseChanged(InstanceId),

@@ -1,5 +1,5 @@
 //! Steps that a station does: the task waits until the station reports how the step has ended. Requests that a
-//! station keeps waiting outside of their instance use the same mechanism.
+//! station holds before their instance accepts them use the same mechanism.
 
 use crate::core::handler::step_key;
 use crate::core::handler::task::TaskState;
@@ -49,7 +49,7 @@ impl Core {
         self.continue_after_step(step.task, outcome);
     }
 
-    /// The same for a step that has failed because there is no leader.
+    /// A step has failed because there is no leader.
     pub(crate) fn end_step_without_leader(&mut self, step: StepId) {
         if self.is_waiting(step) {
             self.record_leaderless_cause(step.task);
@@ -64,14 +64,14 @@ impl Core {
         self.agenda.push(AgendaItem::Resume(id));
     }
 
-    /// A request that has reached its instance waits outside until a station lets it continue.
+    /// A request that has reached its instance is held until a station lets it continue.
     pub(crate) fn hold_request(&mut self, root: TaskId) -> StepId {
         let step = self.wait_for_station(root);
         self.add_unaccepted(root);
         step
     }
 
-    /// A request that was kept outside reaches its instance once more.
+    /// A request that was held reaches its instance once more.
     pub(crate) fn deliver_held_request(&mut self, step: StepId) {
         if self.is_waiting(step) {
             self.remove_unaccepted(self.tasks[step.task].instance);
@@ -80,7 +80,7 @@ impl Core {
         }
     }
 
-    /// A request that was kept outside has waited long enough for a leader.
+    /// A request that was held has waited long enough for a leader.
     pub(crate) fn refuse_held_request(&mut self, step: StepId) {
         if self.is_waiting(step) {
             self.remove_unaccepted(self.tasks[step.task].instance);

@@ -145,7 +145,7 @@ impl Network {
         !self.disturbances.is_empty()
     }
 
-    /// As [`Self::carry`] where the path is known, and not disturbed.
+    /// As [`Self::latency`] where the path is known, and not disturbed.
     #[inline(always)]
     pub(crate) fn latency_on(&self, path: PathId, key: u64) -> Option<Duration> {
         let (latency, bits) = self.survive(path, key)?;
@@ -167,7 +167,7 @@ impl Network {
         Some((&path.latency, bits))
     }
 
-    /// The rest of [`Self::carry`] while faults disturb the network. Separate, to keep the common path short.
+    /// The rest of [`Self::latency`] while faults disturb the network. Separate, to keep the common path short.
     #[cold]
     fn disturbed_latency(
         &self,

@@ -69,7 +69,7 @@ impl Core {
         }
     }
 
-    /// The same for its answer.
+    /// How long an answer takes to its caller; `None` if it is lost.
     fn answer_time(&self, root: TaskId) -> Option<Duration> {
         let task = &self.tasks[root];
         let key = task.key ^ purpose::ANSWER;
@@ -94,7 +94,7 @@ impl Core {
         self.paths_between(&self.sites[call.site], from, root.instance)
     }
 
-    /// The same from an instance, or from none for a workload, whose paths never depend on zones.
+    /// As [`Self::paths_of`]; `from` is none for a workload, whose paths never depend on zones.
     #[inline(always)]
     pub(in crate::core) fn paths_between(
         &self,

@@ -20,17 +20,18 @@ pub(crate) struct Keys {
 
 impl Keys {
     pub(crate) fn new(keys: model::Keys) -> Self {
-        let mut made = Self {
+        let mut distribution = Self {
             count: keys.count,
             zipf: keys.zipf,
             low: 0.0,
             high: 0.0,
             close: 0.0,
         };
-        made.low = made.integral(1.5) - 1.0;
-        made.high = made.integral(f64::from(keys.count) + 0.5);
-        made.close = 2.0 - made.inverse(made.integral(2.5) - made.weight(2.0));
-        made
+        distribution.low = distribution.integral(1.5) - 1.0;
+        distribution.high = distribution.integral(f64::from(keys.count) + 0.5);
+        distribution.close =
+            2.0 - distribution.inverse(distribution.integral(2.5) - distribution.weight(2.0));
+        distribution
     }
 
     /// A key below the count: the k-th has a share proportional to `k^-zipf`.

@@ -100,13 +100,13 @@ impl Workload {
         self.schedule(w, at, engine);
     }
 
-    /// The first half of that.
+    /// Draws the time of its next arrival; `None`: never.
     #[inline(always)]
     pub(super) fn draw_arrival(&mut self, now: Instant) -> Option<Instant> {
         self.source.next(now, self.surge, &mut self.stream)
     }
 
-    /// The second half.
+    /// Schedules the arrival that was drawn.
     #[inline(always)]
     pub(super) fn schedule(&mut self, w: u32, at: Option<Instant>, engine: &mut Engine<Event>) {
         self.stamp = match at {
