@@ -7,7 +7,7 @@ use std::marker::PhantomData;
 use clock::{Duration, Instant};
 
 use crate::event::{Payload, Stamp};
-use crate::fel::FutureEventList;
+use crate::event_list::FutureEventList;
 use crate::key::{self, RESERVED, SEQ_END, TIME_END};
 use crate::random::mix;
 use crate::timers::{self, Fifo, TimerClass};

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use crate::fel::FutureEventList;
+use crate::event_list::FutureEventList;
 
 #[derive(Default)]
 pub(crate) struct Heap(BinaryHeap<Reverse<u128>>);

@@ -14,16 +14,16 @@
 //! most 60 rungs all times are separate.
 
 use crate::buckets::Chunks;
-use crate::fel::FutureEventList;
+use crate::event_list::FutureEventList;
 use crate::key::{self, TIME_END};
 use crate::rung::Rung;
 
 // The three values were the fastest of a grid, with exponential increments and 10 to 10^6 events.
 
 /// The bottom is split when a key would be inserted further than this from its end.
-const BOTTOM_MOST: usize = 48;
+const MAX_BOTTOM: usize = 48;
 /// This many keys are sorted rather than spread over a rung.
-const SORT_MOST: usize = 48;
+const MAX_SORTED: usize = 48;
 /// Keys per bucket where times are even; up to twice as many, as widths are powers of two.
 const PER_BUCKET: usize = 2;
 
@@ -48,7 +48,7 @@ pub(crate) struct Ladder {
 impl Default for Ladder {
     fn default() -> Self {
         Self {
-            bottom: Vec::with_capacity(2 * BOTTOM_MOST),
+            bottom: Vec::with_capacity(2 * MAX_BOTTOM),
             bottom_end: u128::MAX,
             spill: Vec::new(),
             spill_end: TIME_END,
@@ -69,7 +69,7 @@ impl FutureEventList for Ladder {
         }
         let len = self.bottom.len();
         // The second condition is never true. It tells the compiler that `push` does not have to make room.
-        if len >= BOTTOM_MOST || len == self.bottom.capacity() {
+        if len >= MAX_BOTTOM || len == self.bottom.capacity() {
             return self.insert_into_bottom(key);
         }
         self.bottom.push(key);
@@ -111,7 +111,7 @@ impl Ladder {
         self.bottom.insert(place, key);
         // Only inserting far from the end is expensive. Keys of the same time are split only for the newest
         // key: older ones are timers, which arrive in the order of their keys.
-        let far = self.bottom.len() - place > BOTTOM_MOST;
+        let far = self.bottom.len() - place > MAX_BOTTOM;
         if far && (place == 0 || key::time(self.bottom[0]) > key::time(key)) {
             // The later half becomes spill.
             let half = self.bottom.len() / 2;
@@ -167,7 +167,7 @@ impl Ladder {
     /// new rung.
     fn settle_spill(&mut self) -> bool {
         let (mut least, mut most) = (u128::MAX, 0);
-        if self.spill.len() > SORT_MOST {
+        if self.spill.len() > MAX_SORTED {
             for &key in &self.spill {
                 least = least.min(key);
                 most = most.max(key);
@@ -181,7 +181,7 @@ impl Ladder {
         std::mem::swap(&mut self.bottom, &mut self.spill);
         self.bottom.sort_unstable_by(|a, b| b.cmp(a));
         self.later -= self.bottom.len();
-        self.bottom_end = if self.bottom.len() > SORT_MOST {
+        self.bottom_end = if self.bottom.len() > MAX_SORTED {
             // New keys of the same time are greater.
             self.bottom[0] + 1
         } else if self.spill_end >= TIME_END {

@@ -10,9 +10,9 @@
 
 mod buckets;
 mod event;
+mod event_list;
 mod event_loop;
 mod exp;
-mod fel;
 #[cfg(test)]
 mod heap;
 mod key;

@@ -10,7 +10,7 @@ use crate::random::{Bits, Keyed};
 use crate::ziggurat::{exp1, normal, quick_exp1, quick_normal};
 
 /// No draw is longer: ten years of 365 days, in nanoseconds.
-const LONGEST: u64 = 10 * 365 * 86_400 * SECOND;
+const MAX_NANOS: u64 = 10 * 365 * 86_400 * SECOND;
 
 /// A truncated normal redraws this often before it gives 0. With a mean of at least 0, that has a
 /// probability of at most 2^-64.
@@ -112,7 +112,7 @@ impl Sampler {
     #[inline]
     pub fn sample(&self, bits: &mut impl Bits) -> Duration {
         match self {
-            Self::Constant(ns) => Duration::from_nanos(*ns.min(&LONGEST)),
+            Self::Constant(ns) => Duration::from_nanos(*ns.min(&MAX_NANOS)),
             Self::Exponential { mean } => rounded(exp1(bits) * mean),
             Self::Lognormal { mu, sigma } => rounded(exp(mu + sigma * normal(bits))),
             _ => rounded(self.other(bits)),
@@ -128,7 +128,7 @@ impl Sampler {
             Self::Lognormal { mu, sigma } if let Some(z) = quick_normal(first) => {
                 exp(mu + sigma * z)
             }
-            Self::Constant(ns) => return Duration::from_nanos(ns.min(LONGEST)),
+            Self::Constant(ns) => return Duration::from_nanos(ns.min(MAX_NANOS)),
             _ => return self.draw_any(bits),
         };
         rounded(ns)
@@ -146,7 +146,7 @@ impl Sampler {
     /// account (without it, shapes of 1 and below would have none).
     pub fn mean(&self) -> f64 {
         match *self {
-            Self::Constant(ns) => ns.min(LONGEST) as f64,
+            Self::Constant(ns) => ns.min(MAX_NANOS) as f64,
             Self::Exponential { mean } => mean,
             Self::Uniform { low, width } => low + 0.5 * width,
             Self::Normal { mean, sd } => truncated_normal_mean(mean, sd),
@@ -238,10 +238,10 @@ impl Mixture {
     }
 }
 
-/// Rounded nanoseconds, limited to 0 and [`LONGEST`]; NaN becomes 0.
+/// Rounded nanoseconds, limited to 0 and [`MAX_NANOS`]; NaN becomes 0.
 #[inline(always)]
 fn rounded(ns: f64) -> Duration {
-    quickly_rounded(ns).unwrap_or_else(|| Duration::from_nanos(((ns + 0.5) as u64).min(LONGEST)))
+    quickly_rounded(ns).unwrap_or_else(|| Duration::from_nanos(((ns + 0.5) as u64).min(MAX_NANOS)))
 }
 
 /// Nanoseconds from 0 to 13 days, with halves rounded up; `None` for others.
@@ -349,9 +349,9 @@ fn truncated_normal_mean(mean: f64, sd: f64) -> f64 {
 }
 
 /// Bounded: the mean of the conditioned variate. Unbounded: that of the lesser of the variate and
-/// [`LONGEST`].
+/// [`MAX_NANOS`].
 fn pareto_mean(minimum: f64, shape: f64, maximum: Option<f64>) -> f64 {
-    let end = maximum.unwrap_or(LONGEST as f64);
+    let end = maximum.unwrap_or(MAX_NANOS as f64);
     let ratio = minimum / end;
     // The integral of the survival function from the minimum to the end, over the minimum.
     let tail = if (shape - 1.0).abs() < 1e-9 {
@@ -387,7 +387,7 @@ mod tests {
             (-0.3, 0),
             (-7.0, 0),
             (f64::NAN, 0),
-            (f64::INFINITY, LONGEST),
+            (f64::INFINITY, MAX_NANOS),
             (1e17, 100_000_000_000_000_000),
         ];
         for (ns, whole) in cases.into_iter().chain(ends) {

@@ -5,7 +5,7 @@
 //! into the ladder if its slot is taken, or if it is too late for the wheel. The span of a slot follows the rate of
 //! events; it changes the speed, never the order.
 
-use crate::fel::FutureEventList;
+use crate::event_list::FutureEventList;
 use crate::key;
 use crate::ladder::Ladder;
 use std::hint::select_unpredictable;

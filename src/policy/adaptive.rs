@@ -14,7 +14,7 @@ const MIN_FILL_RATE: f64 = 0.5;
 /// The bucket holds the tokens of one second, and at least this many.
 const MIN_CAPACITY: f64 = 1.0;
 /// The rate stays below this multiple of the measured rate of answers.
-const MOST_OVER_MEASURED: f64 = 2.0;
+const MAX_OVER_MEASURED: f64 = 2.0;
 
 /// A limit on the rate of attempts that adapts to throttling. There is no limit before the first throttling.
 ///
@@ -87,7 +87,7 @@ impl AdaptiveRateLimiter {
             self.cubic.success(now)
         };
         self.refill(now);
-        let rate = wanted.min(MOST_OVER_MEASURED * measured);
+        let rate = wanted.min(MAX_OVER_MEASURED * measured);
         self.rate = rate.max(MIN_FILL_RATE);
         self.capacity = rate.max(MIN_CAPACITY);
         self.tokens = self.tokens.min(self.capacity);

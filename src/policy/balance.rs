@@ -191,12 +191,12 @@ impl Balancer {
     #[inline]
     pub fn sent(&mut self, now: Instant, instance: u32) {
         if self.watches() {
-            self.note_sent(now, instance);
+            self.record_sent(now, instance);
         }
     }
 
     #[inline(never)]
-    fn note_sent(&mut self, now: Instant, instance: u32) {
+    fn record_sent(&mut self, now: Instant, instance: u32) {
         match self {
             Self::ZoneAware(b) => b.sent(now, instance),
             Self::LeastRequests(b) => b.sent(instance),
@@ -209,12 +209,12 @@ impl Balancer {
     #[inline]
     pub fn ended(&mut self, now: Instant, instance: u32, latency: Duration, outcome: Outcome) {
         if self.watches() {
-            self.note_ended(now, instance, latency, outcome);
+            self.record_ended(now, instance, latency, outcome);
         }
     }
 
     #[inline(never)]
-    fn note_ended(&mut self, now: Instant, instance: u32, latency: Duration, outcome: Outcome) {
+    fn record_ended(&mut self, now: Instant, instance: u32, latency: Duration, outcome: Outcome) {
         match self {
             Self::ZoneAware(b) => b.ended(now, instance, latency, outcome),
             Self::LeastRequests(b) => b.ended(instance),

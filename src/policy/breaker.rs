@@ -135,7 +135,7 @@ impl CircuitBreaker {
                 if ends.is_none_or(|ends| now < ends) {
                     return Err(Rejected { retry_at: *ends });
                 }
-                self.turn(State::HalfOpen {
+                self.transition_to(State::HalfOpen {
                     admitted: 1,
                     ended: Tally::default(),
                 });
@@ -295,7 +295,7 @@ impl CircuitBreaker {
                 EndOfOpen::At => Some(end),
                 EndOfOpen::After => end.checked_add(Duration::from_nanos(1)),
             });
-        self.turn(State::Open { ends });
+        self.transition_to(State::Open { ends });
         self.evaluate_at = NEVER;
     }
 
@@ -304,11 +304,11 @@ impl CircuitBreaker {
         if !self.counts_starts {
             self.window.clear();
         }
-        self.turn(State::Closed);
+        self.transition_to(State::Closed);
         self.evaluate_at = next_evaluation(self.judged, now).unwrap_or(NEVER);
     }
 
-    fn turn(&mut self, state: State) {
+    fn transition_to(&mut self, state: State) {
         self.state = state;
         self.epoch = self.epoch.checked_add(1).unwrap_or(1);
     }

@@ -87,7 +87,7 @@ impl Bulkhead {
         if next.is_some() {
             self.first += 1;
             self.waiting -= 1;
-            self.drop_left();
+            self.drop_departed();
         } else {
             debug_assert!(self.running > 0, "released more often than admitted");
             self.running = self.running.saturating_sub(1);
@@ -103,7 +103,7 @@ impl Bulkhead {
         let place = self.queue.get_mut((ticket.0 - self.first) as usize);
         if place.and_then(Option::take).is_some() {
             self.waiting -= 1;
-            self.drop_left();
+            self.drop_departed();
         }
         Left::Waiting
     }
@@ -123,7 +123,7 @@ impl Bulkhead {
         self.waiting
     }
 
-    fn drop_left(&mut self) {
+    fn drop_departed(&mut self) {
         while let Some(None) = self.queue.front() {
             self.queue.pop_front();
             self.first += 1;

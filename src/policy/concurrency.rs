@@ -106,7 +106,7 @@ impl ConcurrencyLimit {
             } => {
                 let bounds = Bounds::new(min, max);
                 let aimd = Aimd::new(bounds, backoff, timeout);
-                (bounds.bring_in(initial), Algorithm::Aimd(aimd))
+                (bounds.clamp(initial), Algorithm::Aimd(aimd))
             }
             ConcurrencyAlgorithm::Vegas {
                 initial,
@@ -263,12 +263,12 @@ impl Bounds {
     }
 
     #[inline]
-    fn bring_in(self, limit: u32) -> u32 {
+    fn clamp(self, limit: u32) -> u32 {
         limit.clamp(self.min, self.max)
     }
 
     #[inline]
-    fn bring_in_f64(self, limit: f64) -> f64 {
+    fn clamp_f64(self, limit: f64) -> f64 {
         limit.min(f64::from(self.max)).max(f64::from(self.min))
     }
 }

@@ -117,7 +117,7 @@ impl Hedge {
     }
 
     /// A copy waits, or its attempt is in flight.
-    pub(crate) fn rested(
+    pub(crate) fn on_waiting(
         &mut self,
         now: Instant,
         more: bool,

@@ -168,37 +168,37 @@ impl OutlierDetector {
         if let Some(next) = self.next
             && now.as_nanos() >= next
         {
-            self.judge_up_to(next, now.as_nanos());
+            self.evaluate_up_to(next, now.as_nanos());
         }
     }
 
     /// Carries out the evaluations from `first` to the last one that is not after `now`. Only the first of them
     /// has requests to judge by. What the others do to an instance does not depend on other instances.
     #[cold]
-    fn judge_up_to(&mut self, first: u64, now: u64) {
+    fn evaluate_up_to(&mut self, first: u64, now: u64) {
         let last = now - now % self.interval;
         let grpc = self.config.rules == EjectionRules::Grpc;
         if !grpc {
-            self.come_back(first, first);
+            self.uneject(first, first);
         }
         if self.counted {
             self.counted = false;
-            self.judge(first);
+            self.evaluate_rates(first);
         }
         if grpc {
-            self.come_back(first, first);
+            self.uneject(first, first);
         }
-        self.calm_down(first, first);
+        self.decay_multipliers(first, first);
         if last > first {
             let second = first + self.interval;
-            self.come_back(second, last);
-            self.calm_down(second, last);
+            self.uneject(second, last);
+            self.decay_multipliers(second, last);
         }
         self.next = last.checked_add(self.interval);
     }
 
     /// Returns the instances whose ejection ends at one of the evaluations `first..=last`.
-    fn come_back(&mut self, first: u64, last: u64) {
+    fn uneject(&mut self, first: u64, last: u64) {
         if self.ejected == 0 {
             return;
         }
@@ -230,7 +230,7 @@ impl OutlierDetector {
 
     /// Lowers the multiplier of all healthy instances, once for each of the times `first..=last` that is at
     /// least an interval after their return.
-    fn calm_down(&mut self, first: u64, last: u64) {
+    fn decay_multipliers(&mut self, first: u64, last: u64) {
         for host in &mut self.hosts {
             if host.is_ejected || host.multiplier == 0 {
                 continue;
@@ -246,7 +246,7 @@ impl OutlierDetector {
     }
 
     /// Ejects by the rates of the interval that ends at `at`, and begins the next one.
-    fn judge(&mut self, at: u64) {
+    fn evaluate_rates(&mut self, at: u64) {
         let mut rates = core::mem::take(&mut self.rates);
         if let Some(SuccessRate {
             factor,

@@ -5,10 +5,10 @@
 
 use crate::bulkhead::BulkheadCounts;
 use crate::config::{LayerConfig, PolicyConfig};
-use crate::copies::Place;
 use crate::driver::{Action, Attempt, Env, Sink, TimerId, Token};
 use crate::frame::{Frame, Root};
 use crate::hedge::Hedge;
+use crate::hedged_call::SlotOwner;
 use crate::layer::{Fired, Layer};
 use crate::outcome::Outcome;
 use crate::walk::{Reached, Step};
@@ -98,20 +98,20 @@ impl Pipeline {
 
     /// The model language's name of the layer that a timer belongs to.
     pub fn layer_name(&self, timer: TimerId) -> Option<&'static str> {
-        match self.place(timer)? {
-            Place::Outside(at) => Some(self.layers[at].name()),
-            Place::Hedge => Some("hedge"),
-            Place::Inside(_, at) => Some(self.layers[self.outside + at].name()),
+        match self.slot_owner(timer)? {
+            SlotOwner::Outside(at) => Some(self.layers[at].name()),
+            SlotOwner::Hedge => Some("hedge"),
+            SlotOwner::Inside(_, at) => Some(self.layers[self.outside + at].name()),
         }
     }
 
     /// The duration of a timer that is always the same, such as that of a constant timeout or hedging delay. A
     /// driver can keep such timers in a queue instead of a heap.
     pub fn is_constant_timeout(&self, timer: TimerId) -> Option<Duration> {
-        let layer = match self.place(timer)? {
-            Place::Outside(at) => &self.layers[at],
-            Place::Hedge => return self.hedge.as_ref()?.constant(),
-            Place::Inside(_, at) => &self.layers[self.outside + at],
+        let layer = match self.slot_owner(timer)? {
+            SlotOwner::Outside(at) => &self.layers[at],
+            SlotOwner::Hedge => return self.hedge.as_ref()?.constant(),
+            SlotOwner::Inside(_, at) => &self.layers[self.outside + at],
         };
         match layer {
             Layer::Timeout(layer) => layer.constant(),
@@ -215,10 +215,10 @@ impl Pipeline {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) {
-        match self.place(timer) {
+        match self.slot_owner(timer) {
             None => {}
-            Some(Place::Hedge) => self.fire_hedge(now, token, call, env, out),
-            Some(Place::Outside(at)) => {
+            Some(SlotOwner::Hedge) => self.fire_hedge(now, token, call, env, out),
+            Some(SlotOwner::Outside(at)) => {
                 let step = match self.outside(call).fire(now, at, env, out) {
                     Fired::Stale | Fired::Wait => return,
                     Fired::Descend => Step::Down(at + 1),
@@ -229,7 +229,7 @@ impl Pipeline {
                 };
                 self.walk(now, token, call, step, env, out);
             }
-            Some(Place::Inside(copy, at)) => {
+            Some(SlotOwner::Inside(copy, at)) => {
                 let mut path = self.inside(call, copy);
                 let step = match path.fire(now, at, env, out) {
                     Fired::Stale | Fired::Wait => return,

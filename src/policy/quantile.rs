@@ -15,7 +15,7 @@ const BUCKETS: usize = (u64::BITS - BITS + 1) as usize * PER_DOUBLING;
 /// How many latencies make one generation.
 const GENERATION: u32 = 1_000;
 /// The least number of latencies for a result.
-const FEWEST: u32 = 100;
+const MIN_SAMPLES: u32 = 100;
 
 /// The latency below or at which a share of the last 1,000 to 2,000 lies, with a relative error of
 /// at most 1/32.
@@ -50,23 +50,23 @@ impl RecentQuantile {
     /// Adds a latency. Takes constant time, except once per generation.
     pub(crate) fn add(&mut self, latency: Duration) {
         if self.fresh == GENERATION {
-            self.turn();
+            self.rotate();
         }
         let bucket = bucket(latency.as_nanos());
         self.running[bucket] += 1;
         self.fresh += 1;
         self.all += 1;
         self.below += u32::from(bucket < self.at);
-        self.settle();
+        self.seek_rank();
     }
 
     /// `None` while there are fewer than a hundred latencies.
     pub(crate) fn value(&self) -> Option<Duration> {
-        (self.all >= FEWEST).then(|| Duration::from_nanos(middle(self.at)))
+        (self.all >= MIN_SAMPLES).then(|| Duration::from_nanos(middle(self.at)))
     }
 
     /// The current generation becomes the previous one.
-    fn turn(&mut self) {
+    fn rotate(&mut self) {
         core::mem::swap(&mut self.running, &mut self.before);
         self.running.fill(0);
         self.all = core::mem::take(&mut self.fresh);
@@ -74,7 +74,7 @@ impl RecentQuantile {
     }
 
     /// Moves to the bucket in which the latency of the nearest rank lies.
-    fn settle(&mut self) {
+    fn seek_rank(&mut self) {
         let rank = ((self.quantile * f64::from(self.all)).ceil() as u32).max(1);
         while self.below >= rank {
             self.at -= 1;

@@ -223,8 +223,8 @@ impl<M: Meter> Pages<M> {
         if self.pages.len() <= page {
             self.pages.resize_with(page + 1, Vec::new);
         }
-        let fresh = || Lane::new(self.meter.fresh());
-        self.pages[page].resize_with(PAGE.min(lanes) as usize, fresh);
+        let initial_state = || Lane::new(self.meter.initial_state());
+        self.pages[page].resize_with(PAGE.min(lanes) as usize, initial_state);
     }
 }
 

@@ -11,7 +11,7 @@ use crate::frame::{Frame, Root};
 use crate::layer::{Ascend, Descend, Fired};
 use crate::outcome::Outcome;
 use crate::retry_budget::{Drawn, RetryBudget};
-use crate::tried::Notes;
+use crate::tried::RetryHistories;
 use clock::{Duration, Instant};
 
 #[derive(Clone, Debug)]
@@ -24,7 +24,7 @@ pub(crate) struct RetryLayer {
     /// Boxed, as it is rare and large.
     limiter: Option<Box<AdaptiveRateLimiter>>,
     /// Only used if retries go to another instance.
-    notes: Notes,
+    histories: RetryHistories,
 }
 
 impl RetryLayer {
@@ -41,7 +41,7 @@ impl RetryLayer {
             limiter: config
                 .adaptive
                 .map(|config| Box::new(AdaptiveRateLimiter::new(config))),
-            notes: Notes::default(),
+            histories: RetryHistories::default(),
             config: config.clone(),
         }
     }
@@ -196,7 +196,7 @@ impl RetryLayer {
         let n = call.next_step();
         let memory = match self.config.repicks {
             0 => call.word(),
-            _ => &mut self.notes.of(call.word()).memory,
+            _ => &mut self.histories.of(call.word()).memory,
         };
         let delay = backoff::delay(backoff, self.config.jitter, n, memory, &mut || env.random());
         match (self.config.heed, pushback) {
@@ -232,7 +232,7 @@ impl RetryLayer {
             return root.forget_target();
         }
         let was_sent = call.was_sent(root.sent());
-        let tried = &mut self.notes.of(call.word()).tried;
+        let tried = &mut self.histories.of(call.word()).tried;
         if was_sent {
             tried.push(root.target(env));
         }
@@ -288,7 +288,7 @@ impl RetryLayer {
     #[inline]
     fn forget(&mut self, frame: &mut Frame) {
         if self.config.repicks > 0 {
-            self.notes.drop(*CallMut(frame).word());
+            self.histories.drop(*CallMut(frame).word());
         }
     }
 
@@ -345,7 +345,7 @@ impl RetryLayer {
     /// Whether no call holds anything from the budget.
     #[cfg(test)]
     pub(crate) fn is_idle(&self) -> bool {
-        self.budget.as_ref().is_none_or(RetryBudget::is_idle) && self.notes.is_empty()
+        self.budget.as_ref().is_none_or(RetryBudget::is_idle) && self.histories.is_empty()
     }
 
     /// Whether the state that calls share is within its bounds.

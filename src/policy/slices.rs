@@ -58,12 +58,12 @@ impl<T: Copy + Default + AddAssign + SubAssign> Slices<T> {
     #[inline]
     fn advance(&mut self, now: Instant) {
         if now.as_nanos() >= self.end {
-            self.forget(now.as_nanos());
+            self.expire(now.as_nanos());
         }
     }
 
     #[cold]
-    fn forget(&mut self, now: u64) {
+    fn expire(&mut self, now: u64) {
         let steps = (now - self.end) / self.width + 1;
         if steps >= self.slots.len() as u64 {
             self.clear();

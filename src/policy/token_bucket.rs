@@ -18,7 +18,7 @@ impl TokenBucket {
     /// `burst` tokens at most (below 1 taken as 1, and down to multiples of 2^-24).
     pub fn new(rate: f64, burst: f64) -> Self {
         let cells = Cells::new(rate, burst);
-        let full_at = cells.fresh();
+        let full_at = cells.initial_state();
         Self { cells, full_at }
     }
 
@@ -41,7 +41,7 @@ impl TokenBucket {
     /// [`Rejected`] if the next token is available too late; no token is taken.
     #[inline]
     pub fn reserve(&mut self, now: Instant, max_wait: Duration) -> Result<Instant, Rejected> {
-        let turn = self.cells.turn(&self.full_at, now);
+        let turn = self.cells.next_slot(&self.full_at, now);
         if turn > now + max_wait || turn == Instant::NEVER {
             return Err(refusal(turn, max_wait, Instant::ZERO));
         }

@@ -33,7 +33,7 @@ pub(crate) enum Reached {
     /// All layers are done with it.
     Top(Outcome),
     /// It waits in one of them.
-    Rest,
+    Waiting,
 }
 
 // The arguments are the whole context of a walk; the compiler optimises them better than a struct. Functions
@@ -62,13 +62,13 @@ impl Path<'_> {
                     Descend::Pass => at += 1,
                     Descend::Wait => {
                         out.rests(id);
-                        return Reached::Rest;
+                        return Reached::Waiting;
                     }
                     Descend::Refuse => break,
                 }
             }
             // Reborrowed, so that the path itself can stay in registers.
-            match self.lend().refused(now, at, env, out) {
+            match self.reborrow().refused(now, at, env, out) {
                 Ok(next) => at = next,
                 Err(reached) => return reached,
             }
@@ -94,7 +94,7 @@ impl Path<'_> {
                 Ascend::Again => return Ok(at + 1),
                 Ascend::Wait => {
                     out.rests(id);
-                    return Err(Reached::Rest);
+                    return Err(Reached::Waiting);
                 }
             }
         }
@@ -114,7 +114,7 @@ impl Path<'_> {
         self.ascend(now, at, Outcome::Rejected, env, out)
     }
 
-    fn lend(&mut self) -> Path<'_> {
+    fn reborrow(&mut self) -> Path<'_> {
         Path {
             layers: &mut *self.layers,
             frames: &mut *self.frames,
@@ -164,7 +164,7 @@ impl Path<'_> {
                 Some(Outcome::Rejected)
             }
             Reached::Top(outcome) => Some(outcome),
-            Reached::Rest => None,
+            Reached::Waiting => None,
         }
     }
 

@@ -4,10 +4,10 @@
 
 mod backlog;
 mod batch_means;
-mod family;
 mod gauge;
 mod histogram;
 mod interval;
+mod multiple_testing;
 mod paired;
 mod series;
 mod stopping;
@@ -16,10 +16,10 @@ mod warmup;
 
 pub use backlog::Backlog;
 pub use batch_means::{BATCHES, FINER, WithinRun, batch_means, sections};
-pub use family::{bonferroni, holm};
 pub use gauge::Gauge;
 pub use histogram::Histogram;
 pub use interval::{Interval, Summary};
+pub use multiple_testing::{bonferroni, holm};
 pub use paired::Paired;
 pub use series::{Batch, BoundedSeries};
 pub use stopping::next_look;

@@ -12,8 +12,8 @@ use stormglass_engine::{Engine, Payload, Sampler, Stamp, standard_exponential};
 
 #[path = "../buckets.rs"]
 mod buckets;
-#[path = "../fel.rs"]
-mod fel;
+#[path = "../event_list.rs"]
+mod event_list;
 #[path = "../heap.rs"]
 mod heap;
 #[path = "../key.rs"]
@@ -25,7 +25,7 @@ mod rung;
 #[path = "../wheel.rs"]
 mod wheel;
 
-use fel::FutureEventList;
+use event_list::FutureEventList;
 use heap::Heap;
 use ladder::Ladder;
 use wheel::Wheel;

@@ -42,7 +42,7 @@ struct Priority {
 }
 
 /// The maximum number of user levels, which keeps the histogram small.
-const USER_LEVELS_MOST: u32 = 100_000;
+const MAX_USER_LEVELS: u32 = 100_000;
 
 /// How long user levels are valid.
 const SHUFFLE: u64 = 3_600 * SECOND;
@@ -51,7 +51,7 @@ impl PriorityShedding {
     pub(super) fn new(config: &PriorityConfig) -> Self {
         Self {
             config: *config,
-            user_levels: config.user_levels.clamp(1, USER_LEVELS_MOST),
+            user_levels: config.user_levels.clamp(1, MAX_USER_LEVELS),
             bound: Level::MAX,
             window_end: Instant::ZERO,
             requests: 0,

@@ -121,13 +121,15 @@ impl Walk {
 /// The least prime not below `n`, and at least 3.
 fn prime(n: u32) -> u32 {
     // The greatest prime of 32 bits.
-    const MOST: u32 = 4_294_967_291;
+    const LARGEST_PRIME: u32 = 4_294_967_291;
     let is_prime = |n: &u32| {
         (2u32..)
             .take_while(|d| u64::from(*d) * u64::from(*d) <= u64::from(*n))
             .all(|d| !n.is_multiple_of(d))
     };
-    (n.clamp(3, MOST)..=MOST).find(is_prime).unwrap_or(MOST)
+    (n.clamp(3, LARGEST_PRIME)..=LARGEST_PRIME)
+        .find(is_prime)
+        .unwrap_or(LARGEST_PRIME)
 }
 
 #[cfg(test)]

@@ -31,6 +31,6 @@ impl Aimd {
         } else {
             limit
         };
-        self.bounds.bring_in(next)
+        self.bounds.clamp(next)
     }
 }

@@ -152,7 +152,7 @@ impl Gradient {
         let gradient = ((calm + calm * self.buffer) / present).clamp(0.5, 2.0);
         let limit = f64::from(self.limit) * gradient;
         // By the square root the limit grows while latency is low; it is also the room for a burst.
-        let next = self.bounds.bring_in((limit + libm::sqrt(limit)) as u32);
+        let next = self.bounds.clamp((limit + libm::sqrt(limit)) as u32);
         let least = self.bounds.min;
         self.at_minimum = if self.limit == least && next == least {
             self.at_minimum + 1

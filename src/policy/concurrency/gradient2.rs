@@ -25,7 +25,7 @@ impl Gradient2 {
         tolerance: f64,
     ) -> Self {
         Self {
-            estimate: f64::from(bounds.bring_in(initial)),
+            estimate: f64::from(bounds.clamp(initial)),
             bounds,
             queue: f64::from(queue),
             smoothing,
@@ -51,7 +51,7 @@ impl Gradient2 {
             let gradient = (self.tolerance * long / short).clamp(0.5, 1.0);
             let next = self.estimate * gradient + self.queue;
             let next = self.estimate * (1.0 - self.smoothing) + next * self.smoothing;
-            self.estimate = self.bounds.bring_in_f64(next);
+            self.estimate = self.bounds.clamp_f64(next);
         }
         self.limit()
     }

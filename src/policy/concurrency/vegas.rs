@@ -37,7 +37,7 @@ impl Vegas {
     ) -> Self {
         let bounds = Bounds::new(1, max);
         Self {
-            estimate: f64::from(bounds.bring_in(initial)),
+            estimate: f64::from(bounds.clamp(initial)),
             bounds,
             alpha,
             beta,
@@ -93,7 +93,7 @@ impl Vegas {
                 return;
             }
         };
-        let next = self.bounds.bring_in_f64(next);
+        let next = self.bounds.clamp_f64(next);
         self.estimate = (1.0 - self.smoothing) * estimate + self.smoothing * next;
     }
 }

@@ -57,12 +57,12 @@ impl Custom for Erratic {
             *call += 1;
             return Record::Again(Duration::from_nanos(chance >> 8 & 15));
         }
-        self.let_go(call);
+        self.release_state(call);
         Record::End(outcome)
     }
 
     fn release(&mut self, _now: Instant, call: &mut u64) {
-        self.let_go(call);
+        self.release_state(call);
     }
 
     fn breaker_state(&self) -> Option<BreakerState> {
@@ -78,7 +78,7 @@ impl Custom for Erratic {
 }
 
 impl Erratic {
-    fn let_go(&mut self, call: &mut u64) {
+    fn release_state(&mut self, call: &mut u64) {
         assert_ne!(*call, 0, "a call is given back once");
         *call = 0;
         self.held -= 1;

@@ -23,7 +23,7 @@ const WAITS_AGAIN: u32 = 1 << 31;
 
 /// Keeps a call that is refused repeatedly without delay from running forever: there are as many runs as
 /// numbers for attempts.
-const MOST_RUNS: u32 = Attempt::MAX as u32 + 1;
+const MAX_RUNS: u32 = Attempt::MAX as u32 + 1;
 
 #[derive(Clone, Debug)]
 pub(crate) struct CustomLayer {
@@ -137,8 +137,8 @@ impl CustomLayer {
                 *frame = Frame::default();
                 Ascend::Pass(outcome)
             }
-            Record::Again(_) if frame.state & RUNS >= MOST_RUNS || !root.can_send() => {
-                self.let_go(now, frame);
+            Record::Again(_) if frame.state & RUNS >= MAX_RUNS || !root.can_send() => {
+                self.release_state(now, frame);
                 Ascend::Pass(outcome)
             }
             Record::Again(Duration::ZERO) => {
@@ -178,11 +178,11 @@ impl CustomLayer {
             out.push(Action::CancelTimer(id));
         }
         if frame.state != 0 {
-            self.let_go(now, frame);
+            self.release_state(now, frame);
         }
     }
 
-    fn let_go(&mut self, now: Instant, frame: &mut Frame) {
+    fn release_state(&mut self, now: Instant, frame: &mut Frame) {
         let Frame {
             index, mut word, ..
         } = core::mem::take(frame);

@@ -39,12 +39,12 @@ impl Meter for Cells {
     /// When the bucket will be full again, in the flow's units.
     type State = u128;
 
-    fn fresh(&self) -> u128 {
+    fn initial_state(&self) -> u128 {
         0
     }
 
     #[inline]
-    fn turn(&self, full_at: &u128, now: Instant) -> Instant {
+    fn next_slot(&self, full_at: &u128, now: Instant) -> Instant {
         let earliest = full_at.saturating_sub(self.tolerance);
         if earliest <= self.flow.units(now) {
             now
@@ -59,7 +59,7 @@ impl Meter for Cells {
         *full_at = from.saturating_add(self.flow.token);
     }
 
-    fn take_back(&self, full_at: &mut u128, _turn: Instant) -> bool {
+    fn undo_take(&self, full_at: &mut u128, _turn: Instant) -> bool {
         // The slot was waited for, so it began where the previous one ended.
         *full_at = full_at.saturating_sub(self.flow.token);
         true
@@ -86,13 +86,13 @@ impl LeakyBucket {
 impl Meter for LeakyBucket {
     type State = u128;
 
-    fn fresh(&self) -> u128 {
-        self.cells.fresh()
+    fn initial_state(&self) -> u128 {
+        self.cells.initial_state()
     }
 
     #[inline]
-    fn turn(&self, full_at: &u128, now: Instant) -> Instant {
-        self.cells.turn(full_at, now)
+    fn next_slot(&self, full_at: &u128, now: Instant) -> Instant {
+        self.cells.next_slot(full_at, now)
     }
 
     #[inline]
@@ -100,14 +100,14 @@ impl Meter for LeakyBucket {
         self.cells.take(full_at, now, turn);
     }
 
-    fn take_back(&self, full_at: &mut u128, turn: Instant) -> bool {
-        self.cells.take_back(full_at, turn)
+    fn undo_take(&self, full_at: &mut u128, turn: Instant) -> bool {
+        self.cells.undo_take(full_at, turn)
     }
 
     /// Slots are one token's time apart, so there is room for another waiting call from `capacity` tokens' time
     /// before the next slot.
     #[inline]
-    fn opens(&self, full_at: &u128) -> Instant {
+    fn opens_at(&self, full_at: &u128) -> Instant {
         self.cells
             .flow
             .instant(full_at.saturating_sub(self.capacity))

@@ -57,7 +57,7 @@ impl Meter for Cycles {
 
     const GIVES_BACK: bool = false;
 
-    fn fresh(&self) -> Permissions {
+    fn initial_state(&self) -> Permissions {
         Permissions {
             start: 0,
             left: i64::from(self.limit),
@@ -65,7 +65,7 @@ impl Meter for Cycles {
     }
 
     #[inline]
-    fn turn(&self, permissions: &Permissions, now: Instant) -> Instant {
+    fn next_slot(&self, permissions: &Permissions, now: Instant) -> Instant {
         let Permissions { start, left } = self.refreshed(permissions, now);
         if left > 0 {
             return now;
@@ -81,7 +81,7 @@ impl Meter for Cycles {
         permissions.left -= 1;
     }
 
-    fn take_back(&self, _permissions: &mut Permissions, _turn: Instant) -> bool {
+    fn undo_take(&self, _permissions: &mut Permissions, _turn: Instant) -> bool {
         false
     }
 }

@@ -34,7 +34,7 @@ impl FixedWindow {
 
     /// Whether `t` lies after the window.
     #[inline]
-    fn over(&self, filled: &Filled, t: Instant) -> bool {
+    fn is_after(&self, filled: &Filled, t: Instant) -> bool {
         t.since(Instant::from_nanos(filled.start)) >= self.window
     }
 }
@@ -42,13 +42,13 @@ impl FixedWindow {
 impl Meter for FixedWindow {
     type State = Filled;
 
-    fn fresh(&self) -> Filled {
+    fn initial_state(&self) -> Filled {
         Filled::default()
     }
 
     #[inline]
-    fn turn(&self, filled: &Filled, now: Instant) -> Instant {
-        if self.over(filled, now) {
+    fn next_slot(&self, filled: &Filled, now: Instant) -> Instant {
+        if self.is_after(filled, now) {
             return now;
         }
         let start = Instant::from_nanos(filled.start);
@@ -61,7 +61,7 @@ impl Meter for FixedWindow {
 
     #[inline]
     fn take(&self, filled: &mut Filled, _now: Instant, turn: Instant) {
-        if self.over(filled, turn) {
+        if self.is_after(filled, turn) {
             *filled = Filled {
                 start: self.start_of(turn),
                 used: 0,
@@ -70,7 +70,7 @@ impl Meter for FixedWindow {
         filled.used += 1;
     }
 
-    fn take_back(&self, filled: &mut Filled, _turn: Instant) -> bool {
+    fn undo_take(&self, filled: &mut Filled, _turn: Instant) -> bool {
         filled.used -= 1;
         if filled.used == 0 {
             // The slot was waited for, so the window before it is full.
@@ -83,7 +83,7 @@ impl Meter for FixedWindow {
     }
 
     /// A place in a window can be taken until the window ends.
-    fn lasts(&self) -> Duration {
+    fn grace(&self) -> Duration {
         self.window
     }
 }

@@ -18,24 +18,24 @@ pub(crate) trait Meter: Clone + Debug {
     const GIVES_BACK: bool = true;
 
     /// Before the first call.
-    fn fresh(&self) -> Self::State;
+    fn initial_state(&self) -> Self::State;
 
     /// The first free slot, `now` or later; [`Instant::NEVER`] if there is none any more.
-    fn turn(&self, state: &Self::State, now: Instant) -> Instant;
+    fn next_slot(&self, state: &Self::State, now: Instant) -> Instant;
 
     /// Takes that slot.
     fn take(&self, state: &mut Self::State, now: Instant, turn: Instant);
 
     /// Undoes the last slot that was taken, or returns `false` if it cannot.
-    fn take_back(&self, state: &mut Self::State, turn: Instant) -> bool;
+    fn undo_take(&self, state: &mut Self::State, turn: Instant) -> bool;
 
     /// The time from which a call may wait for the next slot.
-    fn opens(&self, _state: &Self::State) -> Instant {
+    fn opens_at(&self, _state: &Self::State) -> Instant {
         Instant::ZERO
     }
 
     /// How long after its time a returned slot can still be used.
-    fn lasts(&self) -> Duration {
+    fn grace(&self) -> Duration {
         Duration::ZERO
     }
 }
@@ -75,7 +75,7 @@ impl<S> Lane<S> {
     ) -> Result<Instant, Rejected> {
         let latest = now + max_wait;
         if let Some(waiting) = &mut self.waiting
-            && let Some(turn) = waiting.first_free(now, meter.lasts())
+            && let Some(turn) = waiting.first_free(now, meter.grace())
         {
             // Every slot that the meter would grant is later.
             return if turn <= latest {
@@ -85,10 +85,10 @@ impl<S> Lane<S> {
                 Err(refusal(turn, max_wait, Instant::ZERO))
             };
         }
-        let turn = meter.turn(&self.state, now);
-        let opens = meter.opens(&self.state);
-        if turn > latest || now < opens || turn == Instant::NEVER {
-            return Err(refusal(turn, max_wait, opens));
+        let turn = meter.next_slot(&self.state, now);
+        let opens_at = meter.opens_at(&self.state);
+        if turn > latest || now < opens_at || turn == Instant::NEVER {
+            return Err(refusal(turn, max_wait, opens_at));
         }
         meter.take(&mut self.state, now, turn);
         if M::GIVES_BACK && turn > now {
@@ -110,7 +110,7 @@ impl<S> Lane<S> {
         // No slot was granted after the last one, so it can be undone completely.
         while let (Some(&last), Some(&free)) = (waiting.taken.back(), waiting.free.back())
             && last == free
-            && meter.take_back(&mut self.state, last)
+            && meter.undo_take(&mut self.state, last)
         {
             waiting.taken.pop_back();
             waiting.free.pop_back();
@@ -121,8 +121,8 @@ impl<S> Lane<S> {
 impl Waiting {
     /// The first returned slot that can still be used; forgets past ones.
     #[inline]
-    fn first_free(&mut self, now: Instant, lasts: Duration) -> Option<Instant> {
-        let past = |turn: &Instant| *turn < now && *turn + lasts <= now;
+    fn first_free(&mut self, now: Instant, grace: Duration) -> Option<Instant> {
+        let past = |turn: &Instant| *turn < now && *turn + grace <= now;
         while self.taken.front().is_some_and(past) {
             self.taken.pop_front();
         }
@@ -135,8 +135,8 @@ impl Waiting {
 
 /// The refusal for a slot that is too late: a call that waits at most `max_wait` can ask again that long before
 /// it.
-pub(crate) fn refusal(turn: Instant, max_wait: Duration, opens: Instant) -> Rejected {
+pub(crate) fn refusal(turn: Instant, max_wait: Duration, opens_at: Instant) -> Rejected {
     Rejected {
-        retry_at: (turn != Instant::NEVER).then(|| (turn - max_wait).max(opens)),
+        retry_at: (turn != Instant::NEVER).then(|| (turn - max_wait).max(opens_at)),
     }
 }

@@ -27,9 +27,9 @@ pub(crate) struct RateLimitLayer {
 
 impl RateLimitLayer {
     pub(crate) fn new(config: &RateLimitConfig, instances: u32) -> Self {
-        let fresh = KeyedRateLimiter::new(&config.algorithm, config.keys.unwrap_or(1));
+        let initial_state = KeyedRateLimiter::new(&config.algorithm, config.keys.unwrap_or(1));
         Self {
-            limiters: Scoped::new(config.scope, instances, fresh),
+            limiters: Scoped::new(config.scope, instances, initial_state),
             keys: config.keys,
             patience: config.patience(),
             refuses_late: matches!(config.algorithm, RateAlgorithm::Cycles { .. })

@@ -59,7 +59,7 @@ impl SlidingCounter {
 
     /// Whether the estimate is below the limit.
     #[inline]
-    fn goes(&self, counts: &Counts, now: Instant) -> bool {
+    fn is_below_limit(&self, counts: &Counts, now: Instant) -> bool {
         let left = self.window - now.as_nanos().saturating_sub(counts.start);
         let room = u128::from(self.limit - counts.running);
         u128::from(counts.before) * u128::from(left) < room * u128::from(self.window)
@@ -83,14 +83,14 @@ impl SlidingCounter {
 impl Meter for SlidingCounter {
     type State = Counts;
 
-    fn fresh(&self) -> Counts {
+    fn initial_state(&self) -> Counts {
         Counts::default()
     }
 
     #[inline]
-    fn turn(&self, counts: &Counts, now: Instant) -> Instant {
+    fn next_slot(&self, counts: &Counts, now: Instant) -> Instant {
         let mut counts = self.advanced(counts, now);
-        if self.goes(&counts, now) {
+        if self.is_below_limit(&counts, now) {
             return now.max(Instant::from_nanos(counts.start));
         }
         loop {
@@ -113,7 +113,7 @@ impl Meter for SlidingCounter {
         counts.running += 1;
     }
 
-    fn take_back(&self, counts: &mut Counts, turn: Instant) -> bool {
+    fn undo_take(&self, counts: &mut Counts, turn: Instant) -> bool {
         if turn.as_nanos() < counts.start || counts.running == 0 {
             return false;
         }

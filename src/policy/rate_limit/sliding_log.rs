@@ -27,12 +27,12 @@ impl Meter for SlidingLog {
     /// The last slots, in order, including future ones; so there may be more than the limit.
     type State = VecDeque<Instant>;
 
-    fn fresh(&self) -> Self::State {
+    fn initial_state(&self) -> Self::State {
         VecDeque::new()
     }
 
     #[inline]
-    fn turn(&self, turns: &Self::State, now: Instant) -> Instant {
+    fn next_slot(&self, turns: &Self::State, now: Instant) -> Instant {
         match turns.len().checked_sub(self.limit) {
             Some(oldest) => (turns[oldest] + self.window).max(now),
             None => now,
@@ -48,7 +48,7 @@ impl Meter for SlidingLog {
         turns.push_back(turn);
     }
 
-    fn take_back(&self, turns: &mut Self::State, _turn: Instant) -> bool {
+    fn undo_take(&self, turns: &mut Self::State, _turn: Instant) -> bool {
         turns.pop_back().is_some()
     }
 }

@@ -82,9 +82,9 @@ impl Backoff {
     pub(super) fn after(&self, failures: u32) -> Duration {
         // Powers by multiplication give the same bits on every machine. After this many, any factor
         // above 1 has reached the maximum.
-        const MOST: u32 = 2_000;
+        const MAX_EXPONENT: u32 = 2_000;
         let mut delay = self.initial;
-        for _ in 1..failures.min(MOST) {
+        for _ in 1..failures.min(MAX_EXPONENT) {
             if delay >= self.max || delay.is_zero() || self.factor == 1.0 {
                 break;
             }

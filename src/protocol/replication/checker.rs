@@ -23,7 +23,7 @@ use clock::{Duration, Instant};
 use std::collections::VecDeque;
 
 /// The most violations that are kept: later ones are mostly consequences of the first.
-const MOST_KEPT: usize = 100;
+const MAX_VIOLATIONS: usize = 100;
 
 /// The most terms whose leaders are kept by [`Checker::forget`].
 const TERMS_KEPT: usize = 64;
@@ -296,7 +296,7 @@ impl Checker {
 
     #[cold]
     fn found(&mut self, violation: Violation) {
-        if self.violations.len() < MOST_KEPT {
+        if self.violations.len() < MAX_VIOLATIONS {
             self.violations.push(violation);
         }
     }

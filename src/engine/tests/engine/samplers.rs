@@ -445,12 +445,12 @@ fn tails_have_their_weight() {
 
 #[test]
 fn durations_stay_in_range() {
-    const LONGEST: u64 = 10 * 365 * 86_400 * 1_000_000_000;
+    const MAX_NANOS: u64 = 10 * 365 * 86_400 * 1_000_000_000;
     let mut bits = Stream::new(1);
     let mut draw = |sampler: Sampler| sampler.sample(&mut bits).as_nanos();
     assert_eq!(draw(Sampler::Constant(5)), 5);
-    assert_eq!(draw(Sampler::Constant(u64::MAX)), LONGEST);
-    assert_eq!(draw(Sampler::Exponential { mean: f64::MAX }), LONGEST);
+    assert_eq!(draw(Sampler::Constant(u64::MAX)), MAX_NANOS);
+    assert_eq!(draw(Sampler::Exponential { mean: f64::MAX }), MAX_NANOS);
     assert_eq!(draw(Sampler::Exponential { mean: f64::NAN }), 0);
     let never_positive = Sampler::Normal {
         mean: -1e12,
@@ -461,7 +461,7 @@ fn durations_stay_in_range() {
         mu: 1e6,
         sigma: 0.0,
     };
-    assert_eq!(draw(huge), LONGEST);
+    assert_eq!(draw(huge), MAX_NANOS);
     assert_eq!(draw(Sampler::Empirical(Box::new([]))), 0);
     assert_eq!(draw(Sampler::Empirical(Box::new([7.0]))), 7);
     assert_eq!(draw(Sampler::mixture(Vec::new())), 0);

@@ -45,7 +45,7 @@ const HEARTBEAT: Timer = Timer(0);
 
 /// The number of consecutive rounds in which a replica refuses a leader before it becomes a candidate itself. A
 /// normal election ends earlier.
-const MOST_REFUSALS: u32 = 3;
+const MAX_REFUSALS: u32 = 3;
 
 /// The settings of Omni-Paxos, in addition to those of every group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -409,7 +409,7 @@ impl Replica for Paxos {
         live.omni.tick();
         live.refusals = if live.refused { live.refusals + 1 } else { 0 };
         live.refused = false;
-        if live.refusals >= MOST_REFUSALS {
+        if live.refusals >= MAX_REFUSALS {
             live.refusals = 0;
             live.omni.try_become_leader();
         }

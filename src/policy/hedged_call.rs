@@ -16,7 +16,7 @@ use clock::Instant;
 
 /// What a slot stands for.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Place {
+pub(crate) enum SlotOwner {
     /// A layer outside of the hedge.
     Outside(usize),
     /// The hedge.
@@ -84,18 +84,18 @@ impl Pipeline {
         (0..HedgeConfig::MOST_ATTEMPTS as usize).filter(move |copy| live >> copy & 1 != 0)
     }
 
-    pub(crate) fn place(&self, slot: TimerId) -> Option<Place> {
+    pub(crate) fn slot_owner(&self, slot: TimerId) -> Option<SlotOwner> {
         let slot = usize::from(slot);
         if slot < self.outside {
-            return Some(Place::Outside(slot));
+            return Some(SlotOwner::Outside(slot));
         }
         let copies = self.hedge.as_ref()?.copies();
         let Some(inside) = slot.checked_sub(self.outside + 1) else {
-            return Some(Place::Hedge);
+            return Some(SlotOwner::Hedge);
         };
         let (copy, at) = (inside / self.width(), inside % self.width());
         // A copy's own slot has no timer.
-        (copy < copies && at > 0).then(|| Place::Inside(copy, at - 1))
+        (copy < copies && at > 0).then(|| SlotOwner::Inside(copy, at - 1))
     }
 
     /// An attempt of one of the copies has ended.
@@ -224,7 +224,7 @@ impl Pipeline {
                 out.push(Action::Finish(outcome));
                 Verdict::Wait
             }
-            Reached::Rest => Verdict::Wait,
+            Reached::Waiting => Verdict::Wait,
         }
     }
 
@@ -260,7 +260,7 @@ impl Pipeline {
                 };
                 hedge.record(now, end, more, frame, env, out)
             }
-            None => hedge.rested(now, more, frame, out),
+            None => hedge.on_waiting(now, more, frame, out),
         }
     }
 
