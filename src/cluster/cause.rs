@@ -380,7 +380,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn equal_chains_are_one_and_tell_their_links_in_order() {
+    fn equal_chains_share_an_id_and_list_their_links_in_order() {
         let mut chains = Chains::default();
         let slow = Link::Computing {
             service: 1,

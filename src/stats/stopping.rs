@@ -24,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_look_is_where_the_spread_asks_for_within_bounds() {
+    fn the_next_check_follows_from_the_variance_within_bounds() {
         assert_eq!(next_look(1.0, 1.0, 8), None);
         assert_eq!(next_look(1.01, 1.0, 100), Some(125));
         assert_eq!(next_look(1.25, 1.0, 100), Some(157));

@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_remembered_is_the_same() {
+    fn cached_quantiles_equal_computed_ones() {
         let asked = [(0.975, 4.0), (0.975, 5.0), (0.99, 5.0)];
         for (p, df) in asked.into_iter().chain(asked) {
             let twice = [student_t_quantile(p, df), student_t_quantile(p, df)];
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn what_makes_no_sense_is_nan() {
+    fn invalid_arguments_give_nan() {
         for (p, df) in [
             (0.0, 3.0),
             (1.0, 3.0),
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_test_is_the_quantile_turned_round() {
+    fn the_p_value_is_the_inverse_of_the_quantile() {
         for (p, df) in [
             (0.975, 1.0),
             (0.995, 7.0),

@@ -279,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_missed_first_counts() {
+    fn staleness_counts_from_the_first_missed_write() {
         let (mut log, record) = (GroupLog::default(), (0, 5));
         let at = Instant::from_nanos;
         assert_eq!(log.first_missed(record, 0), None);
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn what_everybody_has_applied_is_forgotten() {
+    fn entries_that_all_replicas_have_applied_are_truncated() {
         let (mut log, record) = (GroupLog::default(), (0, 5));
         let write = |by| write(by, None).expect("a write");
         for index in 1..=3 {
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_later_term_has_passed_is_lost() {
+    fn a_proposal_of_an_earlier_term_is_lost() {
         let mut log = GroupLog::default();
         let (first, second) = (
             log.propose(Operation::Command, 1),

@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn writes_take_their_turn_and_carry_what_was_before_them() {
+    fn forced_writes_are_serial_and_make_earlier_records_stable() {
         let mut disk = Disk::default();
         let ms = Duration::from_millis;
         disk.append(Txn(1), aborted(1));

@@ -259,7 +259,7 @@ mod tests {
 
     /// Compared with a list of the keys in the order of their last use.
     #[test]
-    fn it_keeps_what_a_list_keeps_in_bounded_memory() {
+    fn it_matches_an_lru_list_in_bounded_memory() {
         let (mut contents, mut list) = (Contents::default(), Vec::new());
         let mut bits = engine::Stream::new(1);
         for _ in 0..5_000 {
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cache_of_nothing_keeps_nothing() {
+    fn a_cache_of_capacity_zero_keeps_nothing() {
         let mut contents = Contents::default();
         contents.put(1, Instant::NEVER, 0);
         assert!(!contents.has(at(0), 1));

@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_knows_a_write_when_its_lag_is_over() {
+    fn a_replica_has_a_write_after_its_lag() {
         let mut replicas = with_replicas(2);
         let record = (0, 7);
         assert_eq!(replicas.read(at(0), record, 0), (0, None));
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_restored_is_the_same_everywhere() {
+    fn a_restore_resets_the_replicas() {
         let mut replicas = with_replicas(1);
         replicas.written(at(100), (0, 7), 1);
         replicas.restored(0, |_| 5);

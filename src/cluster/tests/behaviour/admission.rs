@@ -148,7 +148,7 @@ workloads: {{w: {{target: s.e, policy: p, AT(0 0)}}}}
 }
 
 #[test]
-fn a_refusal_says_when_to_come_back() {
+fn a_refusal_carries_its_retry_after() {
     assert_eq!(sent_again("ignore", ""), 1.0);
     assert_eq!(sent_again("replace", ""), 100.0);
     // The answer contains a duration, which counts from its arrival: 100 ms after 10 ms.
@@ -157,7 +157,7 @@ fn a_refusal_says_when_to_come_back() {
 }
 
 #[test]
-fn a_refusal_without_a_time_says_nothing() {
+fn a_refusal_without_a_retry_after_has_no_pushback() {
     let log = run("
 policies: {p: [{retry: {attempts: 2, backoff: 7ms, retry_on: [rejected], heed: replace}}]}
 services:

@@ -25,7 +25,7 @@ fn step(from: &str, at: &str, to: &str) -> String {
 }
 
 #[test]
-fn more_load_brings_more_instances_when_it_was_seen_and_they_have_started() {
+fn scaling_up_takes_an_interval_and_a_startup() {
     let log = at_rate(
         &step("100/s", "2500ms", "300/s"),
         "instances: 2, startup: 500ms, autoscale: {max: 6, utilization: 50%, interval: 1s}",
@@ -43,7 +43,7 @@ fn more_load_brings_more_instances_when_it_was_seen_and_they_have_started() {
 }
 
 #[test]
-fn less_load_takes_instances_away_when_the_time_of_cooling_down_is_over() {
+fn scaling_down_waits_for_the_cooldown() {
     let log = at_rate(
         &step("400/s", "2950ms", "100/s"),
         "instances: 8, autoscale: {max: 8, utilization: 50%, interval: 1s, cooldown: 3s}",
@@ -57,7 +57,7 @@ fn less_load_takes_instances_away_when_the_time_of_cooling_down_is_over() {
 }
 
 #[test]
-fn an_instance_that_goes_serves_what_it_has() {
+fn a_removed_instance_drains_its_requests() {
     let log = run("
 services:
   s:
@@ -154,7 +154,7 @@ fn instances_that_are_down_are_neither_idle_nor_replaced() {
 }
 
 #[test]
-fn what_starts_goes_first() {
+fn starting_instances_are_removed_first() {
     let log = at_rate(
         &step("150/s", "1s", "30/s"),
         "instances: 2, startup: 9s, autoscale: {max: 4, utilization: 50%, interval: 1s, cooldown: 0s}",
@@ -167,7 +167,7 @@ fn what_starts_goes_first() {
 }
 
 #[test]
-fn while_a_version_goes_out_the_number_stays() {
+fn autoscaling_is_suspended_during_a_rollout() {
     let log = at_rate(
         "140/s",
         "instances: 2, autoscale: {max: 6, utilization: 50%, interval: 1s}",

@@ -200,7 +200,7 @@ fn caught(wrong: Wrong, words: &str) -> usize {
 }
 
 #[test]
-fn sound_replicas_are_found_sound() {
+fn correct_replicas_cause_no_violation() {
     for seed in 0..60 {
         let ended = run(seed, None, "reads: leader");
         assert_eq!(ended.violations, [], "seed {seed}");
@@ -235,7 +235,7 @@ fn leaders_that_read_without_a_lease_are_found() {
 }
 
 #[test]
-fn reads_that_are_older_than_declared_are_told_with_an_event() {
+fn reads_beyond_the_staleness_bound_are_violations() {
     let declared = |bound| format!("reads: any\n      staleness: {bound}");
     let tight = run(1, None, &declared("1ms"));
     let first = tight

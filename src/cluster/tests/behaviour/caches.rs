@@ -23,7 +23,7 @@ workloads: {{w: {{target: s.get, {workload}}}}}
 }
 
 #[test]
-fn a_key_is_there_once_it_was_made_and_until_its_time_is_over() {
+fn an_entry_is_a_hit_from_its_fill_until_its_ttl() {
     // Two requests come before the first has filled the cache.
     let took = times("keys: {}, ttl: 1s", "AT(0 5 20 1000 1020)", "");
     // Stored at 10 and again at 15: it is valid until 1015.
@@ -145,7 +145,7 @@ fn waiting_lookups_fail_with_the_first() {
 }
 
 #[test]
-fn when_the_first_is_stopped_the_next_begins_anew() {
+fn the_next_waiter_takes_over_a_cancelled_miss() {
     let workloads = "w: {target: s.get, policy: hasty, AT(0)}, v: {target: s.get, AT(1 2)}";
     let log = coalesced("{compute: 10ms}", workloads);
     assert_eq!(log.calls("w->s.get"), [(0.0, 5.0, Timeout)]);

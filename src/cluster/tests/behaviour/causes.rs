@@ -43,7 +43,7 @@ faults: [{at: 0s, for: 1s, slow: {service: back, factor: 5}}]
 }
 
 #[test]
-fn work_that_stands_still_lacks_cpu_quota() {
+fn throttled_work_is_due_to_the_cpu_quota() {
     // 10 of 30 ms of work are left when the quota is used up at 20 ms.
     let log = run("
 policies: {p: [{timeout: 50ms}]}
@@ -73,7 +73,7 @@ workloads: {w: {target: s.e, AT(0 0)}}
 }
 
 #[test]
-fn a_handler_fails_of_what_its_call_has_failed_of() {
+fn a_handler_inherits_the_cause_of_its_failed_call() {
     let log = run("
 services:
   front: {endpoints: {e: [{call: middle.e}]}}
@@ -93,7 +93,7 @@ workloads: {w: {target: front.e, AT(0)}}
 }
 
 #[test]
-fn what_a_call_can_do_without_is_not_what_its_handler_fails_of() {
+fn a_tolerated_failure_is_not_the_cause_of_a_later_one() {
     let log = run("
 services:
   front: {endpoints: {e: [{call: back.e, optional: true}, {compute: 1ms}, {fail: 100%}]}}
@@ -179,7 +179,7 @@ workloads: {w: {target: s.e, policy: p, AT(0 1)}}
 }
 
 #[test]
-fn a_parallel_step_fails_of_the_branch_that_made_it_fail() {
+fn the_cause_of_a_parallel_step_is_its_failed_branch() {
     let log = run("
 services:
   front: {endpoints: {e: [{parallel: [[{call: back.slow}], [{call: back.bad}]]}]}}
@@ -288,7 +288,7 @@ workloads: {w: {target: s.e, AT(0 10 20 30)}}
 }
 
 #[test]
-fn an_instance_that_cannot_start_is_down_for_what_it_needs() {
+fn a_failed_startup_is_due_to_the_fault_of_its_dependency() {
     // `api` is crashed for 10 ms, and then needs `config`, which is down until 200 ms.
     let log = run("
 services:

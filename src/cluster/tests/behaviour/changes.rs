@@ -30,7 +30,7 @@ fn push(set: &str) -> String {
 }
 
 #[test]
-fn requests_that_come_after_a_push_get_what_it_says() {
+fn requests_after_a_push_use_the_new_configuration() {
     let sections = push("services.db.endpoints.get.0.compute: 30ms");
     // The second is in progress when the push arrives, and ends with the old configuration.
     let log = asked("0 995 1001 2000", "workers: 9", &sections);
@@ -82,7 +82,7 @@ fn a_policy_is_changed_for_handlers_and_not_for_clients() {
 }
 
 #[test]
-fn a_watched_change_takes_its_time_and_an_older_one_does_not_come_back() {
+fn a_watched_push_has_a_delay_and_an_older_one_is_ignored() {
     let slow = "services.db.endpoints.get.0.compute";
     let sections = format!(
         "config:\n  propagation: {{watch: {{latency: 500ms}}}}\n  pushes:\n  \
@@ -115,7 +115,7 @@ fn pollers_learn_within_an_interval_and_new_instances_at_once() {
 }
 
 #[test]
-fn a_bad_push_is_there_for_its_time() {
+fn a_config_fault_is_reverted_when_it_ends() {
     let sections = "faults: [{at: 1s, for: 1s, config: {set: \
                     {services.db.endpoints.get.0.compute: 50ms}}}]";
     let log = asked("500 1500 2500", "workers: 9", sections);

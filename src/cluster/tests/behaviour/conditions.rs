@@ -51,7 +51,7 @@ faults: [{at: 5ms, slow: {instance: s-1, factor: 2}}]
 }
 
 #[test]
-fn slownesses_multiply() {
+fn slowdowns_multiply() {
     let faults = "{at: 0s, slow: {service: s, factor: 2}}, \
                   {at: 10ms, for: 12ms, slow: {instance: s-1, factor: 3}}";
     // 5 ms of work by 10 ms, 2 more by 22, the last 3 by 28.
@@ -59,7 +59,7 @@ fn slownesses_multiply() {
 }
 
 #[test]
-fn slowness_and_pauses_come_together() {
+fn slowdowns_and_pauses_combine() {
     let faults = "{at: 4ms, for: 100ms, pause: {service: s}}, \
                   {at: 6ms, slow: {service: s, factor: 2}}";
     for more in ["", "scheduling: processor_sharing,"] {
@@ -159,7 +159,7 @@ fn surges_multiply() {
 }
 
 #[test]
-fn a_surge_of_nothing_stops_the_clock_of_arrivals() {
+fn a_surge_factor_of_zero_suspends_arrivals() {
     for source in EVERY_10_MS {
         let times = surged(
             source,
@@ -170,7 +170,7 @@ fn a_surge_of_nothing_stops_the_clock_of_arrivals() {
 }
 
 #[test]
-fn a_surge_shortens_the_thoughts_that_begin_while_it_lasts() {
+fn a_surge_shortens_think_times_that_begin_during_it() {
     let source = "closed: {users: 1, think: 10ms}";
     // The pause that began at 20 ms keeps its length; those that begin at 30, 35, 40 and 45 are half as long.
     let times = surged(
@@ -190,7 +190,7 @@ fn a_surge_shortens_the_thoughts_that_begin_while_it_lasts() {
 }
 
 #[test]
-fn a_surge_moves_the_workload_that_it_names() {
+fn a_surge_affects_only_its_workload() {
     let log: Log = run("
 services: {s: {workers: 9, endpoints: {e: []}}}
 workloads:

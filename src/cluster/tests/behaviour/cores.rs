@@ -1,4 +1,4 @@
-//! Fractions of cores, CPU quotas, and work that slows down in company.
+//! Fractions of cores, CPU quotas, and contention between requests.
 
 use crate::log::run;
 
@@ -21,7 +21,7 @@ faults: [{faults}]
 const QUOTA: &str = "cores: 0.2, quota: {period: 100ms}";
 
 #[test]
-fn a_part_of_a_core_takes_longer_by_as_much() {
+fn a_fraction_of_a_core_slows_work_in_proportion() {
     assert_eq!(calls("cores: 0.5", "0", ""), [(0.0, 60.0)]);
     // Two share half a core, and three one and a half.
     let two = calls("workers: 2, cores: 0.5", "0 0", "");
@@ -33,7 +33,7 @@ fn a_part_of_a_core_takes_longer_by_as_much() {
 }
 
 #[test]
-fn work_stands_still_when_the_quota_is_used_up() {
+fn work_is_throttled_when_the_quota_is_used_up() {
     // 20 ms, a wait of 80, and the other 10.
     assert_eq!(calls(QUOTA, "0", ""), [(0.0, 110.0)]);
     // A quota that is enough costs nothing.
@@ -42,14 +42,14 @@ fn work_stands_still_when_the_quota_is_used_up() {
 }
 
 #[test]
-fn periods_follow_on_the_first_work() {
+fn quota_periods_start_with_the_first_work() {
     // The second has 10 ms of the period from 210 to 310 ms, and the 20 of the next.
     let expected = [(10.0, 120.0), (300.0, 330.0)];
     assert_eq!(calls(QUOTA, "10 300", ""), expected);
 }
 
 #[test]
-fn requests_that_compute_at_the_same_time_use_it_up_together() {
+fn concurrent_requests_share_the_quota() {
     // Two cores use 20 ms in 10: 20 ms of each are left, of which 10 are done from 100 to 110 ms, and 10 from 200.
     let two = format!("workers: 2, {QUOTA}");
     assert_eq!(calls(&two, "0 0", ""), [(0.0, 210.0); 2]);
@@ -59,7 +59,7 @@ fn requests_that_compute_at_the_same_time_use_it_up_together() {
 }
 
 #[test]
-fn a_request_that_comes_while_all_stand_still_waits_with_them() {
+fn a_request_that_arrives_during_throttling_waits() {
     // At 100 ms, 10 ms of the first are left and 30 of the second. They share the quota until both have done 10;
     // 20 ms are left of the second for the period from 200 on.
     let two = format!("workers: 2, {QUOTA}");

@@ -28,7 +28,7 @@ fn a_refused_connection_is_noticed_after_a_round_trip() {
 }
 
 #[test]
-fn of_a_machine_that_vanished_only_the_own_timeout_tells() {
+fn a_call_to_a_blackholed_instance_ends_by_its_timeout() {
     let expected = [
         (16.0, 18.0, Unavailable), // one that starts is there to refuse
         (0.0, 20.0, Timeout),
@@ -207,7 +207,7 @@ faults:
 }
 
 #[test]
-fn a_renewing_fault_alternates_and_begins_well() {
+fn a_recurring_fault_alternates_and_begins_inactive() {
     let log = run("
 services: {s: {endpoints: {e: []}}}
 workloads: {w: {target: s.e, AT(29 31 39 41 69 71 79 81)}}

@@ -92,7 +92,7 @@ workloads: {{w: {{target: a.e, AT(0)}}}}
 }
 
 #[test]
-fn the_failure_of_an_optional_call_is_not_the_handlers() {
+fn a_failed_optional_call_does_not_fail_the_handler() {
     let log = answer("[{call: broken.e, optional: true}, {compute: 5ms}]");
     assert_eq!(log.calls("a->broken.e"), [(0.0, 1.0, Error)]);
     assert_eq!(log.calls("w->a.e"), [(0.0, 6.0, Degraded)]);
@@ -101,7 +101,7 @@ fn the_failure_of_an_optional_call_is_not_the_handlers() {
 }
 
 #[test]
-fn a_handler_that_fails_fails_whatever_it_went_without() {
+fn a_failure_takes_precedence_over_degradation() {
     let log = answer("[{call: broken.e, optional: true}, {call: broken.e}]");
     assert_eq!(log.calls("w->a.e"), [(0.0, 2.0, Error)]);
     let log = answer("[{call: broken.e, optional: true}, {fail: 1}]");
@@ -134,7 +134,7 @@ fn a_degraded_part_makes_a_degraded_whole() {
 }
 
 #[test]
-fn a_degraded_answer_is_told_all_the_way_up() {
+fn a_degraded_answer_propagates_to_the_client() {
     let log = run("
 services:
   a: {endpoints: {e: [{call: b.e}, {compute: 1ms}]}}

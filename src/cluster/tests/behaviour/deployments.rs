@@ -62,7 +62,7 @@ fn all_at_once_leaves_no_instance_for_a_while() {
 }
 
 #[test]
-fn a_roll_costs_a_batch_at_a_time() {
+fn a_rolling_deployment_replaces_one_batch_at_a_time() {
     // The first is away from 1000 to 1500, the second from 2500 to 3000.
     let log = asked(
         "500 500 1200 1200 2000 2000 2700 2700 3500 3500",
@@ -94,7 +94,7 @@ fn a_canary_goes_first() {
 }
 
 #[test]
-fn blue_and_green_are_both_there_and_callers_turn_at_once() {
+fn blue_green_switches_all_callers_at_once() {
     let log = asked(
         "1500 1500 1999 1999 2001 2001 9000 9000",
         "instances: 2, startup: 1s, balancer: round_robin",
@@ -109,7 +109,7 @@ fn blue_and_green_are_both_there_and_callers_turn_at_once() {
 }
 
 #[test]
-fn the_next_version_takes_the_place_of_one_under_way() {
+fn a_new_deployment_supersedes_one_in_progress() {
     // The roll of the first has reached one of two when the second comes.
     let sections = "deployments:\n- {service: db, at: 1s, strategy: {rolling: {pause: 1s}}, \
                     change: {slow: 3}}\n- {service: db, at: 1500ms, change: {slow: 2}}";
@@ -137,7 +137,7 @@ fn failures(log: &Log) -> usize {
 }
 
 #[test]
-fn errors_are_found_out_and_taken_back_at_once() {
+fn errors_trigger_an_automatic_rollback() {
     let log = asked(
         &steadily(),
         "workers: 9",
@@ -157,7 +157,7 @@ fn errors_are_found_out_and_taken_back_at_once() {
 }
 
 #[test]
-fn a_person_takes_time_to_notice_and_for_each_step() {
+fn a_manual_rollback_takes_time_to_notice_and_for_each_step() {
     let manual = "mode: {manual: {notice: 2s, per_step: 500ms}}";
     let log = asked(&steadily(), "workers: 9", &broken("all_at_once", manual));
     assert_eq!(log.deployments[3], (4000.0, 0, Acts));
@@ -175,7 +175,7 @@ fn a_person_takes_time_to_notice_and_for_each_step() {
 }
 
 #[test]
-fn a_roll_that_goes_wrong_stops_where_it_is() {
+fn an_alarm_stops_a_rolling_deployment() {
     // At 1500, two of four instances have it; the rollback takes each of them down for 100 ms, one after the
     // other.
     let strategy = "{rolling: {batch: 1, pause: 150ms}}";
@@ -227,7 +227,7 @@ fn callers_switch_back_to_the_standby_instances() {
 }
 
 #[test]
-fn latency_is_a_reason_and_so_is_an_instance_that_does_not_come() {
+fn latency_and_health_detectors_raise_alarms() {
     let detect = |change: &str, detect: &str| {
         format!(
             "deployments: [{{service: db, at: 1s, change: {{{change}}}, rollback: {{mode: automatic, \
@@ -267,7 +267,7 @@ deployments: [{{service: db, at: 1s, change: {{slow: 1}}, rollback: {{mode: auto
 }
 
 #[test]
-fn what_is_put_back_serves_when_it_has_stood_its_probes() {
+fn restored_instances_serve_once_they_are_verified() {
     let verify = "mode: automatic, verify: {for: 500ms, interval: 100ms}";
     let log = asked(&steadily(), "workers: 9", &broken("all_at_once", verify));
     assert_eq!(log.deployments[4], (1500.0, 0, PutBack));
@@ -281,7 +281,7 @@ fn what_is_put_back_serves_when_it_has_stood_its_probes() {
 }
 
 #[test]
-fn what_does_not_stand_its_probes_is_put_back_again() {
+fn a_rollback_that_fails_verification_is_repeated() {
     let verify = "mode: automatic, attempts: 3, verify: {for: 500ms, interval: 100ms}";
     // All versions fail until 1515: the probes at 1500 and 1510 fail, the one at 1520 succeeds.
     let faults = |until: u32| {
@@ -308,7 +308,7 @@ fn what_does_not_stand_its_probes_is_put_back_again() {
 }
 
 #[test]
-fn wrong_writes_are_undone_with_the_right_ones_since() {
+fn a_restore_undoes_corrupt_and_correct_writes() {
     let log = run(&format!(
         "
 services: {{db: {{workers: 9, endpoints: {{put: [{{compute: 10ms}}, {{write: s.t}}]}}}}}}
@@ -329,7 +329,7 @@ deployments: [{{service: db, at: 1s, change: {{errors: 1, corrupt: 1}}, rollback
 }
 
 #[test]
-fn nothing_goes_out_while_something_is_taken_back() {
+fn no_deployment_begins_during_a_rollback() {
     let manual = "mode: {manual: {notice: 2s, per_step: 0s}}";
     let mut sections = broken("all_at_once", manual);
     sections.truncate(sections.len() - 1);
@@ -340,7 +340,7 @@ fn nothing_goes_out_while_something_is_taken_back() {
 }
 
 #[test]
-fn a_bad_push_is_taken_back() {
+fn a_bad_push_is_rolled_back() {
     let log = asked(
         &steadily(),
         "workers: 9",

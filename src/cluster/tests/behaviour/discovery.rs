@@ -68,7 +68,7 @@ fn a_crash_is_noticed_by_the_third_refused_probe() {
 }
 
 #[test]
-fn of_a_machine_that_vanished_only_the_timeout_of_the_probe_tells() {
+fn a_blackholed_instance_is_noticed_by_probe_timeouts() {
     let [refused, vanished] = ["refuse", "blackhole"].map(|mode| crash_for("50s", CHECK, mode));
     // The same probes; the third one is not refused after 2 ms, but not answered within 1 s.
     let later = vanished.left_out("s")[0].0 - refused.left_out("s")[0].0;
@@ -261,7 +261,7 @@ faults: [{{at: 10s, for: 30s, crash: {{service: s}}}}]
 }
 
 #[test]
-fn a_partition_divides_what_is_believed_and_heals() {
+fn views_diverge_in_a_partition_and_converge_after_it() {
     let text = |discovery: &str| {
         format!(
             "

@@ -60,7 +60,7 @@ fn ejected_instances_are_reported() {
 }
 
 #[test]
-fn a_timeout_speaks_against_an_instance() {
+fn a_timeout_counts_towards_ejection() {
     for policy in ["timeout: 5ms", "{retry: {attempts: 1}}, timeout: 5ms"] {
         let log = ejected(policy, "slow: {instance: s-1, factor: 1000}");
         assert_eq!(log.count("w->s.e", Timeout), 8, "{policy}");
@@ -68,7 +68,7 @@ fn a_timeout_speaks_against_an_instance() {
 }
 
 #[test]
-fn no_connection_speaks_against_an_instance() {
+fn a_refused_connection_counts_towards_ejection() {
     let log = ejected("", "crash: {instance: s-1}");
     assert_eq!(failures(&log).len(), 8);
 }
@@ -81,7 +81,7 @@ fn a_policy_with_a_state_for_each_instance_follows() {
 }
 
 #[test]
-fn a_refusal_speaks_against_an_instance_unless_the_model_says_otherwise() {
+fn a_refusal_counts_towards_ejection_by_default() {
     for (failures, ejected) in [("", true), (", failure_on: [error, timeout]", false)] {
         let log = run(&format!(
             "
@@ -101,7 +101,7 @@ workloads: {{w: {{target: s.e, AT(0 1 2 3 4 5 6 7)}}}}
 }
 
 #[test]
-fn a_lost_caller_does_not_judge_an_instance() {
+fn an_attempt_of_a_crashed_caller_does_not_count_towards_ejection() {
     // The requests of 0 and 3 ms are abandoned when a timeout further up ends their callers at 5 ms.
     let log = run("
 policies: {p: [timeout: 5ms]}
@@ -119,7 +119,7 @@ workloads: {w: {target: web.e, policy: p, AT(0 3)}}
 }
 
 #[test]
-fn a_copy_that_lost_does_not_speak_against_an_instance() {
+fn a_cancelled_hedge_does_not_count_towards_ejection() {
     let policy = "hedge: {attempts: 2, delay: 5ms}";
     let log = ejected(policy, "slow: {instance: s-1, factor: 1000}");
     assert!(

@@ -102,7 +102,7 @@ fn writes_of_a_handler_are_committed_one_after_the_other() {
 }
 
 #[test]
-fn forced_writes_take_their_time_and_share_it() {
+fn forced_writes_take_time_and_are_batched() {
     // The leader's entry leaves at 201 while it is forced until 204; a follower's is stable at 205,
     // heard of at 206. Those of 202 and 203 are forced together by the followers from 205 to 208.
     let log = three(
@@ -285,7 +285,7 @@ fn abandoned_requests_leave_the_buffer_where_work_is_cancelled() {
 }
 
 #[test]
-fn a_crash_of_the_leader_is_a_time_without_one() {
+fn a_crash_of_the_leader_leaves_the_group_leaderless_for_a_while() {
     // Heartbeats are sent every 50 ms: the last one before the crash between 950 and 1000, and it arrives 1 ms
     // later. One of the others becomes a candidate 150 to 250 ms after that, and leads 2 ms later.
     let log = three(
@@ -372,7 +372,7 @@ faults:
 }
 
 #[test]
-fn an_instance_makes_up_for_what_it_has_missed() {
+fn a_restarted_replica_catches_up() {
     // s-3 is down while the writes at 400 and 420 are acknowledged, at 403 and 423. The heartbeat of 552 shows
     // the leader which entries s-3 lacks. They arrive at 555; s-3 has applied the first at 655 and the second
     // at 755. In between, it lacks the second.

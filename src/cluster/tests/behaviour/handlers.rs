@@ -44,7 +44,7 @@ fn it_fails_as_soon_as_enough_can_not_succeed() {
 }
 
 #[test]
-fn the_other_branches_run_on_unheard() {
+fn the_other_branches_continue_detached() {
     let log = run("
 services:
   a: {threading: async, endpoints: {e: [{parallel: [[wait: 1ms], [call: b.e], [call: c.e]], require: 1}]}}

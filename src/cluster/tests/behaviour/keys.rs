@@ -39,7 +39,7 @@ fn the_same_key_goes_to_the_same_instance_also_on_behalf_of_others() {
 }
 
 #[test]
-fn an_attempt_again_has_the_same_key() {
+fn a_retry_has_the_same_key() {
     // Each of fifty instances lets one request in; the retries go to the same instance again.
     let refused = |keys: &str| {
         let log = run(&format!(

@@ -67,7 +67,7 @@ fn a_static_list_is_updated_by_the_deployment() {
 }
 
 #[test]
-fn health_checks_learn_of_it_by_the_third_probe_that_fails() {
+fn health_checks_notice_a_shutdown_at_the_third_failed_probe() {
     let log = restart(CHECK);
     // Three probes at intervals of 2 s, the first within 2 s; each is answered 2 ms after it was sent.
     let known = left_out(&log);
@@ -93,7 +93,7 @@ fn serving_until_callers_know_loses_no_request() {
 }
 
 #[test]
-fn a_lease_that_is_given_back_is_gone_with_the_next_list() {
+fn a_deregistered_instance_is_missing_from_the_next_list() {
     let lease = "discovery: {lease: {heartbeat: 2s, expiry: 60s, refresh: 3s, response_cache: 0s, self_preservation: 85%}}";
     let log = restart(lease);
     let known = left_out(&log);
@@ -136,7 +136,7 @@ fn kubernetes_callers_know_after_the_propagation() {
 }
 
 #[test]
-fn callers_that_probe_both_sides_turn_without_a_gap() {
+fn blue_green_with_health_checks_switches_without_a_gap() {
     let text = format!(
         "
 services:
@@ -159,7 +159,7 @@ deployments: [{{service: s, at: 10s, change: {{slow: 3}}, strategy: blue_green}}
 }
 
 #[test]
-fn an_instance_has_its_grace_and_no_more() {
+fn an_instance_is_killed_after_its_grace_period() {
     // Requests take 5 s, and the second is not finished after three.
     let log = run("
 services: {s: {workers: 9, shutdown: {grace: 3s}, endpoints: {e: [compute: 5s]}}}
@@ -197,7 +197,7 @@ workloads: {{w: {{target: s.e, arrivals: {{deterministic: {{rate: 10/s}}}}}}}}
 }
 
 #[test]
-fn a_restart_keeps_the_version_that_there_is() {
+fn a_restart_keeps_the_current_version() {
     let log = run("
 services: {s: {workers: 9, startup: 1s, endpoints: {e: [compute: 10ms]}}}
 workloads: {w: {target: s.e, AT(500 1500 2500 3500 4500)}}
@@ -217,7 +217,7 @@ deployments:
 }
 
 #[test]
-fn a_restart_does_not_bring_a_version_back_that_was_taken_back() {
+fn a_restart_does_not_redeploy_a_version_that_was_rolled_back() {
     let log = run("
 services: {s: {workers: 9, endpoints: {e: [compute: 10ms]}}}
 workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 20/s}}}}

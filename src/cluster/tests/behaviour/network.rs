@@ -33,7 +33,7 @@ workloads: {{w: {{target: front.e, AT(0)}}}}
 }
 
 #[test]
-fn zones_are_near_within_and_far_between() {
+fn latency_differs_within_and_between_zones() {
     let log = two_zones("");
     // 1 to front, 5 to back, 10 of work, 5, 1.
     assert_eq!(log.calls("w->front.e"), [(0.0, 22.0, Success)]);
@@ -105,7 +105,7 @@ fn a_latency_fault_delays_its_direction_and_ends() {
 }
 
 #[test]
-fn a_place_that_is_not_named_is_anywhere() {
+fn an_omitted_place_matches_everywhere() {
     // The client's request and the callee's answer go to front.
     let log = faulty("latency: {to: front, add: 5ms}");
     assert_eq!(log.arrived("front"), [0.0, 25.0, 200.0]);
@@ -150,7 +150,7 @@ fn a_lost_request_is_never_served_and_a_lost_answer_is() {
 }
 
 #[test]
-fn a_partition_parts_both_directions_and_ends() {
+fn a_partition_blocks_both_directions_and_ends() {
     let expected = [
         (0.0, 8.0, Success),
         (20.0, 50.0, Timeout),

@@ -31,7 +31,7 @@ fn states(log: &Log) -> Vec<(OrderState, u64)> {
 const CHARGE: &str = "{compute: 10ms}, {write: money.charged}";
 
 #[test]
-fn an_order_that_does_all_once_is_confirmed() {
+fn an_order_with_every_effect_once_is_confirmed() {
     assert_eq!(
         states(&shop("0 5 9995", "timeout: 1s", CHARGE, "")),
         [(Confirmed, 2), (Open, 1)]
@@ -39,7 +39,7 @@ fn an_order_that_does_all_once_is_confirmed() {
 }
 
 #[test]
-fn what_a_client_does_not_hear_of_is_unacknowledged() {
+fn a_complete_order_without_an_answer_is_unacknowledged() {
     // The caller gives up at 5 ms, but the work continues.
     assert_eq!(
         states(&shop("0", "timeout: 5ms", CHARGE, "")),
@@ -119,7 +119,7 @@ fn a_wrong_write_corrupts_and_a_restored_store_loses() {
 }
 
 #[test]
-fn what_waits_in_a_queue_is_open_and_what_comes_twice_is_done_twice() {
+fn a_queued_order_is_open_and_a_redelivered_one_is_duplicated() {
     let shop = |queue: &str, send: &str, duration: u32| {
         let log = run(&format!(
             "
@@ -183,7 +183,7 @@ workloads: {{w: {{target: order.create, AT(0 10 20)}}}}
 }
 
 #[test]
-fn a_replay_brings_back_what_was_under_way_when_the_change_began() {
+fn a_replay_includes_messages_in_flight_when_the_change_began() {
     // The first message is published before the change, and handled after it began: its write is undone by the
     // restore.
     let later: Vec<String> = (0..20).map(|n| (1500 + n * 50).to_string()).collect();

@@ -80,7 +80,7 @@ fn requests_at_a_paused_instance_count_as_queued() {
 }
 
 #[test]
-fn pauses_of_nodes_and_zones_are_met_likewise() {
+fn pauses_of_nodes_and_zones_have_the_same_effect() {
     for place in ["node: a-1", "zone: a", "instance: s-1"] {
         let log = run(&format!(
             "
@@ -123,7 +123,7 @@ fn the_newest_is_the_first_after_a_pause_where_the_queue_is_a_stack() {
 
 /// CoDel compares the first wait with its target, and drops requests after an interval of such waits.
 #[test]
-fn a_queue_that_watches_waits_sees_that_of_a_pause() {
+fn a_pause_counts_as_waiting_time_for_the_queue_discipline() {
     let codel = "queue: {discipline: {codel: {target: 5ms, interval: 20ms}}},";
     let times: Vec<String> = (50..90).map(|at| at.to_string()).collect();
     let log = paused("compute: 10ms", codel, &times.join(" "));
@@ -190,7 +190,7 @@ fn answers_are_heard_at_the_end_of_the_pause() {
 }
 
 #[test]
-fn what_came_first_in_the_pause_is_heard_first_after_it() {
+fn deferred_events_keep_their_order() {
     // The answer arrives at 10 ms, the timeout is due at 20.
     let log = calling("10ms", "20ms");
     assert_eq!(log.calls("a->b.e"), [(0.0, 104.0, Success)]);

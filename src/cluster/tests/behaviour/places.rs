@@ -20,7 +20,7 @@ faults: [{{at: 10ms, for: 100ms, {fault}}}]
 }
 
 #[test]
-fn a_zone_takes_those_with_it_that_stand_there() {
+fn a_zone_outage_crashes_the_instances_in_it() {
     assert_eq!(outcome("zone: b", "crash: {zone: b}"), Unavailable);
     assert_eq!(outcome("zone: b", "crash: {node: b-1}"), Unavailable);
     assert_eq!(

@@ -38,7 +38,7 @@ fn a_retry_that_succeeds_is_the_last() {
 }
 
 #[test]
-fn a_retry_answers_for_the_failures_that_it_names() {
+fn a_retry_applies_only_to_the_listed_failures() {
     let retry = "{retry: {attempts: 3, retry_on: [timeout, error]}}";
     assert_eq!(down(9000, retry, "1").attempts("w->s.e"), [1.0]);
     // By default, requests that a full queue refuses are not repeated.
@@ -293,7 +293,7 @@ fn a_bulkhead_admits_in_the_order_of_arrival() {
 }
 
 #[test]
-fn a_place_in_a_bulkheads_queue_is_free_again_when_one_waited_too_long() {
+fn a_wait_timeout_frees_a_slot_in_the_queue_of_a_bulkhead() {
     let expected = [
         (3.0, 3.0, Rejected),
         (1.0, 6.0, Rejected),
@@ -311,7 +311,7 @@ fn a_place_in_a_bulkheads_queue_is_free_again_when_one_waited_too_long() {
 }
 
 #[test]
-fn a_place_goes_on_when_its_holder_gives_up() {
+fn a_bulkhead_slot_passes_on_when_its_holder_gives_up() {
     let log = run("
 policies: {p: [timeout: 5ms, {bulkhead: {max_concurrent: 1, queue: 9}}]}
 services: {s: {workers: 9, endpoints: {e: [compute: 10ms]}}}

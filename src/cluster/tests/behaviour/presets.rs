@@ -73,7 +73,7 @@ fn in_an_outage_finagle_has_only_its_free_retries() {
 }
 
 #[test]
-fn istio_retries_where_the_call_has_not_been() {
+fn istio_retries_at_an_untried_instance() {
     let api = "instances: 3, workers: 50, balancer: {least_requests: {choices: 2, with_replacement: true}}";
     let crash = "{at: 0s, crash: {instance: api-1}}";
     let log = users("preset: istio", api, "200/s", crash);
@@ -206,7 +206,7 @@ workloads: {{b: {{target: web.put, batch: {{size: 1000, at: 1s}}}}}}
 /// max.poll.interval.ms is 5 min: the consumer leaves its group before it has handled its 500 messages, cannot
 /// commit, and begins again with the same ones.
 #[test]
-fn a_consumer_of_kafka_that_polls_too_rarely_never_gets_on() {
+fn a_kafka_consumer_that_polls_too_rarely_makes_no_progress() {
     assert_eq!(polled("").messages("jobs", Acknowledged), [2_000.0]);
     // Polls of 200 messages are committed after 200 s.
     let done = polled("prefetch: 200,").messages("jobs", Acknowledged);

@@ -61,14 +61,14 @@ fn a_broker_with_a_slow_disk_confirms_later() {
 }
 
 #[test]
-fn writes_are_made_together_while_another_one_is_under_way() {
+fn writes_are_batched_while_another_one_is_in_progress() {
     // The first is written from 1 to 11; the others come at 2 and 3, and are written together.
     let log = shop("force: 10ms", "0 1 2", "compute: 1ms", "");
     assert_eq!(log.messages("mail", Published), [11.0, 21.0, 21.0]);
 }
 
 #[test]
-fn what_fails_comes_again_until_it_is_dead() {
+fn a_failing_message_is_redelivered_until_it_is_dead_lettered() {
     let keys = "max_deliveries: 3, redelivery: {initial: 10ms, factor: 2}, dead_letter: bad";
     let log = shop(keys, "0", "{compute: 5ms}, {fail: 100%}", "");
     // Delivered at 1, fails at 6; again at 16, fails at 21; again at 41, fails at 46.
@@ -80,7 +80,7 @@ fn what_fails_comes_again_until_it_is_dead() {
 }
 
 #[test]
-fn a_consumer_that_is_too_slow_does_it_twice() {
+fn a_slow_consumer_processes_a_message_twice() {
     // Delivered at 1, and again at 11, as the handler takes 15 ms. It is done at 16, which is too late, and at
     // 26, which is also too late, as it was delivered again at 21.
     let keys = "ack_timeout: 10ms, max_deliveries: 3";
@@ -92,7 +92,7 @@ fn a_consumer_that_is_too_slow_does_it_twice() {
 }
 
 #[test]
-fn a_consumer_that_remembers_does_it_once() {
+fn a_deduplicating_consumer_processes_a_message_once() {
     // With a timeout of 20 ms: the first delivery is done at 26 and acknowledged too late; the second one,
     // which waits for the only slot, is recognized as a duplicate.
     let keys = "ack_timeout: 20ms, deduplicate_for: 1s, prefetch: 1";
@@ -205,7 +205,7 @@ fn a_broker_keeps_what_it_has_written() {
 }
 
 #[test]
-fn what_a_crashed_consumer_had_goes_to_another_one() {
+fn messages_of_a_crashed_consumer_are_redelivered() {
     let crash = "faults: [{at: 10ms, for: 1s, crash: {instance: desk-1}}]";
     let with = |keys: &str| {
         run(&format!(

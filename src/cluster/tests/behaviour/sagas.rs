@@ -95,7 +95,7 @@ fn a_saga_takes_one_step_after_the_other() {
 }
 
 #[test]
-fn a_saga_waits_for_its_log_before_and_behind_every_step() {
+fn a_saga_waits_for_its_log_before_and_after_every_step() {
     // Four forced writes of 2 ms, one after the other.
     let log = shop(&format!("{SAGA}, force: 2ms"), "0", "");
     assert_eq!(ended(&log), [(21.0, true)]);
@@ -103,7 +103,7 @@ fn a_saga_waits_for_its_log_before_and_behind_every_step() {
 }
 
 #[test]
-fn what_was_done_is_undone_when_a_step_fails() {
+fn completed_steps_are_compensated_when_a_step_fails() {
     let log = shop(FAILING, "0", "");
     // `money` refuses at 9, which `order` knows at 10, and `stock` at 11; `stock` undoes its step until 13.
     assert_eq!(ended(&log), [(10.0, false)]);
@@ -114,7 +114,7 @@ fn what_was_done_is_undone_when_a_step_fails() {
 }
 
 #[test]
-fn a_compensation_is_asked_for_until_it_is_done() {
+fn a_compensation_is_retried_until_it_succeeds() {
     let keys = format!("{FAILING}, retry_interval: 4ms");
     // The first request to undo is lost at 10, the second arrives at 15.
     let lost = "faults: [{at: 9500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%}}]";
@@ -142,7 +142,7 @@ fn a_step_that_is_late_is_never_done() {
 }
 
 #[test]
-fn an_orchestrator_that_crashes_turns_back_all_that_may_have_begun() {
+fn a_recovered_orchestrator_compensates_all_steps_that_may_have_begun() {
     let crash = "faults: [{at: 9500us, for: 10ms, crash: {service: order}}]";
     let log = shop(SAGA, "0", crash);
     assert_eq!(when(&log, TransactionFact::Lost), [9.5]);
@@ -153,7 +153,7 @@ fn an_orchestrator_that_crashes_turns_back_all_that_may_have_begun() {
 }
 
 #[test]
-fn a_crash_takes_work_that_is_not_done_and_nothing_else() {
+fn a_crash_loses_only_unfinished_steps() {
     let keys = format!("{SAGA}, prepare_timeout: 20ms, keys: {{count: 1}}");
     let crash = "faults: [{at: 5ms, for: 4ms, crash: {service: stock}}]";
     let log = shop(&keys, "0", crash);
@@ -165,7 +165,7 @@ fn a_crash_takes_work_that_is_not_done_and_nothing_else() {
 }
 
 #[test]
-fn another_saga_sees_what_is_not_yet_decided() {
+fn another_saga_sees_dirty_keys() {
     let keys = format!("{SAGA}, keys: {{count: 1}}");
     // The second transaction finds the key of `stock` locked at 3, the third finds it free at 8, but the first
     // may still be undone until 13.
@@ -176,7 +176,7 @@ fn another_saga_sees_what_is_not_yet_decided() {
 }
 
 #[test]
-fn a_reader_sees_what_is_not_yet_decided() {
+fn a_reader_sees_dirty_keys() {
     let log = run("
 network: {within_zone: {latency: 1ms}}
 stores: {pieces: {owner: stock}}
@@ -235,7 +235,7 @@ fn a_failed_reservation_cancels_the_others() {
 }
 
 #[test]
-fn what_is_reserved_is_kept_from_others() {
+fn a_reservation_locks_its_keys() {
     let keys = format!("{TCC}, keys: {{count: 1}}, on_conflict:");
     let log = shop(&format!("{keys} abort"), "0 1", "");
     assert_eq!(ended(&log), [(4.0, false), (8.0, true)]);
@@ -272,7 +272,7 @@ fn a_confirm_that_comes_too_late_is_an_anomaly() {
 }
 
 #[test]
-fn a_decided_coordinator_and_a_reserved_participant_remember_through_a_crash() {
+fn tcc_decisions_and_reservations_survive_a_crash() {
     // Decided at 8. After its crash, the coordinator repeats its decision at 18.5; both have confirmed already.
     let crash = "faults: [{at: 8500us, for: 10ms, crash: {service: order}}]";
     let log = shop(TCC, "0", crash);

@@ -31,7 +31,7 @@ fn even_arrivals_begin_after_one_gap() {
 }
 
 #[test]
-fn a_profile_may_fall_silent_and_speak_again() {
+fn a_rate_may_fall_to_zero_and_rise_again() {
     let profile = "[{at: 0s, rate: 100/s}, {at: 35ms, rate: 0/s}, {at: 100ms, rate: 200/s}]";
     let times = starts(
         "120ms",
@@ -59,7 +59,7 @@ fn a_ramp_gives_the_requests_under_its_line() {
 }
 
 #[test]
-fn a_trace_is_played_as_it_stands() {
+fn a_trace_is_replayed_exactly() {
     assert_eq!(starts("1s", "AT(0 0 5 7.25)"), [0.0, 0.0, 5.0, 7.25]);
     let scaled = "arrivals: {trace: {file: \"0 5 10\", column: t, unit: ms, scale: 2}}";
     // Twice the load: in half the time.

@@ -45,7 +45,7 @@ fn an_instance_is_ready_when_its_steps_have_succeeded() {
 }
 
 #[test]
-fn a_start_that_fails_begins_anew() {
+fn failed_startup_steps_are_retried() {
     // Tried at 12 s, 16 s and 20 s.
     let log = starting(", {at: 5s, for: 12s, crash: {service: db}}");
     let tried: Vec<_> = log.calls("a->db.load").iter().map(|c| (c.0, c.2)).collect();

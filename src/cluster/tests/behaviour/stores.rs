@@ -71,7 +71,7 @@ workloads: {{w: {{target: web.e, AT(0 0)}}}}
 }
 
 #[test]
-fn a_conflict_in_a_branch_is_the_handlers() {
+fn a_conflict_in_a_branch_is_the_outcome_of_the_handler() {
     let log = run("
 stores: {rows: {owner: db}}
 services:
@@ -120,7 +120,7 @@ faults: [{{at: 20ms, for: 10ms, crash: {{instance: db-{instance}}}}}]
 }
 
 #[test]
-fn others_read_at_copies_which_lag_and_the_owner_reads_what_it_wrote() {
+fn read_replicas_lag_and_the_owner_reads_its_writes() {
     let log = run("
 services:
   shop: {workers: 9, endpoints: {

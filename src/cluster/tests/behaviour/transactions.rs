@@ -73,7 +73,7 @@ fn messages(log: &Log) -> Vec<f64> {
 }
 
 #[test]
-fn all_agree() {
+fn all_participants_vote_yes() {
     let log = shop(&format!("{BOTH}, force: 2ms"), "0", "");
     // Each vote waits for 2 ms of the disk: it leaves at 9 and 7. The commit record is stable at 12.
     assert_eq!(when(&log, TransactionFact::Prepared), [7.0, 9.0]);
@@ -126,7 +126,7 @@ fn a_slow_disk_delays_votes_and_decisions() {
 }
 
 #[test]
-fn one_vote_against_is_enough() {
+fn one_no_vote_aborts() {
     let keys = "participants: [stock.take, money.refuse], keys: {count: 1}";
     let log = shop(keys, "0", "");
     // `money` refuses at 2, which `order` knows at 3, and `stock` at 4, during its work.
@@ -169,7 +169,7 @@ fn a_coordinator_that_crashes_undecided_has_aborted() {
 }
 
 #[test]
-fn a_coordinator_that_crashes_decided_tells_when_it_is_back() {
+fn a_coordinator_resends_its_decision_after_a_restart() {
     let faults = "
 faults:
   - {at: 7500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%}}
@@ -186,7 +186,7 @@ faults:
 }
 
 #[test]
-fn peers_may_know_what_the_coordinator_cannot_say() {
+fn cooperative_termination_learns_the_outcome_from_peers() {
     let faults = "
 faults:
   - {at: 7500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%}}
@@ -257,7 +257,7 @@ fn a_partition_blocks_until_it_heals() {
 }
 
 #[test]
-fn a_pause_of_the_coordinator_lasts_for_all() {
+fn a_paused_coordinator_blocks_all_participants() {
     let pause = "faults: [{at: 6500us, for: 10ms, pause: {service: order}}]";
     let log = shop(BOTH, "0", pause);
     assert_eq!(ended(&log), [(16.5, true)]);
@@ -266,7 +266,7 @@ fn a_pause_of_the_coordinator_lasts_for_all() {
 }
 
 #[test]
-fn a_key_that_is_held_is_a_vote_against_or_waited_for() {
+fn a_lock_conflict_aborts_or_waits() {
     let stock = "participants: [stock.take], keys: {count: 1}, on_conflict:";
     let log = shop(&format!("{stock} abort"), "0 1", "");
     assert_eq!(ended(&log), [(4.0, false), (8.0, true)]);
@@ -293,7 +293,7 @@ workloads: {w: {target: order.create, keys: {count: 1}, AT(0 1)}}
 }
 
 #[test]
-fn a_coordinator_elsewhere_is_told_to_begin_and_tells_the_end() {
+fn a_remote_coordinator_gets_the_begin_and_returns_the_outcome() {
     let log = shop(&format!("{BOTH}, coordinator: desk"), "0", "");
     // One more message in each direction.
     assert_eq!(ended(&log), [(10.0, true)]);
@@ -304,7 +304,7 @@ fn a_coordinator_elsewhere_is_told_to_begin_and_tells_the_end() {
 }
 
 #[test]
-fn a_lost_beginning_is_told_again_and_a_lost_end_too() {
+fn a_lost_begin_or_outcome_is_sent_again() {
     let lost = |from: &str, to: &str, at: &str| {
         let fault =
             format!("{{at: {at}, for: 1ms, loss: {{from: {from}, to: {to}, ratio: 100%}}}}");
@@ -318,7 +318,7 @@ fn a_lost_beginning_is_told_again_and_a_lost_end_too() {
 }
 
 #[test]
-fn a_coordinator_elsewhere_that_crashes_has_aborted() {
+fn a_crash_of_a_remote_coordinator_aborts() {
     let keys = format!("{BOTH}, coordinator: desk, retry_interval: 4ms");
     let crash = "faults: [{at: 7ms, for: 9500us, crash: {service: desk}}]";
     let log = shop(&keys, "0", crash);
@@ -329,7 +329,7 @@ fn a_coordinator_elsewhere_that_crashes_has_aborted() {
 }
 
 #[test]
-fn the_first_vote_comes_unasked_from_where_it_began() {
+fn the_handlers_instance_sends_an_unsolicited_vote() {
     let keys = "participants: [order.put, stock.take], coordinator: desk";
     let log = shop(keys, "0", "");
     // Its own work is done at 3, `desk` knows at 4, `stock` at 5, which has worked at 10; decided at
@@ -348,7 +348,7 @@ fn a_handler_takes_part_without_a_message() {
 }
 
 #[test]
-fn a_worker_is_waited_for_like_by_any_request() {
+fn a_participant_queues_for_a_worker() {
     // `one` has one worker, which both need at 2: they are done at 7 and 12.
     let log = run("
 network: {within_zone: {latency: 1ms}}

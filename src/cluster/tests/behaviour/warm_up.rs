@@ -4,7 +4,7 @@ use crate::log::run_for;
 use policy::Outcome::Success;
 
 #[test]
-fn work_takes_longer_at_first_and_ever_less_so() {
+fn the_slowdown_of_a_cold_instance_decreases() {
     // Down from 10 s to 15 s; then 5 times as slow, and 20 s later at full speed.
     let log = run_for(
         "60s",

@@ -120,7 +120,7 @@ fn last_come_first_served() {
 
 /// The shortest wait of the first interval is evaluated at its end: by then it is 9 ms, above the target.
 #[test]
-fn adaptive_lifo_turns_around_while_the_queue_stands() {
+fn adaptive_lifo_switches_to_lifo_in_a_standing_queue() {
     let queue = "{adaptive_lifo: {target: 1ms, interval: 20ms}}";
     let order: Vec<_> = in_turn(queue, "0 1 2 3 4 5 6 7")
         .into_iter()
@@ -131,7 +131,7 @@ fn adaptive_lifo_turns_around_while_the_queue_stands() {
 }
 
 #[test]
-fn codel_drops_what_waited_too_long_while_the_queue_stands() {
+fn codel_drops_old_requests_from_a_standing_queue() {
     let log = run("
 services:
   s: {queue: {discipline: {codel: {target: 1ms, interval: 20ms}}}, endpoints: {e: [compute: 10ms]}}
@@ -171,7 +171,7 @@ workloads:
 }
 
 #[test]
-fn a_request_hands_its_priority_on_to_the_calls_made_for_it() {
+fn calls_inherit_the_priority_of_their_request() {
     for steps in [
         "call: b.e",
         "parallel: [[{repeat: {times: 1, steps: [call: b.e]}}]]",
@@ -267,7 +267,7 @@ workloads: {{w: {{target: a.e, AT(0 0)}}}}
 }
 
 #[test]
-fn a_crash_takes_the_workers_back_that_were_held() {
+fn a_crash_releases_held_workers() {
     let log = run("
 services:
   a:

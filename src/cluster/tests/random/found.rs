@@ -166,7 +166,7 @@ workloads: {w: {target: s.e, policy: short, arrivals: {deterministic: {rate: 250
 /// Requests that were cancelled in a queue stayed there until they reached its front, which never happened at
 /// the bottom of an overloaded stack.
 #[test]
-fn the_cancelled_do_not_pile_up_in_a_queue() {
+fn cancelled_requests_do_not_pile_up_in_a_queue() {
     let few = Limits {
         in_flight: 300,
         ..LIMITS
@@ -231,7 +231,7 @@ workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 100/s}}}}
 
 /// Callers learn from an answer which replica leads, also if their calls have no policy.
 #[test]
-fn every_answer_tells_who_leads() {
+fn every_answer_updates_the_known_leader() {
     holds(
         "
 policies:
@@ -257,7 +257,7 @@ deployments:
 /// An instance reads its log before messages reach it, also if its start takes steps. Otherwise it acknowledges the commit
 /// of a transaction that it does not remember.
 #[test]
-fn a_participant_recovers_before_it_has_prepared_its_start() {
+fn a_participant_recovers_before_its_startup_steps_end() {
     holds(
         "
 zones: {z0: {}, z1: {}}

@@ -44,7 +44,7 @@ proptest! {
     })]
 
     #[test]
-    fn calls_end_once_and_the_books_balance(bytes in prop::collection::vec(any::<u8>(), 0..500)) {
+    fn calls_end_once_and_all_counts_agree(bytes in prop::collection::vec(any::<u8>(), 0..500)) {
         holds(&bytes, &LIMITS)?;
     }
 
