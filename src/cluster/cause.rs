@@ -323,7 +323,7 @@ impl Chains {
 
 /// The hash of a chain. Only the speed depends on its quality.
 fn hash(link: Link, rest: ChainId) -> u64 {
-    let why = |why| match why {
+    let why = match link.why() {
         RootCause::Nothing => 0,
         RootCause::Fault(number) => 1 + 4 * u64::from(number),
         RootCause::Version(number) => 2 + 4 * u64::from(number),
@@ -334,44 +334,38 @@ fn hash(link: Link, rest: ChainId) -> u64 {
         RootCause::Unhealthy => u64::MAX - 1,
     };
     let of = |service: u32| u64::from(service);
-    let (kind, place, more) = match link {
+    let (kind, id, more) = match link {
         Link::Failed { edge, outcome } => (1, edge as u64, outcome as u64),
         Link::Waiting { edge } => (2, edge as u64, 0),
         Link::BackingOff { edge } => (3, edge as u64, 0),
         Link::Refused { edge, layer } => (4, edge as u64, layer.len() as u64),
         Link::Limited { edge } => (5, edge as u64, 0),
-        Link::Changed { service, why: by } => (6, of(service), why(by)),
-        Link::Queued { service, why: by } => (7, of(service), why(by)),
-        Link::QueueFull { service, why: by } => (8, of(service), why(by)),
-        Link::WaitedTooLong { service, why: by } => (9, of(service), why(by)),
+        Link::Changed { service, .. } => (6, of(service), 0),
+        Link::Queued { service, .. } => (7, of(service), 0),
+        Link::QueueFull { service, .. } => (8, of(service), 0),
+        Link::WaitedTooLong { service, .. } => (9, of(service), 0),
         Link::Admission { service } => (10, of(service), 0),
         Link::Abandoned { service } => (11, of(service), 0),
         Link::CacheMiss { service } => (12, of(service), 0),
-        Link::Computing { service, why: by } => (13, of(service), why(by)),
-        Link::Sleeping { service, why: by } => (14, of(service), why(by)),
-        Link::Failing { service, why: by } => (15, of(service), why(by)),
+        Link::Computing { service, .. } => (13, of(service), 0),
+        Link::Sleeping { service, .. } => (14, of(service), 0),
+        Link::Failing { service, .. } => (15, of(service), 0),
         Link::Conflict { service } => (16, of(service), 0),
-        Link::Down { service, why: by } => (17, of(service), why(by)),
-        Link::Paused { service, why: by } => (18, of(service), why(by)),
-        Link::NoInstance { edge, why: by } => (19, edge as u64, why(by)),
-        Link::Lost { edge, why: by } => (20, edge as u64, why(by)),
-        Link::Travelling { edge, why: by } => (21, edge as u64, why(by)),
-        Link::Leaderless { service, why: by } => (22, of(service), why(by)),
-        Link::Replicating { service, why: by } => (23, of(service), why(by)),
+        Link::Down { service, .. } => (17, of(service), 0),
+        Link::Paused { service, .. } => (18, of(service), 0),
+        Link::NoInstance { edge, .. } => (19, edge as u64, 0),
+        Link::Lost { edge, .. } => (20, edge as u64, 0),
+        Link::Travelling { edge, .. } => (21, edge as u64, 0),
+        Link::Leaderless { service, .. } => (22, of(service), 0),
+        Link::Replicating { service, .. } => (23, of(service), 0),
         Link::Transaction {
-            service,
-            aborted,
-            why: by,
-        } => (24, of(service), u64::from(aborted) | why(by) << 1),
-        Link::Publishing {
-            queue,
-            full,
-            why: by,
-        } => (25, of(queue), u64::from(full) | why(by) << 1),
+            service, aborted, ..
+        } => (24, of(service), u64::from(aborted)),
+        Link::Publishing { queue, full, .. } => (25, of(queue), u64::from(full)),
         Link::Connection { pool, refused } => (27, of(pool), u64::from(refused)),
         Link::Unknown => (26, 0, 0),
     };
-    let all = kind | place << 8 | more << 40;
+    let all = kind | id << 8 | (more | why << 1) << 40;
     (all ^ (u64::from(rest.0) << 20)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32
 }
 

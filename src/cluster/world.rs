@@ -63,7 +63,7 @@ impl World {
             core,
         };
         world.each_station(|station, core| station.start(core));
-        world.core.schedule_all();
+        world.core.schedule_all(model);
         world.counters = world.core.reporter.take_counters();
         world
     }

@@ -56,7 +56,7 @@ use policy::{Action, Frame, Pushback};
 use protocol::ordered_map::OrderedMap;
 use std::collections::{BTreeSet, VecDeque};
 
-use workload::{Start, Workload};
+use workload::Workload;
 
 // All that the stations and the world can name.
 pub(crate) use compact::Compact;
@@ -112,8 +112,7 @@ pub(crate) struct Core {
     pub(crate) urgent_work: UrgentWork,
 
     // Workloads and callers.
-    workloads: Vec<Workload>,
-    starts: Vec<Start>,
+    pub(crate) workloads: Vec<Workload>,
     pub(crate) edges: Vec<Edge>,
     /// Those of the workloads, then those of the program.
     pub(crate) sites: Table<SiteId, Site>,
@@ -237,11 +236,6 @@ impl Core {
             pools: Pools::new(model, &instances, seed, replication),
             instances,
             workloads,
-            starts: model
-                .workloads
-                .iter()
-                .map(|w| Start::from(&w.source))
-                .collect(),
             sites: Table::new(),
             channels: Table::new(),
             peers: Table::new(),
@@ -279,9 +273,9 @@ impl Core {
     }
 
     /// Schedules the first events of faults and workloads, after those of the stations.
-    pub(crate) fn schedule_all(&mut self) {
+    pub(crate) fn schedule_all(&mut self, model: &Model) {
         self.schedule_faults();
-        self.start_workloads();
+        self.start_workloads(model);
     }
 
     /// The initial counters, with the instances that exist.

@@ -15,18 +15,12 @@ pub(crate) enum Message {
         number: u64,
         is_healthy: bool,
     },
-    Register {
-        client_id: u32,
-    },
-    Renew {
-        client_id: u32,
-    },
-    UnknownLease {
-        client_id: u32,
-    },
-    Deregister {
-        client_id: u32,
-    },
+    /// To a registry, from this lease client.
+    Register(u32),
+    Renew(u32),
+    Deregister(u32),
+    /// To this lease client: the registry has no lease to renew.
+    UnknownLease(u32),
     Fetch {
         view_id: u32,
         number: u64,

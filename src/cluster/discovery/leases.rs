@@ -179,8 +179,8 @@ impl ServiceDiscovery {
     fn apply_lease_actions(&mut self, core: &mut Core, client_id: u32, actions: Vec<LeaseAction>) {
         for action in actions {
             let message = match action {
-                LeaseAction::Register => Message::Register { client_id },
-                LeaseAction::Renew => Message::Renew { client_id },
+                LeaseAction::Register => Message::Register(client_id),
+                LeaseAction::Renew => Message::Renew(client_id),
                 LeaseAction::SetTimer(at) => {
                     let instance = self.lease_clients[client_id as usize].instance;
                     self.set_timer(
@@ -211,25 +211,16 @@ impl ServiceDiscovery {
     }
 
     pub(super) fn on_register(&mut self, core: &mut Core, client_id: u32) {
-        let LeaseClient {
-            instance,
-            host,
-            terms,
-            ..
-        } = self.lease_clients[client_id as usize];
-        if let Some(registry) = &mut self.hosts[host as usize].registry {
-            registry.register(core.now, instance.into(), terms);
+        let client = &self.lease_clients[client_id as usize];
+        if let Some(registry) = &mut self.hosts[client.host as usize].registry {
+            registry.register(core.now, client.instance.into(), client.terms);
         }
     }
 
     pub(super) fn on_renew(&mut self, core: &mut Core, client_id: u32) {
-        let LeaseClient {
-            instance,
-            service,
-            host,
-            ..
-        } = self.lease_clients[client_id as usize];
-        let host = &mut self.hosts[host as usize];
+        let client = &self.lease_clients[client_id as usize];
+        let (instance, service) = (client.instance, client.service);
+        let host = &mut self.hosts[client.host as usize];
         let Some(registry) = &mut host.registry else {
             return;
         };
@@ -239,7 +230,7 @@ impl ServiceDiscovery {
         match host.at {
             Some(id) => {
                 let route = (Address::Instance(id), Address::Instance(instance));
-                self.send(core, service, route, Message::UnknownLease { client_id });
+                self.send(core, service, route, Message::UnknownLease(client_id));
             }
             None => self.on_unknown_lease(core, client_id),
         }

@@ -18,17 +18,10 @@ use protocol::discovery::{
 /// is 30 s.
 const SILENT_HEARTBEATS: u64 = 10;
 
-/// What the views are created from.
-struct Context<'a> {
-    model: &'a Model,
-    core: &'a Core,
-}
-
 impl ServiceDiscovery {
     /// The initial views of all callers, and their state machines.
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
-        let context = &Context { model, core };
-        let services = &context.model.services;
+        let services = &model.services;
         let mut discovery = Self {
             key: stream_key(seed, replication, "services", "discovery"),
             watchers: vec![0; services.len()],
@@ -41,7 +34,7 @@ impl ServiceDiscovery {
 
         discovery.down_since = vec![Instant::NEVER; core.instances.len()];
         discovery.incarnations = vec![0; core.instances.len()];
-        for (service, callers) in callers(context).into_iter().enumerate() {
+        for (service, callers) in callers(core).into_iter().enumerate() {
             match &services[service].discovery {
                 Discovery::Static => continue,
                 Discovery::HealthCheck(check) => {
@@ -52,21 +45,22 @@ impl ServiceDiscovery {
                         healthy: check.healthy,
                     };
                     let checker = HealthChecker::new(config, 0).expect("a model's check is sound");
-                    let checkers = vec![checker.assured(); context.model.slots(service) as usize];
+                    let checkers =
+                        vec![checker.assured(); core.services[service].instances as usize];
                     for caller in &callers {
                         let source = ViewSource::Checks(checkers.clone().into());
-                        discovery.add_view(context, service, *caller, source);
+                        discovery.add_view(core, service, *caller, source);
                     }
                 }
-                Discovery::Lease(lease) => discovery.add_leases(context, service, lease, &callers),
+                Discovery::Lease(lease) => discovery.add_leases(core, service, lease, &callers),
                 Discovery::Gossip(gossip) => {
-                    discovery.add_gossip_group(context, service, gossip, &callers)
+                    discovery.add_gossip_group(core, service, gossip, &callers)
                 }
                 Discovery::Kubernetes(kubernetes) => {
                     let endpoints =
-                        Endpoints::new(service, context.model.slots(service), kubernetes);
+                        Endpoints::new(service, core.services[service].instances, kubernetes);
                     for caller in &callers {
-                        discovery.add_view(context, service, *caller, endpoints.current_view());
+                        discovery.add_view(core, service, *caller, endpoints.current_view());
                     }
                     discovery.endpoints.push(endpoints);
                 }
@@ -76,14 +70,8 @@ impl ServiceDiscovery {
         discovery
     }
 
-    fn add_view(
-        &mut self,
-        context: &Context<'_>,
-        service: usize,
-        caller: Caller,
-        source: ViewSource,
-    ) -> u32 {
-        let instances = context.model.slots(service) as usize;
+    fn add_view(&mut self, core: &Core, service: usize, caller: Caller, source: ViewSource) -> u32 {
+        let instances = core.services[service].instances as usize;
         self.views.push(View {
             address: caller.address,
             service: service as u32,
@@ -95,22 +83,16 @@ impl ServiceDiscovery {
         self.views.len() as u32 - 1
     }
 
-    fn add_leases(
-        &mut self,
-        context: &Context<'_>,
-        service: usize,
-        lease: &Lease,
-        callers: &[Caller],
-    ) {
-        let hosts = self.registries_of(context, lease);
+    fn add_leases(&mut self, core: &Core, service: usize, lease: &Lease, callers: &[Caller]) {
+        let hosts = self.registries_of(core, lease);
         let terms = Terms {
             heartbeat: lease.heartbeat,
             expiry: lease.expiry,
         };
-        for local in 0..context.model.slots(service) {
+        for local in 0..core.services[service].instances {
             for host in hosts.0..hosts.0 + hosts.1 {
                 self.lease_clients.push(LeaseClient {
-                    instance: context.core.first_instances[service] + local,
+                    instance: core.first_instances[service] + local,
                     service: service as u32,
                     host,
                     terms,
@@ -122,17 +104,17 @@ impl ServiceDiscovery {
         for caller in callers {
             let subscriber = Subscriber::new(config, 0).expect("a model's refresh is above 0");
             let source = ViewSource::Leases { subscriber, hosts };
-            self.add_view(context, service, *caller, source);
+            self.add_view(core, service, *caller, source);
         }
     }
 
     /// The registries of a service: the first one, and their number. They are created when they are first
     /// needed.
-    fn registries_of(&mut self, context: &Context<'_>, lease: &Lease) -> (u32, u32) {
-        let first_at = |s: ServiceId| Some(context.core.first_instances[s]);
+    fn registries_of(&mut self, core: &Core, lease: &Lease) -> (u32, u32) {
+        let first_at = |s: ServiceId| Some(core.first_instances[s]);
         let (first_at, count) = match lease.registry {
             None => (None, 1),
-            Some(s) => (first_at(s), context.model.slots(s)),
+            Some(s) => (first_at(s), core.services[s].instances),
         };
         let known = self.hosts.iter().position(|host| host.at == first_at);
         let first = known.unwrap_or(self.hosts.len()) as u32;
@@ -162,13 +144,13 @@ impl ServiceDiscovery {
 
     fn add_gossip_group(
         &mut self,
-        context: &Context<'_>,
+        core: &Core,
         service: usize,
         gossip: &Gossip,
         callers: &[Caller],
     ) {
-        let instances = context.model.slots(service);
-        let first_instance = context.core.first_instances[service];
+        let instances = core.services[service].instances;
+        let first_instance = core.first_instances[service];
         let mut addresses: Vec<Address> = (0..instances)
             .map(|local| Address::Instance(first_instance + local))
             .collect();
@@ -189,7 +171,7 @@ impl ServiceDiscovery {
         for (number, address) in (group.0..).zip(addresses) {
             let caller = callers.iter().find(|caller| caller.address == address);
             let view_id = caller
-                .map(|caller| self.add_view(context, service, *caller, ViewSource::Gossip(number)));
+                .map(|caller| self.add_view(core, service, *caller, ViewSource::Gossip(number)));
             self.members.push(GossipMember {
                 address,
                 service: service as u32,
@@ -210,16 +192,16 @@ struct Caller {
 }
 
 /// By service: its callers.
-fn callers(context: &Context<'_>) -> Vec<Vec<Caller>> {
-    let mut callers = vec![Vec::new(); context.model.services.len()];
-    for workload in 0..context.model.workloads.len() {
-        let channels = context.core.sites[(workload as u32).into()].channels;
-        let peers = context.core.channels[channels].peers;
-        let service = context.core.peers[peers].service as usize;
+fn callers(core: &Core) -> Vec<Vec<Caller>> {
+    let mut callers = vec![Vec::new(); core.services.len()];
+    for workload in 0..core.workloads.len() {
+        let channels = core.sites[(workload as u32).into()].channels;
+        let peers = core.channels[channels].peers;
+        let service = core.peers[peers].service as usize;
         let address = Address::Clients(workload as u32);
         callers[service].push(Caller { address, peers });
     }
-    for (id, peers) in context.core.peers.entries() {
+    for (id, peers) in core.peers.entries() {
         let caller = peers.caller();
         if caller != InstanceId::NONE {
             callers[peers.service as usize].push(Caller {

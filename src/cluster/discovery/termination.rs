@@ -10,7 +10,7 @@ impl ServiceDiscovery {
     pub(super) fn announce_termination(&mut self, core: &mut Core, id: InstanceId) {
         for client_id in 0..self.lease_clients.len() as u32 {
             if self.lease_clients[client_id as usize].instance == id {
-                self.send_to_registry(core, client_id, Message::Deregister { client_id });
+                self.send_to_registry(core, client_id, Message::Deregister(client_id));
             }
         }
         self.leave_group(core, id);

@@ -23,8 +23,8 @@ use leadership::Leadership;
 use log::GroupLog;
 use model::{FailoverBuffer, Model};
 use protocol::ordered_map::OrderedMap;
-use protocol::replication::{Action, Checker, GroupConfig, Node, Replica};
-use replica::{ReplicaSetup, ReplicaState};
+use protocol::replication::{Action, Checker, Node, Replica};
+use replica::ReplicaState;
 
 /// All groups.
 #[derive(Debug, Default)]
@@ -91,31 +91,20 @@ impl Groups {
         for (number, service) in model.services.iter().enumerate() {
             if let Some(settings) = &service.replication {
                 let first_replica = groups.replicas.next_id();
-                let least = settings.election_timeout.least_ns();
-                let config = GroupConfig {
-                    size: service.instances,
-                    heartbeat: settings.heartbeat,
-                    least_election_timeout: Duration::from_nanos_f64(least),
-                };
-                for node in 0..service.instances {
+                let (group, size) = (groups.groups.len() as u32, service.instances);
+                for node in 0..size {
                     let path = format!("services.{}.{node}", service.name);
                     let stream = |of| Stream::new(stream_key(seed, replication, &path, of));
-                    groups.replicas.push(ReplicaState::new(ReplicaSetup {
-                        group: groups.groups.len() as u32,
-                        node: Node(node),
-                        protocol: settings.protocol,
-                        pre_vote: settings.pre_vote,
-                        config,
-                        timeout: sampler::lower(&settings.election_timeout),
-                        streams: [stream("election"), stream("replication")],
-                    }));
+                    let streams = [stream("election"), stream("replication")];
+                    let replica = ReplicaState::new(group, Node(node), size, settings, streams);
+                    groups.replicas.push(replica);
                 }
                 groups.groups.push(Group {
                     service: number as u32,
                     name: service.name.clone(),
                     first_instance: core.first_instances[number],
                     first_replica,
-                    size: service.instances,
+                    size,
                     buffer: settings.failover_buffer,
                     staleness: settings.staleness,
                     force: sampler::lower(&settings.force),
@@ -124,7 +113,7 @@ impl Groups {
                     log: GroupLog::default(),
                     leadership: Leadership::default(),
                     // Staleness is checked by record, which this checker does not know.
-                    checker: Checker::new(service.instances, None),
+                    checker: Checker::new(size, None),
                     reported: 0,
                 });
             }

@@ -2,10 +2,10 @@
 //! which the other files change.
 
 use super::log::Applied;
-use crate::core::{StepId, TimerHandle};
+use crate::core::{StepId, TimerHandle, sampler};
 use clock::Duration;
 use engine::{Bits, Sampler, Stream};
-use model::ReplicationProtocol;
+use model::{Replication, ReplicationProtocol};
 use protocol::ordered_map::OrderedMap;
 use protocol::replication::{
     Chance, ConfigError, GroupConfig, Message, Node, PrimaryBackup, Replica, Role, Timer, Token,
@@ -44,33 +44,20 @@ pub(super) struct ReplicaState {
     pub(super) proposed: OrderedMap<u64, StepId>,
 }
 
-/// What a replica is created from.
-pub(super) struct ReplicaSetup {
-    pub(super) group: u32,
-    pub(super) node: Node,
-    pub(super) protocol: ReplicationProtocol,
-    pub(super) pre_vote: bool,
-    pub(super) config: GroupConfig,
-    pub(super) timeout: Sampler,
-    /// For elections, and for the durations above.
-    pub(super) streams: [Stream; 2],
-}
-
 impl ReplicaState {
-    pub(super) fn new(setup: ReplicaSetup) -> Self {
-        let ReplicaSetup {
-            group,
-            node,
-            protocol,
-            pre_vote,
-            config,
-            timeout,
-            streams: [stream, costs],
-        } = setup;
+    /// A replica in a group of this size. The streams are for election timeouts, and for [`Self::costs`].
+    pub(super) fn new(
+        group: u32,
+        node: Node,
+        size: u32,
+        settings: &Replication,
+        [stream, costs]: [Stream; 2],
+    ) -> Self {
+        let timeout = sampler::lower(&settings.election_timeout);
         Self {
             group,
             node,
-            machine: replica(protocol, pre_vote, config, node),
+            machine: machine(settings, size, node),
             timeouts: ElectionTimeouts { timeout, stream },
             costs,
             running: false,
@@ -197,16 +184,14 @@ impl CatchUp {
     }
 }
 
-fn replica(
-    protocol: ReplicationProtocol,
-    pre_vote: bool,
-    config: GroupConfig,
-    node: Node,
-) -> Box<dyn Replica> {
-    // Only Raft uses it.
-    #[cfg(not(feature = "raft"))]
-    let _ = pre_vote;
-    let replica: Result<Box<dyn Replica>, ConfigError> = match protocol {
+/// The state machine of a replica.
+fn machine(settings: &Replication, size: u32, node: Node) -> Box<dyn Replica> {
+    let config = GroupConfig {
+        size,
+        heartbeat: settings.heartbeat,
+        least_election_timeout: Duration::from_nanos_f64(settings.election_timeout.least_ns()),
+    };
+    let replica: Result<Box<dyn Replica>, ConfigError> = match settings.protocol {
         ReplicationProtocol::PrimaryBackup => {
             PrimaryBackup::new(config, node).map(|replica| Box::new(replica) as _)
         }
@@ -217,7 +202,7 @@ fn replica(
         #[cfg(feature = "raft")]
         ReplicationProtocol::Raft => {
             let raft = RaftConfig {
-                pre_vote,
+                pre_vote: settings.pre_vote,
                 ..RaftConfig::default()
             };
             Raft::new(config, node, raft).map(|replica| Box::new(replica) as _)

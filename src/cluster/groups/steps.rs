@@ -25,11 +25,11 @@ impl Groups {
             } => {
                 let effect = core.data.orders.effect(task.origin.order, table);
                 let (root, record) = (task.root, (table, task.origin.record()));
-                let handler = core.request_id(root);
-                let seen = core.data.stores.read_version(handler, table);
+                let request = core.request_id(root);
+                let seen = core.data.stores.read_version(request, table);
                 let write = Operation::Write {
                     record,
-                    by: handler.key,
+                    by: request.key,
                     unchanged_since: seen.filter(|_| if_unchanged),
                     effect: effect.map(|effect| (effect, once)),
                 };
@@ -70,8 +70,8 @@ impl Groups {
         if !core.data.dirty_keys.is_empty() {
             core.check_dirty_read(root, table);
         }
-        let handler = core.request_id(root);
-        core.data.stores.record_read(handler, table, version);
+        let request = core.request_id(root);
+        core.data.stores.record_read(request, table, version);
         let (now, group) = (core.now, self.group(id));
         let missed = group.log.first_missed(record, version);
         let Some(missed) = missed.filter(|missed| *missed < since || since == now) else {

@@ -1,6 +1,6 @@
 //! Records the cause of a failure where it is known: one function for each way to fail.
 
-use super::set;
+use super::{CauseTracker, set};
 use crate::cause::{ChainId, Link, RootCause};
 use crate::core::caller::decision::PolicyEvent;
 use crate::core::{CallId, Core, InstanceId, TaskId};
@@ -8,20 +8,24 @@ use clock::Instant;
 use policy::{Outcome, TimerId};
 
 impl Core {
-    /// A task has failed, or its answer reports a failure, for this reason alone.
-    fn record_cause(&mut self, id: TaskId, reason: impl FnOnce(&Self) -> Link) {
+    /// A task has failed, or its answer reports a failure, for this chain of causes.
+    fn record_chain(&mut self, id: TaskId, find: impl FnOnce(&mut CauseTracker, &Self) -> ChainId) {
         self.with_causes(|tracker, core| {
-            let chain = tracker.single(reason(core));
+            let chain = find(tracker, core);
             tracker.set_task_cause(core, id, chain);
         });
     }
 
+    /// As [`Self::record_chain`], for a single cause.
+    fn record_link(&mut self, id: TaskId, find: impl FnOnce(&CauseTracker, &Self) -> Link) {
+        self.record_chain(id, |tracker, core| tracker.single(find(tracker, core)));
+    }
+
     /// A request meets an instance that is down, or is there when it goes down.
     pub(in crate::core) fn record_down_cause(&mut self, root: TaskId) {
-        self.with_causes(|tracker, core| {
-            let link = core.down_link(tracker, root);
-            let chain = tracker.single(link);
-            tracker.set_task_cause(core, root, chain);
+        self.record_link(root, |tracker, core| Link::Down {
+            service: core.service_of(root),
+            why: tracker.why_down(core, core.tasks[root].instance),
         });
     }
 
@@ -46,21 +50,17 @@ impl Core {
 
     /// A request has waited for a connection as long as it may.
     pub(in crate::core) fn record_pool_cause(&mut self, id: TaskId) {
-        self.with_causes(|tracker, core| {
-            let chain = tracker.connection_wait_cause(core, id, 0, true);
-            tracker.set_task_cause(core, id, chain);
+        self.record_chain(id, |tracker, core| {
+            tracker.connection_wait_cause(core, id, 0, true)
         });
     }
 
     /// A handler fails by itself, or because of a fault.
     pub(in crate::core) fn record_failure_cause(&mut self, id: TaskId) {
         if self.causes.is_some() {
-            self.record_cause(id, |core| {
-                let instance = core.tasks[id].instance;
-                Link::Failing {
-                    service: core.instances[instance].service,
-                    why: core.failed_by(instance),
-                }
+            self.record_link(id, |_, core| Link::Failing {
+                service: core.service_of(id),
+                why: core.failed_by(core.tasks[id].instance),
             });
         }
     }
@@ -68,49 +68,36 @@ impl Core {
     /// A write conflicts with an earlier one.
     pub(in crate::core) fn record_conflict_cause(&mut self, id: TaskId) {
         if self.causes.is_some() {
-            self.record_cause(id, |core| {
-                let instance = core.tasks[id].instance;
-                Link::Conflict {
-                    service: core.instances[instance].service,
-                }
-            });
+            let service = self.service_of(id);
+            self.record_link(id, |_, _| Link::Conflict { service });
         }
     }
 
     /// A request has no leader to go to.
     pub(in crate::core) fn record_leaderless_cause(&mut self, id: TaskId) {
-        self.with_causes(|tracker, core| {
-            let instance = core.tasks[id].instance;
-            let service = core.instances[instance].service;
+        self.record_link(id, |tracker, core| {
+            let service = core.service_of(id);
             let why = tracker.why_unavailable(core, service);
-            let chain = tracker.single(Link::Leaderless { service, why });
-            tracker.set_task_cause(core, id, chain);
+            Link::Leaderless { service, why }
         });
     }
 
     /// A branch has failed, so that its parent may fail for the same reason.
     pub(in crate::core) fn record_branch_cause(&mut self, parent: TaskId, branch: TaskId) {
-        self.with_causes(|tracker, core| {
-            let chain = tracker.task_cause(core, branch);
-            tracker.set_task_cause(core, parent, chain);
-        });
+        self.record_chain(parent, |tracker, core| tracker.task_cause(core, branch));
     }
 
     /// A step has failed that a station did for a task.
     pub(in crate::core) fn record_step_cause(&mut self, id: TaskId) {
-        self.with_causes(|tracker, core| {
-            let link = tracker.station_step_link(core, id, true);
-            let chain = tracker.single(link);
-            tracker.set_task_cause(core, id, chain);
+        self.record_link(id, |tracker, core| {
+            tracker.station_step_link(core, id, true)
         });
     }
 
     /// A caller knows of no instance for an attempt.
     pub(in crate::core) fn record_no_instance_cause(&mut self, call: CallId, root: TaskId) {
-        self.with_causes(|tracker, core| {
-            let record = &core.calls[call];
-            let site = &core.sites[record.site];
-            let edge = site.edge as usize;
+        self.record_chain(root, |tracker, core| {
+            let (record, edge) = (&core.calls[call], core.edge_of(call));
             let peers = &core.peers[core.channels[record.channel].peers];
             let detector = peers.detector.as_ref();
             // Only failures make a caller exclude instances that are up.
@@ -123,8 +110,7 @@ impl Core {
                 }
                 why => (why, ChainId::EMPTY),
             };
-            let chain = tracker.chains.push(Link::NoInstance { edge, why }, before);
-            tracker.set_task_cause(core, root, chain);
+            tracker.chains.push(Link::NoInstance { edge, why }, before)
         });
     }
 

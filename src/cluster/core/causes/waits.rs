@@ -158,7 +158,6 @@ impl CauseTracker {
     pub(super) fn station_step_link(&self, core: &Core, id: TaskId, over: bool) -> Link {
         let task = &core.tasks[id];
         let service = core.instances[task.instance].service;
-        let why = || self.why_unavailable(core, service);
         match core.program.ops[task.pc as usize] {
             _ if over && task.outcome == Outcome::Conflict => Link::Conflict { service },
             Op::Transaction { number } => {
@@ -179,14 +178,13 @@ impl CauseTracker {
                     core.program.brokers[queue as usize].into_iter(),
                 ),
             },
-            _ if core.services[service as usize].leader.is_none() => Link::Leaderless {
-                service,
-                why: why(),
-            },
-            _ => Link::Replicating {
-                service,
-                why: why(),
-            },
+            _ => {
+                let why = self.why_unavailable(core, service);
+                match core.services[service as usize].leader {
+                    None => Link::Leaderless { service, why },
+                    Some(_) => Link::Replicating { service, why },
+                }
+            }
         }
     }
 
@@ -281,11 +279,8 @@ impl Core {
         self.program.misses.iter().any(|miss| miss.contains(&pc))
     }
 
-    /// The link for an instance that is down.
-    pub(super) fn down_link(&self, tracker: &CauseTracker, root: TaskId) -> Link {
-        let instance = self.tasks[root].instance;
-        let service = self.instances[instance].service;
-        let why = tracker.why_down(self, instance);
-        Link::Down { service, why }
+    /// The service at which a task runs.
+    pub(super) fn service_of(&self, id: TaskId) -> u32 {
+        self.instances[self.tasks[id].instance].service
     }
 }

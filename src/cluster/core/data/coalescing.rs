@@ -44,10 +44,8 @@ impl Core {
         let Op::CoalescedMiss { cache, lookup, .. } = self.program.ops[task.pc as usize] else {
             unreachable!("only a coalesced miss has a key");
         };
-        let key = self
-            .data
-            .caches
-            .key(cache, step_key(task.key, lookup), task.origin);
+        let bits = step_key(task.key, lookup);
+        let key = self.data.caches.key(cache, bits, task.origin);
         (task.instance, cache, key)
     }
 
@@ -76,10 +74,8 @@ impl Core {
     pub(super) fn refresh(&mut self, id: TaskId, cache: u32, lookup: Pc) {
         let task = &self.tasks[id];
         let (instance, origin) = (task.instance, task.origin);
-        let looked_up = self
-            .data
-            .caches
-            .key(cache, step_key(task.key, lookup), origin);
+        let bits = step_key(task.key, lookup);
+        let looked_up = self.data.caches.key(cache, bits, origin);
         // With the random numbers of the task, the job draws the same entry.
         let key = task.key;
         self.run_job(NewJob {

@@ -217,17 +217,11 @@ impl Core {
             let (mut slow, errors) = self.revisions.conditions(self.instances[id].revision);
             slow *= self.instances[id].cold_slowdown;
             let mut good = 1.0 - errors;
-            for fault in &self.faults {
-                let place = match fault.kind {
-                    FaultKind::Slow { place, .. } | FaultKind::Errors { place, .. } => place,
-                    _ => continue,
-                };
-                if !fault.active || !contains(place, self.instances[id].location) {
-                    continue;
-                }
+            let is_here = |place| contains(place, self.instances[id].location);
+            for fault in self.faults.iter().filter(|fault| fault.active) {
                 match fault.kind {
-                    FaultKind::Slow { factor, .. } => slow *= factor,
-                    FaultKind::Errors { ratio, .. } => good *= 1.0 - ratio,
+                    FaultKind::Slow { place, factor } if is_here(place) => slow *= factor,
+                    FaultKind::Errors { place, ratio } if is_here(place) => good *= 1.0 - ratio,
                     _ => {}
                 }
             }

@@ -2,15 +2,18 @@
 
 use super::Instance;
 use clock::Instant;
+use stats::Gauge;
 
 /// The load of an instance: its means since the last measurement, or since the instance was ready.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Meter {
     began: Instant,
     /// Busy workers, or busy cores if work shares them.
-    busy: LevelIntegral,
+    busy: Gauge,
     /// Waiting requests.
-    waiting: LevelIntegral,
+    waiting: Gauge,
+    /// The integrals of both until `began`.
+    before: [u128; 2],
 }
 
 /// The mean load of an instance.
@@ -19,44 +22,6 @@ pub(crate) struct MeanLoad {
     /// The share of its workers, or cores, that were busy.
     pub(crate) utilization: f64,
     pub(crate) waiting: f64,
-}
-
-/// A level, and its integral over time.
-#[derive(Clone, Copy, Debug)]
-struct LevelIntegral {
-    /// Since `changed`.
-    level: u32,
-    changed: Instant,
-    /// Level × nanoseconds until `changed`.
-    sum: u128,
-}
-
-impl LevelIntegral {
-    const NEW: Self = Self {
-        level: 0,
-        changed: Instant::ZERO,
-        sum: 0,
-    };
-
-    fn set(&mut self, now: Instant, level: u32) {
-        self.sum += u128::from(self.level) * u128::from(now.since(self.changed).as_nanos());
-        (self.changed, self.level) = (now, level);
-    }
-
-    fn take_sum(&mut self, now: Instant) -> f64 {
-        self.set(now, self.level);
-        std::mem::take(&mut self.sum) as f64
-    }
-}
-
-impl Meter {
-    pub(crate) const fn new() -> Self {
-        Self {
-            began: Instant::ZERO,
-            busy: LevelIntegral::NEW,
-            waiting: LevelIntegral::NEW,
-        }
-    }
 }
 
 impl Instance {
@@ -72,23 +37,23 @@ impl Instance {
     fn read_meter(&mut self, now: Instant) {
         let (busy, waiting) = self.levels();
         if let Some(meter) = &mut self.meter {
-            meter.busy.set(now, busy);
-            meter.waiting.set(now, waiting);
+            meter.busy.set(now.as_nanos(), busy);
+            meter.waiting.set(now.as_nanos(), waiting);
         }
     }
 
     /// Busy workers or cores, and waiting requests.
-    fn levels(&self) -> (u32, u32) {
+    fn levels(&self) -> (u64, u64) {
         let busy = match self.cores() {
             Some(cores) => cores.busy(),
             None => self.busy,
         };
-        (busy, self.waiting + self.unaccepted)
+        (busy.into(), (self.waiting + self.unaccepted).into())
     }
 
     /// Whether the meter shows the current state.
     pub(crate) fn meter_is_right(&self) -> bool {
-        let shows = |meter: &Meter| (meter.busy.level, meter.waiting.level) == self.levels();
+        let shows = |meter: &Meter| (meter.busy.level(), meter.waiting.level()) == self.levels();
         self.meter.as_deref().is_none_or(shows)
     }
 
@@ -97,13 +62,15 @@ impl Instance {
         let meter = self.meter.as_mut()?;
         let time = now.since(meter.began).as_nanos() as f64;
         meter.began = now;
-        let (busy, waiting) = (meter.busy.take_sum(now), meter.waiting.take_sum(now));
-        let places = match self.cores() {
+        let sums = [meter.busy, meter.waiting].map(|gauge| gauge.integral(now.as_nanos()));
+        let before = std::mem::replace(&mut meter.before, sums);
+        let [busy, waiting] = [0, 1].map(|i| (sums[i] - before[i]) as f64);
+        let capacity = match self.cores() {
             Some(cores) => cores.capacity(self.workers),
             None => self.workers.into(),
         };
         (time > 0.0).then(|| MeanLoad {
-            utilization: busy / time / places,
+            utilization: busy / time / capacity,
             waiting: waiting / time,
         })
     }

@@ -221,7 +221,7 @@ pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 error_ratio: 0.0,
                 revision: RevisionId::NONE,
                 guard: Guard::new(service),
-                meter: service.autoscale.is_some().then(|| Box::new(Meter::new())),
+                meter: service.autoscale.is_some().then(Box::default),
                 open: false,
                 plain: false,
             });

@@ -40,7 +40,8 @@ struct Revision {
     slow: f64,
     errors: f64,
     corrupt: f64,
-    same_policies: bool,
+    /// Whether the policies and the service are those of the model.
+    is_same: bool,
 }
 
 impl Revisions {
@@ -60,7 +61,8 @@ impl Revisions {
             slow: revision.slow,
             errors: revision.errors,
             corrupt: revision.corrupt,
-            same_policies: revision.policies == model.policies,
+            is_same: revision.policies == model.policies
+                && revision.shape == model.services[revision.service],
         });
         let by = (0..).map(RevisionId::new).zip(&model.editions);
         let by = by.map(|(n, e)| ((e.service as u32, e.version, e.config), n));
@@ -99,31 +101,22 @@ impl Revisions {
             .unwrap_or((0, 0))
     }
 
+    fn find(&self, service: u32, version: u32, config: u32) -> Option<&Revision> {
+        let id = self.by_version.get(&(service, version, config))?;
+        Some(&self.list[*id])
+    }
+
     /// Whether a version makes nothing worse: it is like the model's own, or faster.
     pub(crate) fn is_harmless(&self, service: u32, version: u32) -> bool {
-        let Some(&revision) = self.by_version.get(&(service, version, 0)) else {
-            return true;
-        };
-        let Revision {
-            service: settings,
-            slow,
-            errors,
-            corrupt,
-            same_policies,
-            ..
-        } = &self.list[revision];
-        let same = *same_policies && *settings == self.base[service as usize];
-        same && *slow <= 1.0 && *errors == 0.0 && *corrupt == 0.0
+        self.find(service, version, 0).is_none_or(|one| {
+            one.is_same && one.slow <= 1.0 && one.errors == 0.0 && one.corrupt == 0.0
+        })
     }
 
     /// Whether a configuration changes anything about a service.
     pub(crate) fn is_changed(&self, service: u32, config: u32) -> bool {
-        let Some(&revision) = self.by_version.get(&(service, 0, config)) else {
-            return false;
-        };
-        let revision = &self.list[revision];
-        let same = revision.same_policies && revision.service == self.base[service as usize];
-        !same || revision.slow != 1.0 || revision.errors != 0.0
+        self.find(service, 0, config)
+            .is_some_and(|one| !one.is_same || one.slow != 1.0 || one.errors != 0.0)
     }
 
     /// The version that an instance has.

@@ -142,19 +142,19 @@ impl Workload {
 
 impl Core {
     /// Schedules the first event of every workload.
-    pub(super) fn start_workloads(&mut self) {
-        for w in 0..self.workloads.len() {
-            match self.starts[w] {
-                Start::Users(users) => {
+    pub(super) fn start_workloads(&mut self, model: &model::Model) {
+        for (w, workload) in model.workloads.iter().enumerate() {
+            match workload.source {
+                model::Source::Closed { users, .. } => {
                     let users_key = Keyed::child(self.workloads[w].key, u64::MAX);
                     for user in 0..users {
                         self.think(w as u32, Keyed::child(users_key, u64::from(user)));
                     }
                 }
-                Start::At(at) => {
+                model::Source::Batch { at, .. } => {
                     self.workloads[w].stamp = self.engine.schedule(at, Event::Arrival(w as u32));
                 }
-                Start::Drawn => self.workloads[w].schedule_arrival(w as u32, &mut self.engine),
+                _ => self.workloads[w].schedule_arrival(w as u32, &mut self.engine),
             }
         }
     }
@@ -240,24 +240,3 @@ const THINK: u64 = u64::MAX;
 
 /// Draws the key of a request.
 const KEY: u64 = 0x6b65_7973_0000_0000;
-
-/// The first event of a workload.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Start {
-    /// As its source determines.
-    Drawn,
-    /// All requests at this time.
-    At(Instant),
-    /// This number of users begins to think.
-    Users(u32),
-}
-
-impl From<&model::Source> for Start {
-    fn from(source: &model::Source) -> Self {
-        match *source {
-            model::Source::Closed { users, .. } => Self::Users(users),
-            model::Source::Batch { at, .. } => Self::At(at),
-            _ => Self::Drawn,
-        }
-    }
-}
