@@ -1,0 +1,307 @@
+//! Compiles the steps of a model to operations.
+
+use super::{Op, Pc, Program, REFRESH, ServedBy, StepSite};
+use crate::core::sampler;
+use model::{Cache, Edition, Endpoint, Model, Reads, ServiceId, Step, Target};
+
+impl Program {
+    pub(crate) fn compile(model: &Model) -> Self {
+        let mut program = Self::default();
+        let mut tables = 0;
+        for store in &model.stores {
+            program.stores.push((tables, store.owner));
+            program.has_read_replicas.push(store.replicas > 0);
+            tables += store.tables.len() as u32;
+            let owner = store.owner as u32;
+            program.table_owners.resize(tables as usize, owner);
+        }
+        program.brokers = model.queues.iter().map(|queue| queue.broker).collect();
+        let reads =
+            |service: &model::Service| service.replication.as_ref().map(|settings| settings.reads);
+        program.reads = model.services.iter().map(reads).collect();
+        for (caller, service) in model.services.iter().enumerate() {
+            let entries = program.endpoints(caller, &service.endpoints);
+            program.entries.push(entries);
+        }
+        for edition in &model.editions {
+            program.number_policies(model, edition);
+            let endpoints = &edition.shape.endpoints;
+            let entries = program.endpoints(edition.service, endpoints);
+            program.revisions.push(entries);
+        }
+        program.policies.clear();
+        program.served_by = None;
+        for (service, shape) in model.services.iter().enumerate() {
+            let steps = shape.startup_steps.as_ref();
+            // Only a transaction would ask for the endpoint, and there is none.
+            let caller = Target {
+                service,
+                endpoint: 0,
+            };
+            let entry = steps.map(|startup| program.body(caller, &startup.steps));
+            program.startups.push(entry);
+        }
+        program
+    }
+
+    /// The first operations of the endpoints of a service.
+    fn endpoints(&mut self, service: usize, endpoints: &[Endpoint]) -> Vec<Pc> {
+        let entries = endpoints.iter().enumerate().map(|(endpoint, what)| {
+            let entry = self.here();
+            self.served_by = self.served_by(service, what);
+            if let Some(served_by) = self.served_by {
+                self.ops.push(Op::EnterGroup { served_by });
+            }
+            self.body(Target { service, endpoint }, &what.steps);
+            entry
+        });
+        entries.collect()
+    }
+
+    /// A policy that a revision does not change keeps its number, and so its state.
+    fn number_policies(&mut self, model: &Model, edition: &Edition) {
+        let pairs = model.policies.iter().zip(&edition.policies).enumerate();
+        self.policies = pairs
+            .map(|(number, (own, here))| {
+                if own.config == here.config {
+                    return number;
+                }
+                let more = &mut self.revision_policies;
+                let known = more.iter().position(|config| *config == here.config);
+                let known = known.unwrap_or_else(|| {
+                    more.push(here.config.clone());
+                    more.len() - 1
+                });
+                model.policies.len() + known
+            })
+            .collect();
+    }
+
+    /// Which replicas may serve an endpoint of a replicated service, by what its steps do to the stores that the
+    /// service owns.
+    fn served_by(&self, service: ServiceId, endpoint: &Endpoint) -> Option<ServedBy> {
+        let from = self.reads[service]?;
+        let (mut reads, mut writes) = (false, false);
+        Step::walk(&endpoint.steps, &mut |step| match step {
+            Step::Read { table, .. } => reads |= self.stores[table.store].1 == service,
+            Step::Write { .. } | Step::Replicate(_) => writes = true,
+            _ => {}
+        });
+        Some(match (writes, reads) {
+            (true, _) => ServedBy::Leader,
+            (false, false) => ServedBy::LeaderAfterCommit,
+            (false, true) if from == Reads::Any => ServedBy::AnyReplica,
+            (false, true) => ServedBy::Leader,
+        })
+    }
+
+    fn here(&self) -> Pc {
+        self.ops.len() as Pc
+    }
+
+    fn sampler(&mut self, distribution: &model::Distribution) -> u32 {
+        self.samplers.push(sampler::lower(distribution));
+        self.samplers.len() as u32 - 1
+    }
+
+    fn steps(&mut self, caller: Target, steps: &[Step]) {
+        for step in steps {
+            self.step(caller, step);
+        }
+    }
+
+    fn step(&mut self, caller: Target, step: &Step) {
+        match step {
+            Step::Compute(d) => {
+                let sampler = self.sampler(d);
+                self.ops.push(Op::Compute { sampler });
+            }
+            Step::Wait(d) => {
+                let sampler = self.sampler(d);
+                self.ops.push(Op::Wait { sampler });
+            }
+            Step::Call {
+                target,
+                policy,
+                optional,
+            } => {
+                let site = self.sites.len() as u32;
+                self.sites.push(StepSite {
+                    caller: caller.service,
+                    target: *target,
+                    policy: policy.map(|p| self.policies.get(p).copied().unwrap_or(p)),
+                });
+                self.ops.push(Op::Call {
+                    site,
+                    optional: *optional,
+                });
+            }
+            Step::Parallel { branches, require } => self.parallel(caller, branches, *require),
+            Step::Choose(alternatives) => self.choose(caller, alternatives),
+            Step::Repeat { times, steps } => {
+                // After this operation and the jump over the body.
+                let body = self.here() + 2;
+                let times = *times;
+                self.ops.push(Op::Repeat { times, body });
+                let skip = self.jump_later();
+                self.body(caller, steps);
+                self.patch_jump(skip);
+            }
+            Step::Hold { pool, steps } => {
+                let body = self.here() + 2;
+                let pool = *pool as u32;
+                self.ops.push(Op::Hold { pool, body });
+                let skip = self.jump_later();
+                self.body(caller, steps);
+                self.patch_jump(skip);
+            }
+            Step::Fail(ratio) => self.ops.push(Op::Fail { ratio: *ratio }),
+            Step::Transaction(transaction) => {
+                let number = self.transactions.len() as u32;
+                self.transactions.push((caller, (**transaction).clone()));
+                self.ops.push(Op::Transaction { number });
+            }
+            Step::Publish(queue) => self.ops.push(Op::Publish {
+                queue: *queue as u32,
+            }),
+            Step::Replicate(entries) => {
+                let served_by = ServedBy::LeaderAfterCommit;
+                self.ops
+                    .extend((0..*entries).map(|_| Op::EnterGroup { served_by }));
+            }
+            Step::Cache(step) => self.cache(caller, step),
+            Step::Read { table, fresh } => {
+                let read = self.read(caller.service, *table, *fresh);
+                self.ops.push(read);
+            }
+            Step::Write {
+                table,
+                if_unchanged,
+                once,
+            } => {
+                let (table, if_unchanged, once) = (self.table(*table), *if_unchanged, *once);
+                self.ops.push(match self.served_by {
+                    Some(_) => Op::ReplicatedWrite {
+                        table,
+                        if_unchanged,
+                        once,
+                    },
+                    None => Op::Write {
+                        table,
+                        if_unchanged,
+                        once,
+                    },
+                });
+            }
+        }
+    }
+
+    fn cache(&mut self, caller: Target, step: &Cache) {
+        let cache = self.caches.len() as u32;
+        self.caches.push(step.clone());
+        let lookup = self.here();
+        self.ops.push(Op::CacheLookup { cache, hit: 0 });
+        if step.coalesce {
+            let refreshes = !step.grace.is_zero();
+            let body = if refreshes {
+                lookup + REFRESH + 2
+            } else {
+                lookup + 3
+            };
+            self.ops.push(Op::CoalescedMiss {
+                cache,
+                lookup,
+                body,
+            });
+            let skip = self.jump_later();
+            if refreshes {
+                self.ops.push(Op::CoalescedMiss {
+                    cache,
+                    lookup,
+                    body,
+                });
+                self.ops.push(Op::End);
+            }
+            self.body(caller, &step.miss);
+            self.patch_jump(skip);
+            self.misses.push(lookup + 1..=self.here() - 1);
+        } else {
+            self.steps(caller, &step.miss);
+            self.misses.push(lookup + 1..=self.here());
+            self.ops.push(Op::CacheFill { cache, lookup });
+        }
+        let hit = self.here();
+        self.ops[lookup as usize] = Op::CacheLookup { cache, hit };
+    }
+
+    fn read(&self, reader: ServiceId, read: model::Table, fresh: bool) -> Op {
+        let table = self.table(read);
+        let is_owners = self.stores[read.store].1 == reader;
+        match self.served_by {
+            Some(served_by) if is_owners => Op::ReplicatedRead {
+                table,
+                anywhere: served_by == ServedBy::AnyReplica,
+            },
+            _ if self.has_read_replicas[read.store] && !is_owners && !fresh => {
+                Op::ReadAtReplica { table }
+            }
+            _ => Op::Read { table },
+        }
+    }
+
+    /// Compiles steps that run as a task of their own; returns where they begin.
+    fn body(&mut self, caller: Target, steps: &[Step]) -> Pc {
+        let start = self.here();
+        self.steps(caller, steps);
+        self.ops.push(Op::End);
+        start
+    }
+
+    fn parallel(&mut self, caller: Target, branches: &[Vec<Step>], require: u32) {
+        let table = self.forks.len() as u32;
+        self.forks.push(Box::default());
+        self.ops.push(Op::Fork { table, require });
+        let skip = self.jump_later();
+        let starts = branches.iter().map(|steps| self.body(caller, steps));
+        let starts: Vec<Pc> = starts.collect();
+        self.forks[table as usize] = starts.into();
+        self.patch_jump(skip);
+    }
+
+    fn choose(&mut self, caller: Target, alternatives: &[(f64, Vec<Step>)]) {
+        let table = self.choices.len() as u32;
+        self.choices.push(Box::default());
+        self.ops.push(Op::Choose { table });
+        let total: f64 = alternatives.iter().map(|(weight, _)| weight).sum();
+        let mut reached = 0.0;
+        let mut choices = Vec::with_capacity(alternatives.len());
+        let mut ends = Vec::with_capacity(alternatives.len());
+        for (weight, steps) in alternatives {
+            reached += weight / total;
+            choices.push((reached, self.here()));
+            self.steps(caller, steps);
+            ends.push(self.jump_later());
+        }
+        // Rounding must not leave a gap below 1 behind the last alternative that can be
+        // chosen, nor open one for an alternative of weight 0.
+        if let Some(last) = alternatives.iter().rposition(|(weight, _)| *weight > 0.0) {
+            for choice in &mut choices[last..] {
+                choice.0 = 1.0;
+            }
+        }
+        self.choices[table as usize] = choices.into();
+        for end in ends {
+            self.patch_jump(end);
+        }
+    }
+
+    /// A jump whose target is not known yet.
+    fn jump_later(&mut self) -> usize {
+        self.ops.push(Op::Jump { to: 0 });
+        self.ops.len() - 1
+    }
+
+    fn patch_jump(&mut self, jump: usize) {
+        self.ops[jump] = Op::Jump { to: self.here() };
+    }
+}
