@@ -8,8 +8,8 @@ mod check;
 mod generator;
 #[path = "../../src/cluster/tests/random/ledger.rs"]
 mod ledger;
-#[path = "../../src/cluster/tests/random/ways.rs"]
-mod ways;
+#[path = "../../src/cluster/tests/random/spans.rs"]
+mod spans;
 
 use libfuzzer_sys::fuzz_target;
 use stormglass_cluster::Limits;

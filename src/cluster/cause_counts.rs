@@ -6,7 +6,7 @@ use clock::Instant;
 use policy::Outcome;
 use std::collections::BTreeMap;
 
-/// Counts what [`crate::Observer::blamed`] reports.
+/// Counts what [`crate::Observer::request_failed`] reports.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct CauseCounts(BTreeMap<(EdgeId, Outcome, ChainId), Occurrences>);
 

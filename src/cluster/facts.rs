@@ -149,29 +149,29 @@ pub enum DeploymentFact {
     /// It does not begin, because an earlier one is being rolled back.
     HeldBack,
     /// All instances have the version.
-    Everywhere,
+    RolledOut,
     /// Another deployment of the service has begun before that, and replaces it.
-    Overtaken,
+    Superseded,
     /// A detector has raised an alarm.
     Alarm {
         /// Whether the change makes nothing worse, so that the alarm is false.
         harmless: bool,
     },
     /// The rollback begins.
-    Acts,
+    RollbackBegan,
     /// All instances have the previous version or configuration again.
-    PutBack,
+    Reverted,
     /// What was restored has failed a probe.
-    Unproven,
+    VerificationFailed,
     /// The rollback is complete.
-    Back {
+    RolledBack {
         /// Whether probes have confirmed it.
         verified: bool,
     },
     /// The rollback is over, but what was restored has failed its probes in every attempt.
     GivenUp,
     /// An instance with the change has written wrong data.
-    WroteWrong,
+    CorruptWrite,
     /// A store was restored to its state before the change.
     Restored {
         /// The number of writes that were undone.

@@ -41,9 +41,9 @@ pub use facts::{
     BulkheadFact, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, MessageFact, QuotaFact,
     TransactionFact,
 };
-pub use limits::{Ended, Limits, Reason, Violation};
+pub use limits::{EndReason, Ended, Limits, Violation};
 pub use observer::{Observer, Tick};
 pub use slot_counters::SlotCounters;
-pub use span::{At, BranchKind, Cause, Doing, Note, Refusal, SpanFact};
+pub use span::{Activity, BranchKind, InstanceRef, JobTrigger, Note, Refusal, SpanFact};
 pub use transactions::TransactionStep;
 pub use world::World;

@@ -34,14 +34,14 @@ pub struct Ended {
     /// Simulated time that was reached.
     pub at: Instant,
     /// The reason for its end.
-    pub reason: Reason,
+    pub reason: EndReason,
     /// Violated invariants, in the order in which they were found.
     pub violations: Vec<Violation>,
 }
 
 /// Why a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Reason {
+pub enum EndReason {
     /// It reached the end that was asked for.
     Finished,
     /// The observer has stopped it.

@@ -9,7 +9,7 @@ use crate::facts::{
     BulkheadFact, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, MessageFact, QuotaFact,
     TransactionFact,
 };
-use crate::span::{Doing, SpanFact};
+use crate::span::{Activity, SpanFact};
 use clock::{Duration, Instant};
 use policy::Outcome;
 
@@ -74,8 +74,8 @@ impl Reporter {
     }
 
     /// Reports what a task is doing from now on.
-    pub(crate) fn activity(&mut self, task: TaskId, what: Doing) {
-        self.span(SpanFact::Does { task, what });
+    pub(crate) fn activity(&mut self, task: TaskId, what: Activity) {
+        self.span(SpanFact::Activity { task, what });
     }
 
     /// Ends the reports, and returns the counters.
@@ -112,7 +112,7 @@ macro_rules! facts {
             fn wants_details(&self) -> bool {
                 true
             }
-            /// Whether it wants causes ([`Self::blamed`]), which take some time for each failure; asked when a
+            /// Whether it wants causes ([`Self::request_failed`]), which take some time for each failure; asked when a
             /// run begins. It makes no other difference to a run.
             fn wants_causes(&self) -> bool {
                 false
@@ -248,19 +248,19 @@ facts! {
     /// The number of messages in a queue from now on, waiting or delivered and not acknowledged.
     fn queue_depth(queue: usize, depth: u64);
     /// A read replica of a store was read; `behind`: how long ago the first write was made that it missed.
-    fn copy_read(store: usize, behind: Option<Duration>);
+    fn replica_read(store: usize, behind: Option<Duration>);
     /// A fact about what callers know of the instances of a service.
     fn discovery(service: usize, fact: DiscoveryFact);
     /// An instance of a service runs this version with this configuration from now on (0: the model's own).
-    fn adopted(service: usize, version: u32, config: u32);
+    fn revision_changed(service: usize, version: u32, config: u32);
     /// A handler has looked up a key in a cache.
     fn looked_up(service: usize, hit: bool);
     /// A configuration is the newest from now on.
     fn config_pushed(config: u32);
     /// A request of a workload has failed for this reason: see [`crate::World::chains`]. Reported once for
     /// each, just before its [`Self::call_ended`].
-    fn blamed(edge: EdgeId, started: Instant, outcome: Outcome, chain: ChainId);
-    /// A request of a workload gets a degraded answer for this reason. Reported like [`Self::blamed`].
+    fn request_failed(edge: EdgeId, started: Instant, outcome: Outcome, chain: ChainId);
+    /// A request of a workload gets a degraded answer for this reason. Reported like [`Self::request_failed`].
     fn degraded(edge: EdgeId, started: Instant, chain: ChainId);
     /// A fault of the model (by its index) has begun or ended.
     fn fault(fault: usize, active: bool);

@@ -1,7 +1,7 @@
 //! The event loop: takes the next event, handles it, and everything that follows from it at the same instant.
 
 use crate::core::{AgendaItem, Compact, Event, Exit, SLOT_BITS};
-use crate::limits::{Ended, Limits, Reason};
+use crate::limits::{EndReason, Ended, Limits};
 use crate::observer::{Observer, Tick};
 use crate::world::World;
 use clock::Instant;
@@ -34,12 +34,12 @@ impl World {
         self.core.in_flight_check_at = alarm_at.min(self.core.limits.in_flight);
         let reason = self.events(observer, until);
         // Simulated time advances to the end, even without an event there.
-        let at = if reason == Reason::Finished {
+        let at = if reason == EndReason::Finished {
             until
         } else {
             self.core.engine.now()
         };
-        if reason == Reason::Finished {
+        if reason == EndReason::Finished {
             let mut tick = observer.tick(at, &mut self.core.reporter.counters);
             while let Tick::At(next) = tick
                 && next <= at
@@ -62,11 +62,11 @@ impl World {
         }
     }
 
-    fn events(&mut self, observer: &mut dyn Observer, until: Instant) -> Reason {
+    fn events(&mut self, observer: &mut dyn Observer, until: Instant) -> EndReason {
         let mut tick = match observer.tick(self.core.engine.now(), &mut self.core.reporter.counters)
         {
             Tick::At(at) => at,
-            Tick::Stop => return Reason::Stopped,
+            Tick::Stop => return EndReason::Stopped,
         };
         self.core.set_time(self.core.engine.now());
         let mut exit = if let Some(mut compact) = Compact::of(&self.core) {
@@ -81,7 +81,7 @@ impl World {
         };
         loop {
             match exit {
-                Exit::Finished => return Reason::Finished,
+                Exit::Finished => return EndReason::Finished,
                 Exit::Handled => {}
                 Exit::Event(event, stamp) => {
                     if let Err(reason) = self.advance_time(observer, &mut tick) {
@@ -123,7 +123,7 @@ impl World {
         observer: &mut dyn Observer,
         until: Instant,
         tick: &mut Instant,
-    ) -> Result<Exit, Reason> {
+    ) -> Result<Exit, EndReason> {
         while *tick <= until && *tick != Instant::NEVER {
             let before = Instant::from_nanos(tick.as_nanos().saturating_sub(1));
             match compact.run(&mut self.core, before) {
@@ -138,11 +138,11 @@ impl World {
     }
 
     /// Calls the observer; returns when it wants that again.
-    fn tick(&mut self, observer: &mut dyn Observer, now: Instant) -> Result<Instant, Reason> {
+    fn tick(&mut self, observer: &mut dyn Observer, now: Instant) -> Result<Instant, EndReason> {
         match observer.tick(now, &mut self.core.reporter.counters) {
             Tick::At(_) if self.core.engine.exhausted() => Err(self.event_limit_reached()),
             Tick::At(next) => Ok(next),
-            Tick::Stop => Err(Reason::Stopped),
+            Tick::Stop => Err(EndReason::Stopped),
         }
     }
 
@@ -152,7 +152,7 @@ impl World {
         &mut self,
         observer: &mut dyn Observer,
         tick: &mut Instant,
-    ) -> Result<(), Reason> {
+    ) -> Result<(), EndReason> {
         let now = self.core.engine.now();
         if now > self.core.now {
             self.core.set_time(now);
@@ -226,16 +226,16 @@ impl World {
     }
 
     #[cold]
-    fn event_limit_reached(&self) -> Reason {
-        Reason::Limit(format!(
+    fn event_limit_reached(&self) -> EndReason {
+        EndReason::Limit(format!(
             "stopped after {} events, the limit",
             self.core.engine.events()
         ))
     }
 
     #[cold]
-    fn in_flight_limit_reached(&self) -> Reason {
-        Reason::Limit(format!(
+    fn in_flight_limit_reached(&self) -> EndReason {
+        EndReason::Limit(format!(
             "stopped at {}: {} requests or calls in flight, the limit for one replication; requests arrive faster than \
              they are served: limit the queues (`queue: {{capacity: …}}`), give retries a `budget`, or lower the load",
             self.core.engine.now(),
@@ -244,8 +244,8 @@ impl World {
     }
 
     #[cold]
-    fn step_limit_reached(&self) -> Reason {
-        Reason::Limit(format!(
+    fn step_limit_reached(&self) -> EndReason {
+        EndReason::Limit(format!(
             "stopped at {}: {} steps without simulated time advancing; look for a loop that takes no time, such as \
              users without think time calling empty handlers",
             self.core.now, self.core.limits.steps_at_one_instant

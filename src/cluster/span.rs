@@ -9,7 +9,7 @@ use policy::Outcome;
 
 /// An instance of a service.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct At {
+pub struct InstanceRef {
     /// The number of the service in the model.
     pub service: u32,
     /// Its number among the instances of the service, from 0.
@@ -31,7 +31,7 @@ pub enum SpanFact {
         key: u64,
     },
     /// A layer of its policy makes a call wait: a back-off, a place in a bulkhead, a limiter.
-    CallRests {
+    CallWaits {
         /// The call.
         call: CallId,
         /// The layer's name in the model language.
@@ -65,15 +65,15 @@ pub enum SpanFact {
         /// The number of the attempt, from 0.
         attempt: u8,
         /// The instance; `None` if the caller knows of none.
-        to: Option<At>,
+        to: Option<InstanceRef>,
     },
     /// The request or the answer of an attempt is lost.
-    Vanished {
+    MessageLost {
         /// The attempt.
         task: TaskId,
     },
     /// The caller gets the answer of an attempt.
-    Heard {
+    AnswerReceived {
         /// The attempt.
         task: TaskId,
         /// The outcome in the answer.
@@ -91,9 +91,9 @@ pub enum SpanFact {
         /// The task.
         task: TaskId,
         /// The instance.
-        at: At,
+        at: InstanceRef,
         /// Its cause, if no caller waits for it: then the number has a new owner.
-        cause: Option<Cause>,
+        cause: Option<JobTrigger>,
     },
     /// A task begins below another one: a branch, or the first round of a `repeat`.
     Branches {
@@ -105,14 +105,14 @@ pub enum SpanFact {
         what: BranchKind,
     },
     /// A task begins something that takes time, and ends what it did before.
-    Does {
+    Activity {
         /// The task.
         task: TaskId,
         /// What it is doing now.
-        what: Doing,
+        what: Activity,
     },
     /// An event that takes no time.
-    Notes {
+    Note {
         /// The task.
         task: TaskId,
         /// The event.
@@ -161,13 +161,13 @@ pub enum BranchKind {
 
 /// What a task is doing.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Doing {
+pub enum Activity {
     /// Waits in the instance's queue for a worker.
     Queued,
     /// Computes.
     Computing,
     /// A `wait` step.
-    Waiting,
+    Sleeping,
     /// Waits for the worker of its own request, which another branch uses.
     WaitingForSibling,
     /// It waits for a connection of a pool.
@@ -220,7 +220,7 @@ pub enum Refusal {
 
 /// Why a protocol runs a handler.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Cause {
+pub enum JobTrigger {
     /// A message has reached a consumer.
     Message {
         /// The number of the queue in the model.
@@ -249,7 +249,7 @@ pub enum Cause {
     Refresh,
 }
 
-impl Cause {
+impl JobTrigger {
     /// The same, with the endpoint, if that is known.
     pub(crate) fn at_endpoint(mut self, number: Option<u32>) -> Self {
         match &mut self {

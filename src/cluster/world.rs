@@ -292,7 +292,7 @@ impl World {
         self.queues.messages_in(queue)
     }
 
-    /// The chains of causes that [`crate::Observer::blamed`] refers to, if an observer wants causes.
+    /// The chains of causes that [`crate::Observer::request_failed`] refers to, if an observer wants causes.
     pub fn chains(&self) -> Option<&Chains> {
         self.core.chains()
     }

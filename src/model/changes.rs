@@ -1,5 +1,5 @@
 //! Changes of a running model: new values at paths, as pushes of configuration and deployments make
-//! them, and the editions of services that result.
+//! them, and the revisions of services that result.
 //!
 //! A change is put into a copy of the model's tree, which is read again. So it is checked like the
 //! model, and a mistake in it is reported where it stands.
@@ -11,7 +11,7 @@ use crate::schema::{Defs, parsed};
 use crate::set::{put, values_by_path};
 use crate::suggest::did_you_mean;
 use crate::tree::{Key, Node, NodeKind, truncated};
-use crate::types::{Edition, Model, ServiceId};
+use crate::types::{Model, Revision, ServiceId};
 use serde_json::Value as Json;
 
 /// New values by path, in the order of the file.
@@ -145,9 +145,9 @@ pub(crate) struct Version {
     pub(crate) corrupt: f64,
 }
 
-/// The editions that result from configurations, in the order of their pushes, and from versions, in
+/// The revisions that result from configurations, in the order of their pushes, and from versions, in
 /// the order of their deployments. The model must be valid.
-pub(crate) fn editions(
+pub(crate) fn revisions(
     tree: &Node,
     model: &mut Model,
     pushes: &[Changes],
@@ -201,11 +201,11 @@ pub(crate) fn editions(
                 };
                 endless_calls::check(&whole, cx);
                 let mut services = whole.services;
-                made.push(Edition {
+                made.push(Revision {
                     service,
                     version: version as u32,
                     config: config as u32,
-                    shape: services.swap_remove(service),
+                    settings: services.swap_remove(service),
                     policies: whole.policies,
                     slow: version_of.map_or(1.0, |v| v.slow),
                     errors: version_of.map_or(0.0, |v| v.errors),
@@ -214,5 +214,5 @@ pub(crate) fn editions(
             }
         }
     }
-    model.editions = made;
+    model.revisions = made;
 }

@@ -84,14 +84,14 @@ pub struct Constraint {
     /// A varied path.
     pub left: String,
     /// How they must compare.
-    pub order: Order,
+    pub order: Comparison,
     /// A varied path, or a quantity.
     pub right: String,
 }
 
 /// How two values compare.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Order {
+pub enum Comparison {
     /// `<`
     Less,
     /// `<=`

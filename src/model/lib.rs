@@ -47,7 +47,7 @@ mod workloads;
 mod yaml;
 
 pub use experiment::{
-    Axis, Constraint, Experiment, Order, Replications, Sampling, Until, experiment_schema,
+    Axis, Comparison, Constraint, Experiment, Replications, Sampling, Until, experiment_schema,
     load_experiment, read_experiment,
 };
 pub use files::Files;

@@ -44,7 +44,7 @@ impl Distribution {
     }
 
     /// The smallest possible value, in nanoseconds.
-    pub fn least_ns(&self) -> f64 {
+    pub fn min_ns(&self) -> f64 {
         match *self {
             Self::Constant(duration) => duration.as_nanos() as f64,
             Self::Uniform { low, .. } => low,
@@ -53,7 +53,7 @@ impl Distribution {
             Self::Pareto { minimum, .. } => minimum,
             Self::Mixture(ref parts) => parts
                 .iter()
-                .map(|(_, part)| part.least_ns())
+                .map(|(_, part)| part.min_ns())
                 .fold(f64::INFINITY, f64::min),
             Self::Empirical(ref values) => values.first().copied().unwrap_or(0.0),
             _ => 0.0,
@@ -164,7 +164,7 @@ mod tests {
         ]);
         assert_eq!(mixed.mean_ns(), f64::INFINITY);
         assert_eq!(mixed.typical_ns(), 9.0);
-        assert_eq!(mixed.least_ns(), 3.0);
+        assert_eq!(mixed.min_ns(), 3.0);
     }
 
     #[test]
@@ -225,6 +225,6 @@ mod tests {
         let expected = integrated(quantile, 3_000);
         close(&Distribution::Empirical(values.clone()), expected, 1e-12);
         close(&Distribution::Empirical(vec![6.0]), 6.0, 0.0);
-        assert_eq!(Distribution::Empirical(values).least_ns(), 1.0);
+        assert_eq!(Distribution::Empirical(values).min_ns(), 1.0);
     }
 }

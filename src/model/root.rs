@@ -95,7 +95,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         queues,
         config,
         deployments,
-        editions: Vec::new(),
+        revisions: Vec::new(),
         name: root
             .name
             .map_or_else(|| file_stem.to_owned(), |name| name.value),
@@ -112,7 +112,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     };
     if cx.problems.is_empty() {
         endless_calls::check(&model, cx);
-        changes::editions(tree, &mut model, &pushes, &versions, cx);
+        changes::revisions(tree, &mut model, &pushes, &versions, cx);
     }
     // Only now, because changes may name more of them.
     model.policy_spans = std::mem::take(&mut cx.policy_spans);

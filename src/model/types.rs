@@ -7,12 +7,12 @@ mod autoscale;
 mod deployments;
 mod discovery;
 mod distribution;
-mod editions;
 mod faults;
 mod network;
 mod placement;
 mod queues;
 mod replication;
+mod revisions;
 mod run;
 mod services;
 mod steps;
@@ -24,12 +24,12 @@ pub use autoscale::*;
 pub use deployments::*;
 pub use discovery::*;
 pub use distribution::*;
-pub use editions::*;
 pub use faults::*;
 pub use network::*;
 pub use placement::*;
 pub use queues::*;
 pub use replication::*;
+pub use revisions::*;
 pub use run::*;
 pub use services::*;
 pub use steps::*;
@@ -77,7 +77,7 @@ pub struct Model {
     pub deployments: Vec<Deployment>,
     /// For each service that a deployment or a change of configuration affects: one for each version and
     /// configuration other than the model's own.
-    pub editions: Vec<Edition>,
+    pub revisions: Vec<Revision>,
     /// The workload whose requests are orders; `None`: there are no orders.
     pub orders: Option<Orders>,
     /// In the order of the file.
@@ -113,7 +113,7 @@ impl Model {
             );
             deployment.service == service && beside
         };
-        let own = self.services[service].most_instances();
+        let own = self.services[service].max_instances();
         match self.deployments.iter().any(beside) {
             true => own.saturating_mul(2),
             false => own,

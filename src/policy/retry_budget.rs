@@ -19,7 +19,7 @@ use clock::Instant;
 use envoy::Envoy;
 use failure_rate::FailureRate;
 use grpc::Grpc;
-use ratio::{Payers, Ratio};
+use ratio::{Depositors, Ratio};
 use tokens::Tokens;
 
 /// Limits retries, or hedges, over many calls.
@@ -103,9 +103,9 @@ impl RetryBudget {
 
     /// The same, where only calls that succeed deposit in [`Ratio`](config::RetryBudget::Ratio) if `on_success`.
     pub fn with_deposits(config: config::RetryBudget, on_success: bool) -> Self {
-        let payers = match on_success {
-            true => Payers::Successes,
-            false => Payers::Calls,
+        let depositors = match on_success {
+            true => Depositors::Successes,
+            false => Depositors::Calls,
         };
         use config::RetryBudget as Config;
         Self(match config {
@@ -113,7 +113,7 @@ impl RetryBudget {
                 ratio,
                 min_per_second,
                 ttl,
-            } => Kind::Ratio(Ratio::new(payers, ratio, min_per_second, ttl)),
+            } => Kind::Ratio(Ratio::new(depositors, ratio, min_per_second, ttl)),
             Config::Tokens {
                 capacity,
                 cost,
@@ -144,7 +144,7 @@ impl RetryBudget {
     #[inline(always)]
     pub fn call_started(&mut self, now: Instant) {
         match &mut self.0 {
-            Kind::Ratio(budget) => budget.deposit(now, Payers::Calls),
+            Kind::Ratio(budget) => budget.deposit(now, Depositors::Calls),
             Kind::Envoy(budget) => budget.call_started(),
             Kind::Tokens(budget) => budget.call_started(),
             Kind::FailureRate(budget) => budget.call_started(now),
@@ -204,7 +204,9 @@ impl RetryBudget {
     #[inline(always)]
     pub fn call_ended_at(&mut self, now: Instant, outcome: Outcome, drawn: Drawn) {
         match &mut self.0 {
-            Kind::Ratio(budget) if outcome.is_success() => budget.deposit(now, Payers::Successes),
+            Kind::Ratio(budget) if outcome.is_success() => {
+                budget.deposit(now, Depositors::Successes)
+            }
             Kind::Tokens(budget) if outcome.is_success() => budget.success(),
             Kind::Grpc(budget) if outcome.is_success() => budget.succeeded(),
             Kind::Aws(budget) if outcome.is_success() => budget.success(drawn),

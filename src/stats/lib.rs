@@ -22,6 +22,6 @@ pub use interval::{Interval, Summary};
 pub use multiple_testing::{bonferroni, holm};
 pub use paired::Paired;
 pub use series::{Batch, BoundedSeries};
-pub use stopping::next_look;
+pub use stopping::next_check;
 pub use student::{student_t_quantile, student_t_two_sided};
 pub use warmup::{Truncation, mser, mser5};

@@ -8,7 +8,7 @@
 /// "Confidence intervals for steady-state simulations II"). So there are few checks: the next one
 /// is at the number that the current variance requires, `now · (half/target)²`, but after at least a quarter
 /// more than now, and at most twice as many.
-pub fn next_look(half_width: f64, target: f64, now: u32) -> Option<u32> {
+pub fn next_check(half_width: f64, target: f64, now: u32) -> Option<u32> {
     if half_width <= target {
         return None;
     }
@@ -25,12 +25,12 @@ mod tests {
 
     #[test]
     fn the_next_check_follows_from_the_variance_within_bounds() {
-        assert_eq!(next_look(1.0, 1.0, 8), None);
-        assert_eq!(next_look(1.01, 1.0, 100), Some(125));
-        assert_eq!(next_look(1.25, 1.0, 100), Some(157));
-        assert_eq!(next_look(40.0, 1.0, 100), Some(200));
-        assert_eq!(next_look(40.0, 1.0, 2), Some(4));
-        assert_eq!(next_look(40.0, 0.0, 10), Some(20));
-        assert_eq!(next_look(f64::INFINITY, 1.0, u32::MAX), Some(u32::MAX));
+        assert_eq!(next_check(1.0, 1.0, 8), None);
+        assert_eq!(next_check(1.01, 1.0, 100), Some(125));
+        assert_eq!(next_check(1.25, 1.0, 100), Some(157));
+        assert_eq!(next_check(40.0, 1.0, 100), Some(200));
+        assert_eq!(next_check(40.0, 1.0, 2), Some(4));
+        assert_eq!(next_check(40.0, 0.0, 10), Some(20));
+        assert_eq!(next_check(f64::INFINITY, 1.0, u32::MAX), Some(u32::MAX));
     }
 }

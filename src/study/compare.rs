@@ -23,7 +23,7 @@ use judge::judge;
 use model::{Model, Warmup};
 use pairing::{pairings, to_refine, values};
 use rayon::prelude::*;
-use stats::next_look;
+use stats::next_check;
 
 /// One of the compared settings.
 #[derive(Clone, Debug)]
@@ -110,7 +110,7 @@ pub fn compare(
                 let found = &differences[*i];
                 let half = found.half_width?;
                 let target = precision.target(found.unit, found.baseline.unwrap_or_default());
-                next_look(half, target, count)
+                next_check(half, target, count)
             })
             .max();
         match next {

@@ -7,7 +7,7 @@ use crate::progress::{Progress, Ticker};
 use crate::record::Violation;
 use clock::{Duration, Instant};
 use cluster::{
-    Counters, EdgeId, GroupFact, Limits, Observer, Reason, Tick, TransactionFact, World,
+    Counters, EdgeId, EndReason, GroupFact, Limits, Observer, Tick, TransactionFact, World,
 };
 use model::Model;
 use policy::Outcome;
@@ -63,7 +63,7 @@ pub fn replay(model: &Model, replication: u32, until: u64, progress: &Progress) 
         event: ended.events,
         at_s: ended.at.as_secs_f64(),
         fingerprint: format!("{:016x}", ended.fingerprint),
-        ended_before: ended.reason == Reason::Finished,
+        ended_before: ended.reason == EndReason::Finished,
         facts: last.facts.into(),
         violations: Violation::all(&ended, replication).collect(),
     }

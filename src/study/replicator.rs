@@ -12,7 +12,7 @@ use crate::simulator::Simulator;
 use crate::windows::Windows;
 use crate::within_run::within_run;
 use clock::{Duration, Instant};
-use cluster::Reason;
+use cluster::EndReason;
 use model::Model;
 use stats::Summary;
 
@@ -126,9 +126,9 @@ impl<'a> Replicator<'a> {
             .measure(replication, &self.schedule)
             .ok_or(StudyError::Stopped)?;
         let cut = match simulated.ended.reason {
-            Reason::Stopped => return Err(StudyError::Stopped),
-            Reason::Limit(what) => Some(what),
-            Reason::Finished => None,
+            EndReason::Stopped => return Err(StudyError::Stopped),
+            EndReason::Limit(what) => Some(what),
+            EndReason::Finished => None,
         };
         let values = self.metrics.iter().map(|m| m.value(&simulated.observed));
         let run = ReplicationResult {

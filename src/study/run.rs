@@ -17,7 +17,7 @@ use crate::stopwatch::Stopwatch;
 use crate::topology::topology;
 use crate::within_run::{warnings as too_short, within_run};
 use clock::Instant;
-use cluster::{Limits, Reason};
+use cluster::{EndReason, Limits};
 use model::Model;
 use rayon::prelude::*;
 use stats::Summary;
@@ -138,11 +138,11 @@ fn stopped(kept: &[Simulated], asked: u32) -> Option<String> {
     let limit = kept
         .iter()
         .find_map(|simulated| match &simulated.ended.reason {
-            Reason::Limit(what) => Some((simulated.number, what)),
+            EndReason::Limit(what) => Some((simulated.number, what)),
             _ => None,
         });
     let interrupted = match kept {
-        [simulated] if simulated.ended.reason == Reason::Stopped => Some(format!(
+        [simulated] if simulated.ended.reason == EndReason::Stopped => Some(format!(
             "stopped by the user after {} of its first replication",
             shown_time(simulated.ended.at.as_secs_f64())
         )),

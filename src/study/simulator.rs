@@ -12,7 +12,7 @@ use crate::run::Options;
 use crate::schedule::Schedule;
 use crate::within_run::is_steady;
 use clock::Instant;
-use cluster::{Ended, Reason, World};
+use cluster::{EndReason, Ended, World};
 use model::Model;
 use std::sync::{Mutex, OnceLock};
 
@@ -77,7 +77,7 @@ impl<'a> Simulator<'a> {
         let mut world = World::new(self.model, self.seed, 0);
         Pilot::prepare(&mut world.counters);
         let ended = world.run(&mut pilot, Instant::ZERO + duration, &self.options.limits);
-        if ended.reason == Reason::Stopped {
+        if ended.reason == EndReason::Stopped {
             return Err(StudyError::Stopped);
         }
         let names = self.model.workloads.iter().map(|w| w.name.as_str());
@@ -93,7 +93,7 @@ impl<'a> Simulator<'a> {
         pool: &Mutex<Pooled>,
     ) -> Option<Simulated> {
         let (mut simulated, own) = self.measure(number, schedule)?;
-        if simulated.ended.reason == Reason::Stopped {
+        if simulated.ended.reason == EndReason::Stopped {
             simulated.cut = Some(own);
         } else {
             pool.lock().expect("no one panics while adding").add(own);
@@ -142,7 +142,7 @@ impl<'a> Simulator<'a> {
             own.causes = causes.pooled(world.chains());
         }
         observed.orders = world.orders();
-        if ended.reason != Reason::Stopped {
+        if ended.reason != EndReason::Stopped {
             self.progress.finish_one();
         }
         let simulated = Simulated {

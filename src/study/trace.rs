@@ -17,7 +17,7 @@ use crate::progress::{Progress, Ticker};
 use crate::run::Options;
 use crate::simulator::Simulator;
 use clock::{Duration, Instant};
-use cluster::{Counters, Ended, Limits, Observer, Reason, SpanFact, Tick, World};
+use cluster::{Counters, EndReason, Ended, Limits, Observer, SpanFact, Tick, World};
 use follow::Tracer;
 use model::Model;
 use pick::{Picker, Request};
@@ -95,7 +95,7 @@ pub fn trace(
         simulated_s: ended.at.as_secs_f64(),
         warmup_s: warmup.as_secs_f64(),
         stopped: match ended.reason {
-            Reason::Limit(what) => Some(what),
+            EndReason::Limit(what) => Some(what),
             _ => None,
         },
         workloads: workloads
@@ -120,7 +120,7 @@ fn listen(
     let mut listener = Listener { observe, ticker };
     let ended = world.run(&mut listener, Instant::ZERO + duration, &Limits::default());
     match ended.reason {
-        Reason::Stopped => Err(StudyError::Stopped),
+        EndReason::Stopped => Err(StudyError::Stopped),
         _ => Ok(ended),
     }
 }

@@ -35,7 +35,7 @@ impl Deployments {
             change.update = None;
             self.set_phase(core, number, Phase::RollingBack);
             self.set_roll(core, number, None);
-            self.report(core, number, DeploymentFact::Acts);
+            self.report(core, number, DeploymentFact::RollbackBegan);
         }
         match task {
             Task::StopQueue(place) => {
@@ -233,7 +233,7 @@ impl Deployments {
         }
         if stage == Stage::Finished {
             self.set_roll(core, number, None);
-            self.report(core, number, DeploymentFact::PutBack);
+            self.report(core, number, DeploymentFact::Reverted);
         }
         let change = &self.changes[number as usize];
         let needs_probes = !change.unverified.is_empty() && !change.failed;
@@ -278,7 +278,7 @@ impl Deployments {
 
     /// A restored batch has failed its probes: another attempt follows, or it serves as it is.
     pub(super) fn batch_failed(&mut self, core: &mut Core, number: u32) {
-        self.report(core, number, DeploymentFact::Unproven);
+        self.report(core, number, DeploymentFact::VerificationFailed);
         let change = &mut self.changes[number as usize];
         change.round += 1;
         let last = change
@@ -310,7 +310,7 @@ impl Deployments {
         let verified = change.verify.is_some() && end == End::Back;
         self.update_undo_log(core);
         let fact = match end {
-            End::Back => DeploymentFact::Back { verified },
+            End::Back => DeploymentFact::RolledBack { verified },
             End::GivenUp => DeploymentFact::GivenUp,
         };
         self.report(core, number, fact);

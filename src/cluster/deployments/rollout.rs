@@ -39,7 +39,7 @@ impl Deployments {
                 self.set_phase(core, other, Phase::Finished);
                 self.set_roll(core, other, None);
                 if is_overtaken {
-                    self.report(core, other, DeploymentFact::Overtaken);
+                    self.report(core, other, DeploymentFact::Superseded);
                 }
             }
         }
@@ -178,7 +178,7 @@ impl Deployments {
 
     pub(super) fn finish_rollout(&mut self, core: &mut Core, number: u32) {
         self.set_roll(core, number, None);
-        self.report(core, number, DeploymentFact::Everywhere);
+        self.report(core, number, DeploymentFact::RolledOut);
     }
 
     /// Callers switch to the new instances once all of them consider these alive. They switch together, as an

@@ -5,7 +5,7 @@
 
 use super::{Deployments, Job, Timer};
 use crate::core::{Core, InstanceId, NewJob, Origin, Writes};
-use crate::span::Cause;
+use crate::span::JobTrigger;
 use clock::Instant;
 use model::Verify;
 use policy::Outcome;
@@ -64,7 +64,7 @@ impl Deployments {
                 entry,
                 key: self.next_key(),
                 origin: Origin::new(0),
-                cause: Cause::Probe,
+                cause: JobTrigger::Probe,
                 writes: Writes::Final,
             });
         }

@@ -189,7 +189,7 @@ fn machine(settings: &Replication, size: u32, node: Node) -> Box<dyn Replica> {
     let config = GroupConfig {
         size,
         heartbeat: settings.heartbeat,
-        least_election_timeout: Duration::from_nanos_f64(settings.election_timeout.least_ns()),
+        least_election_timeout: Duration::from_nanos_f64(settings.election_timeout.min_ns()),
     };
     let replica: Result<Box<dyn Replica>, ConfigError> = match settings.protocol {
         ReplicationProtocol::PrimaryBackup => {

@@ -71,7 +71,7 @@ impl Groups {
         }
         core.reporter.group(service, GroupFact::Buffered);
         if core.reporter.details {
-            core.reporter.activity(root, span::Doing::AwaitingLeader);
+            core.reporter.activity(root, span::Activity::AwaitingLeader);
         }
         let step = core.hold_request(root);
         let owner = Address::Instance(core.tasks[root].instance);

@@ -110,7 +110,8 @@ impl Groups {
         replica.proposed.insert(entry, step);
         self.waits.insert(step, wait);
         if core.reporter.details {
-            core.reporter.activity(step.task, span::Doing::Replicating);
+            core.reporter
+                .activity(step.task, span::Activity::Replicating);
         }
         if self.propose_entry(core, id, entry).is_err() {
             self.cancel_wait(core, step);

@@ -5,7 +5,7 @@
 pub(crate) mod events;
 
 use crate::core::{Address, Core, InstanceId, NewJob, Notice, Origin, Writes};
-use crate::span::Cause;
+use crate::span::JobTrigger;
 use crate::stations::Station;
 use clock::Duration;
 use engine::{Bits, Keyed, stream_key};
@@ -146,7 +146,7 @@ impl Probes {
                 entry,
                 key: Keyed::child(Keyed::child(self.key, number.into()), job.number.into()),
                 origin: Origin::new(0),
-                cause: Cause::Probe,
+                cause: JobTrigger::Probe,
                 writes: Writes::Final,
             }),
             None if core.instances[instance].pauses == 0 => self.answered(core, job, true),

@@ -4,7 +4,7 @@ use super::events::{Job, Poller};
 use super::{Body, Delivery, Queues};
 use crate::core::{Core, InstanceId, NewJob, Writes};
 use crate::facts::MessageFact;
-use crate::span::Cause;
+use crate::span::JobTrigger;
 use engine::Keyed;
 use policy::Outcome;
 
@@ -61,7 +61,7 @@ impl Queues {
             entry,
             key,
             origin: record.origin,
-            cause: Cause::Message {
+            cause: JobTrigger::Message {
                 queue,
                 message: delivery.message.0,
                 delivery: delivery.deliveries,

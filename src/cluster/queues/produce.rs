@@ -55,7 +55,7 @@ impl Queues {
         self.unconfirmed.insert(step, sending);
         if core.reporter.details {
             let message = message.0;
-            let what = span::Doing::Publishing { queue, message };
+            let what = span::Activity::Publishing { queue, message };
             core.reporter.activity(step.task, what);
         }
         self.publish(core, step);

@@ -3,7 +3,7 @@
 pub(crate) mod events;
 
 use crate::core::{Address, Core, InstanceId, NewJob, Origin, Writes};
-use crate::span::Cause;
+use crate::span::JobTrigger;
 use crate::stations::Station;
 use clock::Duration;
 use engine::{Keyed, stream_key};
@@ -68,7 +68,7 @@ impl Startups {
             entry,
             key: Keyed::child(self.key, self.attempts),
             origin: Origin::new(0),
-            cause: Cause::Startup,
+            cause: JobTrigger::Startup,
             writes: Writes::Final,
         });
     }

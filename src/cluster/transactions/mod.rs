@@ -89,7 +89,7 @@ impl Transactions {
         let now = core.now;
         let (handler, key, origin) = core.step_context(waiting);
         if core.reporter.details {
-            let what = span::Doing::Transaction { step };
+            let what = span::Activity::Transaction { step };
             core.reporter.activity(waiting.task, what);
         }
         let number = step as usize;
@@ -135,7 +135,7 @@ impl Transactions {
         });
         if core.reporter.details {
             let (task, what) = (waiting.task, Note::Transaction(txn.0));
-            core.reporter.span(SpanFact::Notes { task, what });
+            core.reporter.span(SpanFact::Note { task, what });
         }
         self.begin(core, txn);
         self.process(core, txn);

@@ -9,7 +9,7 @@ use super::transaction::Stage;
 use super::{Job, JobKind, Transactions, Txn};
 use crate::core::{Core, InstanceId, NewJob, Writes};
 use crate::facts::TransactionFact;
-use crate::span::Cause;
+use crate::span::JobTrigger;
 use engine::Keyed;
 use model::OnConflict;
 use policy::Outcome;
@@ -97,7 +97,7 @@ impl Transactions {
             entry,
             key,
             origin: transaction.origin,
-            cause: Cause::Transaction {
+            cause: JobTrigger::Transaction {
                 transaction: txn.0,
                 undoes,
                 endpoint: None,

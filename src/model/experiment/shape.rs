@@ -1,7 +1,7 @@
 //! The keys of an experiment file.
 
 use super::axis::{Axis, AxisShape};
-use super::{Constraint, Order};
+use super::{Comparison, Constraint};
 use crate::quantity::{Count, PositiveNumber};
 use crate::reader::{List, Reader, ShortOrMap, Value};
 use crate::schema::{Defs, parsed};
@@ -172,13 +172,13 @@ fn check_path(key: &Key, cx: &mut Reader<'_>) -> bool {
 /// `LEFT OPERATOR RIGHT`.
 pub(crate) struct ConstraintShape(pub(crate) Constraint);
 
-const ORDERS: [(&str, Order); 6] = [
-    ("<=", Order::AtMost),
-    (">=", Order::AtLeast),
-    ("==", Order::Same),
-    ("!=", Order::Other),
-    ("<", Order::Less),
-    (">", Order::More),
+const ORDERS: [(&str, Comparison); 6] = [
+    ("<=", Comparison::AtMost),
+    (">=", Comparison::AtLeast),
+    ("==", Comparison::Same),
+    ("!=", Comparison::Other),
+    ("<", Comparison::Less),
+    (">", Comparison::More),
 ];
 
 impl Value for ConstraintShape {

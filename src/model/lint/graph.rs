@@ -79,7 +79,7 @@ impl Time {
         Self {
             mean: distribution.mean_ns(),
             typical: distribution.typical_ns(),
-            least: distribution.least_ns(),
+            least: distribution.min_ns(),
         }
     }
 }

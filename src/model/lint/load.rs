@@ -38,7 +38,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
             _ if blocking => (held, workers, "worker"),
             _ => (work, workers, "worker"),
         };
-        let instances = service.most_instances();
+        let instances = service.max_instances();
         let each = if slots.fract() == 0.0 {
             let place = match (instances, slots as u32) {
                 (1, 1) => format!("its only {place}"),

@@ -2,7 +2,7 @@
 
 use super::graph::Graph;
 use super::{Warnings, rules};
-use crate::types::{Edition, FaultKind, Place, RateProfile, Service, ServiceId, Source, Step};
+use crate::types::{FaultKind, Place, RateProfile, Revision, Service, ServiceId, Source, Step};
 use clock::Instant;
 
 /// Warns of recordings that begin after the end of the run, or end long before it.
@@ -96,15 +96,15 @@ pub(super) fn slow_services(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     });
     let deployments = model.deployments.iter().enumerate();
     let deployments = deployments.filter_map(|(number, deployment)| {
-        let slow = |edition: &&Edition| {
-            edition.service == deployment.service
-                && edition.version == deployment.version
-                && edition.slow != 1.0
+        let slow = |revision: &&Revision| {
+            revision.service == deployment.service
+                && revision.version == deployment.version
+                && revision.slow != 1.0
                 && !deployment.restart
         };
         let path = format!("deployments.{number}.change.slow");
-        let edition = model.editions.iter().find(slow)?;
-        Some((edition.service, path))
+        let revision = model.revisions.iter().find(slow)?;
+        Some((revision.service, path))
     });
     for (service, path) in faults.chain(deployments) {
         if only_waits(&model.services[service]) {

@@ -84,7 +84,7 @@ fn accidental_zone(
         return;
     };
     let keeps_data = model.stores.iter().any(|store| store.owner == number);
-    let alone = service.most_instances() == 1 && (keeps_data || loses_zones);
+    let alone = service.max_instances() == 1 && (keeps_data || loses_zones);
     let group = service.replication.is_some() && 2 * most > service.instances;
     if model.zones.len() == 1 || !(alone || group) {
         return;
@@ -142,7 +142,7 @@ pub(super) fn replicas(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         }
         let buffer = replication.failover_buffer;
         let wait = buffer.wait.as_nanos() as f64;
-        let least = replication.election_timeout.least_ns();
+        let least = replication.election_timeout.min_ns();
         if buffer.capacity > 0 && wait <= least && instances > 1 {
             let path = format!("{path}.replication.failover_buffer.wait");
             let (wait, least) = (buffer.wait, format_ns(least));

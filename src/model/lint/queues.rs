@@ -49,7 +49,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
                 Sharing::Exclusive { .. } => (f64::from(queue.partitions), "partitions"),
                 Sharing::Competing => {
                     let each = f64::from(queue.prefetch);
-                    (f64::from(service.most_instances()) * each, "prefetch")
+                    (f64::from(service.max_instances()) * each, "prefetch")
                 }
             };
             let published = flow.rates[endpoint];

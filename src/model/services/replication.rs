@@ -89,7 +89,7 @@ pub(super) fn resolve_replication(
         Some(timeout) => (timeout.value, timeout.span),
         None => (Distribution::Uniform { low, high }, shape.heartbeat.span),
     };
-    let (least, heartbeat) = (timeout.least_ns(), shape.heartbeat.0);
+    let (least, heartbeat) = (timeout.min_ns(), shape.heartbeat.0);
     if least <= heartbeat.as_nanos() as f64 {
         let least = Duration::from_nanos_f64(least);
         let message = format!(

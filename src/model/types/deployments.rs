@@ -3,7 +3,7 @@
 use super::{Distribution, QueueId, ServiceId};
 use clock::{Duration, Instant};
 
-/// A rollout of a new version of a service. The [`Edition`](super::Edition) of an instance follows from the
+/// A rollout of a new version of a service. The [`Revision`](super::Revision) of an instance follows from the
 /// deployments of its service and from the configuration.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Deployment {

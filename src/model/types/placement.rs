@@ -53,7 +53,7 @@ impl Model {
                 };
                 Some((zone, node))
             };
-            (0..service.most_instances()).map(place).collect()
+            (0..service.max_instances()).map(place).collect()
         });
         places.collect()
     }
@@ -69,7 +69,7 @@ impl Model {
             let instances = service.instances;
             if inside(&service) {
                 next += instances;
-                next_added += service.most_instances() - instances;
+                next_added += service.max_instances() - instances;
             }
             move |local: u32| match local.checked_sub(instances) {
                 None => first + local,

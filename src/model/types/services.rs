@@ -101,7 +101,7 @@ impl Service {
     }
 
     /// The largest number of instances: `instances`, or the maximum of the autoscaler.
-    pub fn most_instances(&self) -> u32 {
+    pub fn max_instances(&self) -> u32 {
         let most = self.autoscale.as_ref().map_or(0, |scale| scale.max);
         most.max(self.instances)
     }

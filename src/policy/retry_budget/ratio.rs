@@ -7,7 +7,7 @@ use clock::{Duration, Instant};
 #[derive(Clone, Debug)]
 pub(super) struct Ratio {
     /// Which calls make deposits.
-    payers: Payers,
+    depositors: Depositors,
     /// The amount of a deposit, in fractions of [`ONE`] retry.
     deposit: i64,
     /// What can be withdrawn beyond the deposits.
@@ -18,7 +18,7 @@ pub(super) struct Ratio {
 
 /// Which calls make deposits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Payers {
+pub(super) enum Depositors {
     /// Each call when it starts.
     Calls,
     /// Successful calls, when they end.
@@ -33,9 +33,14 @@ const ONE: i64 = 1 << 24;
 const STEPS: u32 = 10;
 
 impl Ratio {
-    pub(super) fn new(payers: Payers, ratio: f64, min_per_second: f64, ttl: Duration) -> Self {
+    pub(super) fn new(
+        depositors: Depositors,
+        ratio: f64,
+        min_per_second: f64,
+        ttl: Duration,
+    ) -> Self {
         Self {
-            payers,
+            depositors,
             // Rounded up, so that ten calls at 0.1 are worth one retry; too high by at most 2^-24.
             deposit: (ratio.max(0.0) * ONE as f64).ceil() as i64,
             // At most half of the range, so that sums cannot overflow.
@@ -46,8 +51,8 @@ impl Ratio {
     }
 
     #[inline]
-    pub(super) fn deposit(&mut self, now: Instant, payers: Payers) {
-        if self.payers == payers {
+    pub(super) fn deposit(&mut self, now: Instant, depositors: Depositors) {
+        if self.depositors == depositors {
             self.balance.add(now, self.deposit);
         }
     }

@@ -5,7 +5,7 @@
 //! (Kleinrock, *Queueing Systems* 1, 3.2). The counts are those of a fixed seed; the bounds allow three
 //! standard errors of 400 studies, 3.3 %, around what is claimed.
 
-use stormglass_stats::{Paired, Summary, batch_means, next_look};
+use stormglass_stats::{Paired, Summary, batch_means, next_check};
 
 const STUDIES: u32 = 400;
 
@@ -122,7 +122,7 @@ fn the_interval_at_which_a_sequence_stops() {
             }
             looks += 1;
             let half = all.half_width(0.95).unwrap();
-            match next_look(half, 0.05 * all.mean().unwrap(), goal) {
+            match next_check(half, 0.05 * all.mean().unwrap(), goal) {
                 Some(next) => goal = next,
                 None => break (all.mean().unwrap() - 2.0).abs() <= half,
             }

@@ -8,7 +8,7 @@
 
 use model::{Files, Model};
 use rayon::prelude::*;
-use stats::{Paired, Summary, next_look};
+use stats::{Paired, Summary, next_check};
 use std::io;
 use stormglass_study::{Options, Progress, Replicator, find_metric, run};
 
@@ -181,7 +181,7 @@ fn sequential(load: f64, seconds: u32, share: f64) {
             loop {
                 let all: Summary = observe(&model, seed, objective).mean.into_iter().collect();
                 let (mean, half) = (all.mean().expect("8"), all.half_width(0.95).expect("8"));
-                match next_look(half, share * mean, objective) {
+                match next_check(half, share * mean, objective) {
                     Some(next) => objective = next,
                     None => break ((mean - truth).abs() <= half, objective),
                 }

@@ -92,7 +92,7 @@ impl Slots {
         let scaled = caller.filter(|caller| model.services[*caller].autoscale.is_some());
         Some(Self {
             each: edge.bulkhead_places.into(),
-            callers: caller.map_or(1, |caller| model.services[caller].most_instances()),
+            callers: caller.map_or(1, |caller| model.services[caller].max_instances()),
             scaled,
         })
     }
@@ -103,7 +103,7 @@ impl Slots {
             let service = &model.services[number];
             Self {
                 each: pool.size.into(),
-                callers: service.most_instances(),
+                callers: service.max_instances(),
                 scaled: service.autoscale.is_some().then_some(number),
             }
         })

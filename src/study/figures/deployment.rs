@@ -41,32 +41,32 @@ impl Deployment {
     pub(crate) fn count(&mut self, now: Instant, fact: DeploymentFact, failed: impl Fn() -> u64) {
         match fact {
             DeploymentFact::Began => self.failed = [failed(); 2],
-            DeploymentFact::Everywhere
-            | DeploymentFact::Overtaken
-            | DeploymentFact::Back { .. }
+            DeploymentFact::RolledOut
+            | DeploymentFact::Superseded
+            | DeploymentFact::RolledBack { .. }
             | DeploymentFact::GivenUp => (self.failed[1], self.is_complete) = (failed(), true),
             _ => {}
         }
         match fact {
             DeploymentFact::Began => self.began = Some(now),
             DeploymentFact::HeldBack => self.held_back += 1,
-            DeploymentFact::Everywhere => self.everywhere = Some(now),
-            DeploymentFact::Overtaken => self.overtaken += 1,
+            DeploymentFact::RolledOut => self.everywhere = Some(now),
+            DeploymentFact::Superseded => self.overtaken += 1,
             DeploymentFact::Alarm { harmless } => {
                 self.false_alarms += u64::from(harmless);
                 self.alarm = Some(now);
             }
-            DeploymentFact::Acts => self.acts = Some(now),
-            DeploymentFact::PutBack => self.restored = Some(now),
-            DeploymentFact::Unproven => self.failed_probes += 1,
-            DeploymentFact::Back { verified } => {
+            DeploymentFact::RollbackBegan => self.acts = Some(now),
+            DeploymentFact::Reverted => self.restored = Some(now),
+            DeploymentFact::VerificationFailed => self.failed_probes += 1,
+            DeploymentFact::RolledBack { verified } => {
                 (self.ended, self.verified) = (Some(now), verified);
             }
             DeploymentFact::GivenUp => {
                 self.given_up += 1;
                 self.ended = Some(now);
             }
-            DeploymentFact::WroteWrong => self.wrong_writes += 1,
+            DeploymentFact::CorruptWrite => self.wrong_writes += 1,
             DeploymentFact::Restored { undone, wrong } => {
                 self.undone_writes += undone;
                 self.undone_wrong_writes += wrong;
@@ -315,14 +315,14 @@ mod tests {
         change.count(at(10), DeploymentFact::Began, none);
         assert_eq!(value(change, "detect_s"), None);
         change.count(at(13), DeploymentFact::Alarm { harmless: false }, none);
-        change.count(at(20), DeploymentFact::Acts, none);
+        change.count(at(20), DeploymentFact::RollbackBegan, none);
         let (undone, wrong) = (7, 3);
         for _ in 0..5 {
-            change.count(at(20), DeploymentFact::WroteWrong, none);
+            change.count(at(20), DeploymentFact::CorruptWrite, none);
         }
         change.count(at(21), DeploymentFact::Restored { undone, wrong }, none);
-        change.count(at(25), DeploymentFact::PutBack, none);
-        change.count(at(31), DeploymentFact::Back { verified: true }, none);
+        change.count(at(25), DeploymentFact::Reverted, none);
+        change.count(at(31), DeploymentFact::RolledBack { verified: true }, none);
         let value = |key| value(change, key);
         let parts = ["detect_s", "react_s", "execute_s", "verify_s"].map(value);
         assert_eq!(parts, [3e3, 7e3, 5e3, 6e3].map(Some));
@@ -336,7 +336,7 @@ mod tests {
         let at = |s| Instant::ZERO + Duration::from_secs(s);
         let mut through = Deployment::default();
         through.count(at(10), DeploymentFact::Began, || 3);
-        through.count(at(25), DeploymentFact::Everywhere, || 10);
+        through.count(at(25), DeploymentFact::RolledOut, || 10);
         through.finish(90);
         assert_eq!(value(through, "rollout_s"), Some(15e3));
         assert_eq!(value(through, "failed_requests"), Some(7.0));

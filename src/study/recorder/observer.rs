@@ -39,7 +39,7 @@ impl Observer for Recorder<'_> {
         self.causes.is_some()
     }
 
-    fn blamed(
+    fn request_failed(
         &mut self,
         now: Instant,
         edge: EdgeId,
@@ -71,7 +71,7 @@ impl Observer for Recorder<'_> {
         }
     }
 
-    fn copy_read(&mut self, _now: Instant, store: usize, behind: Option<Duration>) {
+    fn replica_read(&mut self, _now: Instant, store: usize, behind: Option<Duration>) {
         if self.warm {
             self.stores[store].count(behind);
         }

@@ -12,7 +12,7 @@ use crate::run::Options;
 use crate::schedule::Schedule;
 use crate::simulator::Simulator;
 use clock::{Duration, Instant};
-use cluster::Reason;
+use cluster::EndReason;
 use model::Model;
 use rayon::prelude::*;
 use stats::Summary;
@@ -228,14 +228,14 @@ impl<'a> MapRunner<'a> {
             .into_par_iter()
             .map(|(at, replication)| {
                 let (simulated, pooled) = simulators[at].measure(replication, &schedule)?;
-                if simulated.ended.reason == Reason::Stopped {
+                if simulated.ended.reason == EndReason::Stopped {
                     return None;
                 }
                 let span = (from, schedule.end);
                 let time =
                     self.health
                         .recovery(&pooled.windows, self.workload, schedule.window, span);
-                let cut = matches!(simulated.ended.reason, Reason::Limit(_));
+                let cut = matches!(simulated.ended.reason, EndReason::Limit(_));
                 let time = time.filter(|_| !cut).map(Duration::as_secs_f64);
                 let degraded =
                     Degraded::at_end(&pooled.windows, self.workload, schedule.window, span);

@@ -3,7 +3,7 @@
 //! The points of a design depend only on the number of axes and points, and on a seed.
 
 use super::quantity::number;
-use model::{Axis, Constraint, Experiment, Order, Sampling};
+use model::{Axis, Comparison, Constraint, Experiment, Sampling};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use std::cmp::Ordering;
@@ -125,7 +125,9 @@ fn holds(constraint: &Constraint, axes: &[Axis], point: &[String]) -> Result<boo
     let (left, right) = (value(&constraint.left), value(&constraint.right));
     let order = match (number(&left), number(&right)) {
         (Some(left), Some(right)) => left.partial_cmp(&right),
-        _ if matches!(constraint.order, Order::Same | Order::Other) => Some(left.cmp(&right)),
+        _ if matches!(constraint.order, Comparison::Same | Comparison::Other) => {
+            Some(left.cmp(&right))
+        }
         _ => None,
     };
     let Some(order) = order else {
@@ -134,12 +136,12 @@ fn holds(constraint: &Constraint, axes: &[Axis], point: &[String]) -> Result<boo
         ));
     };
     Ok(match constraint.order {
-        Order::Less => order == Ordering::Less,
-        Order::AtMost => order != Ordering::Greater,
-        Order::More => order == Ordering::Greater,
-        Order::AtLeast => order != Ordering::Less,
-        Order::Same => order == Ordering::Equal,
-        Order::Other => order != Ordering::Equal,
+        Comparison::Less => order == Ordering::Less,
+        Comparison::AtMost => order != Ordering::Greater,
+        Comparison::More => order == Ordering::Greater,
+        Comparison::AtLeast => order != Ordering::Less,
+        Comparison::Same => order == Ordering::Equal,
+        Comparison::Other => order != Ordering::Equal,
     })
 }
 

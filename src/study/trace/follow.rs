@@ -8,7 +8,7 @@ use super::pick::Request;
 use super::record::{Chosen, SpanKind, Trace};
 use super::tree::{Actor, Id, Tree, outcome_of_given_up};
 use clock::Instant;
-use cluster::{At, CallId, Edge, Refusal, SpanFact, TaskId};
+use cluster::{CallId, Edge, InstanceRef, Refusal, SpanFact, TaskId};
 use model::Model;
 use policy::Outcome;
 use std::collections::BTreeMap;
@@ -112,7 +112,7 @@ impl<'a> Tracer<'a> {
                 edge,
                 key,
             } => self.call_begins(now, call, by, edge as usize, key),
-            SpanFact::CallRests { call, layer } => self.call_rests(now, call, layer),
+            SpanFact::CallWaits { call, layer } => self.call_rests(now, call, layer),
             SpanFact::CallRefused { call, layer } => {
                 if let Some((tree, call)) = self.call(call)
                     && let Some(span) = call.span
@@ -129,7 +129,7 @@ impl<'a> Tracer<'a> {
                 attempt,
                 to,
             } => self.sent(now, task, call, attempt, to),
-            SpanFact::Vanished { task } => {
+            SpanFact::MessageLost { task } => {
                 if let Some((tree, task)) = self.task(task) {
                     let what = match task.left {
                         None => "the request was lost in the network",
@@ -138,7 +138,7 @@ impl<'a> Tracer<'a> {
                     tree.note(now, task.attempt, what);
                 }
             }
-            SpanFact::Heard { task, outcome } => self.answer_received(now, task, outcome),
+            SpanFact::AnswerReceived { task, outcome } => self.answer_received(now, task, outcome),
             SpanFact::GivenUp { task, too_slow } => {
                 if let Some((tree, task)) = self.task(task) {
                     let outcome = outcome_of_given_up(too_slow);
@@ -149,8 +149,8 @@ impl<'a> Tracer<'a> {
             }
             SpanFact::Arrives { task, at, cause } => self.arrives(now, task, at, cause),
             SpanFact::Branches { task, by, what } => self.branches(now, task, by, what),
-            SpanFact::Does { task, what } => self.does(now, task, what),
-            SpanFact::Notes { task, what } => self.notes(now, task, what),
+            SpanFact::Activity { task, what } => self.does(now, task, what),
+            SpanFact::Note { task, what } => self.notes(now, task, what),
             SpanFact::Served { task, outcome } => self.leaves(now, task, outcome.name(), None),
             SpanFact::Refused { task, why } => {
                 let why = match why {
@@ -224,7 +224,14 @@ impl<'a> Tracer<'a> {
         }
     }
 
-    fn sent(&mut self, now: Instant, slot: TaskId, of: CallId, attempt: u8, to: Option<At>) {
+    fn sent(
+        &mut self,
+        now: Instant,
+        slot: TaskId,
+        of: CallId,
+        attempt: u8,
+        to: Option<InstanceRef>,
+    ) {
         let to = to.map(|at| {
             let who = self.who(at);
             format!("{}-{}", who.service, at.instance + 1)
@@ -288,7 +295,7 @@ impl<'a> Tracer<'a> {
         Some((&mut self.trees[task.tree], task))
     }
 
-    fn who(&self, at: At) -> Actor {
+    fn who(&self, at: InstanceRef) -> Actor {
         Actor {
             service: self.model.services[at.service as usize].name.clone(),
             instance: Some(at.instance + 1),

@@ -85,7 +85,7 @@ impl BalancingConfig {
             slow_start: service.slow_start,
             max_per_instance: service.max_per_instance,
             // A single instance has no substitute.
-            ejection: (service.outlier_ejection).filter(|_| service.most_instances() > 1),
+            ejection: (service.outlier_ejection).filter(|_| service.max_instances() > 1),
         });
         services.collect()
     }

@@ -152,7 +152,8 @@ impl Core {
     pub(in crate::core) fn attempt_answered(&mut self, root: TaskId, outcome: Outcome) {
         if self.reporter.details {
             let task = root;
-            self.reporter.span(SpanFact::Heard { task, outcome });
+            self.reporter
+                .span(SpanFact::AnswerReceived { task, outcome });
         }
         if outcome != Outcome::Success && self.causes.is_some() {
             self.record_answer_cause(root, outcome);

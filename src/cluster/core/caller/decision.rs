@@ -190,7 +190,7 @@ fn report_layers(
         reporter.span(SpanFact::CallRefused { call, layer });
     }
     if let Some(layer) = waits_in.and_then(name) {
-        reporter.span(SpanFact::CallRests { call, layer });
+        reporter.span(SpanFact::CallWaits { call, layer });
     }
 }
 

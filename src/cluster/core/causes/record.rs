@@ -266,7 +266,9 @@ impl Core {
             Some((edge, started, chain)) if outcome.is_success() => {
                 self.reporter.degraded(edge, started, chain);
             }
-            Some((edge, started, chain)) => self.reporter.blamed(edge, started, outcome, chain),
+            Some((edge, started, chain)) => {
+                self.reporter.request_failed(edge, started, outcome, chain)
+            }
             None => {}
         }
     }

@@ -10,7 +10,7 @@ use crate::core::handler::task::TaskState;
 use crate::core::wait_queue::WaitQueue;
 use crate::core::{AgendaItem, CacheKey, Core, InstanceId, NewJob, Op, Pc, TaskId, Writes};
 use crate::events::Job;
-use crate::span::{BranchKind, Cause};
+use crate::span::{BranchKind, JobTrigger};
 use engine::Stamp;
 use policy::Outcome;
 use std::collections::BTreeMap;
@@ -84,7 +84,7 @@ impl Core {
             entry: lookup + REFRESH,
             key,
             origin,
-            cause: Cause::Refresh,
+            cause: JobTrigger::Refresh,
             writes: Writes::Final,
         });
     }

@@ -77,7 +77,7 @@ impl Core {
             .stores
             .record_read(self.request_id(root), table, version);
         let store = self.data.read_replicas.store_of(table);
-        self.reporter.copy_read(store, missed);
+        self.reporter.replica_read(store, missed);
     }
 
     /// A task writes a record. Returns `false` if the record must be unchanged since it was read, and is not.
@@ -134,7 +134,7 @@ impl Core {
                 true => Note::CacheHit,
                 false => Note::CacheMiss,
             };
-            self.reporter.span(SpanFact::Notes { task: id, what });
+            self.reporter.span(SpanFact::Note { task: id, what });
         }
     }
 

@@ -102,7 +102,10 @@ impl Stores {
         let pushes = pushes.filter_map(|push| push.rollback.as_ref());
         let rollbacks = model.deployments.iter().map(|d| &d.rollback).chain(pushes);
         let mut restores = rollbacks.map(|rollback| !rollback.restore.is_empty());
-        let corrupt = model.editions.iter().any(|edition| edition.corrupt > 0.0);
+        let corrupt = model
+            .revisions
+            .iter()
+            .any(|revision| revision.corrupt > 0.0);
         let mut tables = vec![0];
         for store in &model.stores {
             let before = tables.last().copied().unwrap_or(0);

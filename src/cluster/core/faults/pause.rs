@@ -148,7 +148,7 @@ impl Core {
         let deferred = (Event::Deliver(root), Stamp::NONE);
         instance.deferred.push(deferred);
         if self.reporter.details && replica == ReplicaId::NONE {
-            self.reporter.activity(root, span::Doing::Queued);
+            self.reporter.activity(root, span::Activity::Queued);
         }
         self.add_unaccepted(root);
     }

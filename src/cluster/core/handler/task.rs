@@ -198,15 +198,15 @@ pub(crate) enum TaskState {
 
 impl TaskState {
     /// The state as spans report it: only what takes time at the instance.
-    fn activity(self) -> span::Doing {
+    fn activity(self) -> span::Activity {
         match self {
-            Self::Queued | Self::Unaccepted => span::Doing::Queued,
-            Self::Computing(_) => span::Doing::Computing,
-            Self::Sleeping => span::Doing::Waiting,
-            Self::WaitingForSibling => span::Doing::WaitingForSibling,
-            Self::AwaitingConnection(_) => span::Doing::AwaitingConnection,
-            Self::AwaitingLookup(_) => span::Doing::AwaitingLookup,
-            _ => span::Doing::Nothing,
+            Self::Queued | Self::Unaccepted => span::Activity::Queued,
+            Self::Computing(_) => span::Activity::Computing,
+            Self::Sleeping => span::Activity::Sleeping,
+            Self::WaitingForSibling => span::Activity::WaitingForSibling,
+            Self::AwaitingConnection(_) => span::Activity::AwaitingConnection,
+            Self::AwaitingLookup(_) => span::Activity::AwaitingLookup,
+            _ => span::Activity::Nothing,
         }
     }
 }

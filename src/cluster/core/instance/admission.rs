@@ -200,7 +200,7 @@ impl Core {
             self.record_skip_cause(id);
             if self.reporter.details {
                 let (task, what) = (id, Note::SkippedCall);
-                self.reporter.span(SpanFact::Notes { task, what });
+                self.reporter.span(SpanFact::Note { task, what });
             }
         }
         degraded

@@ -19,7 +19,7 @@ use crate::core::id::RevisionId;
 use crate::core::network::location::Location;
 use crate::core::{Event, ReplicaId, Table};
 use crate::core::{InstanceId, NONE, TaskId, sampler};
-use crate::span::At;
+use crate::span::InstanceRef;
 use admission::Guard;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stamp};
@@ -122,8 +122,8 @@ impl Instance {
     }
 
     /// Its name in reports.
-    pub(crate) fn at(&self) -> At {
-        At {
+    pub(crate) fn at(&self) -> InstanceRef {
+        InstanceRef {
             service: self.service,
             instance: self.local,
         }

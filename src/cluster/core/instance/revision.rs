@@ -46,10 +46,10 @@ struct Revision {
 
 impl Revisions {
     pub(crate) fn new(model: &Model, program: &Program, instances: usize) -> Self {
-        if model.editions.is_empty() {
+        if model.revisions.is_empty() {
             return Self::default();
         }
-        let list = model.editions.iter().enumerate();
+        let list = model.revisions.iter().enumerate();
         let list = list.map(|(number, revision)| Revision {
             entries: {
                 let own = program.entries[revision.service].iter();
@@ -57,14 +57,14 @@ impl Revisions {
                     .zip(program.revisions[number].iter().copied())
                     .collect()
             },
-            service: revision.shape.clone(),
+            service: revision.settings.clone(),
             slow: revision.slow,
             errors: revision.errors,
             corrupt: revision.corrupt,
             is_same: revision.policies == model.policies
-                && revision.shape == model.services[revision.service],
+                && revision.settings == model.services[revision.service],
         });
-        let by = (0..).map(RevisionId::new).zip(&model.editions);
+        let by = (0..).map(RevisionId::new).zip(&model.revisions);
         let by = by.map(|(n, e)| ((e.service as u32, e.version, e.config), n));
         let mut introduced_by = OrderedMap::new();
         let deployments = (0..).zip(&model.deployments);
@@ -190,7 +190,7 @@ impl Core {
         if is_corrupt {
             let version = (instance.service, self.revisions.version(task.instance));
             if let Some(&change) = self.revisions.introduced_by.get(&version) {
-                let fact = DeploymentFact::WroteWrong;
+                let fact = DeploymentFact::CorruptWrite;
                 self.reporter.deployment(change as usize, fact);
             }
         }
@@ -244,6 +244,7 @@ impl Core {
         instance.update_flags();
         self.update_conditions(&[id]);
         self.assign_free_workers(id);
-        self.reporter.adopted(service as usize, version, config);
+        self.reporter
+            .revision_changed(service as usize, version, config);
     }
 }

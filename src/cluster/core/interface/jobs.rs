@@ -6,7 +6,7 @@ use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::JobId;
 use crate::core::{AgendaItem, CallId, Core, InstanceId, Notice, Origin, TaskId};
 use crate::events::Job;
-use crate::span::Cause;
+use crate::span::JobTrigger;
 use policy::Outcome;
 use protocol::transaction::Txn;
 
@@ -20,7 +20,7 @@ pub(crate) struct NewJob {
     /// The key from which everything is drawn that belongs to it.
     pub(crate) key: u64,
     pub(crate) origin: Origin,
-    pub(crate) cause: Cause,
+    pub(crate) cause: JobTrigger,
     pub(crate) writes: Writes,
 }
 
@@ -49,7 +49,7 @@ impl Writes {
 #[derive(Debug)]
 pub(crate) struct RunningJob {
     job: Job,
-    cause: Cause,
+    cause: JobTrigger,
     writes: Writes,
     outcome: Outcome,
 }
@@ -77,7 +77,7 @@ impl Core {
     }
 
     /// The cause of a job, for reports: what it runs for, and its endpoint.
-    pub(in crate::core) fn job_cause(&self, running: JobId, endpoint: Option<u32>) -> Cause {
+    pub(in crate::core) fn job_cause(&self, running: JobId, endpoint: Option<u32>) -> JobTrigger {
         self.jobs[running].cause.at_endpoint(endpoint)
     }
 

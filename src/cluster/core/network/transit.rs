@@ -150,7 +150,7 @@ impl Core {
     /// Reports the loss of an attempt's message, if it was lost.
     pub(in crate::core) fn trace_loss(&mut self, root: TaskId) {
         if self.tasks[root].state == TaskState::Lost {
-            self.reporter.span(SpanFact::Vanished { task: root });
+            self.reporter.span(SpanFact::MessageLost { task: root });
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use crate::log::{Log, run, run_for};
 use policy::Outcome::Success;
-use stormglass_cluster::DeploymentFact::Everywhere;
+use stormglass_cluster::DeploymentFact::RolledOut;
 
 /// A service with this load, these keys and these sections.
 fn at_rate(rate: &str, service: &str, sections: &str) -> Log {
@@ -173,7 +173,7 @@ fn autoscaling_is_suspended_during_a_rollout() {
         "instances: 2, autoscale: {max: 6, utilization: 50%, interval: 1s}",
         "deployments: [{service: s, at: 500ms, strategy: {rolling: {pause: 3s}}, change: {slow: 1}}]",
     );
-    let everywhere = log.deployments.iter().find(|fact| fact.2 == Everywhere);
+    let everywhere = log.deployments.iter().find(|fact| fact.2 == RolledOut);
     let everywhere = everywhere.expect("the version is out").0;
     assert!((3500.0..4000.0).contains(&everywhere), "{everywhere}");
     assert_eq!(log.scaled("s"), [(4000.0, 2, 3)]);

@@ -168,9 +168,7 @@ fn run(seed: u64, wrong: Option<Wrong>, reads: &str) -> Ended {
     let config = GroupConfig {
         size: 3,
         heartbeat: settings.heartbeat,
-        least_election_timeout: clock::Duration::from_nanos_f64(
-            settings.election_timeout.least_ns(),
-        ),
+        least_election_timeout: clock::Duration::from_nanos_f64(settings.election_timeout.min_ns()),
     };
     if let Some(wrong) = wrong {
         world.replace_replicas(|node| {

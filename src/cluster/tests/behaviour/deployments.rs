@@ -3,8 +3,8 @@
 use crate::log::{Log, run};
 use policy::Outcome::{self, Error, Success, Unavailable};
 use stormglass_cluster::DeploymentFact::{
-    Acts, Alarm, Back, Began, Everywhere, GivenUp, HeldBack, PutBack, Restored, Unproven,
-    WroteWrong,
+    Alarm, Began, CorruptWrite, GivenUp, HeldBack, Restored, Reverted, RollbackBegan, RolledBack,
+    RolledOut, VerificationFailed,
 };
 
 /// A service whose endpoint takes 10 ms, with requests at these times, and these sections.
@@ -57,7 +57,7 @@ fn all_at_once_leaves_no_instance_for_a_while() {
     assert_eq!(took(&log), expected);
     assert_eq!(
         log.deployments,
-        [(1000.0, 0, Began), (2010.0, 0, Everywhere)]
+        [(1000.0, 0, Began), (2010.0, 0, RolledOut)]
     );
 }
 
@@ -77,7 +77,7 @@ fn a_rolling_deployment_replaces_one_batch_at_a_time() {
         30.0, 30.0,
     ];
     assert_eq!(times(&log), expected);
-    assert_eq!(log.deployments.last(), Some(&(3000.0, 0, Everywhere)));
+    assert_eq!(log.deployments.last(), Some(&(3000.0, 0, RolledOut)));
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn blue_green_switches_all_callers_at_once() {
     assert_eq!(times(&log), expected);
     assert_eq!(
         log.deployments,
-        [(1000.0, 0, Began), (2000.0, 0, Everywhere)]
+        [(1000.0, 0, Began), (2000.0, 0, RolledOut)]
     );
 }
 
@@ -146,11 +146,11 @@ fn errors_trigger_an_automatic_rollback() {
     // Checks run every 100 ms; the one at 1500 is the first with five requests.
     let expected = [
         (1000.0, 0, Began),
-        (1000.0, 0, Everywhere),
+        (1000.0, 0, RolledOut),
         (1500.0, 0, Alarm { harmless: false }),
-        (1500.0, 0, Acts),
-        (1500.0, 0, PutBack),
-        (1500.0, 0, Back { verified: false }),
+        (1500.0, 0, RollbackBegan),
+        (1500.0, 0, Reverted),
+        (1500.0, 0, RolledBack { verified: false }),
     ];
     assert_eq!(log.deployments, expected);
     assert_eq!(failures(&log), 5);
@@ -160,7 +160,7 @@ fn errors_trigger_an_automatic_rollback() {
 fn a_manual_rollback_takes_time_to_notice_and_for_each_step() {
     let manual = "mode: {manual: {notice: 2s, per_step: 500ms}}";
     let log = asked(&steadily(), "workers: 9", &broken("all_at_once", manual));
-    assert_eq!(log.deployments[3], (4000.0, 0, Acts));
+    assert_eq!(log.deployments[3], (4000.0, 0, RollbackBegan));
     assert_eq!(failures(&log), 30);
     let log = asked(
         &steadily(),
@@ -193,9 +193,9 @@ fn an_alarm_stops_a_rolling_deployment() {
         .collect();
     let alarm = facts.iter().find(|f| f.1 == Alarm { harmless: false });
     let alarm = alarm.expect("it fails").0;
-    assert!(!facts.iter().any(|f| f.1 == Everywhere), "{facts:?}");
+    assert!(!facts.iter().any(|f| f.1 == RolledOut), "{facts:?}");
     let back = facts.last().expect("there are some");
-    assert_eq!(back.1, Back { verified: false });
+    assert_eq!(back.1, RolledBack { verified: false });
     let after = log.calls("w->db.get").into_iter().filter(|c| c.0 > back.0);
     assert!(after.clone().count() > 50 && after.clone().all(|c| c.2 == Success));
     assert!(
@@ -215,11 +215,11 @@ fn callers_switch_back_to_the_standby_instances() {
     // Green serves from 2000. Five requests later, blue serves again, and no instance was down.
     let expected = [
         (1000.0, 0, Began),
-        (2000.0, 0, Everywhere),
+        (2000.0, 0, RolledOut),
         (2500.0, 0, Alarm { harmless: false }),
-        (2500.0, 0, Acts),
-        (2500.0, 0, PutBack),
-        (2500.0, 0, Back { verified: false }),
+        (2500.0, 0, RollbackBegan),
+        (2500.0, 0, Reverted),
+        (2500.0, 0, RolledBack { verified: false }),
     ];
     assert_eq!(log.deployments, expected);
     assert_eq!(failures(&log), 5);
@@ -248,7 +248,10 @@ fn latency_and_health_detectors_raise_alarms() {
     let ill = detect("slow: 3", "unhealthy_for: 1s");
     let log = asked("1500 6000", "workers: 9", &format!("{ill}\n{faults}"));
     assert_eq!(log.deployments[2], (3000.0, 0, Alarm { harmless: false }));
-    assert_eq!(log.deployments[5], (5000.0, 0, Back { verified: false }));
+    assert_eq!(
+        log.deployments[5],
+        (5000.0, 0, RolledBack { verified: false })
+    );
     assert_eq!(times(&log), [30.0, 10.0]);
 }
 
@@ -270,8 +273,11 @@ deployments: [{{service: db, at: 1s, change: {{slow: 1}}, rollback: {{mode: auto
 fn restored_instances_serve_once_they_are_verified() {
     let verify = "mode: automatic, verify: {for: 500ms, interval: 100ms}";
     let log = asked(&steadily(), "workers: 9", &broken("all_at_once", verify));
-    assert_eq!(log.deployments[4], (1500.0, 0, PutBack));
-    assert_eq!(log.deployments[5], (2000.0, 0, Back { verified: true }));
+    assert_eq!(log.deployments[4], (1500.0, 0, Reverted));
+    assert_eq!(
+        log.deployments[5],
+        (2000.0, 0, RolledBack { verified: true })
+    );
     let away: Vec<f64> = took(&log)
         .into_iter()
         .filter(|(.., how)| *how == Unavailable)
@@ -291,17 +297,21 @@ fn a_rollback_that_fails_verification_is_repeated() {
     let sections = format!("{broken}\n{}", faults(415));
     let log = asked(&steadily(), "workers: 9", &sections);
     let expected = [
-        (1500.0, 0, PutBack),
-        (1510.0, 0, Unproven),
-        (1510.0, 0, PutBack),
-        (2010.0, 0, Back { verified: true }),
+        (1500.0, 0, Reverted),
+        (1510.0, 0, VerificationFailed),
+        (1510.0, 0, Reverted),
+        (2010.0, 0, RolledBack { verified: true }),
     ];
     let facts: Vec<_> = log.deployments[4..].to_vec();
     assert_eq!(facts, expected);
     // The probes never succeed: after three attempts, the old version serves anyway.
     let sections = format!("{broken}\n{}", faults(5000));
     let log = asked(&steadily(), "workers: 9", &sections);
-    let tried = log.deployments.iter().filter(|f| f.2 == Unproven).count();
+    let tried = log
+        .deployments
+        .iter()
+        .filter(|f| f.2 == VerificationFailed)
+        .count();
     assert_eq!(tried, 3);
     assert_eq!(log.deployments.last(), Some(&(1530.0, 0, GivenUp)));
     assert_eq!(log.count("w->db.get", Unavailable), 0);
@@ -319,7 +329,11 @@ deployments: [{{service: db, at: 1s, change: {{errors: 1, corrupt: 1}}, rollback
 ",
         steadily()
     ));
-    let wrong = log.deployments.iter().filter(|f| f.2 == WroteWrong).count();
+    let wrong = log
+        .deployments
+        .iter()
+        .filter(|f| f.2 == CorruptWrite)
+        .count();
     assert_eq!(wrong, 5);
     // No writes happen during the restore, as the service gets no requests.
     let (undone, wrong) = (5, 5);
@@ -354,9 +368,9 @@ fn a_bad_push_is_rolled_back() {
     let expected = [
         (1000.0, Began),
         (1800.0, Alarm { harmless: false }),
-        (1800.0, Acts),
-        (2000.0, PutBack),
-        (2000.0, Back { verified: false }),
+        (1800.0, RollbackBegan),
+        (2000.0, Reverted),
+        (2000.0, RolledBack { verified: false }),
     ];
     assert_eq!(facts, expected);
     let slow: Vec<f64> = took(&log)

@@ -6,7 +6,7 @@
 
 use crate::log::{Log, run, run_for};
 use policy::Outcome::{Error, Success, Unavailable};
-use stormglass_cluster::DeploymentFact::{Began, Everywhere};
+use stormglass_cluster::DeploymentFact::{Began, RolledOut};
 
 fn restart(service: &str) -> Log {
     run_for(
@@ -148,7 +148,7 @@ deployments: [{{service: s, at: 10s, change: {{slow: 3}}, strategy: blue_green}}
     let log = run_for("40s", &text);
     assert_eq!(log.count("w->s.e", Success), log.calls("w->s.e").len());
     // Ready at 15 s; two good probes at intervals of 2 s, the first within 2 s, and a look each 100 ms.
-    let &[(10_000.0, 0, Began), (turned, 0, Everywhere)] = &log.deployments[..] else {
+    let &[(10_000.0, 0, Began), (turned, 0, RolledOut)] = &log.deployments[..] else {
         panic!("{:?}", log.deployments);
     };
     assert!((17_000.0..=19_100.0).contains(&turned), "{turned}");

@@ -7,8 +7,8 @@ use policy::Outcome;
 use std::collections::BTreeMap;
 use std::io;
 use stormglass_cluster::{
-    ChainId, Counters, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, Limits, Link, MessageFact,
-    Observer, OrderState, Reason, TransactionFact, World,
+    ChainId, Counters, DeploymentFact, DiscoveryFact, EdgeId, EndReason, GroupFact, Limits, Link,
+    MessageFact, Observer, OrderState, TransactionFact, World,
 };
 
 /// The facts of a run, by the names of the model.
@@ -94,7 +94,7 @@ pub(crate) fn run_for(duration: &str, text: &str) -> Log {
     };
     let end = Instant::ZERO + model.run.duration;
     let ended = world.run(&mut log, end, &Limits::default());
-    assert_eq!(ended.reason, Reason::Finished);
+    assert_eq!(ended.reason, EndReason::Finished);
     assert_eq!(ended.violations, []);
     log.orders = world.orders();
     let chains = world.chains().expect("the log asks for causes");
@@ -332,7 +332,7 @@ impl Observer for Log {
         true
     }
 
-    fn blamed(&mut self, now: Instant, _: EdgeId, _: Instant, _: Outcome, chain: ChainId) {
+    fn request_failed(&mut self, now: Instant, _: EdgeId, _: Instant, _: Outcome, chain: ChainId) {
         self.blamed.push((ms(now), chain));
     }
 
@@ -403,7 +403,7 @@ impl Observer for Log {
         self.messages.push((queue, ms(now), fact));
     }
 
-    fn copy_read(&mut self, now: Instant, store: usize, behind: Option<Duration>) {
+    fn replica_read(&mut self, now: Instant, store: usize, behind: Option<Duration>) {
         let behind = behind.map(|behind| behind.as_millis_f64());
         self.copies.push((ms(now), store, behind));
     }

@@ -3,7 +3,7 @@
 
 use crate::log::{Log, run_for};
 use policy::Outcome::{Error, Success};
-use stormglass_cluster::DeploymentFact::{Back, Began, Everywhere, PutBack};
+use stormglass_cluster::DeploymentFact::{Began, Reverted, RolledBack, RolledOut};
 
 fn update(service: &str, deployment: &str) -> Log {
     run_for(
@@ -43,7 +43,7 @@ fn the_default_bounds_replace_a_quarter_at_a_time() {
     assert_eq!(up(&log, 4), expected);
     assert_eq!(
         log.deployments,
-        [(10_000.0, 0, Began), (30_000.0, 0, Everywhere)]
+        [(10_000.0, 0, Began), (30_000.0, 0, RolledOut)]
     );
     assert_eq!(log.count("w->s.e", Success), log.calls("w->s.e").len());
 }
@@ -66,7 +66,7 @@ fn without_unavailable_instances_each_one_waits_for_its_successor() {
     // A new instance counts as available when it has been ready for 5 s.
     let strategy = format!("strategy: {{rolling: {{{bounds}, min_ready: 5s}}}}");
     let log = update("instances: 2", &strategy);
-    assert_eq!(log.deployments.last(), Some(&(40_000.0, 0, Everywhere)));
+    assert_eq!(log.deployments.last(), Some(&(40_000.0, 0, RolledOut)));
 }
 
 #[test]
@@ -83,7 +83,7 @@ deployments: [{{service: s, at: 10s, strategy: {{rolling: {{max_surge: 2, max_un
 "
     );
     let log = run_for("60s", &text);
-    assert_eq!(log.deployments.last(), Some(&(22_000.0, 0, Everywhere)));
+    assert_eq!(log.deployments.last(), Some(&(22_000.0, 0, RolledOut)));
     assert_eq!(log.count("w->s.e", Success), log.calls("w->s.e").len());
 }
 
@@ -101,12 +101,15 @@ fn a_rollback_starts_the_old_version_beside_the_new_one() {
     let failed: Vec<f64> = calls.filter(|c| c.2 == Error).map(|c| c.0).collect();
     let (first, last) = (failed[0], failed[failed.len() - 1]);
     assert!((20_000.0..20_200.0).contains(&first), "{first}");
-    let put_back = log.deployments.iter().find(|(_, _, fact)| *fact == PutBack);
+    let put_back = log
+        .deployments
+        .iter()
+        .find(|(_, _, fact)| *fact == Reverted);
     let put_back = put_back.expect("it was put back").0;
     assert!((30_000.0..32_000.0).contains(&put_back), "{put_back}");
     assert!(last < put_back, "{last}");
     let end = log.deployments.last().map(|(_, _, fact)| *fact);
-    assert_eq!(end, Some(Back { verified: false }));
+    assert_eq!(end, Some(RolledBack { verified: false }));
 }
 
 #[test]

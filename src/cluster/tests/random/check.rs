@@ -3,11 +3,11 @@
 
 use super::generator::{TRACE, TRACE_FILE};
 use super::ledger::Ledger;
-use super::ways::Ways;
+use super::spans::SpanChecker;
 use clock::{Duration, Instant};
 use model::{Files, Loaded, Model};
 use std::io;
-use stormglass_cluster::{Counters, Ended, Limits, Link, Observer, Reason, Tick, World};
+use stormglass_cluster::{Counters, EndReason, Ended, Limits, Link, Observer, Tick, World};
 
 /// The files that generated models refer to.
 pub(crate) struct Trace;
@@ -38,7 +38,7 @@ pub(crate) fn read(text: &str) -> Result<Loaded, String> {
 /// # Errors
 ///
 /// With the property that is violated.
-pub(crate) fn check(model: &Model, limits: &Limits) -> Result<Reason, String> {
+pub(crate) fn check(model: &Model, limits: &Limits) -> Result<EndReason, String> {
     let seed = model.run.seed;
     let end = Instant::ZERO + model.run.duration;
     let (pieces, ended) = in_pieces(model, seed, limits)?;
@@ -48,7 +48,7 @@ pub(crate) fn check(model: &Model, limits: &Limits) -> Result<Reason, String> {
     judge(&world, &ledger, &at_once)?;
     followed(model, limits, &at_once)?;
     // In parts, a standstill is noticed later, and the number of events is checked at the end of each part.
-    let comparable = at_once.reason == Reason::Finished && ended.reason == Reason::Finished;
+    let comparable = at_once.reason == EndReason::Finished && ended.reason == EndReason::Finished;
     if comparable && (at_once.fingerprint, at_once.events) != (ended.fingerprint, ended.events) {
         return Err(format!(
             "another run in {pieces} pieces: {at_once:?}, {ended:?}"
@@ -113,24 +113,24 @@ fn fast(model: &Model, limits: &Limits, (slow, expected): (&World, &Ended)) -> R
 /// Follows every request in the same run: the run must not change, and the facts must be possible.
 fn followed(model: &Model, limits: &Limits, without: &Ended) -> Result<(), String> {
     let mut world = World::new(model, model.run.seed, 0);
-    let mut ways = Ways::default();
-    let ended = world.run(&mut ways, Instant::ZERO + model.run.duration, limits);
+    let mut spans = SpanChecker::default();
+    let ended = world.run(&mut spans, Instant::ZERO + model.run.duration, limits);
     if ended != *without {
         return Err(format!(
             "an observer that follows spans changes it: {without:?}, {ended:?}"
         ));
     }
     for (edge, held) in world.in_flight().into_iter().enumerate() {
-        let heard = ways.in_flight(edge);
+        let heard = spans.in_flight(edge);
         if held != heard {
             let told = format!("edge {edge}: {held} calls in flight, but {heard} were followed");
-            ways.wrong.push(told);
+            spans.wrong.push(told);
         }
     }
-    if ways.wrong.is_empty() {
+    if spans.wrong.is_empty() {
         return Ok(());
     }
-    Err(ways.wrong.join("\n"))
+    Err(spans.wrong.join("\n"))
 }
 
 fn in_pieces(model: &Model, seed: u64, limits: &Limits) -> Result<(u64, Ended), String> {
@@ -140,7 +140,7 @@ fn in_pieces(model: &Model, seed: u64, limits: &Limits) -> Result<(u64, Ended), 
         let share = model.run.duration.as_nanos() as u128 * u128::from(piece) / u128::from(PIECES);
         let ended = world.run(&mut ledger, Instant::from_nanos(share as u64), limits);
         judge(&world, &ledger, &ended)?;
-        if piece == PIECES || ended.reason != Reason::Finished {
+        if piece == PIECES || ended.reason != EndReason::Finished {
             return Ok((piece, ended));
         }
     }

@@ -3,17 +3,17 @@
 use super::LIMITS;
 use super::check::{check, read};
 use clock::Instant;
-use stormglass_cluster::{Limits, Reason, World};
+use stormglass_cluster::{EndReason, Limits, World};
 
 /// Runs a model without its `run` and `name`, which are always the same.
-fn holds_within(text: &str, limits: &Limits) -> Reason {
+fn holds_within(text: &str, limits: &Limits) -> EndReason {
     let text = format!("run: {{duration: 1s, seed: 1}}\n{text}");
     let loaded = read(&text).expect("it can be read");
     check(&loaded.model, limits).unwrap_or_else(|wrong| panic!("{wrong}\n{text}"))
 }
 
 fn holds(text: &str) {
-    assert_eq!(holds_within(text, &LIMITS), Reason::Finished);
+    assert_eq!(holds_within(text, &LIMITS), EndReason::Finished);
 }
 
 /// A worker that becomes free takes the next task from the queue. That may be another task of the request that is
@@ -84,7 +84,7 @@ workloads:
 ",
         &few,
     );
-    assert_eq!(reason, Reason::Finished);
+    assert_eq!(reason, EndReason::Finished);
 }
 
 /// A full queue refused a branch whose result was no longer needed, and the request was answered twice.
@@ -183,7 +183,7 @@ workloads: {{w: {{target: s.e, policy: short, arrivals: {{deterministic: {{rate:
             ),
             &few,
         );
-        assert_eq!(reason, Reason::Finished, "{discipline}");
+        assert_eq!(reason, EndReason::Finished, "{discipline}");
     }
 }
 
@@ -203,7 +203,7 @@ workloads: {w: {target: s.e, policy: queue, batch: {size: 1000}}}
         &few,
     );
     assert!(
-        matches!(&reason, Reason::Limit(why) if why.contains("100 requests or calls in flight")),
+        matches!(&reason, EndReason::Limit(why) if why.contains("100 requests or calls in flight")),
         "{reason:?}"
     );
 }
@@ -226,7 +226,7 @@ workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 100/s}}}}
     let mut world = World::new(&loaded.model, 1, 0);
     let ended = world.run(&mut (), Instant::NEVER, &few);
     assert_eq!(ended.events, 7);
-    assert!(matches!(ended.reason, Reason::Limit(_)), "{ended:?}");
+    assert!(matches!(ended.reason, EndReason::Limit(_)), "{ended:?}");
 }
 
 /// Callers learn from an answer which replica leads, also if their calls have no policy.

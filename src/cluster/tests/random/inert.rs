@@ -9,7 +9,7 @@ use model::{Model, Policy, PolicyId, Step};
 use policy::Outcome;
 use policy::config::{FallbackConfig, HedgeConfig, LayerConfig, PolicyConfig};
 use proptest::prelude::*;
-use stormglass_cluster::{Counters, EdgeId, Observer, Reason, Tick, World};
+use stormglass_cluster::{Counters, EdgeId, EndReason, Observer, Tick, World};
 
 /// A layer for an outcome that never occurs.
 fn inert() -> LayerConfig {
@@ -57,7 +57,7 @@ fn with_inert_layers(model: &Model) -> Model {
 /// instant may differ; versions, whose handlers would need the same changes.
 fn made_plain(mut model: Model) -> Model {
     model.deployments.clear();
-    model.editions.clear();
+    model.revisions.clear();
     let endpoints = model.services.iter_mut().flat_map(|s| &mut s.endpoints);
     endpoints.for_each(|endpoint| without_transactions(&mut endpoint.steps));
     for policy in &mut model.policies {
@@ -173,7 +173,7 @@ fn facts(model: &Model) -> Option<Facts> {
     let mut world = World::new(model, model.run.seed, 0);
     let end = Instant::ZERO + model.run.duration;
     let ended = world.run(&mut facts, end, &LIMITS);
-    (ended.reason == Reason::Finished).then_some(facts)
+    (ended.reason == EndReason::Finished).then_some(facts)
 }
 
 proptest! {

@@ -221,7 +221,7 @@ impl Observer for Ledger {
         true
     }
 
-    fn blamed(
+    fn request_failed(
         &mut self,
         now: Instant,
         edge: EdgeId,

@@ -6,7 +6,7 @@ mod generator;
 mod inert;
 mod ledger;
 mod simple;
-mod ways;
+mod spans;
 
 use check::{check, read};
 use proptest::prelude::*;

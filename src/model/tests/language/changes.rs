@@ -1,4 +1,4 @@
-//! Changes during the run: pushes of configuration, deployments, and the editions of services that result.
+//! Changes during the run: pushes of configuration, deployments, and the revisions of services that result.
 
 use crate::{SHELF, at, complaint, model, ms};
 use stormglass_model::*;
@@ -15,14 +15,14 @@ fn with(sections: &str) -> String {
     )
 }
 
-fn edition(model: &Model, service: usize, version: u32, config: u32) -> &Edition {
+fn revision(model: &Model, service: usize, version: u32, config: u32) -> &Revision {
     let known = (service, version, config);
-    let of = |e: &&Edition| (e.service, e.version, e.config) == known;
+    let of = |e: &&Revision| (e.service, e.version, e.config) == known;
     model
-        .editions
+        .revisions
         .iter()
         .find(of)
-        .unwrap_or_else(|| panic!("no edition {known:?}"))
+        .unwrap_or_else(|| panic!("no revision {known:?}"))
 }
 
 fn compute(steps: &[Step]) -> &Distribution {
@@ -59,17 +59,17 @@ fn pushes_build_on_earlier_ones() {
     );
     // Only `back` is affected.
     let all: Vec<_> = model
-        .editions
+        .revisions
         .iter()
         .map(|e| (e.service, e.version, e.config))
         .collect();
     assert_eq!(all, [(1, 0, 1), (1, 0, 2)]);
-    let (first, second) = (edition(&model, 1, 0, 1), edition(&model, 1, 0, 2));
-    assert_eq!((first.shape.workers, second.shape.workers), (2, 2));
+    let (first, second) = (revision(&model, 1, 0, 1), revision(&model, 1, 0, 2));
+    assert_eq!((first.settings.workers, second.settings.workers), (2, 2));
     let five = Distribution::Constant(ms(5));
     let seven = Distribution::Constant(ms(7));
-    assert_eq!(compute(&first.shape.endpoints[0].steps), &five);
-    assert_eq!(compute(&second.shape.endpoints[0].steps), &seven);
+    assert_eq!(compute(&first.settings.endpoints[0].steps), &five);
+    assert_eq!(compute(&second.settings.endpoints[0].steps), &seven);
     assert_eq!((first.slow, first.errors, first.corrupt), (1.0, 0.0, 0.0));
     // The model's own settings stay.
     assert_eq!(model.services[1].workers, 8);
@@ -80,10 +80,10 @@ fn a_changed_policy_affects_every_service() {
     let model = model(&with(
         "config: {pushes: [{at: 1s, set: {policies.p.timeout: 10ms}}]}",
     ));
-    assert_eq!(model.editions.len(), 2);
-    for edition in &model.editions {
-        assert_ne!(edition.policies, model.policies);
-        assert_eq!(edition.shape, model.services[edition.service]);
+    assert_eq!(model.revisions.len(), 2);
+    for revision in &model.revisions {
+        assert_ne!(revision.policies, model.policies);
+        assert_eq!(revision.settings, model.services[revision.service]);
     }
 }
 
@@ -101,7 +101,7 @@ fn a_config_fault_pushes_and_reverts() {
     );
     let label = "services.back.workers = 1".to_owned();
     assert_eq!(model.faults[1].kind, FaultKind::Config { config: 1, label });
-    assert_eq!(edition(&model, 1, 0, 1).shape.workers, 1);
+    assert_eq!(revision(&model, 1, 0, 1).settings.workers, 1);
 }
 
 #[test]
@@ -124,8 +124,8 @@ fn each_version_has_only_its_own_change() {
         Strategy::Rolling { batch, pause }
     );
     let shown = |version, config| {
-        let e = edition(&model, 1, version, config);
-        (e.shape.workers, e.slow, e.errors, e.corrupt)
+        let e = revision(&model, 1, version, config);
+        (e.settings.workers, e.slow, e.errors, e.corrupt)
     };
     assert_eq!(shown(1, 0), (2, 1.0, 0.0, 0.01));
     assert_eq!(shown(2, 0), (8, 3.0, 0.05, 0.0));
@@ -133,7 +133,7 @@ fn each_version_has_only_its_own_change() {
     // The changes of a version come last.
     assert_eq!(shown(1, 1), (2, 1.0, 0.0, 0.01));
     assert_eq!(shown(2, 1), (16, 3.0, 0.05, 0.0));
-    assert_eq!(model.editions.len(), 5);
+    assert_eq!(model.revisions.len(), 5);
 }
 
 #[test]
@@ -331,7 +331,7 @@ fn a_deployment_without_a_change_is_a_restart() {
     ));
     let all = model.deployments.iter().map(|d| (d.version, d.restart));
     assert_eq!(all.collect::<Vec<_>>(), [(0, true), (1, false), (1, true)]);
-    assert_eq!(model.editions.len(), 1);
+    assert_eq!(model.revisions.len(), 1);
     let rollback = "rollback: {mode: automatic, detect: {error_rate: 5%}}";
     let text = with(&format!(
         "deployments: [{{service: back, at: 1s, {rollback}}}]"
@@ -369,5 +369,5 @@ fn sets_change_pushes_and_deployments() {
     );
     let sets = ["deployments.0.change.slow=5".parse().expect("a set")];
     let model = read(&text, "m.yaml", &SHELF, &sets).expect("a model").model;
-    assert_eq!(edition(&model, 1, 1, 0).slow, 5.0);
+    assert_eq!(revision(&model, 1, 1, 0).slow, 5.0);
 }

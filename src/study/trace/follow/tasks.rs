@@ -4,10 +4,16 @@ use super::{Task, Tracer, put};
 use crate::trace::record::SpanKind;
 use crate::trace::tree::Actor;
 use clock::Instant;
-use cluster::{At, BranchKind, Cause, Doing, Note, TaskId};
+use cluster::{Activity, BranchKind, InstanceRef, JobTrigger, Note, TaskId};
 
 impl Tracer<'_> {
-    pub(super) fn arrives(&mut self, now: Instant, slot: TaskId, at: At, cause: Option<Cause>) {
+    pub(super) fn arrives(
+        &mut self,
+        now: Instant,
+        slot: TaskId,
+        at: InstanceRef,
+        cause: Option<JobTrigger>,
+    ) {
         let who = self.who(at);
         if let Some(cause) = cause {
             let task = self.begin_job(now, who, at, cause);
@@ -31,12 +37,18 @@ impl Tracer<'_> {
     }
 
     /// The task for a handler that a protocol runs, if that is for a chosen request.
-    fn begin_job(&mut self, now: Instant, who: Actor, at: At, cause: Cause) -> Option<Task> {
+    fn begin_job(
+        &mut self,
+        now: Instant,
+        who: Actor,
+        at: InstanceRef,
+        cause: JobTrigger,
+    ) -> Option<Task> {
         let (from, kind, endpoint) = match cause {
-            Cause::Message {
+            JobTrigger::Message {
                 message, endpoint, ..
             } => (self.messages.get(&message), SpanKind::Consume, endpoint),
-            Cause::Transaction {
+            JobTrigger::Transaction {
                 transaction,
                 endpoint,
                 ..
@@ -45,7 +57,7 @@ impl Tracer<'_> {
                 SpanKind::Participate,
                 endpoint,
             ),
-            Cause::Probe | Cause::Startup | Cause::Refresh => return None,
+            JobTrigger::Probe | JobTrigger::Startup | JobTrigger::Refresh => return None,
         };
         let &(number, parent) = from?;
         let service = &self.model.services[at.service as usize];
@@ -57,14 +69,14 @@ impl Tracer<'_> {
         let home = tree.begin(now, Some(parent), kind, &name, who.clone())?;
         let span = tree.get(home);
         match cause {
-            Cause::Message {
+            JobTrigger::Message {
                 message, delivery, ..
             } => {
                 span.message = Some(message);
                 span.delivery = Some(delivery);
                 span.link = Some(parent);
             }
-            Cause::Transaction { undoes: true, .. } => {
+            JobTrigger::Transaction { undoes: true, .. } => {
                 tree.note(now, Some(home), "compensates");
             }
             _ => {}
@@ -87,7 +99,7 @@ impl Tracer<'_> {
         put(&mut self.tasks, slot.index(), task);
     }
 
-    pub(super) fn does(&mut self, now: Instant, slot: TaskId, what: Doing) {
+    pub(super) fn does(&mut self, now: Instant, slot: TaskId, what: Activity) {
         let model = self.model;
         let Some((tree, task)) = self.task(slot) else {
             return;
@@ -95,17 +107,17 @@ impl Tracer<'_> {
         let before = task.step.take();
         tree.end(now, before, None);
         let kind = match what {
-            Doing::Queued => SpanKind::Queue,
-            Doing::Computing => SpanKind::Work,
-            Doing::Waiting => SpanKind::Wait,
-            Doing::WaitingForSibling => SpanKind::Sibling,
-            Doing::AwaitingConnection => SpanKind::Connection,
-            Doing::AwaitingLookup => SpanKind::Lookup,
-            Doing::Publishing { .. } => SpanKind::Publish,
-            Doing::Transaction { .. } => SpanKind::Transaction,
-            Doing::Replicating => SpanKind::Replicate,
-            Doing::AwaitingLeader => SpanKind::Leader,
-            Doing::Nothing => return,
+            Activity::Queued => SpanKind::Queue,
+            Activity::Computing => SpanKind::Work,
+            Activity::Sleeping => SpanKind::Wait,
+            Activity::WaitingForSibling => SpanKind::Sibling,
+            Activity::AwaitingConnection => SpanKind::Connection,
+            Activity::AwaitingLookup => SpanKind::Lookup,
+            Activity::Publishing { .. } => SpanKind::Publish,
+            Activity::Transaction { .. } => SpanKind::Transaction,
+            Activity::Replicating => SpanKind::Replicate,
+            Activity::AwaitingLeader => SpanKind::Leader,
+            Activity::Nothing => return,
         };
         let within = task.home.or(task.attempt);
         if !tree.is_open(within) {
@@ -113,10 +125,10 @@ impl Tracer<'_> {
         }
         let mut name = kind.name().to_owned();
         match (what, task.attempt) {
-            (Doing::Publishing { queue, .. }, _) => {
+            (Activity::Publishing { queue, .. }, _) => {
                 name.clone_from(&model.queues[queue as usize].name);
             }
-            (Doing::AwaitingLeader, Some(attempt)) => {
+            (Activity::AwaitingLeader, Some(attempt)) => {
                 name.clone_from(&tree.get(attempt).name);
                 if before.is_none() {
                     tree.past(tree.start(attempt), now, Some(attempt), SpanKind::Network);
@@ -126,7 +138,7 @@ impl Tracer<'_> {
         }
         task.step = tree.begin(now, within, kind, &name, task.who.clone());
         let (number, step) = (task.tree, task.step);
-        if let (Doing::Publishing { message, .. }, Some(step)) = (what, step) {
+        if let (Activity::Publishing { message, .. }, Some(step)) = (what, step) {
             self.trees[number].get(step).message = Some(message);
             self.messages.insert(message, (number, step));
         }

@@ -2,7 +2,7 @@
 
 use super::{Op, Pc, Program, REFRESH, ServedBy, StepSite};
 use crate::core::sampler;
-use model::{Cache, Edition, Endpoint, Model, Reads, ServiceId, Step, Target};
+use model::{Cache, Endpoint, Model, Reads, Revision, ServiceId, Step, Target};
 
 impl Program {
     pub(crate) fn compile(model: &Model) -> Self {
@@ -23,10 +23,10 @@ impl Program {
             let entries = program.endpoints(caller, &service.endpoints);
             program.entries.push(entries);
         }
-        for edition in &model.editions {
-            program.number_policies(model, edition);
-            let endpoints = &edition.shape.endpoints;
-            let entries = program.endpoints(edition.service, endpoints);
+        for revision in &model.revisions {
+            program.number_policies(model, revision);
+            let endpoints = &revision.settings.endpoints;
+            let entries = program.endpoints(revision.service, endpoints);
             program.revisions.push(entries);
         }
         program.policies.clear();
@@ -59,8 +59,8 @@ impl Program {
     }
 
     /// A policy that a revision does not change keeps its number, and so its state.
-    fn number_policies(&mut self, model: &Model, edition: &Edition) {
-        let pairs = model.policies.iter().zip(&edition.policies).enumerate();
+    fn number_policies(&mut self, model: &Model, revision: &Revision) {
+        let pairs = model.policies.iter().zip(&revision.policies).enumerate();
         self.policies = pairs
             .map(|(number, (own, here))| {
                 if own.config == here.config {

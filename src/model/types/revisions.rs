@@ -1,17 +1,17 @@
 //! Changes during the run: configuration that is pushed, and versions that are deployed.
 //!
-//! A change is a list of new values at paths of the model. A service with its changes applied is an [`Edition`]. It is
+//! A change is a list of new values at paths of the model. A service with its changes applied is a [`Revision`]. It is
 //! checked like the model itself, so that only valid settings can be pushed.
 
 use super::{Distribution, Policy, Rollback, Service, ServiceId};
 use clock::{Duration, Instant};
 
-/// Index into [`Model::editions`](super::Model::editions).
-pub type EditionId = usize;
+/// Index into [`Model::revisions`](super::Model::revisions).
+pub type RevisionId = usize;
 
 /// A service under one version and one configuration.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Edition {
+pub struct Revision {
     /// The service.
     pub service: ServiceId,
     /// The number of the version, counted for each service; 0 is the model's own.
@@ -19,7 +19,7 @@ pub struct Edition {
     /// The number of the configuration; 0 is the model's own.
     pub config: u32,
     /// The changed service. `docs/model/changes.md` says what can change.
-    pub shape: Service,
+    pub settings: Service,
     /// All policies, with the names and the order of the model.
     pub policies: Vec<Policy>,
     /// The factor by which its work takes longer, above 0.

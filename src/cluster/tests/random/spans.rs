@@ -3,14 +3,16 @@
 
 use clock::{Duration, Instant};
 use std::collections::BTreeMap;
-use stormglass_cluster::{CallId, Cause, Counters, Doing, Observer, SpanFact, TaskId, Tick};
+use stormglass_cluster::{
+    Activity, CallId, Counters, JobTrigger, Observer, SpanFact, TaskId, Tick,
+};
 
 /// The time between two checks of the limits of a run.
 const TICK: Duration = Duration::from_millis(1);
 
 /// All requests in progress.
 #[derive(Debug, Default)]
-pub(crate) struct Ways {
+pub(crate) struct SpanChecker {
     now: Instant,
     calls: BTreeMap<CallId, Call>,
     tasks: BTreeMap<TaskId, Task>,
@@ -39,7 +41,7 @@ struct Task {
     left: bool,
 }
 
-impl Ways {
+impl SpanChecker {
     /// The number of calls at an edge that have not ended.
     pub(crate) fn in_flight(&self, edge: usize) -> u64 {
         let open = self.calls.values().filter(|call| call.open);
@@ -79,7 +81,7 @@ impl Ways {
     }
 
     /// An instance accepts a request, or a protocol runs a handler there.
-    fn arrives(&mut self, fact: SpanFact, task: TaskId, cause: Option<Cause>) {
+    fn arrives(&mut self, fact: SpanFact, task: TaskId, cause: Option<JobTrigger>) {
         let works = Task {
             works: true,
             ..Task::default()
@@ -91,7 +93,7 @@ impl Ways {
             }
             (None, _) => self.refuse(fact, "no caller sent it"),
         }
-        if let Some(Cause::Message { delivery: 0, .. }) = cause {
+        if let Some(JobTrigger::Message { delivery: 0, .. }) = cause {
             self.refuse(fact, "deliveries count from 1");
         }
     }
@@ -111,7 +113,7 @@ impl Ways {
     }
 }
 
-impl Observer for Ways {
+impl Observer for SpanChecker {
     fn tick(&mut self, now: Instant, _: &mut Counters) -> Tick {
         Tick::At(now + TICK)
     }
@@ -136,7 +138,7 @@ impl Observer for Ways {
                     self.refuse(fact, "the slot is taken");
                 }
             }
-            SpanFact::CallRests { call, .. } | SpanFact::CallRefused { call, .. } => {
+            SpanFact::CallWaits { call, .. } | SpanFact::CallRefused { call, .. } => {
                 self.call(fact, call);
             }
             SpanFact::CallEnds { call, .. } => {
@@ -163,12 +165,12 @@ impl Observer for Ways {
                 };
                 self.begin(fact, task, sent);
             }
-            SpanFact::Vanished { task } => {
+            SpanFact::MessageLost { task } => {
                 if !self.tasks.get(&task).is_some_and(|s| s.waited_for) {
                     self.refuse(fact, "nothing waits for it");
                 }
             }
-            SpanFact::Heard { task, .. } | SpanFact::GivenUp { task, .. } => {
+            SpanFact::AnswerReceived { task, .. } | SpanFact::GivenUp { task, .. } => {
                 self.unwanted(fact, task);
             }
             SpanFact::Arrives { task, cause, .. } => self.arrives(fact, task, cause),
@@ -180,16 +182,16 @@ impl Observer for Ways {
                 };
                 self.begin(fact, task, works);
             }
-            SpanFact::Does {
+            SpanFact::Activity {
                 task,
-                what: Doing::AwaitingLeader,
+                what: Activity::AwaitingLeader,
             } => {
                 let sent = |s: &Task| s.call.is_some() && !s.works && !s.left;
                 if !self.tasks.get(&task).is_some_and(sent) {
                     self.refuse(fact, "it is not at a door");
                 }
             }
-            SpanFact::Does { task, .. } | SpanFact::Notes { task, .. } => {
+            SpanFact::Activity { task, .. } | SpanFact::Note { task, .. } => {
                 self.worker(fact, task);
             }
             SpanFact::Refused { task, .. } => {
