@@ -1,24 +1,25 @@
 //! Hashes that identify models, experiments, cells and written files.
 
+use sha2::{Digest as _, Sha256};
 use std::io::{self, Read};
 
 /// SHA-256, as `sha256sum` prints it.
 pub(crate) fn sha256(bytes: &[u8]) -> String {
-    hex(hmac_sha256::Hash::hash(bytes))
+    hex(&Sha256::digest(bytes))
 }
 
 /// The same of all that can be read.
 pub(crate) fn sha256_of(from: &mut dyn Read) -> io::Result<String> {
-    let (mut hash, mut piece) = (hmac_sha256::Hash::new(), vec![0; 1 << 16]);
+    let (mut hash, mut piece) = (Sha256::new(), vec![0; 1 << 16]);
     loop {
         match from.read(&mut piece)? {
-            0 => return Ok(hex(hash.finalize())),
+            0 => return Ok(hex(&hash.finalize())),
             length => hash.update(&piece[..length]),
         }
     }
 }
 
-fn hex(hash: [u8; 32]) -> String {
+fn hex(hash: &[u8]) -> String {
     hash.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
