@@ -106,15 +106,14 @@ pub fn run(model: &Model, options: &Options, progress: &Progress) -> Result<RunR
 }
 
 fn estimates(metrics: Vec<Metric>, replications: &[Observed]) -> BTreeMap<String, MetricRecord> {
-    let estimate_of = |metric: Metric| {
-        let observed: Summary = replications
-            .iter()
-            .filter_map(|simulated| metric.value(simulated))
-            .collect();
-        let estimate = Estimate::of(&observed, metric.unit);
-        (metric.name, MetricRecord::new(estimate, metric.unit))
-    };
-    metrics.into_iter().map(estimate_of).collect()
+    // One by one: `collect` would first put them all into a list, which takes tens of megabytes for a large model.
+    let mut estimates = BTreeMap::new();
+    for metric in metrics {
+        let observed = replications.iter().filter_map(|one| metric.value(one));
+        let estimate = Estimate::of(&Summary::from_iter(observed), metric.unit);
+        estimates.insert(metric.name, MetricRecord::new(estimate, metric.unit));
+    }
+    estimates
 }
 
 /// A simulated time for messages: `16 days`, `283 s`.

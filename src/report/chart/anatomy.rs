@@ -5,6 +5,7 @@ use super::graph::{Graph, Part};
 use super::over_time::{self, per_window};
 use super::picture::{Body, Group, Picture, Strips};
 use super::plot::{Axis, Curve, CurveKind, Measure, Plot, highest, mean, measure};
+use std::collections::BTreeMap;
 use study::record::{RunRecord, Series, ServiceSeries};
 
 /// A service is full if at least this share of its workers is busy over a whole window.
@@ -76,9 +77,10 @@ fn groups(record: &RunRecord, graph: &Graph<'_>) -> Vec<Ranked> {
             is_quiet: false,
         })
     });
+    let parts = graph.parts.iter().filter(|part| !part.is_workload);
+    let parts = BTreeMap::from_iter(parts.map(|part| (part.name, part)));
     let services = series.services.iter().map(|(name, service)| {
-        let mut parts = graph.parts.iter();
-        let part = parts.find(|part| !part.is_workload && part.name == name);
+        let part = parts.get(name.as_str()).copied();
         of_service(series, name, service, part, most)
     });
     let by_trouble = |mut groups: Vec<Ranked>| {

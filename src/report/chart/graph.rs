@@ -83,12 +83,18 @@ impl<'a> Graph<'a> {
         for at in &next {
             depths[*at] = 0;
         }
+        let mut targets = vec![Vec::new(); nodes.len()];
+        for link in &record.topology.links {
+            let carries = !matches!(link.kind, LinkKind::Read | LinkKind::Write);
+            if carries && let Some(targets) = targets.get_mut(link.from) {
+                targets.push(link.to);
+            }
+        }
         while let Some(at) = next.pop_front() {
-            for link in record.topology.links.iter().filter(|link| link.from == at) {
-                let carries = !matches!(link.kind, LinkKind::Read | LinkKind::Write);
-                if carries && depths.get(link.to) == Some(&usize::MAX) {
-                    depths[link.to] = depths[at] + 1;
-                    next.push_back(link.to);
+            for &to in &targets[at] {
+                if depths.get(to) == Some(&usize::MAX) {
+                    depths[to] = depths[at] + 1;
+                    next.push_back(to);
                 }
             }
         }

@@ -6,10 +6,11 @@
 
 use super::record::{Bottleneck, Resource};
 use crate::edge;
-use crate::metrics::{Metric, find_metric};
+use crate::metrics::Metric;
 use crate::observed::per;
 use crate::replicator::{ReplicationResult, summary};
 use model::{Model, Scheduling};
+use std::collections::BTreeMap;
 
 /// From this share on, all cores count as in use.
 const ALL: f64 = 0.9;
@@ -20,7 +21,8 @@ pub(super) fn bottleneck(
     metrics: &[Metric],
     runs: &[ReplicationResult],
 ) -> Option<Bottleneck> {
-    let by_name = |name: &str| summary(runs, find_metric(metrics, name)?).mean();
+    let positions = BTreeMap::from_iter(metrics.iter().map(|metric| &*metric.name).zip(0..));
+    let by_name = |name: &str| summary(runs, *positions.get(name)?).mean();
     let judged = model.services.iter().map(|service| {
         let mean = |what: &str| by_name(&format!("services.{}.{what}", service.name));
         // Utilization counts the workers of instances that are down, which cannot take any load.

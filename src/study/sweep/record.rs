@@ -5,6 +5,7 @@ use super::outline::Outline;
 use crate::metrics::plain_name;
 use crate::objectives::Verdict;
 use crate::record::Estimate;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The results of all cells of a sweep.
 #[derive(Clone, Debug)]
@@ -21,18 +22,14 @@ impl SweepRecord {
     /// Finds the figures that the outline requests; without a request, all figures that any cell has.
     pub fn new(outline: &Outline, results: Vec<CellResult>) -> Self {
         let mut figures: Vec<Figure> = Vec::new();
-        let mut seen: Option<&[Figure]> = None;
-        for result in &results {
-            // Nearly always, all cells have the same figures.
-            if seen == Some(&result.figures) {
-                continue;
-            }
-            for figure in &result.figures {
-                if !figures.contains(figure) {
-                    figures.push(figure.clone());
-                }
-            }
-            seen = Some(&result.figures);
+        let mut seen = BTreeSet::new();
+        // Nearly always, all cells have the same figures.
+        for alike in results.chunk_by(|a, b| a.figures == b.figures) {
+            let new = alike[0]
+                .figures
+                .iter()
+                .filter(|figure| seen.insert(*figure));
+            figures.extend(new.cloned());
         }
         if !outline.metrics.is_empty() {
             let asked = outline.metrics.iter().map(|word| plain_name(word));
@@ -42,13 +39,10 @@ impl SweepRecord {
                 .collect();
         }
         let mut places: Vec<Vec<Option<usize>>> = Vec::with_capacity(results.len());
-        for (at, result) in results.iter().enumerate() {
-            let same = at > 0 && results[at - 1].figures == result.figures;
-            let find = |figure| result.figures.iter().position(|other| other == figure);
-            places.push(match same {
-                true => places[at - 1].clone(),
-                false => figures.iter().map(find).collect(),
-            });
+        for alike in results.chunk_by(|a, b| a.figures == b.figures) {
+            let positions = BTreeMap::from_iter(alike[0].figures.iter().zip(0..));
+            let found = figures.iter().map(|figure| positions.get(figure).copied());
+            places.extend(std::iter::repeat_n(found.collect(), alike.len()));
         }
         Self {
             figures,
