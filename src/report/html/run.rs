@@ -9,7 +9,7 @@ mod why;
 
 use super::plot::Plots;
 use super::shell::{Section, page};
-use super::{About, picture, topology};
+use super::{About, picture};
 use crate::chart::{self, over_time};
 use crate::units::{count, plural, seconds};
 use maud::{Markup, html};
@@ -40,9 +40,7 @@ pub(super) fn report(run: &RunFolder, about: &About) -> String {
     let why = (why.is_some() || spread.is_some())
         .then(|| html! { @for part in [why, spread].into_iter().flatten() { (part) } });
     add("why", "Why did it fail?", why);
-    let (boxes, links) = graph::of(record);
-    let topology = (!boxes.is_empty()).then(|| topology::draw(&boxes, &links));
-    add("topology", "Topology", topology);
+    add("topology", "Topology", graph::draw(record));
     if over_time::windows(&record.series) > 0 {
         let help = "All charts share one time axis. Drag over a chart to zoom, double-click to zoom out, click a name \
                     to hide a curve.";

@@ -1,12 +1,57 @@
 //! The call graph of a run, with what was measured.
 
-use crate::html::topology::{Edge, NodeBox};
+use crate::html::topology::{self, Edge, NodeBox};
 use crate::units::{count, percent, rate, three_digits};
+use maud::{Markup, html};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use study::record::{Entry, LinkKind, Node, NodeKind, RunRecord};
 
+/// Nobody can read a drawing of more boxes than this, and its layout would take minutes.
+const MOST_BOXES: usize = 100;
+
+/// The drawing; `None` if there is nothing to draw.
+pub(super) fn draw(record: &RunRecord) -> Option<Markup> {
+    let (boxes, links) = of(record);
+    let all = boxes.len();
+    let (boxes, links) = most_notable(boxes, links, MOST_BOXES);
+    (all > 0).then(|| {
+        html! {
+            @if all > boxes.len() {
+                p.about {
+                    "The " (boxes.len()) " of " (count(all as u64))
+                    " components with the most failed calls, then the most calls."
+                }
+            }
+            (topology::draw(&boxes, &links))
+        }
+    })
+}
+
+/// Keeps the boxes with the most failed calls, then with the most calls, in and out; and the arrows between them.
+fn most_notable(boxes: Vec<NodeBox>, links: Vec<Edge>, most: usize) -> (Vec<NodeBox>, Vec<Edge>) {
+    let mut calls = vec![(0, 0); boxes.len()];
+    for link in &links {
+        for end in [link.from, link.to] {
+            calls[end].0 += link.failed;
+            calls[end].1 += link.ended;
+        }
+    }
+    let mut kept = Vec::from_iter(boxes.into_iter().enumerate());
+    kept.sort_by_key(|(at, _)| Reverse(calls[*at]));
+    kept.truncate(most);
+    kept.sort_by_key(|(at, _)| *at);
+    let position = |old| kept.binary_search_by_key(&old, |(at, _)| *at).ok();
+    let links = links.into_iter().filter_map(|link| {
+        let (from, to) = (position(link.from)?, position(link.to)?);
+        Some(Edge { from, to, ..link })
+    });
+    let links = links.collect();
+    (kept.into_iter().map(|(_, node)| node).collect(), links)
+}
+
 /// Boxes and arrows of a run.
-pub(super) fn of(record: &RunRecord) -> (Vec<NodeBox>, Vec<Edge>) {
+fn of(record: &RunRecord) -> (Vec<NodeBox>, Vec<Edge>) {
     let topology = &record.topology;
     let boxes = topology.nodes.iter().map(|node| node_box(record, node));
     let links = topology.links.iter().map(|link| {
@@ -77,5 +122,38 @@ fn node_box(record: &RunRecord, node: &Node) -> NodeBox {
         detail,
         busy,
         zones: node.zones.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_graph_keeps_what_fails_and_then_what_is_busy() {
+        let boxes = ["idle", "front", "broken", "busy"].map(|name| NodeBox {
+            name: name.into(),
+            kind: NodeKind::Service,
+            note: String::new(),
+            detail: String::new(),
+            busy: None,
+            zones: Vec::new(),
+        });
+        let links = [(0, 5, 0), (2, 2, 1), (3, 900, 0)].map(|(to, ended, failed)| Edge {
+            from: 1,
+            to,
+            label: String::new(),
+            is_call: true,
+            ended,
+            failed,
+        });
+        let kept = |most| {
+            let (boxes, links) = most_notable(boxes.to_vec(), links.to_vec(), most);
+            let ends = |link: &Edge| format!("{}->{}", boxes[link.from].name, boxes[link.to].name);
+            Vec::from_iter(links.iter().map(ends))
+        };
+        assert_eq!(kept(2), ["front->broken"]);
+        assert_eq!(kept(3), ["front->broken", "front->busy"]);
+        assert_eq!(kept(4), ["front->idle", "front->broken", "front->busy"]);
     }
 }

@@ -2,7 +2,9 @@
 
 use crate::html::table::{Cell, HtmlTable};
 use crate::html::value_format::ValueFormat;
+use crate::units::count;
 use maud::{Markup, html};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use study::figures::{ComponentKind, Row, kind};
 use study::record::{Entry, RunRecord, Value};
@@ -22,6 +24,10 @@ const TABLES: [(&str, &str); 10] = [
 ];
 /// Counts that are red unless they are 0.
 const ALARMING: [&str; 3] = ["refused", "bulkhead.refused", "false_positives"];
+/// Longer tables make the page too large for a browser; the result folder has all rows.
+const MOST_ROWS: usize = 500;
+/// The same for the list of metrics, whose rows are short.
+const MOST_METRICS: usize = 10_000;
 
 /// A heading and a table for each kind of component in the run.
 pub(super) fn of(record: &RunRecord) -> Markup {
@@ -57,7 +63,7 @@ fn table(
     kind: &ComponentKind,
     is_wanted: impl Fn(&Row) -> bool,
 ) -> Markup {
-    let entries = record.of(kind);
+    let (entries, note) = most_notable(record.of(kind));
     let mut table = HtmlTable::of(&entries).words(kind.singular, |(name, _)| name);
     for row in kind.rows.iter().filter(|row| is_wanted(row)) {
         let help = match entries.iter().find_map(|(_, entry)| entry.get(&row.key)) {
@@ -70,7 +76,27 @@ fn table(
             cell(record, &kind.metric(name, row), row, entry)
         });
     }
-    table.draw(id)
+    html! { (note) (table.draw(id)) }
+}
+
+/// Of too many rows, those with the most failures and then the most traffic, and a note that says so.
+fn most_notable<N>(mut rows: Vec<(N, &Entry)>) -> (Vec<(N, &Entry)>, Markup) {
+    let all = rows.len();
+    if all <= MOST_ROWS {
+        return (rows, html! {});
+    }
+    rows.sort_by_cached_key(|(_, entry)| {
+        let traffic = ["issued", "arrivals", "calls"].map(|key| entry.count(key));
+        Reverse((entry.failed() + entry.count("refused"), traffic))
+    });
+    rows.truncate(MOST_ROWS);
+    let note = html! {
+        p.about {
+            "The " (MOST_ROWS) " of " (count(all as u64))
+            " with the most failures, then the most traffic. result.json has all."
+        }
+    };
+    (rows, note)
 }
 
 /// A figure. If it has an objective, it has enough digits to see whether it was met, and is marked if not.
@@ -102,7 +128,7 @@ fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
 /// Workloads and calls with failures, a column for each kind of failure.
 fn failures(record: &RunRecord) -> Markup {
     let all = record.workloads.iter().chain(&record.calls);
-    let rows: Vec<_> = all.filter(|(_, entry)| entry.failed() > 0).collect();
+    let (rows, note) = most_notable(all.filter(|(_, entry)| entry.failed() > 0).collect());
     let kinds = rows.iter().filter_map(|(_, entry)| entry.kinds("failed"));
     let kinds: BTreeSet<&String> = kinds.flat_map(BTreeMap::keys).collect();
     let mut table = HtmlTable::of(rows)
@@ -116,10 +142,14 @@ fn failures(record: &RunRecord) -> Markup {
         let of = |entry: &Entry| entry.kinds("failed")?.get(kind).copied();
         table = table.figures(kind, "", |(_, entry)| Cell::count(of(entry).unwrap_or(0)));
     }
-    table.draw("failures")
+    html! { (note) (table.draw("failures")) }
 }
 
 fn metrics(record: &RunRecord) -> Markup {
+    if record.metrics.len() > MOST_METRICS {
+        let all = count(record.metrics.len() as u64);
+        return html! { p.about { "All " (all) " are in result.json, under " code { "metrics" } "." } };
+    }
     // Folders of format 1 lack the units of metrics; the name is enough for most of them.
     let rows = record.metrics.iter();
     HtmlTable::of(rows.map(|(name, of)| (name, of.unit.map_or_else(|| unit(name), Into::into), of)))
@@ -158,6 +188,21 @@ mod tests {
             let is_listed = TABLES.iter().any(|(key, _)| *key == kind.key);
             assert!(is_listed || kind.key == "workloads", "{}", kind.key);
         }
+    }
+
+    #[test]
+    fn a_long_table_keeps_what_fails_and_what_is_busy() {
+        let mut record = fixture::checkout();
+        let service = |n: u64| {
+            let refused = u64::from(n == 0);
+            let figures = [("arrivals", n.into()), ("refused", refused.into())];
+            (format!("s{n}x"), Entry::from_iter(figures))
+        };
+        record.services = (0..=MOST_ROWS as u64).map(service).collect();
+        let text = table("services", &record, kind("services"), |_| true).into_string();
+        assert!(text.contains("The 500 of 501 "), "{text}");
+        let shown = ["s0x", "s1x", "s2x"].map(|name| text.contains(name));
+        assert_eq!(shown, [true, false, true]);
     }
 
     #[test]
