@@ -60,10 +60,6 @@ pub(crate) fn retry(config: &CustomConfig) -> Result<&RetryConfig, String> {
         "`adaptive`: it has no rate of attempts",
     )?;
     refuse_if(
-        retry.repicks > 0 || retry.once_per_instance,
-        "`repicks` and `once_per_instance`: it does not see to which instances attempts go",
-    )?;
-    refuse_if(
         retry.retry_on.splits_rejected(),
         "`retry_on`: it cannot distinguish the caller's refusals from the callee's",
     )?;

@@ -5,7 +5,7 @@ use crate::reader::Reader;
 use crate::transactions;
 use crate::types::{Model, Step, Target};
 use policy::Outcome;
-use policy::config::LayerConfig;
+use policy::config::{Extended, LayerConfig};
 
 /// Whether a handler, or a part of one, can succeed and can fail. If neither, it never ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -144,7 +144,7 @@ fn of_step(step: &Step, model: &Model, ends: &[Vec<Termination>]) -> Termination
             let callee = ends[target.service][target.endpoint];
             // A handler that fails is an error for its caller.
             let layers = model.layers(*policy);
-            let falls_back = |layer: &LayerConfig| match layer {
+            let falls_back = |layer: &Extended<LayerConfig>| match &layer.config {
                 LayerConfig::Fallback(fallback) => fallback.on.contains(Outcome::Error),
                 _ => false,
             };
@@ -152,7 +152,7 @@ fn of_step(step: &Step, model: &Model, ends: &[Vec<Termination>]) -> Termination
             // A custom layer may turn a failure into a success.
             let may_replace = layers
                 .iter()
-                .any(|layer| matches!(layer, LayerConfig::Custom(_)));
+                .any(|layer| matches!(layer.config, LayerConfig::Custom(_)));
             Termination {
                 succeeds: callee.succeeds || callee.fails && (replaced || may_replace),
                 fails: callee.fails && !replaced,

@@ -24,7 +24,8 @@ use crate::shape::{choice, record, words};
 use crate::types::{Distribution, Policy};
 use clock::Duration;
 use policy::config::{
-    BulkheadConfig, FallbackConfig, LayerConfig, PolicyConfig, Role, Scope, Span,
+    BulkheadConfig, Extended, ExtendedPolicy, FallbackConfig, LayerConfig, PolicyConfig, Role,
+    Scope, Span,
 };
 use policy::{Attempt, Outcome, OutcomeSet};
 
@@ -60,27 +61,27 @@ choice! {
 }
 
 /// The layers of a library or proxy.
-pub(crate) struct PolicyPreset(PolicyConfig);
+pub(crate) struct PolicyPreset(ExtendedPolicy);
 
 words! {
     /// A library or proxy with all layers that it puts around a call.
     "a preset": PolicyPreset {
         /// The annotations of Resilience4j, with its defaults.
-        "resilience4j" => Self(PolicyConfig::resilience4j()),
+        "resilience4j" => Self(ExtendedPolicy::resilience4j()),
         /// .NET's standard resilience handler, with its defaults.
-        "dotnet" => Self(PolicyConfig::dotnet()),
+        "dotnet" => Self(ExtendedPolicy::dotnet()),
         /// A command of Hystrix, with its defaults.
-        "hystrix" => Self(PolicyConfig::hystrix()),
+        "hystrix" => Self(ExtendedPolicy::hystrix()),
         /// A route of Envoy with retries on any 5xx, and the usual limits of its cluster.
-        "envoy" => Self(PolicyConfig::envoy()),
+        "envoy" => Self(ExtendedPolicy::envoy()),
         /// A route of Istio, with its defaults.
-        "istio" => Self(PolicyConfig::istio()),
+        "istio" => Self(ExtendedPolicy::istio()),
         /// A route of Linkerd with retries on any 5xx.
-        "linkerd" => Self(PolicyConfig::linkerd()),
+        "linkerd" => Self(ExtendedPolicy::linkerd()),
         /// nginx's `proxy_pass`, with its defaults.
-        "nginx" => Self(PolicyConfig::nginx()),
+        "nginx" => Self(ExtendedPolicy::nginx()),
         /// opossum, with its defaults.
-        "opossum" => Self(PolicyConfig::opossum()),
+        "opossum" => Self(ExtendedPolicy::opossum()),
     }
 }
 
@@ -143,7 +144,7 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, cx: &mut Reader<'_>) -> Vec<Poli
     let mut policies = Vec::with_capacity(layers.0.len());
     for (name, layers) in layers.0 {
         let layers = layers.map_or_else(Vec::new, |list| list.0);
-        let mut config = PolicyConfig::default();
+        let mut config = ExtendedPolicy::default();
         let mut hedge = None;
         for Spanned { value, span } in layers {
             if let Layer::Preset(stack) = value {
@@ -153,7 +154,7 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, cx: &mut Reader<'_>) -> Vec<Poli
             let Some(layer) = resolve_layer(value, cx) else {
                 continue;
             };
-            if matches!(layer, LayerConfig::Hedge(_))
+            if matches!(layer.config, LayerConfig::Hedge(_))
                 && let Some(first) = hedge.replace(span)
             {
                 cx.problem(span, "a policy has at most one `hedge`")
@@ -172,10 +173,10 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, cx: &mut Reader<'_>) -> Vec<Poli
 
 /// Retries inside retries multiply; the attempts of a call and the timers of an attempt have small
 /// numbers.
-fn check_sizes(config: &PolicyConfig, at: TextSpan, cx: &mut Reader<'_>) {
+fn check_sizes(config: &ExtendedPolicy, at: TextSpan, cx: &mut Reader<'_>) {
     let (mut attempts, mut hedges) = (1_u64, Vec::new());
     for layer in &config.layers {
-        let runs = match layer {
+        let runs = match &layer.config {
             LayerConfig::Retry(retry) => retry.attempts,
             LayerConfig::Hedge(copies) => {
                 hedges.push(copies.attempts);
@@ -212,17 +213,17 @@ fn check_sizes(config: &PolicyConfig, at: TextSpan, cx: &mut Reader<'_>) {
     }
 }
 
-fn resolve_layer(layer: Layer, cx: &mut Reader<'_>) -> Option<LayerConfig> {
-    Some(match layer {
+fn resolve_layer(layer: Layer, cx: &mut Reader<'_>) -> Option<Extended<LayerConfig>> {
+    let config = match layer {
         Layer::Preset(_) => unreachable!("a preset is several layers"),
         Layer::Fallback(fallback) => {
             let mut config = FallbackConfig::default();
             apply_keys!(fallback => config: on);
             LayerConfig::Fallback(config)
         }
-        Layer::Retry(retry) => resolve_retry(*retry.value, cx)?,
-        Layer::Hedge(hedge) => LayerConfig::Hedge(resolve_hedge(&hedge, cx)?),
-        Layer::CircuitBreaker(breaker) => resolve_breaker(*breaker.value, cx)?,
+        Layer::Retry(retry) => return resolve_retry(*retry.value, cx),
+        Layer::Hedge(hedge) => return Some(resolve_hedge(&hedge, cx)?.map(LayerConfig::Hedge)),
+        Layer::CircuitBreaker(breaker) => return resolve_breaker(*breaker.value, cx),
         Layer::RateLimit(limit) => resolve_rate_limit(limit.value, cx)?,
         Layer::Bulkhead(bulkhead) => LayerConfig::Bulkhead(BulkheadConfig {
             max_concurrent: bulkhead.max_concurrent.0,
@@ -246,7 +247,8 @@ fn resolve_layer(layer: Layer, cx: &mut Reader<'_>) -> Option<LayerConfig> {
             let WithKeySpans { value: shape, keys } = custom.value;
             resolve_custom(&shape.implementation, shape.with, [Role::Other], &keys, cx)?
         }
-    })
+    };
+    Some(config.into())
 }
 
 /// The index of a distribution among those of all policies. Equal ones share one, so that equal

@@ -39,7 +39,7 @@ pub use workloads::*;
 
 pub use crate::faults::FaultKind;
 
-use policy::config::{LayerConfig, PolicyConfig};
+use policy::config::{Extended, ExtendedPolicy, LayerConfig};
 
 /// Index into [`Model::services`].
 pub type ServiceId = usize;
@@ -92,7 +92,7 @@ pub struct Policy {
     /// The name in the model.
     pub name: String,
     /// Its layers.
-    pub config: PolicyConfig,
+    pub config: ExtendedPolicy,
 }
 
 impl Model {
@@ -121,7 +121,7 @@ impl Model {
     }
 
     /// The layers of a call with this policy, outermost first.
-    pub(crate) fn layers(&self, policy: Option<PolicyId>) -> &[LayerConfig] {
+    pub(crate) fn layers(&self, policy: Option<PolicyId>) -> &[Extended<LayerConfig>] {
         policy.map_or(&[], |policy| &self.policies[policy].config.layers)
     }
 

@@ -6,7 +6,9 @@
 
 mod layer;
 
-use crate::config::{BreakerConfig, Counts, EndOfOpen, Judged, Late, Released, Window as Calls};
+use crate::config::{
+    BreakerConfig, Counts, EndOfOpen, Extended, Judged, Late, Released, Window as Calls,
+};
 use crate::outcome::{Outcome, OutcomeSet};
 use crate::rejected::Rejected;
 use crate::window::{Limits, Tally, Window};
@@ -86,19 +88,24 @@ impl CircuitBreaker {
     /// Creates a closed breaker with an empty window. `config.scope` is ignored: it is for callers that keep
     /// several.
     pub fn new(config: &BreakerConfig) -> Self {
+        Self::extended(&(*config).into())
+    }
+
+    /// The same with options.
+    pub fn extended(Extended { config, options }: &Extended<BreakerConfig>) -> Self {
         let probes = config.half_open_calls.max(1);
         Self {
             limits: Limits {
                 failure_rate: config.failure_rate,
                 slow_rate: config.slow_call.map(|slow| slow.rate),
-                opens: config.opens,
+                opens: options.opens,
             },
             slow_from: config
                 .slow_call
                 .map_or(Duration::MAX, |slow| slow.longer_than),
             failure_on: config.failure_on,
             judged: config.judged,
-            counts_starts: config.counts == Counts::Started
+            counts_starts: options.counts == Counts::Started
                 && matches!(config.window, Calls::Time { .. }),
             late: config.late,
             released: config.released,

@@ -1,11 +1,14 @@
 //! The configuration of all policies: plain values with their units, ranges and defaults.
 //!
 //! Reading them from a file, and errors with a line and a column, are left to the reader of the file.
+//!
+//! Some layers have further settings, their options: see [`Extended`].
 
 mod admission;
 mod balancer;
 mod breaker;
 mod custom;
+mod extended;
 mod hedge;
 mod limit;
 mod queue;
@@ -16,12 +19,14 @@ pub use admission::{
     AdmissionConfig, AdmissionControlConfig, AdmissionLayer, DegradeConfig, PriorityConfig,
 };
 pub use balancer::{
-    BalancerConfig, ConnectionConfig, EjectionRules, OutlierConfig, PriorityLevels, SuccessRate,
+    BalancerConfig, ConnectionConfig, EjectionRules, ExtendedOutlier, OutlierConfig,
+    OutlierOptions, PriorityLevels, SuccessRate,
 };
 pub use breaker::{
     Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, Opens, Released, SlowCall, Window,
 };
 pub use custom::{CustomConfig, Role};
+pub use extended::{Extended, ExtendedPolicy, LayerOptions};
 pub use hedge::{AllFailed, HedgeConfig, HedgeDelay};
 pub use limit::{
     BulkheadConfig, ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, RateAlgorithm,
@@ -59,22 +64,22 @@ impl PolicyConfig {
     /// and so does the copy itself. `None` if there can be no such pipeline: with two hedges, or with more than
     /// [`Self::MOST_SLOTS`].
     pub fn slots(&self) -> Option<usize> {
-        let copies = |layer: &LayerConfig| match layer {
-            LayerConfig::Hedge(hedge) => Some(hedge.copies()),
-            _ => None,
-        };
-        let slots = match self.layers.iter().position(|layer| copies(layer).is_some()) {
-            None => self.layers.len(),
-            Some(at) => {
-                let inside = &self.layers[at + 1..];
-                if inside.iter().any(|layer| copies(layer).is_some()) {
-                    return None;
-                }
-                at + 1 + copies(&self.layers[at])? * (1 + inside.len())
-            }
-        };
-        (slots <= Self::MOST_SLOTS).then_some(slots)
+        slots(self.layers.iter())
     }
+}
+
+fn slots<'a>(layers: impl DoubleEndedIterator<Item = &'a LayerConfig>) -> Option<usize> {
+    let (mut slots, mut is_hedged) = (0, false);
+    for layer in layers.rev() {
+        if let LayerConfig::Hedge(hedge) = layer {
+            if std::mem::replace(&mut is_hedged, true) {
+                return None;
+            }
+            slots = hedge.copies() * (1 + slots);
+        }
+        slots += 1;
+    }
+    (slots <= PolicyConfig::MOST_SLOTS).then_some(slots)
 }
 
 /// One layer of a pipeline.

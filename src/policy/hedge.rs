@@ -2,7 +2,7 @@
 //!
 //! The pipeline manages the copies and carries out the decisions.
 
-use crate::config::{AllFailed, HedgeConfig, HedgeDelay};
+use crate::config::{AllFailed, HedgeConfig, HedgeDelay, LayerOptions};
 use crate::driver::{Action, Env, Pushback, Sink, TimerId};
 use crate::frame::Frame;
 use crate::outcome::Outcome;
@@ -66,7 +66,7 @@ const LAST: u32 = 0xff << LAST_SHIFT;
 const DRAWN_SHIFT: u32 = 16;
 
 impl Hedge {
-    pub(crate) fn new(config: &HedgeConfig, slot: TimerId) -> Self {
+    pub(crate) fn new(config: &HedgeConfig, options: LayerOptions, slot: TimerId) -> Self {
         Self {
             config: *config,
             latencies: match config.delay {
@@ -75,7 +75,7 @@ impl Hedge {
             },
             budget: config
                 .budget
-                .map(|budget| RetryBudget::with_deposits(budget, config.deposit_on_success)),
+                .map(|budget| RetryBudget::with_deposits(budget, options.deposit_on_success)),
             slot,
         }
     }

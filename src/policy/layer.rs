@@ -8,7 +8,7 @@ use crate::breaker::BreakerLayer;
 use crate::bulkhead::BulkheadLayer;
 use crate::client_throttle::ClientThrottleLayer;
 use crate::concurrency::ConcurrencyLayer;
-use crate::config::LayerConfig;
+use crate::config::{LayerConfig, LayerOptions};
 use crate::custom::CustomLayer;
 use crate::driver::{Env, Sink, TimerId, Token};
 use crate::fallback::FallbackLayer;
@@ -73,11 +73,13 @@ pub(crate) enum Fired {
 }
 
 impl Layer {
-    pub(crate) fn new(config: &LayerConfig, instances: u32) -> Self {
+    pub(crate) fn new(config: &LayerConfig, options: LayerOptions, instances: u32) -> Self {
         match config {
             LayerConfig::Fallback(c) => Self::Fallback(FallbackLayer::new(*c)),
-            LayerConfig::Retry(c) => Self::Retry(RetryLayer::new(c, instances)),
-            LayerConfig::CircuitBreaker(c) => Self::CircuitBreaker(BreakerLayer::new(c, instances)),
+            LayerConfig::Retry(c) => Self::Retry(RetryLayer::new(c, options, instances)),
+            LayerConfig::CircuitBreaker(c) => {
+                Self::CircuitBreaker(BreakerLayer::new(c, options, instances))
+            }
             LayerConfig::RateLimit(c) => Self::RateLimit(RateLimitLayer::new(c, instances)),
             LayerConfig::Bulkhead(c) => Self::Bulkhead(BulkheadLayer::new(c, instances)),
             LayerConfig::Timeout(span) => Self::Timeout(TimeoutLayer::new(*span)),

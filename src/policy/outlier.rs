@@ -11,7 +11,9 @@
 //! Instances are identified by their index.
 
 use crate::balance::Usable;
-use crate::config::{EjectionRules, OutlierConfig, SuccessRate};
+use crate::config::{
+    EjectionRules, Extended, ExtendedOutlier, OutlierConfig, OutlierOptions, SuccessRate,
+};
 use crate::outcome::Outcome;
 use clock::{Duration, Instant};
 
@@ -32,6 +34,7 @@ const FAILURE_REQUEST_VOLUME: u32 = 50;
 #[derive(Clone, Debug)]
 pub struct OutlierDetector {
     config: OutlierConfig,
+    options: OutlierOptions,
     /// Nanoseconds, at least 1.
     interval: u64,
     /// The next moment to judge at; none when the clock ends before.
@@ -67,9 +70,15 @@ struct Host {
 impl OutlierDetector {
     /// No instance is ejected yet. `instances` is the maximum number there will ever be.
     pub fn new(config: &OutlierConfig, instances: u32) -> Self {
+        Self::extended(&(*config).into(), instances)
+    }
+
+    /// The same with options.
+    pub fn extended(Extended { config, options }: &ExtendedOutlier, instances: u32) -> Self {
         let interval = config.interval.as_nanos().max(1);
         Self {
             config: *config,
+            options: *options,
             interval,
             next: Some(interval),
             hosts: vec![Host::default(); instances as usize].into_boxed_slice(),
@@ -92,8 +101,8 @@ impl OutlierDetector {
         };
         self.counted = true;
         host.total = host.total.saturating_add(1);
-        let failed = self.config.failure_on.covers(outcome, false);
-        if self.config.rules == EjectionRules::Nginx {
+        let failed = self.options.failure_on.covers(outcome, false);
+        if self.options.rules == EjectionRules::Nginx {
             return self.record_as_nginx(now, instance, failed);
         }
         if !failed {
@@ -159,7 +168,7 @@ impl OutlierDetector {
     /// Envoy's panic: the share of healthy instances is below the threshold.
     #[inline]
     fn panics(&self, ejected: usize, of: usize) -> bool {
-        ((of - ejected) as f64) < self.config.panic_threshold * of as f64
+        ((of - ejected) as f64) < self.options.panic_threshold * of as f64
     }
 
     /// Catches up with the evaluations that are due until `now`.
@@ -177,7 +186,7 @@ impl OutlierDetector {
     #[cold]
     fn evaluate_up_to(&mut self, first: u64, now: u64) {
         let last = now - now % self.interval;
-        let grpc = self.config.rules == EjectionRules::Grpc;
+        let grpc = self.options.rules == EjectionRules::Grpc;
         if !grpc {
             self.uneject(first, first);
         }
@@ -210,7 +219,7 @@ impl OutlierDetector {
             if let Some(at) = self.may_return(host, first).filter(|&at| at <= last) {
                 let host = &mut self.hosts[instance];
                 host.is_ejected = false;
-                if self.config.rules != EjectionRules::Nginx {
+                if self.options.rules != EjectionRules::Nginx {
                     host.since = at;
                     host.failures_in_row = 0;
                 }
@@ -274,7 +283,7 @@ impl OutlierDetector {
                     } = self.hosts[instance as usize];
                     // A quotient of whole numbers is rounded correctly: 85 of 100 is 0.85.
                     let failed = f64::from(total - succeeded) / f64::from(total);
-                    let too_many = match self.config.rules {
+                    let too_many = match self.options.rules {
                         EjectionRules::Grpc => failed > share,
                         EjectionRules::Envoy | EjectionRules::Nginx => failed >= share,
                     };
@@ -306,12 +315,12 @@ impl OutlierDetector {
     /// Whether one more instance may be ejected.
     fn has_room(&self) -> bool {
         let share = |ejected: u32| f64::from(ejected) / self.hosts.len() as f64;
-        let within = match self.config.rules {
+        let within = match self.options.rules {
             EjectionRules::Envoy => share(self.ejected + 1) <= self.config.max_ejection,
             EjectionRules::Grpc => share(self.ejected) < self.config.max_ejection,
             EjectionRules::Nginx => true,
         };
-        within || self.config.always_eject_one && self.ejected == 0
+        within || self.options.always_eject_one && self.ejected == 0
     }
 
     /// Ejects unless too many are already.
@@ -340,7 +349,7 @@ impl OutlierDetector {
 
     /// How long an ejection lasts.
     fn ejection_time(&self, multiplier: u32) -> Duration {
-        if self.config.rules == EjectionRules::Nginx {
+        if self.options.rules == EjectionRules::Nginx {
             return self.config.base_ejection_time;
         }
         self.config

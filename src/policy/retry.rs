@@ -5,7 +5,7 @@
 
 use crate::adaptive::AdaptiveRateLimiter;
 use crate::backoff;
-use crate::config::{Heed, RetryConfig};
+use crate::config::{Heed, LayerOptions, RetryConfig};
 use crate::driver::{Action, Attempt, Env, Pushback, Sink, TimerId};
 use crate::frame::{Frame, Root};
 use crate::layer::{Ascend, Descend, Fired};
@@ -17,6 +17,7 @@ use clock::{Duration, Instant};
 #[derive(Clone, Debug)]
 pub(crate) struct RetryLayer {
     config: RetryConfig,
+    options: LayerOptions,
     /// Also keeps a call that is refused repeatedly without delay from running forever: no call has more runs
     /// than there are numbers for attempts.
     runs: u32,
@@ -28,8 +29,8 @@ pub(crate) struct RetryLayer {
 }
 
 impl RetryLayer {
-    pub(crate) fn new(config: &RetryConfig, instances: u32) -> Self {
-        let attempts = match config.once_per_instance {
+    pub(crate) fn new(config: &RetryConfig, options: LayerOptions, instances: u32) -> Self {
+        let attempts = match options.once_per_instance {
             true => config.attempts.min(instances.max(1)),
             false => config.attempts,
         };
@@ -37,12 +38,13 @@ impl RetryLayer {
             runs: attempts.min(u32::from(Attempt::MAX) + 1),
             budget: config
                 .budget
-                .map(|budget| RetryBudget::with_deposits(budget, config.deposit_on_success)),
+                .map(|budget| RetryBudget::with_deposits(budget, options.deposit_on_success)),
             limiter: config
                 .adaptive
                 .map(|config| Box::new(AdaptiveRateLimiter::new(config))),
             histories: RetryHistories::default(),
             config: config.clone(),
+            options,
         }
     }
 
@@ -56,7 +58,7 @@ impl RetryLayer {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) -> Descend {
-        if self.config.repicks > 0 {
+        if self.options.repicks > 0 {
             // Records the target, so that a retry knows which instances the call has tried.
             root.target(env);
         }
@@ -88,8 +90,8 @@ impl RetryLayer {
     pub(crate) fn budget_events(&self) -> Option<[bool; 2]> {
         let budget = self.config.budget;
         let is_ratio = matches!(budget, Some(crate::config::RetryBudget::Ratio { .. }));
-        let successes = budget.is_some() && (!is_ratio || self.config.deposit_on_success);
-        let is_plain = self.limiter.is_none() && self.config.repicks == 0;
+        let successes = budget.is_some() && (!is_ratio || self.options.deposit_on_success);
+        let is_plain = self.limiter.is_none() && self.options.repicks == 0;
         is_plain.then_some([budget.is_some(), successes])
     }
 
@@ -194,14 +196,14 @@ impl RetryLayer {
             _ => self.config.backoff,
         };
         let n = call.next_step();
-        let memory = match self.config.repicks {
+        let memory = match self.options.repicks {
             0 => call.word(),
             _ => &mut self.histories.of(call.word()).memory,
         };
         let delay = backoff::delay(backoff, self.config.jitter, n, memory, &mut || env.random());
         match (self.config.heed, pushback) {
             (Heed::Clamp, Pushback::After(wish)) => {
-                let range = self.config.clamp;
+                let range = self.options.clamp;
                 let least = if range.shorter { Duration::ZERO } else { delay };
                 wish.clamp(least, delay.saturating_add(range.longer))
             }
@@ -228,7 +230,7 @@ impl RetryLayer {
     /// The next run has its own target: an instance that the call has not tried, if the balancer picks one
     /// within the allowed number of picks.
     fn change_target(&mut self, root: &mut Root<'_>, call: &mut CallMut<'_>, env: &mut impl Env) {
-        if self.config.repicks == 0 {
+        if self.options.repicks == 0 {
             return root.forget_target();
         }
         let was_sent = call.was_sent(root.sent());
@@ -236,7 +238,7 @@ impl RetryLayer {
         if was_sent {
             tried.push(root.target(env));
         }
-        for _ in 0..=self.config.repicks {
+        for _ in 0..=self.options.repicks {
             if !tried.contains(&root.another_target(tried, env)) {
                 break;
             }
@@ -287,7 +289,7 @@ impl RetryLayer {
     /// Drops the note of a call.
     #[inline]
     fn forget(&mut self, frame: &mut Frame) {
-        if self.config.repicks > 0 {
+        if self.options.repicks > 0 {
             self.histories.drop(*CallMut(frame).word());
         }
     }

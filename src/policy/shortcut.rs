@@ -126,7 +126,7 @@ fn frame(position: u8) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::{LayerConfig, PolicyConfig, Span};
+    use crate::config::{Extended, ExtendedPolicy, LayerConfig, Span};
     use crate::driver::{Action, Env, Sink};
     use clock::Duration;
     use proptest::prelude::*;
@@ -159,8 +159,8 @@ mod tests {
         ) {
             // Of the random layers, all that leave a shortcut.
             let timeout = Duration::from_nanos(50);
-            let mut layers = vec![LayerConfig::Timeout(Span::Constant(timeout))];
-            let of = |layers: &[LayerConfig]| Pipeline::new(&PolicyConfig { layers: layers.to_vec() }, 3);
+            let mut layers = vec![LayerConfig::Timeout(Span::Constant(timeout)).into()];
+            let of = |layers: &[Extended<_>]| Pipeline::extended(&ExtendedPolicy { layers: layers.to_vec() }, 3);
             for (number, layer) in random.into_iter().enumerate() {
                 layers.insert(number % 2, layer);
                 if of(&layers).shortcut().is_none() {

@@ -88,13 +88,14 @@ impl HostedQueue {
             let Ok(machine) = machine else {
                 unreachable!("a model has no group, prefetch or delivery of 0");
             };
+            let machine = machine.with_options(options(queue));
             let machine = match queue.sharing {
                 model::Sharing::Exclusive { session, .. } => machine.with_session(session),
                 model::Sharing::Competing => machine,
             };
             BrokerHost {
                 machine,
-                checker: Checker::new(config),
+                checker: Checker::new(config).with_options(options(queue)),
                 instance: at,
                 is_up: true,
                 due_timer: None,
@@ -192,17 +193,22 @@ fn config(queue: &MessageQueue, retain: bool, share: u64) -> Config {
         prefetch: queue.prefetch,
         ack_timeout: queue.ack_timeout,
         max_deliveries: queue.max_deliveries,
-        count_rejected: queue.count_rejected,
         backoff: Backoff {
             initial: queue.redelivery.initial,
             factor: queue.redelivery.factor,
             max: queue.redelivery.max,
         },
-        redeliver_at_timeout: queue.redeliver_at_timeout,
-        expire_after: queue.expire_after,
-        polls: queue.polls,
         idempotent: queue.producer.idempotent,
         requeue: queue.requeue,
         retain,
     }
+}
+
+fn options(queue: &MessageQueue) -> broker::Options {
+    let mut options = broker::Options::default();
+    options.count_rejected = queue.count_rejected;
+    options.redeliver_at_timeout = queue.redeliver_at_timeout;
+    options.polls = queue.polls;
+    options.expire_after = queue.expire_after;
+    options
 }

@@ -8,7 +8,7 @@ use super::latency::LinkLatencies;
 use super::layers::{hedge_runs, min_copies, retry, retry_runs};
 use parallel::joined;
 use policy::Outcome;
-use policy::config::LayerConfig;
+use policy::config::{Extended, LayerConfig};
 
 /// The answer of a handler, a part of one, or a call. Times are in nanoseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -282,7 +282,7 @@ impl Answers {
 /// first, with its index, the answer inside of it, and the mean number of times that it runs the call.
 pub(super) fn through(
     graph: &Graph<'_>,
-    layers: &[LayerConfig],
+    layers: &[Extended<LayerConfig>],
     attempt: Answer,
     each: &mut dyn FnMut(usize, Answer, f64),
 ) -> Answer {
@@ -290,7 +290,7 @@ pub(super) fn through(
     for (index, layer) in layers.iter().enumerate().rev() {
         let inside = answer;
         let mut runs = 1.0;
-        match layer {
+        match &layer.config {
             LayerConfig::Timeout(span) => {
                 let most = graph.span(*span);
                 answer.typical = answer.typical.min(most);
@@ -302,9 +302,10 @@ pub(super) fn through(
             }
             // Copies run at the same time; a failure sends the next one at once.
             LayerConfig::Hedge(hedge) => {
-                runs = min_copies(hedge, answer.least);
+                runs = min_copies(hedge, layer.options, answer.least);
                 if hedge.hedge_on.contains(Outcome::Error) {
-                    let again = rounds(1.0 - answer.ok, hedge.attempts).min(hedge_runs(hedge));
+                    let again = rounds(1.0 - answer.ok, hedge.attempts)
+                        .min(hedge_runs(hedge, layer.options));
                     answer.ok = (answer.ok * again).min(1.0);
                     runs = runs.max(again);
                 }
@@ -317,7 +318,8 @@ pub(super) fn through(
                 if let Some(retry) = retry(layer)
                     && retry.retry_on.contains(Outcome::Error)
                 {
-                    runs = rounds(1.0 - answer.ok, retry.attempts).min(retry_runs(retry));
+                    runs = rounds(1.0 - answer.ok, retry.attempts)
+                        .min(retry_runs(retry, layer.options));
                     answer.ok = (answer.ok * runs).min(1.0);
                     answer.typical *= runs;
                     answer.held *= runs;

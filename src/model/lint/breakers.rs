@@ -26,7 +26,7 @@ pub(super) fn check(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<'_>) {
             continue;
         }
         for (index, layer) in graph.layers(site).iter().enumerate() {
-            let LayerConfig::CircuitBreaker(breaker) = layer else {
+            let LayerConfig::CircuitBreaker(breaker) = &layer.config else {
                 continue;
             };
             let BreakerConfig {

@@ -160,7 +160,7 @@ impl Channel {
             let runs = &self.layers[index];
             let sum: f64 = rates.iter().sum();
             self.entering[index] = sum;
-            let scope = match layer {
+            let scope = match &layer.config {
                 LayerConfig::Bulkhead(bulkhead) => bulkhead.scope,
                 LayerConfig::ConcurrencyLimit(limit) => limit.scope,
                 _ => Scope::Service,

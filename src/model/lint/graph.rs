@@ -5,7 +5,7 @@ mod steps;
 
 use crate::sort::sorted;
 use crate::types::{Distribution, Model, Source, Target, Threading};
-use policy::config::{LayerConfig, Span};
+use policy::config::{Extended, LayerConfig, Span};
 use std::ops::Range;
 
 /// Endpoints, and the calls between them.
@@ -207,7 +207,7 @@ impl<'m> Graph<'m> {
     }
 
     /// The layers around a call, outermost first.
-    pub(super) fn layers(&self, site: &CallSite) -> &'m [LayerConfig] {
+    pub(super) fn layers(&self, site: &CallSite) -> &'m [Extended<LayerConfig>] {
         self.model.layers(site.policy)
     }
 

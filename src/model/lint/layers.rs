@@ -3,8 +3,8 @@
 
 use policy::Outcome;
 use policy::config::{
-    ConcurrencyAlgorithm, HedgeConfig, HedgeDelay, LayerConfig, RateAlgorithm, RateLimitConfig,
-    RetryBudget, RetryConfig, Role,
+    ConcurrencyAlgorithm, HedgeConfig, HedgeDelay, LayerConfig, LayerOptions, RateAlgorithm,
+    RateLimitConfig, RetryBudget, RetryConfig, Role,
 };
 
 /// The configuration of a layer that retries.
@@ -86,24 +86,24 @@ fn max_runs(attempts: u32, budget: Option<&RetryBudget>, earned: bool) -> f64 {
     }
 }
 
-pub(super) fn retry_runs(retry: &RetryConfig) -> f64 {
+pub(super) fn retry_runs(retry: &RetryConfig, options: LayerOptions) -> f64 {
     max_runs(
         retry.attempts,
         retry.budget.as_ref(),
-        retry.deposit_on_success,
+        options.deposit_on_success,
     )
 }
 
-pub(super) fn hedge_runs(hedge: &HedgeConfig) -> f64 {
+pub(super) fn hedge_runs(hedge: &HedgeConfig, options: LayerOptions) -> f64 {
     max_runs(
         hedge.attempts,
         hedge.budget.as_ref(),
-        hedge.deposit_on_success,
+        options.deposit_on_success,
     )
 }
 
 /// How many copies a hedge certainly sends of a call that takes at least `least` nanoseconds.
-pub(super) fn min_copies(hedge: &HedgeConfig, least: f64) -> f64 {
+pub(super) fn min_copies(hedge: &HedgeConfig, options: LayerOptions, least: f64) -> f64 {
     let copies = match hedge.delay {
         HedgeDelay::After(delay) if delay.is_zero() => f64::from(hedge.attempts),
         HedgeDelay::After(delay) => (least / delay.as_nanos() as f64).ceil().max(1.0),
@@ -111,7 +111,7 @@ pub(super) fn min_copies(hedge: &HedgeConfig, least: f64) -> f64 {
         HedgeDelay::Quantile { quantile, .. } => 2.0 - quantile,
         HedgeDelay::OnFailure => 1.0,
     };
-    copies.min(hedge_runs(hedge))
+    copies.min(hedge_runs(hedge, options))
 }
 
 /// The longest time, in nanoseconds, that a hedge lasts without an answer, if each copy lasts `each`.

@@ -4,7 +4,7 @@ use super::graph::Graph;
 use super::{Warnings, rules};
 use crate::types::{Discovery, Distribution, Model, ServiceId, StartupSteps, Step, Target};
 use clock::Duration;
-use policy::config::LayerConfig;
+use policy::config::{Extended, LayerConfig};
 
 /// Warns where a deployment or an autoscaler stops instances that callers still use.
 pub(super) fn stops_too_early(graph: &Graph<'_>, out: &mut Warnings<'_>) {
@@ -119,7 +119,8 @@ fn startable(graph: &Graph<'_>) -> Vec<bool> {
 
 /// Whether all calls are answered that these steps always make.
 fn succeeds(graph: &Graph<'_>, steps: &[Step], answers: &[bool]) -> bool {
-    let is_fallback = |layer: &LayerConfig| matches!(layer, LayerConfig::Fallback(_));
+    let is_fallback =
+        |layer: &Extended<LayerConfig>| matches!(layer.config, LayerConfig::Fallback(_));
     steps.iter().all(|step| match step {
         Step::Call {
             target,

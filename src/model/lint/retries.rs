@@ -63,7 +63,9 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         }
         let hedged = path.iter().any(|(site, _)| {
             let layers = graph.layers(&graph.sites[*site]);
-            layers.iter().any(|l| matches!(l, LayerConfig::Hedge(_)))
+            layers
+                .iter()
+                .any(|l| matches!(l.config, LayerConfig::Hedge(_)))
         });
         let what = if hedged {
             "retries and hedges"
@@ -133,7 +135,7 @@ fn attempts(graph: &Graph<'_>, site: &CallSite, below: f64) -> Attempts {
     let (mut total, mut visible) = (1.0, below);
     let mut has_timeout = false;
     for layer in graph.layers(site).iter().rev() {
-        let (runs, multiplies) = match layer {
+        let (runs, multiplies) = match &layer.config {
             LayerConfig::Timeout(_) => {
                 has_timeout = true;
                 continue;
@@ -150,12 +152,15 @@ fn attempts(graph: &Graph<'_>, site: &CallSite, below: f64) -> Attempts {
                 // Copies are sent after a time, whether the call fails or not.
                 let after_time = hedge.delay != HedgeDelay::OnFailure;
                 (
-                    hedge_runs(hedge),
+                    hedge_runs(hedge, layer.options),
                     after_time || is_retried(hedge.hedge_on, has_timeout),
                 )
             }
             _ => match retry(layer) {
-                Some(retry) => (retry_runs(retry), is_retried(retry.retry_on, has_timeout)),
+                Some(retry) => (
+                    retry_runs(retry, layer.options),
+                    is_retried(retry.retry_on, has_timeout),
+                ),
                 None => continue,
             },
         };

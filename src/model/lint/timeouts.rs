@@ -56,7 +56,7 @@ pub(super) fn never_fire(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for policy in &graph.model.policies {
         let mut outside: Option<clock::Duration> = None;
         for (index, layer) in policy.config.layers.iter().enumerate() {
-            let LayerConfig::Timeout(Span::Constant(time)) = layer else {
+            let LayerConfig::Timeout(Span::Constant(time)) = &layer.config else {
                 continue;
             };
             match outside {
@@ -171,7 +171,7 @@ fn shortest_timeout(graph: &Graph<'_>, site: &CallSite) -> Option<Limit> {
     let name = &graph.model.policies[site.policy?].name;
     let layers = graph.layers(site);
     let timeouts = layers.iter().enumerate().filter_map(|(index, layer)| {
-        let LayerConfig::Timeout(time) = layer else {
+        let LayerConfig::Timeout(time) = &layer.config else {
             return None;
         };
         Some((graph.span(*time), matches!(time, Span::Sampled(_)), index))
@@ -179,7 +179,7 @@ fn shortest_timeout(graph: &Graph<'_>, site: &CallSite) -> Option<Limit> {
     let several = timeouts.clone().count() > 1;
     let (ns, sampled, index) = timeouts.min_by(|a, b| a.0.total_cmp(&b.0))?;
     let inside = layers[index + 1..].iter();
-    let copies = inside.filter_map(|layer| match layer {
+    let copies = inside.filter_map(|layer| match &layer.config {
         LayerConfig::Hedge(hedge) => Some(f64::from(hedge.attempts)),
         _ => None,
     });
@@ -236,14 +236,14 @@ fn call_duration(graph: &Graph<'_>, site: &CallSite, below: Option<f64>) -> Call
     let (mut time, mut retries) = (below, None);
     for layer in graph.layers(site).iter().rev() {
         let each = time.unwrap_or(0.0);
-        if let LayerConfig::Timeout(span) = layer {
+        if let LayerConfig::Timeout(span) = &layer.config {
             let limit = graph.span(*span);
             if !bounded || limit < each {
                 (time, retries, bounded) = (Some(limit), None, true);
             }
         } else if !bounded {
             continue;
-        } else if let LayerConfig::Hedge(hedge) = layer
+        } else if let LayerConfig::Hedge(hedge) = &layer.config
             && hedged_for(hedge, each) > each
         {
             (time, retries) = (Some(hedged_for(hedge, each)), None);

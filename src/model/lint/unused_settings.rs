@@ -5,7 +5,7 @@ use super::graph::Graph;
 use super::layers::{rate_limit, retry};
 use super::{Warnings, rules};
 use crate::types::{Service, Step};
-use policy::config::{AdmissionLayer, HedgeConfig, HedgeDelay, LayerConfig, Span};
+use policy::config::{AdmissionLayer, Extended, HedgeConfig, HedgeDelay, LayerConfig, Span};
 use policy::{Outcome, OutcomeSet};
 
 pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
@@ -21,10 +21,10 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 }
 
 /// Warns of layers that only act on timeouts, without a timeout inside of them.
-fn without_timeout(layers: &[LayerConfig], path: &str, out: &mut Warnings<'_>) {
+fn without_timeout(layers: &[Extended<LayerConfig>], path: &str, out: &mut Warnings<'_>) {
     let only = OutcomeSet::NONE.with(Outcome::Timeout);
     for (index, layer) in layers.iter().enumerate() {
-        let (name, on) = match layer {
+        let (name, on) = match &layer.config {
             LayerConfig::Fallback(fallback) => ("fallback", fallback.on),
             LayerConfig::CircuitBreaker(breaker) => ("circuit_breaker", breaker.failure_on),
             LayerConfig::Hedge(hedge) if hedge.delay == HedgeDelay::OnFailure => {
@@ -36,9 +36,12 @@ fn without_timeout(layers: &[LayerConfig], path: &str, out: &mut Warnings<'_>) {
             },
         };
         // A custom layer may cause timeouts, too.
-        let has_timeout = layers[index + 1..]
-            .iter()
-            .any(|inner| matches!(inner, LayerConfig::Timeout(_) | LayerConfig::Custom(_)));
+        let has_timeout = layers[index + 1..].iter().any(|inner| {
+            matches!(
+                inner.config,
+                LayerConfig::Timeout(_) | LayerConfig::Custom(_)
+            )
+        });
         if on == only && !has_timeout {
             let path = format!("{path}.{index}.{name}");
             let message = format!(
@@ -50,9 +53,14 @@ fn without_timeout(layers: &[LayerConfig], path: &str, out: &mut Warnings<'_>) {
 }
 
 /// Warns of hedges that never send a second copy, because the call has timed out before.
-fn late_hedges(graph: &Graph<'_>, layers: &[LayerConfig], path: &str, out: &mut Warnings<'_>) {
+fn late_hedges(
+    graph: &Graph<'_>,
+    layers: &[Extended<LayerConfig>],
+    path: &str,
+    out: &mut Warnings<'_>,
+) {
     for (index, layer) in layers.iter().enumerate() {
-        let LayerConfig::Hedge(hedge) = layer else {
+        let LayerConfig::Hedge(hedge) = &layer.config else {
             continue;
         };
         let HedgeConfig {
@@ -87,8 +95,8 @@ fn late_hedges(graph: &Graph<'_>, layers: &[LayerConfig], path: &str, out: &mut 
 }
 
 /// The shortest constant timeout among these layers, in nanoseconds.
-fn shortest_timeout(graph: &Graph<'_>, layers: &[LayerConfig]) -> f64 {
-    let times = layers.iter().filter_map(|layer| match layer {
+fn shortest_timeout(graph: &Graph<'_>, layers: &[Extended<LayerConfig>]) -> f64 {
+    let times = layers.iter().filter_map(|layer| match &layer.config {
         LayerConfig::Timeout(time @ Span::Constant(_)) => Some(graph.span(*time)),
         _ => None,
     });

@@ -7,8 +7,8 @@ use crate::shape::{choice, record, words};
 use clock::Duration;
 use policy::OutcomeSet;
 use policy::config::{
-    Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, LayerConfig, Opens, Released, Role,
-    Scope, SlowCall, Window,
+    Alignment, BreakerConfig, Counts, EndOfOpen, Extended, Judged, Late, LayerConfig, Opens,
+    Released, Role, Scope, SlowCall, Window,
 };
 
 record! {
@@ -16,7 +16,7 @@ record! {
     /// `preset`.
     BreakerShape {
         /// Acts as the breaker of this library; other keys override its settings.
-        optional preset: BreakerConfig,
+        optional preset: BreakerPreset,
         /// The sliding window: `{count: N}`, `{time: D, buckets: N}` or `{consecutive: N}`; the
         /// last 100 calls when absent.
         optional window: WindowShape,
@@ -59,21 +59,23 @@ record! {
     requires { "with" => "implementation" }
 }
 
+type BreakerPreset = Extended<BreakerConfig>;
+
 words! {
     /// The library whose circuit breaker is imitated.
-    "a preset": BreakerConfig {
+    "a preset": BreakerPreset {
         /// Resilience4j, with its defaults.
-        "resilience4j" => Self::resilience4j(),
+        "resilience4j" => BreakerConfig::resilience4j().into(),
         /// Polly 8, with its defaults.
-        "polly" => Self::polly(),
+        "polly" => BreakerConfig::polly().into(),
         /// .NET's standard resilience handler, with its defaults.
-        "dotnet" => Self::dotnet(),
+        "dotnet" => BreakerConfig::dotnet().into(),
         /// Hystrix, with its defaults.
-        "hystrix" => Self::hystrix(),
+        "hystrix" => BreakerConfig::hystrix().into(),
         /// opossum, with its defaults.
-        "opossum" => Self::opossum(),
+        "opossum" => BreakerConfig::opossum(),
         /// cockatiel, as in the example of its documentation.
-        "cockatiel" => Self::cockatiel(),
+        "cockatiel" => BreakerConfig::cockatiel().into(),
     }
 }
 
@@ -182,26 +184,29 @@ record! {
 pub(super) fn resolve_breaker(
     breaker: WithKeySpans<BreakerShape>,
     cx: &mut Reader<'_>,
-) -> Option<LayerConfig> {
+) -> Option<Extended<LayerConfig>> {
     let WithKeySpans { value: shape, keys } = breaker;
-    let config = configure(&shape, cx)?;
+    let breaker = configure(&shape, cx)?;
     let Some(name) = &shape.implementation else {
-        return Some(LayerConfig::CircuitBreaker(config));
+        return Some(breaker.map(LayerConfig::CircuitBreaker));
     };
     // The usual window counts calls. An implementation that has none, and is given no window, opens
     // after 5 failures in a row, as failsafe does by default.
-    let mut roles = vec![Role::CircuitBreaker(config)];
+    let mut roles = vec![Role::CircuitBreaker(breaker.config)];
     if shape.window.is_none() && shape.preset.is_none() {
         roles.push(Role::CircuitBreaker(BreakerConfig {
             window: Window::Consecutive(5),
-            ..config
+            ..breaker.config
         }));
     }
-    resolve_custom(name, shape.with, roles, &keys, cx)
+    resolve_custom(name, shape.with, roles, &keys, cx).map(Extended::from)
 }
 
-fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<BreakerConfig> {
-    let mut config = shape.preset.as_deref().copied().unwrap_or_default();
+fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<BreakerConfig>> {
+    let Extended {
+        mut config,
+        mut options,
+    } = shape.preset.as_deref().copied().unwrap_or_default();
     if let Some(window) = &shape.window {
         config.window = resolve_window(window, cx)?;
     }
@@ -212,7 +217,8 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<BreakerConfig>
         });
     }
     apply_keys!(shape => config: failure_rate, minimum_calls, open_for, half_open_calls, failure_on);
-    apply_keys!(shape => config: opens, counts, end_of_open, alignment, late, released);
+    apply_keys!(shape => config: end_of_open, alignment, late, released);
+    apply_keys!(shape => options: opens, counts);
     configure_half_open(&mut config, shape, cx);
     if let Window::Count(count) = config.window {
         config.minimum_calls = config.minimum_calls.min(count);
@@ -224,9 +230,8 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<BreakerConfig>
             JudgedShape::Every(span) => Judged::Every(span.0),
         };
     }
-
     config.scope = *shape.scope;
-    Some(config)
+    Some(Extended { config, options })
 }
 
 fn configure_half_open(config: &mut BreakerConfig, shape: &BreakerShape, cx: &mut Reader<'_>) {

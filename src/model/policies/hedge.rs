@@ -8,7 +8,9 @@ use crate::shape::{record, words};
 use crate::tree::{Node, NodeKind};
 use clock::Duration;
 use policy::OutcomeSet;
-use policy::config::{AllFailed, HedgeConfig, HedgeDelay, default_retry_on};
+use policy::config::{
+    AllFailed, Extended, HedgeConfig, HedgeDelay, LayerOptions, default_retry_on,
+};
 use serde_json::{Value as Json, json};
 
 record! {
@@ -98,7 +100,10 @@ impl Value for DelayShape {
 }
 
 /// The configuration of a policy's hedge.
-pub(super) fn resolve_hedge(shape: &HedgeShape, cx: &mut Reader<'_>) -> Option<HedgeConfig> {
+pub(super) fn resolve_hedge(
+    shape: &HedgeShape,
+    cx: &mut Reader<'_>,
+) -> Option<Extended<HedgeConfig>> {
     let mut config = match &shape.preset {
         Some(preset) => preset.value,
         None => HedgeConfig {
@@ -112,9 +117,10 @@ pub(super) fn resolve_hedge(shape: &HedgeShape, cx: &mut Reader<'_>) -> Option<H
     if let Some(delay) = &shape.delay {
         config.delay = delay.0;
     }
+    let mut options = LayerOptions::default();
     if let Some(budget) = &shape.budget {
         config.budget = budget.0.as_ref().and_then(|b| resolve_budget(b, cx));
-        config.deposit_on_success = is_earned_by_successes(budget.0.as_ref());
+        options.deposit_on_success = is_earned_by_successes(budget.0.as_ref());
     }
-    Some(config)
+    Some(Extended { config, options })
 }

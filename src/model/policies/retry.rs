@@ -7,9 +7,11 @@ use crate::reader::{List, Nullable, Reader, ShortOrMap, Spanned, Value, WithKeyS
 use crate::schema::Defs;
 use crate::shape::{choice, record, words};
 use crate::tree::Node;
+use crate::tree::truncated;
 use clock::Duration;
 use policy::config::{
-    AdaptiveRate, Backoff, ClampRange, Heed, Jitter, LayerConfig, RetryConfig, Role,
+    AdaptiveRate, Backoff, ClampRange, Extended, Heed, Jitter, LayerConfig, LayerOptions,
+    RetryConfig, Role,
 };
 use policy::{Outcome, OutcomeSet};
 use serde_json::{Value as Json, json};
@@ -18,7 +20,7 @@ record! {
     /// Tries again when the call fails.
     RetryShape {
         /// Acts as the retry of this library; other keys override its settings.
-        optional preset: RetryConfig,
+        optional preset: RetryPreset,
         /// The maximum number of attempts, the first included.
         optional attempts: Count<1, 100>,
         /// The time between the end of an attempt and the start of the next, before jitter.
@@ -53,47 +55,49 @@ record! {
     requires { "with" => "implementation" }
 }
 
+type RetryPreset = Extended<RetryConfig>;
+
 words! {
     /// The library whose retry is imitated.
-    "a preset": RetryConfig {
+    "a preset": RetryPreset {
         /// Resilience4j, with its defaults.
-        "resilience4j" => Self::resilience4j(),
+        "resilience4j" => RetryConfig::resilience4j().into(),
         /// Polly 8, with its defaults.
-        "polly" => Self::polly(),
+        "polly" => RetryConfig::polly().into(),
         /// .NET's standard resilience handler, with its defaults.
-        "dotnet" => Self::dotnet(),
+        "dotnet" => RetryConfig::dotnet(),
         /// Spring Retry, with its defaults.
-        "spring_retry" => Self::spring_retry(),
+        "spring_retry" => RetryConfig::spring_retry().into(),
         /// `@Retryable` of Spring Framework 7, with its defaults.
-        "spring_framework" => Self::spring_framework(),
+        "spring_framework" => RetryConfig::spring_framework().into(),
         /// gRPC, as in the example of its design document.
-        "grpc" => Self::grpc(),
+        "grpc" => RetryConfig::grpc().into(),
         /// Envoy's retry on any 5xx, with its defaults.
-        "envoy" => Self::envoy(),
+        "envoy" => RetryConfig::envoy().into(),
         /// Istio's default for every route.
-        "istio" => Self::istio(),
+        "istio" => RetryConfig::istio_extended(),
         /// Linkerd's retry on any 5xx, with its defaults.
-        "linkerd" => Self::linkerd(),
+        "linkerd" => RetryConfig::linkerd().into(),
         /// HAProxy with `option redispatch`.
-        "haproxy" => Self::haproxy(),
+        "haproxy" => RetryConfig::haproxy(),
         /// nginx's `proxy_next_upstream`, with its defaults.
-        "nginx" => Self::nginx(),
+        "nginx" => RetryConfig::nginx(),
         /// cockatiel, as in the example of its documentation.
-        "cockatiel" => Self::cockatiel(),
+        "cockatiel" => RetryConfig::cockatiel().into(),
         /// Finagle, with its defaults.
-        "finagle" => Self::finagle(),
+        "finagle" => RetryConfig::finagle_extended(),
         /// The standard mode of the AWS SDKs, as in botocore.
-        "aws_standard" => Self::aws_standard(),
+        "aws_standard" => RetryConfig::aws_standard().into(),
         /// The standard mode of the AWS SDK for JavaScript.
-        "aws_javascript" => Self::aws_javascript(),
+        "aws_javascript" => RetryConfig::aws_javascript().into(),
         /// The standard mode of the AWS SDK for Java 2.
-        "aws_java" => Self::aws_java(),
+        "aws_java" => RetryConfig::aws_java(),
         /// The legacy mode of botocore, which is boto3's default.
-        "aws_legacy" => Self::aws_legacy(),
+        "aws_legacy" => RetryConfig::aws_legacy().into(),
         /// The standard mode of the AWS SDKs of 2026.
-        "aws_standard_2026" => Self::aws_standard_2026(),
+        "aws_standard_2026" => RetryConfig::aws_standard_2026().into(),
         /// The adaptive mode of the AWS SDKs.
-        "aws_adaptive" => Self::aws_adaptive(),
+        "aws_adaptive" => RetryConfig::aws_adaptive().into(),
     }
 }
 
@@ -202,29 +206,55 @@ impl Value for JitterShape {
 pub(super) fn resolve_retry(
     retry: WithKeySpans<RetryShape>,
     cx: &mut Reader<'_>,
-) -> Option<LayerConfig> {
+) -> Option<Extended<LayerConfig>> {
     let WithKeySpans { value: shape, keys } = retry;
     if let (Some(another), Some(repicks)) = (&shape.another, &shape.repicks) {
         cx.problem(another.span, "`another` and `repicks` cannot be combined")
             .help("keep `repicks` to limit how often the balancer picks, else `another`")
             .note(repicks.span, "`repicks` is here");
     }
-    let defaults = shape
-        .preset
-        .as_ref()
-        .map_or_else(RetryConfig::default, |preset| preset.value.clone());
+    let preset = shape.preset.as_deref().cloned().unwrap_or_default();
     let Some(name) = &shape.implementation else {
-        return Some(LayerConfig::Retry(configure(defaults, &shape, cx)));
+        let config = configure(preset.config, &shape, cx);
+        let options = set_options(preset.options, &shape);
+        return Some(Extended { config, options }.map(LayerConfig::Retry));
     };
-    // What a preset sets about instances and the caller's own refusals is left out where it is not supported.
+    let by_instance = [
+        shape
+            .repicks
+            .as_ref()
+            .filter(|it| it.0 > 0)
+            .map(|it| it.span),
+        shape
+            .another
+            .as_ref()
+            .filter(|it| it.value)
+            .map(|it| it.span),
+        shape
+            .once_per_instance
+            .as_ref()
+            .filter(|it| it.value)
+            .map(|it| it.span),
+    ];
+    if let Some(span) = by_instance.into_iter().flatten().next() {
+        let name = truncated(name);
+        cx.problem(
+            span,
+            format!(
+                "`{name}` does not support this: it does not see to which instances attempts go"
+            ),
+        )
+        .help("remove this key, or `implementation`");
+        return None;
+    }
+    let (defaults, options) = (preset.config, set_options(preset.options, &shape));
+    // What a preset sets about the caller's own refusals is left out where it is not supported.
     let retry_on = match defaults.retry_on.splits_rejected() {
         true => defaults.retry_on.with(Outcome::Rejected),
         false => defaults.retry_on,
     };
     let plain = RetryConfig {
         retry_on,
-        repicks: 0,
-        once_per_instance: false,
         ..defaults.clone()
     };
     let mut bases = vec![defaults, plain];
@@ -247,7 +277,8 @@ pub(super) fn resolve_retry(
     for base in bases {
         roles.push(Role::Retry(configure(base, &shape, cx)));
     }
-    resolve_custom(name, shape.with, roles, &keys, cx)
+    let config = resolve_custom(name, shape.with, roles, &keys, cx)?;
+    Some(Extended { config, options })
 }
 
 /// So many picks find another instance wherever the balancer ever picks one.
@@ -258,8 +289,8 @@ const MAX_GRPC_ATTEMPTS: u32 = 5;
 
 /// A retry with what the model sets.
 fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -> RetryConfig {
-    apply_keys!(shape => config: attempts, retry_on, throttled_initial, pause_when_exhausted, repicks, once_per_instance);
-    if shape.preset.as_deref() == Some(&RetryConfig::grpc()) {
+    apply_keys!(shape => config: attempts, retry_on, throttled_initial, pause_when_exhausted);
+    if shape.preset.as_deref() == Some(&RetryConfig::grpc().into()) {
         config.attempts = config.attempts.min(MAX_GRPC_ATTEMPTS);
     }
     if let Some(backoff) = &shape.backoff {
@@ -270,13 +301,9 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
     }
     if let Some(budget) = &shape.budget {
         config.budget = budget.0.as_ref().and_then(|b| resolve_budget(b, cx));
-        config.deposit_on_success = is_earned_by_successes(budget.0.as_ref());
     }
     if let Some(heed) = &shape.heed {
-        (config.heed, config.clamp) = (heed.0, heed.1);
-    }
-    if let Some(another) = &shape.another {
-        config.repicks = if another.value { MAX_REPICKS } else { 0 };
+        config.heed = heed.0;
     }
     if let Some(adaptive) = &shape.adaptive {
         config.adaptive = adaptive.0.as_ref().map(|adaptive| AdaptiveRate {
@@ -285,6 +312,21 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
         });
     }
     config
+}
+
+/// The options of a retry with what the model sets.
+fn set_options(mut options: LayerOptions, shape: &RetryShape) -> LayerOptions {
+    apply_keys!(shape => options: repicks, once_per_instance);
+    if let Some(budget) = &shape.budget {
+        options.deposit_on_success = is_earned_by_successes(budget.0.as_ref());
+    }
+    if let Some(heed) = &shape.heed {
+        options.clamp = heed.1;
+    }
+    if let Some(another) = &shape.another {
+        options.repicks = if another.value { MAX_REPICKS } else { 0 };
+    }
+    options
 }
 
 fn resolve_backoff(shape: &BackoffShape, cx: &mut Reader<'_>) -> Backoff {

@@ -4,14 +4,14 @@ use crate::quantity::{Count, Number, PositiveDuration, Ratio};
 use crate::reader::{List, Nullable, OptionalKey, Reader, apply_keys};
 use crate::shape::{record, words};
 use policy::OutcomeSet;
-use policy::config::{EjectionRules, OutlierConfig, SuccessRate};
+use policy::config::{EjectionRules, Extended, ExtendedOutlier, OutlierConfig, SuccessRate};
 
 record! {
     /// Callers stop using a failing instance for a while. The defaults are Envoy's, or those of the
     /// `preset`.
     OutlierShape {
         /// Acts as the outlier detection of this proxy or library; other keys override its settings.
-        optional preset: OutlierConfig,
+        optional preset: ExtendedOutlier,
         /// An instance is ejected at once after this many failures in a row; `none` turns this off.
         optional consecutive: Nullable<Count<1, 1_000_000>> = "5",
         /// The time between two checks of the failure rates, and of ejected instances that may return.
@@ -40,15 +40,15 @@ record! {
 
 words! {
     /// The proxy or library whose outlier detection is imitated.
-    "a preset": OutlierConfig {
+    "a preset": ExtendedOutlier {
         /// Envoy with an empty `outlier_detection`.
         "envoy" => Self::default(),
         /// Istio with an empty `outlierDetection`.
-        "istio" => Self::istio(),
+        "istio" => OutlierConfig::istio(),
         /// gRPC with an empty `successRateEjection` and `failurePercentageEjection`.
-        "grpc" => Self::grpc(),
+        "grpc" => OutlierConfig::grpc(),
         /// nginx's `upstream` with `max_fails=1 fail_timeout=10s`.
-        "nginx" => Self::nginx(),
+        "nginx" => OutlierConfig::nginx(),
     }
 }
 
@@ -77,11 +77,15 @@ record! {
     }
 }
 
-pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> OutlierConfig {
+pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> ExtendedOutlier {
     let preset = shape.preset.as_ref().map(|preset| preset.value);
-    let mut config = preset.unwrap_or_default();
+    let Extended {
+        mut config,
+        mut options,
+    } = preset.unwrap_or_default();
     apply_keys!(shape => config: consecutive, interval, base_ejection_time, max_ejection_time, max_ejection);
-    apply_keys!(shape => config: always_eject_one, panic_threshold, failure_on, rules, failure_percentage);
+    apply_keys!(shape => config: failure_percentage);
+    apply_keys!(shape => options: always_eject_one, panic_threshold, failure_on, rules);
     let (base, most) = (config.base_ejection_time, config.max_ejection_time);
     let written = (shape.max_ejection_time.span()).or(shape.base_ejection_time.span());
     if let Some(span) = written.filter(|_| most < base) {
@@ -95,5 +99,5 @@ pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> Outl
             request_volume: rate.request_volume.0,
         });
     }
-    config
+    Extended { config, options }
 }

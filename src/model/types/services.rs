@@ -3,7 +3,7 @@
 use super::{Autoscale, Discovery, Distribution, Endpoint, Placement, Probe, Replication, Step};
 use clock::Duration;
 use policy::config::{
-    AdmissionConfig, BalancerConfig, ConnectionConfig, DegradeConfig, Discipline, OutlierConfig,
+    AdmissionConfig, BalancerConfig, ConnectionConfig, DegradeConfig, Discipline, ExtendedOutlier,
     PriorityLevels,
 };
 
@@ -42,7 +42,7 @@ pub struct Service {
     /// limit.
     pub max_per_instance: Option<u32>,
     /// When callers stop using a failing instance for a while; `None`: never.
-    pub outlier_ejection: Option<OutlierConfig>,
+    pub outlier_ejection: Option<ExtendedOutlier>,
     /// The limits that a request must pass before it is queued.
     pub admission: AdmissionConfig,
     /// When an overloaded instance skips its optional calls; `None`: never.

@@ -2,7 +2,7 @@
 //! them are open.
 
 use super::{BreakerState, CircuitBreaker, Permit};
-use crate::config::BreakerConfig;
+use crate::config::{BreakerConfig, Extended, LayerOptions};
 use crate::driver::Env;
 use crate::frame::{Frame, Root};
 use crate::layer::Descend;
@@ -20,8 +20,10 @@ pub(crate) struct BreakerLayer {
 }
 
 impl BreakerLayer {
-    pub(crate) fn new(config: &BreakerConfig, instances: u32) -> Self {
-        let breakers = Scoped::new(config.scope, instances, CircuitBreaker::new(config));
+    pub(crate) fn new(config: &BreakerConfig, options: LayerOptions, instances: u32) -> Self {
+        let config = *config;
+        let breaker = CircuitBreaker::extended(&Extended { config, options });
+        let breakers = Scoped::new(config.scope, instances, breaker);
         Self {
             breakers,
             open: 0,

@@ -1,5 +1,6 @@
 //! The configuration of load balancers and of outlier ejection.
 
+use super::Extended;
 use crate::outcome::{Outcome, OutcomeSet};
 use clock::Duration;
 
@@ -104,6 +105,20 @@ pub struct OutlierConfig {
     pub max_ejection_time: Duration,
     /// At most this share of the instances is ejected, 0..=1; 0.1.
     pub max_ejection: f64,
+    /// Ejects by the spread of success rates; on by default.
+    pub success_rate: Option<SuccessRate>,
+    /// Ejects from this share of failures on, 0..=1, with Envoy's `failure_percentage_*` minimum
+    /// hosts (5) and volume (50); off by default, as in Envoy. 0.85 is its threshold.
+    pub failure_percentage: Option<f64>,
+}
+
+/// Outlier ejection with its options.
+pub type ExtendedOutlier = Extended<OutlierConfig, OutlierOptions>;
+
+/// The options of outlier ejection; the defaults are Envoy's.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct OutlierOptions {
     /// One instance may be ejected even where that passes `max_ejection`; `false`, as in Envoy since
     /// 1.28 (`always_eject_one_host`).
     pub always_eject_one: bool,
@@ -113,11 +128,24 @@ pub struct OutlierConfig {
     pub failure_on: OutcomeSet,
     /// Which rules apply where Envoy, gRPC and nginx differ.
     pub rules: EjectionRules,
-    /// Ejects by the spread of success rates; on by default.
-    pub success_rate: Option<SuccessRate>,
-    /// Ejects from this share of failures on, 0..=1, with Envoy's `failure_percentage_*` minimum
-    /// hosts (5) and volume (50); off by default, as in Envoy. 0.85 is its threshold.
-    pub failure_percentage: Option<f64>,
+}
+
+impl Default for OutlierOptions {
+    fn default() -> Self {
+        Self {
+            always_eject_one: false,
+            panic_threshold: 0.5,
+            failure_on: [
+                Outcome::Timeout,
+                Outcome::Rejected,
+                Outcome::Unavailable,
+                Outcome::Error,
+            ]
+            .into_iter()
+            .collect(),
+            rules: EjectionRules::Envoy,
+        }
+    }
 }
 
 /// Where Envoy, gRPC and nginx differ (`outlier_detection_impl.cc`, grpc-go's `outlierdetection/balancer.go`,
@@ -165,17 +193,6 @@ impl Default for OutlierConfig {
             base_ejection_time: Duration::from_secs(30),
             max_ejection_time: Duration::from_secs(300),
             max_ejection: 0.1,
-            always_eject_one: false,
-            panic_threshold: 0.5,
-            failure_on: [
-                Outcome::Timeout,
-                Outcome::Rejected,
-                Outcome::Unavailable,
-                Outcome::Error,
-            ]
-            .into_iter()
-            .collect(),
-            rules: EjectionRules::Envoy,
             success_rate: Some(SuccessRate::default()),
             failure_percentage: None,
         }
@@ -185,41 +202,45 @@ impl Default for OutlierConfig {
 impl OutlierConfig {
     /// Istio with an empty `outlierDetection`: no success rates, and no panic, since
     /// `minHealthPercent` is 0 (`cluster_traffic_policy.go`).
-    pub fn istio() -> Self {
-        Self {
+    pub fn istio() -> ExtendedOutlier {
+        let config = Self {
             success_rate: None,
-            panic_threshold: 0.0,
             ..Self::default()
-        }
+        };
+        ExtendedOutlier::new(config, |options| options.panic_threshold = 0.0)
     }
 
     /// gRPC with an empty `successRateEjection` and `failurePercentageEjection` (gRFC A50): nothing is
     /// ejected between two intervals, any failure counts, and there is no panic.
-    pub fn grpc() -> Self {
-        Self {
+    pub fn grpc() -> ExtendedOutlier {
+        let config = Self {
             consecutive: None,
-            panic_threshold: 0.0,
-            failure_on: Outcome::FAILURES.into_iter().collect(),
-            rules: EjectionRules::Grpc,
             failure_percentage: Some(0.85),
             ..Self::default()
-        }
+        };
+        ExtendedOutlier::new(config, |options| {
+            options.panic_threshold = 0.0;
+            options.failure_on = Outcome::FAILURES.into_iter().collect();
+            options.rules = EjectionRules::Grpc;
+        })
     }
 
     /// nginx's `upstream` with its defaults, `max_fails=1 fail_timeout=10s`.
-    pub fn nginx() -> Self {
-        Self {
+    pub fn nginx() -> ExtendedOutlier {
+        let config = Self {
             consecutive: Some(1),
             interval: Duration::from_secs(1),
             base_ejection_time: Duration::from_secs(10),
             max_ejection: 1.0,
-            panic_threshold: 0.0,
-            failure_on: [Outcome::Timeout, Outcome::Unavailable]
-                .into_iter()
-                .collect(),
-            rules: EjectionRules::Nginx,
             success_rate: None,
             ..Self::default()
-        }
+        };
+        ExtendedOutlier::new(config, |options| {
+            options.panic_threshold = 0.0;
+            options.failure_on = [Outcome::Timeout, Outcome::Unavailable]
+                .into_iter()
+                .collect();
+            options.rules = EjectionRules::Nginx;
+        })
     }
 }

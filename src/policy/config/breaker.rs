@@ -14,8 +14,6 @@ pub struct BreakerConfig {
     /// Opens when failures reach this share of the window, 0..=1; 1.0 and `consecutive` windows
     /// open on an unbroken run of failures.
     pub failure_rate: f64,
-    /// Whether exactly that share opens it, or only a greater one.
-    pub opens: Opens,
     /// The least number of calls in the window for an evaluation.
     pub minimum_calls: u32,
     /// Also opens when slow calls reach a share of the window.
@@ -31,8 +29,6 @@ pub struct BreakerConfig {
     pub end_of_open: EndOfOpen,
     /// When the window is evaluated.
     pub judged: Judged,
-    /// Which calls a window of time counts.
-    pub counts: Counts,
     /// Where the buckets of a window of time begin.
     pub alignment: Alignment,
     /// Which outcomes are failures; the default is all. The others count as successes.
@@ -51,7 +47,6 @@ impl Default for BreakerConfig {
         Self {
             window: Window::Count(100),
             failure_rate: 0.5,
-            opens: Opens::At,
             minimum_calls: 100,
             slow_call: None,
             open_for: Duration::from_secs(60),
@@ -59,7 +54,6 @@ impl Default for BreakerConfig {
             half_open_minimum: None,
             end_of_open: EndOfOpen::After,
             judged: Judged::EveryCall,
-            counts: Counts::Ended,
             alignment: Alignment::Epoch,
             failure_on: Outcome::FAILURES.into_iter().collect(),
             late: Late::Counts,

@@ -24,8 +24,6 @@ pub struct HedgeConfig {
     /// What limits further copies over all calls; none by default. A call that was refused a copy once gets no
     /// more of them. gRPC throttles hedges as it does retries.
     pub budget: Option<RetryBudget>,
-    /// Whether only calls that succeed deposit in a [`RetryBudget::Ratio`], as for retries.
-    pub deposit_on_success: bool,
 }
 
 /// Which copy's failure is the answer if all copies have failed.
@@ -78,7 +76,6 @@ impl HedgeConfig {
             all_failed: AllFailed::Last,
             heed_pushback: true,
             budget: None,
-            deposit_on_success: false,
         }
     }
 
@@ -91,7 +88,6 @@ impl HedgeConfig {
             all_failed: AllFailed::First,
             heed_pushback: false,
             budget: None,
-            deposit_on_success: false,
         }
     }
 }

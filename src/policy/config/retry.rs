@@ -18,13 +18,8 @@ pub struct RetryConfig {
     pub retry_on: OutcomeSet,
     /// What limits the retries over all calls of one scope; none by default.
     pub budget: Option<RetryBudget>,
-    /// Whether only calls that succeed deposit in a [`RetryBudget::Ratio`], as in Finagle's `RequeueFilter.scala` and
-    /// tower's documentation: while nothing succeeds, only the free retries are left.
-    pub deposit_on_success: bool,
     /// How the server's pushback is used ([`crate::Pushback`]).
     pub heed: Heed,
-    /// The limits of [`Heed::Clamp`].
-    pub clamp: ClampRange,
     /// The initial back-off after a callee's `rejected` (throttling), if it differs: 1 s in the AWS SDKs of
     /// 2026. It grows with the number of the retry as the other one does. A refusal by an inner layer does not
     /// count as the callee's.
@@ -34,12 +29,6 @@ pub struct RetryConfig {
     pub pause_when_exhausted: bool,
     /// A rate of attempts that adapts to throttling (the AWS SDKs' adaptive mode).
     pub adaptive: Option<AdaptiveRate>,
-    /// How many more times the balancer is asked for a retry when it picks an instance that the call has
-    /// tried (Envoy's `previous_hosts` with `host_selection_retry_max_attempts`); 0: whatever it picks
-    /// is taken. Has no effect around a hedge.
-    pub repicks: u32,
-    /// Also limits the attempts to the number of instances (nginx, which passes a request to each server once).
-    pub once_per_instance: bool,
 }
 
 impl Default for RetryConfig {
@@ -51,14 +40,10 @@ impl Default for RetryConfig {
             jitter: Jitter::None,
             retry_on: default_retry_on(),
             budget: None,
-            deposit_on_success: false,
             heed: Heed::Ignore,
-            clamp: ClampRange::default(),
             throttled_initial: None,
             pause_when_exhausted: false,
             adaptive: None,
-            repicks: 0,
-            once_per_instance: false,
         }
     }
 }
@@ -80,7 +65,7 @@ pub enum Heed {
     /// gRPC: it replaces the delay and restarts the back-off; "never" ends the call (gRFC A6). As in grpc-go
     /// and gRPC's C-core, a delay only counts with a failure of `retry_on`; grpc-java retries after any.
     Replace,
-    /// It is the delay as far as [`RetryConfig::clamp`] allows, and the back-off goes on growing; "never" is ignored.
+    /// It is the delay as far as [`LayerOptions::clamp`](super::LayerOptions::clamp) allows, and the back-off goes on growing; "never" is ignored.
     /// With its default this is what the AWS SDKs of 2026 do.
     Clamp,
 }

@@ -2,31 +2,32 @@
 //! only makes on request are included.
 
 use super::{
-    BreakerConfig, BulkheadConfig, LayerConfig, PolicyConfig, RateAlgorithm, RateLimitConfig,
-    RetryConfig, Scope, Span,
+    BreakerConfig, BulkheadConfig, Extended, ExtendedPolicy, LayerConfig, RateAlgorithm,
+    RateLimitConfig, RetryConfig, Scope, Span,
 };
 use clock::Duration;
 
-fn timeout(seconds: u64) -> LayerConfig {
-    LayerConfig::Timeout(Span::Constant(Duration::from_secs(seconds)))
+fn timeout(seconds: u64) -> Extended<LayerConfig> {
+    LayerConfig::Timeout(Span::Constant(Duration::from_secs(seconds))).into()
 }
 
-fn bulkhead(max_concurrent: u32, queue: u32) -> LayerConfig {
+fn bulkhead(max_concurrent: u32, queue: u32) -> Extended<LayerConfig> {
     LayerConfig::Bulkhead(BulkheadConfig {
         max_concurrent,
         queue,
         max_wait: None,
         scope: Scope::Service,
     })
+    .into()
 }
 
-impl PolicyConfig {
+impl ExtendedPolicy {
     /// Resilience4j's annotations, in the order in which its aspects wrap a method.
     pub fn resilience4j() -> Self {
         Self {
             layers: vec![
-                LayerConfig::Retry(RetryConfig::resilience4j()),
-                LayerConfig::CircuitBreaker(BreakerConfig::resilience4j()),
+                LayerConfig::Retry(RetryConfig::resilience4j()).into(),
+                LayerConfig::CircuitBreaker(BreakerConfig::resilience4j()).into(),
                 LayerConfig::RateLimit(RateLimitConfig {
                     algorithm: RateAlgorithm::Cycles {
                         limit: 50,
@@ -35,7 +36,8 @@ impl PolicyConfig {
                     max_wait: Duration::from_secs(5),
                     scope: Scope::Service,
                     keys: None,
-                }),
+                })
+                .into(),
                 timeout(1),
                 bulkhead(25, 0),
             ],
@@ -48,8 +50,8 @@ impl PolicyConfig {
             layers: vec![
                 bulkhead(1000, 0),
                 timeout(30),
-                LayerConfig::Retry(RetryConfig::dotnet()),
-                LayerConfig::CircuitBreaker(BreakerConfig::dotnet()),
+                RetryConfig::dotnet().map(LayerConfig::Retry),
+                LayerConfig::CircuitBreaker(BreakerConfig::dotnet()).into(),
                 timeout(10),
             ],
         }
@@ -59,7 +61,7 @@ impl PolicyConfig {
     pub fn hystrix() -> Self {
         Self {
             layers: vec![
-                LayerConfig::CircuitBreaker(BreakerConfig::hystrix()),
+                LayerConfig::CircuitBreaker(BreakerConfig::hystrix()).into(),
                 bulkhead(10, 0),
                 timeout(1),
             ],
@@ -72,7 +74,7 @@ impl PolicyConfig {
         Self {
             layers: vec![
                 timeout(15),
-                LayerConfig::Retry(RetryConfig::envoy()),
+                LayerConfig::Retry(RetryConfig::envoy()).into(),
                 bulkhead(1024, 1024),
             ],
         }
@@ -81,21 +83,21 @@ impl PolicyConfig {
     /// A route of Istio's, which has no timeout and no limits.
     pub fn istio() -> Self {
         Self {
-            layers: vec![LayerConfig::Retry(RetryConfig::istio())],
+            layers: vec![RetryConfig::istio_extended().map(LayerConfig::Retry)],
         }
     }
 
     /// A route of Linkerd's with `retry.linkerd.io/http: 5xx`.
     pub fn linkerd() -> Self {
         Self {
-            layers: vec![LayerConfig::Retry(RetryConfig::linkerd())],
+            layers: vec![LayerConfig::Retry(RetryConfig::linkerd()).into()],
         }
     }
 
     /// nginx's `proxy_pass` to several servers: `proxy_read_timeout` is for each of them.
     pub fn nginx() -> Self {
         Self {
-            layers: vec![LayerConfig::Retry(RetryConfig::nginx()), timeout(60)],
+            layers: vec![RetryConfig::nginx().map(LayerConfig::Retry), timeout(60)],
         }
     }
 
@@ -103,7 +105,7 @@ impl PolicyConfig {
     pub fn opossum() -> Self {
         Self {
             layers: vec![
-                LayerConfig::CircuitBreaker(BreakerConfig::opossum()),
+                BreakerConfig::opossum().map(LayerConfig::CircuitBreaker),
                 timeout(10),
             ],
         }

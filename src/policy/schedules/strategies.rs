@@ -14,13 +14,13 @@ use std::ops::Range;
 const NUMBERS: usize = 256;
 
 /// Any layers, a hedge among them or not.
-pub(crate) fn layers() -> impl Strategy<Value = Vec<LayerConfig>> {
+pub(crate) fn layers() -> impl Strategy<Value = Vec<Extended<LayerConfig>>> {
     let numbers = proptest::collection::vec(any::<u64>(), NUMBERS);
     numbers.prop_map(|numbers| Choices(numbers.into_iter()).layers())
 }
 
-pub(super) fn is_hedge(layer: &LayerConfig) -> bool {
-    matches!(layer, LayerConfig::Hedge(_))
+pub(super) fn is_hedge(layer: &Extended<LayerConfig>) -> bool {
+    matches!(layer.config, LayerConfig::Hedge(_))
 }
 
 struct Choices(std::vec::IntoIter<u64>);
@@ -64,14 +64,28 @@ impl Choices {
         (0..length).map(|_| self.one(&Outcome::ALL)).collect()
     }
 
-    fn layers(&mut self) -> Vec<LayerConfig> {
+    fn layers(&mut self) -> Vec<Extended<LayerConfig>> {
         let length = self.int(0..6);
         let mut layers: Vec<_> = (0..length).map(|_| self.layer()).collect();
         if self.coin() {
             let at = self.int(0..length + 1) as usize;
             layers.insert(at, self.hedge());
         }
-        layers
+        let with_options = |config| Extended {
+            config,
+            options: self.options(),
+        };
+        layers.into_iter().map(with_options).collect()
+    }
+
+    fn options(&mut self) -> LayerOptions {
+        LayerOptions {
+            deposit_on_success: self.coin(),
+            clamp: self.one(&[ClampRange::default(), ClampRange::ANY, ClampRange::AT_LEAST]),
+            repicks: self.int(0..3),
+            once_per_instance: self.coin(),
+            ..LayerOptions::default()
+        }
     }
 
     fn layer(&mut self) -> LayerConfig {
@@ -109,7 +123,6 @@ impl Choices {
     }
 
     fn hedge(&mut self) -> LayerConfig {
-        let heed_pushback = self.coin();
         LayerConfig::Hedge(HedgeConfig {
             attempts: self.int(1..5),
             delay: match self.int(0..3) {
@@ -122,9 +135,8 @@ impl Choices {
             },
             hedge_on: self.outcomes(),
             all_failed: self.one(&[AllFailed::First, AllFailed::Last]),
-            heed_pushback,
+            heed_pushback: self.coin(),
             budget: self.budget(),
-            deposit_on_success: heed_pushback,
         })
     }
 
@@ -138,30 +150,19 @@ impl Choices {
     }
 
     fn retry(&mut self) -> RetryConfig {
-        let (heed, clamp) = self.one(&[
-            (Heed::Ignore, ClampRange::default()),
-            (Heed::Replace, ClampRange::default()),
-            (Heed::Clamp, ClampRange::default()),
-            (Heed::Clamp, ClampRange::ANY),
-            (Heed::Clamp, ClampRange::AT_LEAST),
-        ]);
         RetryConfig {
             attempts: self.int(1..5),
             backoff: self.backoff(),
             jitter: self.jitter(),
             retry_on: self.outcomes(),
             budget: self.budget(),
-            heed,
+            heed: self.one(&[Heed::Ignore, Heed::Replace, Heed::Clamp]),
             throttled_initial: self.maybe(Self::span),
             pause_when_exhausted: self.coin(),
             adaptive: (self.int(0..5) == 4).then(|| AdaptiveRate {
                 beta: self.float(0.0..1.0),
                 scale: self.float(0.0..1.0),
             }),
-            repicks: self.int(0..3),
-            once_per_instance: self.coin(),
-            deposit_on_success: self.coin(),
-            clamp,
         }
     }
 

@@ -3,7 +3,7 @@
 //!
 //! The checker shares no code with the broker, and can check any other implementation.
 
-use super::config::{Config, Sharing, WhenFull};
+use super::config::{Config, Options, Sharing, WhenFull};
 use super::violation::Violation;
 use super::{Action, End, Group, Message, Place, Receipt};
 use crate::ordered_map::OrderedMap;
@@ -14,6 +14,7 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug)]
 pub struct Checker {
     config: Config,
+    options: Options,
     /// The unsettled messages of each group.
     unsettled: OrderedMap<(Place, Group), Unsettled>,
     /// With exclusive sharing: their offsets, by partition and group.
@@ -51,6 +52,7 @@ impl Checker {
     pub fn new(config: Config) -> Self {
         Self {
             config,
+            options: Options::default(),
             unsettled: OrderedMap::new(),
             in_order: OrderedMap::new(),
             stored: OrderedMap::new(),
@@ -58,6 +60,13 @@ impl Checker {
             counts: Counts::default(),
             violations: Vec::new(),
         }
+    }
+
+    /// Sets the options of the broker; to be called before anything else.
+    #[must_use]
+    pub fn with_options(mut self, options: Options) -> Self {
+        self.options = options;
+        self
     }
 
     /// The violations so far.
@@ -183,12 +192,12 @@ impl Checker {
         let counted = self
             .config
             .max_deliveries
-            .filter(|_| self.config.count_rejected && !self.config.polls);
+            .filter(|_| self.options.count_rejected && !self.options.polls);
         if counted.is_some_and(|most| open.deliveries > most) {
             self.violations.push(Violation::TooOften { place, group });
         }
         let in_order = self.in_order.get(&(place.partition, group.0));
-        let before = match self.config.polls {
+        let before = match self.options.polls {
             false => in_order.and_then(|open| open.first()),
             // A polling consumer has the earlier ones, too.
             true => in_order
@@ -242,7 +251,7 @@ impl Checker {
             }
             End::Dropped => {
                 self.counts.dropped += 1;
-                let expires = self.config.expire_after < Duration::MAX;
+                let expires = self.options.expire_after < Duration::MAX;
                 if self.config.when_full != WhenFull::DropOldest && !expires {
                     self.violations.push(Violation::DroppedUnasked { place });
                 }

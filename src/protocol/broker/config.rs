@@ -19,11 +19,24 @@ pub struct Config {
     pub ack_timeout: Duration,
     /// The number of deliveries after which a message becomes a dead letter, at least 1; `None`: unlimited.
     pub max_deliveries: Option<u32>,
+    /// The delay between a failed delivery and the next one.
+    pub backoff: Backoff,
+    /// Whether retried messages are detected and stored only once.
+    pub idempotent: bool,
+    /// Whether the unacknowledged messages of a disconnected consumer are redelivered immediately, rather than after
+    /// `ack_timeout`.
+    pub requeue: bool,
+    /// Whether settled messages stay in the log, for [`Broker::replay`](super::Broker::replay).
+    pub retain: bool,
+}
+
+/// Further settings of a broker. Unlike [`Config`], whose fields programs may all name, it can get more.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Options {
     /// Whether `max_deliveries` counts deliveries that the consumer rejected, and not only those that timed out
     /// or were lost with it. RabbitMQ's quorum queues do not since 4.3.
     pub count_rejected: bool,
-    /// The delay between a failed delivery and the next one.
-    pub backoff: Backoff,
     /// Whether a message is redelivered when its `ack_timeout` has passed since the delivery, however that failed,
     /// and not after `backoff` (the visibility timeout of SQS).
     pub redeliver_at_timeout: bool,
@@ -34,13 +47,17 @@ pub struct Config {
     /// How long after it was appended a message can be delivered (the message TTL of RabbitMQ); [`Duration::MAX`]:
     /// unlimited.
     pub expire_after: Duration,
-    /// Whether retried messages are detected and stored only once.
-    pub idempotent: bool,
-    /// Whether the unacknowledged messages of a disconnected consumer are redelivered immediately, rather than after
-    /// `ack_timeout`.
-    pub requeue: bool,
-    /// Whether settled messages stay in the log, for [`Broker::replay`](super::Broker::replay).
-    pub retain: bool,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            count_rejected: true,
+            redeliver_at_timeout: false,
+            polls: false,
+            expire_after: Duration::MAX,
+        }
+    }
 }
 
 /// How a group of consumers shares partitions.
@@ -105,15 +122,11 @@ impl Default for Config {
             prefetch: 1,
             ack_timeout: Duration::MAX,
             max_deliveries: None,
-            count_rejected: true,
             backoff: Backoff {
                 initial: Duration::ZERO,
                 factor: 1.0,
                 max: Duration::MAX,
             },
-            redeliver_at_timeout: false,
-            polls: false,
-            expire_after: Duration::MAX,
             idempotent: false,
             requeue: true,
             retain: false,

@@ -62,7 +62,7 @@ impl Broker {
         failure: Failure,
         out: &mut Vec<Action>,
     ) {
-        if let (Failure::Rejected(_), false) = (failure, self.config.count_rejected) {
+        if let (Failure::Rejected(_), false) = (failure, self.options.count_rejected) {
             *self.cursor(id).rejections.get_or_default(offset) += 1;
         }
         let cursor = self.cursor(id);
@@ -77,10 +77,10 @@ impl Broker {
         }
         let delay = match failure {
             Failure::Lost => Duration::ZERO,
-            Failure::Rejected(delivery) if self.config.redeliver_at_timeout => {
+            Failure::Rejected(delivery) if self.options.redeliver_at_timeout => {
                 delivery.deadline.since(now)
             }
-            Failure::TimedOut if self.config.redeliver_at_timeout => Duration::ZERO,
+            Failure::TimedOut if self.options.redeliver_at_timeout => Duration::ZERO,
             _ => self.config.backoff.after(deliveries.max(1)),
         };
         if delay.is_zero() {
@@ -128,7 +128,7 @@ impl Broker {
         for group in 0..self.members.len() {
             match self.config.sharing {
                 Sharing::Competing => self.forward_competing(now, group, out),
-                Sharing::Exclusive { .. } if self.config.polls => {
+                Sharing::Exclusive { .. } if self.options.polls => {
                     self.forward_polls(now, group, out);
                 }
                 Sharing::Exclusive { .. } => self.forward_in_order(now, group, out),

@@ -7,15 +7,15 @@ use clock::{Duration, Instant};
 impl Broker {
     /// A message was appended.
     pub(super) fn schedule_expiry(&mut self, now: Instant, partition: usize, offset: u64) {
-        if self.config.expire_after < Duration::MAX {
-            let at = now + self.config.expire_after;
+        if self.options.expire_after < Duration::MAX {
+            let at = now + self.options.expire_after;
             self.expiries.push_back((at, partition, offset));
         }
     }
 
     /// Schedules all unsettled messages anew, because some were settled before.
     pub(super) fn reschedule_expiries(&mut self) {
-        if self.config.expire_after == Duration::MAX {
+        if self.options.expire_after == Duration::MAX {
             return;
         }
         let mut expiries = Vec::new();
@@ -24,7 +24,7 @@ impl Broker {
                 let entry = partition.log.get(offset);
                 let open = entry.filter(|entry| entry.unsettled > 0);
                 expiries.extend(open.map(|entry| {
-                    let at = entry.published + self.config.expire_after;
+                    let at = entry.published + self.options.expire_after;
                     (at, index, offset)
                 }));
             }
@@ -66,7 +66,7 @@ impl Broker {
 
     pub(super) fn is_expired(&self, now: Instant, partition: usize, offset: u64) -> bool {
         let entry = self.partitions[partition].log.get(offset);
-        entry.is_some_and(|entry| entry.published + self.config.expire_after <= now)
+        entry.is_some_and(|entry| entry.published + self.options.expire_after <= now)
     }
 
     /// Removes a message from those that wait to be redelivered to a group.

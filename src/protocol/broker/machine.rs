@@ -3,7 +3,7 @@
 //! Its events are handled in `publish` (messages from producers), `deliver` (deliveries to consumers), `members`
 //! (consumers that come and go) and `recovery` (crashes and rollbacks).
 
-use super::config::{Config, ConfigError};
+use super::config::{Config, ConfigError, Options};
 use super::group::{Cursor, Failure, Members};
 use super::log::Log;
 use super::publish::Producer;
@@ -17,6 +17,7 @@ use std::collections::{BTreeSet, VecDeque};
 #[derive(Clone, Debug)]
 pub struct Broker {
     pub(super) config: Config,
+    pub(super) options: Options,
     /// Ordered by partition number.
     pub(super) partitions: Vec<Partition>,
     /// By group.
@@ -81,6 +82,7 @@ impl Broker {
         partitions.dedup_by_key(|partition| partition.number);
         Ok(Self {
             config,
+            options: Options::default(),
             partitions,
             members: vec![Members::default(); groups],
             depth: 0,
@@ -97,6 +99,13 @@ impl Broker {
             stopped: false,
             session: Duration::ZERO,
         })
+    }
+
+    /// Sets the options; to be called before anything else.
+    #[must_use]
+    pub fn with_options(mut self, options: Options) -> Self {
+        self.options = options;
+        self
     }
 
     /// Sets a session timeout: with [`Sharing::Exclusive`](super::Sharing::Exclusive), the partitions of a member
@@ -170,7 +179,7 @@ impl Broker {
             && (at <= now || self.in_flight(receipt).is_none())
         {
             self.deadlines.pop_front();
-            if self.config.polls {
+            if self.options.polls {
                 self.expel(now, receipt, out);
             } else if let Some(id) = self.end_delivery(receipt) {
                 self.delivery_failed(now, id, receipt.place.offset, Failure::TimedOut, out);

@@ -25,7 +25,7 @@
 //! * **At least once.** A message is settled for a group only if its current delivery is acknowledged, if it was
 //!   delivered [`Config::max_deliveries`] times without success, if a full queue drops its oldest message, or if it expires. A late
 //!   acknowledgement, of a delivery that the broker has given up, is ignored.
-//! * **Expiry.** A message that was not delivered within [`Config::expire_after`] is dropped. One in flight can still be
+//! * **Expiry.** A message that was not delivered within [`Options::expire_after`] is dropped. One in flight can still be
 //!   acknowledged, and is dropped if its delivery fails.
 //! * **Order.** [`Sharing::Exclusive`] has one message of a partition in flight at a time in each group, and
 //!   continues when it is settled; with [`Config::polls`] the consumer keeps the order. [`Sharing::Competing`] guarantees no order.
@@ -78,7 +78,7 @@ mod recovery;
 mod violation;
 
 pub use checker::{Checker, Counts};
-pub use config::{Backoff, Config, ConfigError, Sharing, WhenFull};
+pub use config::{Backoff, Config, ConfigError, Options, Sharing, WhenFull};
 pub use deduplicator::Deduplicator;
 pub use machine::Broker;
 pub use violation::Violation;
@@ -248,6 +248,6 @@ pub enum End {
     Acknowledged,
     /// It was delivered too often without success, and is a dead letter.
     Dead,
-    /// It was the oldest message of a full queue, or has expired ([`Config::expire_after`]).
+    /// It was the oldest message of a full queue, or has expired ([`Options::expire_after`]).
     Dropped,
 }

@@ -56,7 +56,7 @@ impl Broker {
 
     /// Whether the answer of a consumer comes too late, as it has left its group.
     pub(super) fn has_left(&self, receipt: Receipt) -> bool {
-        let id = self.in_flight(receipt).filter(|_| self.config.polls);
+        let id = self.in_flight(receipt).filter(|_| self.options.polls);
         id.is_some_and(|id| {
             let cursor = &self.partitions[id.partition].cursors[id.group];
             let delivery = cursor.in_flight.get(&receipt.place.offset);

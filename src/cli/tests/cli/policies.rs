@@ -108,10 +108,15 @@ fn stacks_are_models() {
 fn presets_are_what_they_stand_for() {
     let mut count = 0;
     for example in examples(&page()) {
-        let policies: BTreeMap<String, Vec<LayerConfig>> = read(example, &[])
+        let policies: BTreeMap<String, Vec<_>> = read(example, &[])
             .into_iter()
             .map(|policy| (policy.name, policy.config.layers))
-            .map(|(name, layers)| (name, layers.into_iter().map(bounded).collect()))
+            .map(|(name, layers)| {
+                (
+                    name,
+                    layers.into_iter().map(|layer| layer.map(bounded)).collect(),
+                )
+            })
             .collect();
         for (name, layers) in &policies {
             match name.strip_suffix("_in_full") {

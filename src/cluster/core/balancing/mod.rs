@@ -15,7 +15,7 @@ use clock::{Duration, Instant};
 use max_per_instance::MaxPerInstance;
 use model::Model;
 use policy::balance::{Balancer, Connections, Zones};
-use policy::config::{BalancerConfig, ConnectionConfig, OutlierConfig, PriorityLevels};
+use policy::config::{BalancerConfig, ConnectionConfig, ExtendedOutlier, PriorityLevels};
 use policy::{Outcome, OutlierDetector, Usable};
 use slow_start::SlowStart;
 
@@ -69,7 +69,7 @@ pub(crate) struct BalancingConfig {
     connections: Option<ConnectionConfig>,
     priority: Option<PriorityLevels>,
     hash_keys: Option<u64>,
-    ejection: Option<OutlierConfig>,
+    ejection: Option<ExtendedOutlier>,
     slow_start: Option<Duration>,
     max_per_instance: Option<u32>,
 }
@@ -136,9 +136,9 @@ impl Peers {
             choice.priority.is_some() && matches!(self.balancer, Balancer::ZoneAware(_));
         self.detector = choice.ejection.map(|mut config| {
             if has_levels {
-                config.panic_threshold = 0.0;
+                config.options.panic_threshold = 0.0;
             }
-            Box::new(OutlierDetector::new(&config, instances))
+            Box::new(OutlierDetector::extended(&config, instances))
         });
         self.connections = choice.connections.as_ref().map(|config| {
             // Requests on a connection do not count for the balancer that chose its instance.

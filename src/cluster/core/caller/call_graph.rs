@@ -9,13 +9,13 @@ use crate::core::{Core, Edge, InstanceId, NONE, PeersId, Program};
 use crate::facts::BulkheadFact;
 use engine::stream_key;
 use model::{Model, PolicyId};
-use policy::config::PolicyConfig;
+use policy::config::ExtendedPolicy;
 use policy::{BulkheadCounts, Pipeline};
 use protocol::ordered_map::OrderedMap;
 
 /// What is needed to find the channels and peers of an instance, and to create them again after a crash.
 pub(crate) struct CallGraph {
-    policies: Vec<PolicyConfig>,
+    policies: Vec<ExtendedPolicy>,
     balancing: Vec<BalancingConfig>,
     /// By calling and called service: the peers of the caller's first instance; those of the others follow.
     peers_between: OrderedMap<(u32, u32), PeersId>,
@@ -247,10 +247,10 @@ impl Core {
         peers: PeersId,
         edge: u32,
     ) -> Channel {
-        let config = policy.map_or(PolicyConfig::default(), |p| {
+        let config = policy.map_or(ExtendedPolicy::default(), |p| {
             self.call_graph.policies[p].clone()
         });
-        let pipeline = Pipeline::new(&config, self.services[service].instances);
+        let pipeline = Pipeline::extended(&config, self.services[service].instances);
         let timers = (0..pipeline.slots())
             .map(|slot| pipeline.is_constant_timeout(slot as u8))
             .map(|timeout| timeout.map(|timeout| self.engine.timer_class(timeout)));
@@ -298,7 +298,7 @@ impl Core {
             let service = self.peers[channel.peers].service as usize;
             if let Some(policy) = channel.policy {
                 let config = &self.call_graph.policies[policy as usize];
-                channel.pipeline = Pipeline::new(config, self.services[service].instances);
+                channel.pipeline = Pipeline::extended(config, self.services[service].instances);
             }
             if channel.reported_breakers != (0, 0) {
                 self.reporter

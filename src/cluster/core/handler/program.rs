@@ -7,7 +7,7 @@ mod compile;
 
 use engine::Sampler;
 use model::{Cache, PolicyId, Reads, ServiceId, Target, Transaction};
-use policy::config::PolicyConfig;
+use policy::config::ExtendedPolicy;
 
 /// Index into [`Program::ops`].
 pub(crate) type Pc = u32;
@@ -114,7 +114,7 @@ pub(crate) struct Program {
     /// By revision, by endpoint.
     pub(crate) revisions: Vec<Vec<Pc>>,
     /// Policies that differ in a revision; they are numbered after those of the model.
-    pub(crate) revision_policies: Vec<PolicyConfig>,
+    pub(crate) revision_policies: Vec<ExtendedPolicy>,
     /// While a revision is compiled: the number of each policy there.
     policies: Vec<PolicyId>,
     /// By store: the number of its first table, and its owner.

@@ -7,7 +7,7 @@ use super::generator;
 use clock::{Duration, Instant};
 use model::{Model, Policy, PolicyId, Step};
 use policy::Outcome;
-use policy::config::{FallbackConfig, HedgeConfig, LayerConfig, PolicyConfig};
+use policy::config::{Extended, ExtendedPolicy, FallbackConfig, HedgeConfig, LayerConfig};
 use proptest::prelude::*;
 use stormglass_cluster::{Counters, EdgeId, EndReason, Observer, Tick, World};
 
@@ -31,17 +31,23 @@ fn with_inert_layers(model: &Model) -> Model {
     let mut model = model.clone();
     for policy in &mut model.policies {
         let layers = &mut policy.config.layers;
-        if matches!(layers[..], [] | [LayerConfig::Timeout(_)]) {
-            layers.insert(0, inert());
-            layers.push(one_copy());
-            layers.push(inert());
+        if matches!(
+            layers[..],
+            [] | [Extended {
+                config: LayerConfig::Timeout(_),
+                ..
+            }]
+        ) {
+            layers.insert(0, inert().into());
+            layers.push(one_copy().into());
+            layers.push(inert().into());
         }
     }
     let bare = model.policies.len();
     model.policies.push(Policy {
         name: "inert".into(),
-        config: PolicyConfig {
-            layers: vec![inert()],
+        config: ExtendedPolicy {
+            layers: vec![inert().into()],
         },
     });
     for workload in &mut model.workloads {
@@ -62,7 +68,7 @@ fn made_plain(mut model: Model) -> Model {
     endpoints.for_each(|endpoint| without_transactions(&mut endpoint.steps));
     for policy in &mut model.policies {
         let layers = &mut policy.config.layers;
-        layers.retain(|layer| !matches!(layer, LayerConfig::Bulkhead(_)));
+        layers.retain(|layer| !matches!(layer.config, LayerConfig::Bulkhead(_)));
     }
     model
 }

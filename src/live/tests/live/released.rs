@@ -568,3 +568,21 @@ fn times_are_whole_nanoseconds() {
     assert_eq!(Instant::NEVER.checked_add(MS), None);
     assert!(Duration::MAX > duration && Duration::ZERO.is_zero());
 }
+
+/// A program may name every field of a struct, so these get no more: further settings are options.
+#[test]
+fn settings_can_be_written_without_defaults() {
+    macro_rules! every_field {
+        ($config:ident: $($field:ident)+) => {
+            let policy::config::$config { $($field),+ } = Default::default();
+            assert_eq!(policy::config::$config { $($field),+ }, Default::default());
+        };
+    }
+    every_field!(RetryConfig: attempts backoff jitter retry_on budget heed throttled_initial pause_when_exhausted adaptive);
+    every_field!(HedgeConfig: attempts delay hedge_on all_failed heed_pushback budget);
+    every_field!(BreakerConfig: window failure_rate minimum_calls slow_call open_for half_open_calls half_open_minimum
+        end_of_open judged alignment failure_on late released scope);
+    every_field!(OutlierConfig: consecutive interval base_ejection_time max_ejection_time max_ejection success_rate
+        failure_percentage);
+    every_field!(PolicyConfig: layers);
+}

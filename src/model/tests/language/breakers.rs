@@ -1,6 +1,6 @@
 //! Circuit breakers: all keys and presets.
 
-use crate::{layer, ms};
+use crate::{extended_layer, layer, ms};
 use policy::config::{
     Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, LayerConfig, Opens, Released, Scope,
     SlowCall, Window,
@@ -20,11 +20,24 @@ fn presets_equal_those_of_the_policy_crate() {
     assert_eq!(breaker("preset: polly"), BreakerConfig::polly());
     assert_eq!(breaker("preset: dotnet"), BreakerConfig::dotnet());
     assert_eq!(breaker("preset: hystrix"), BreakerConfig::hystrix());
-    assert_eq!(breaker("preset: opossum"), BreakerConfig::opossum());
+    let opossum = BreakerConfig::opossum().map(LayerConfig::CircuitBreaker);
+    assert_eq!(
+        extended_layer("circuit_breaker: {preset: opossum}"),
+        opossum
+    );
     assert_eq!(breaker("preset: cockatiel"), BreakerConfig::cockatiel());
     assert_eq!(
         breaker("preset: resilience4j"),
         BreakerConfig::resilience4j()
+    );
+}
+
+#[test]
+fn keys_set_options() {
+    let options = extended_layer("circuit_breaker: {opens: above, counts: started}").options;
+    assert_eq!(
+        (options.opens, options.counts),
+        (Opens::Above, Counts::Started)
     );
 }
 
@@ -47,12 +60,11 @@ fn keys_override_a_preset() {
             "preset: polly, failure_rate: 20%, minimum_calls: 7, half_open_calls: 3, \
              half_open_minimum: 2, slow_call: {longer_than: 1s}, end_of_open: after, \
              judged: every_call, alignment: epoch, failure_on: [timeout, error], late: ignored, \
-             released: reopens, opens: above, counts: started, scope: instance"
+             released: reopens, scope: instance"
         ),
         BreakerConfig {
             window: time(30, 10),
             failure_rate: 0.2,
-            opens: Opens::Above,
             minimum_calls: 7,
             slow_call: Some(SlowCall {
                 longer_than: ms(1000),
@@ -63,7 +75,6 @@ fn keys_override_a_preset() {
             half_open_minimum: Some(2),
             end_of_open: EndOfOpen::After,
             judged: Judged::EveryCall,
-            counts: Counts::Started,
             alignment: Alignment::Epoch,
             failure_on: OutcomeSet::NONE.with(Outcome::Timeout).with(Outcome::Error),
             late: Late::Ignored,

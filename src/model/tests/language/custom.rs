@@ -52,7 +52,15 @@ fn custom(layer: &str) -> Result<CustomConfig, String> {
         .with("recloser", make);
     let text = around_layers(&format!("[{{{layer}}}]"));
     match read_with(&text, "m.yaml", &SHELF, &[], &registry) {
-        Ok(mut loaded) => match loaded.model.policies.remove(0).config.layers.remove(0) {
+        Ok(mut loaded) => match loaded
+            .model
+            .policies
+            .remove(0)
+            .config
+            .layers
+            .remove(0)
+            .config
+        {
             LayerConfig::Custom(custom) => Ok(custom),
             other => panic!("{other:?}"),
         },
@@ -145,6 +153,11 @@ fn refusals_of_implementations_are_reported_at_their_place() {
             "custom: {implementation: failsafe, with: {speed: [1]}}",
             "with.speed",
             "expected a single value",
+        ),
+        (
+            "retry: {attempts: 2, another: true, implementation: failsafe}",
+            "another",
+            "does not see to which instances",
         ),
         (
             "retry: {attempts: 2, with: {speed: 1}}",

@@ -25,8 +25,8 @@ mod yaml;
 
 use clock::{Duration, Instant};
 use policy::config::{
-    Backoff, BalancerConfig, BreakerConfig, Discipline, FallbackConfig, Jitter, LayerConfig,
-    RetryBudget, RetryConfig, Scope, Span, Window, default_retry_on,
+    Backoff, BalancerConfig, BreakerConfig, Discipline, Extended, FallbackConfig, Jitter,
+    LayerConfig, RetryBudget, RetryConfig, Scope, Span, Window, default_retry_on,
 };
 use std::io;
 use stormglass_model::*;
@@ -105,6 +105,10 @@ fn distribution(text: &str) -> Distribution {
 }
 
 fn layer(text: &str) -> LayerConfig {
+    extended_layer(text).config
+}
+
+fn extended_layer(text: &str) -> Extended<LayerConfig> {
     model(&around_layers(&format!("[{text}]")))
         .policies
         .remove(0)
@@ -215,11 +219,11 @@ fn the_policies_of_a_whole_model() {
     assert_eq!(kinds, [("interactive", 4), ("browser", 1), ("bounded", 4)]);
     let interactive = &model.policies[0].config.layers;
     assert_eq!(
-        interactive[0],
+        interactive[0].config,
         LayerConfig::Fallback(FallbackConfig::default())
     );
     assert_eq!(
-        interactive[1],
+        interactive[1].config,
         LayerConfig::Retry(RetryConfig {
             attempts: 3,
             backoff: Backoff::Exponential {
@@ -238,7 +242,7 @@ fn the_policies_of_a_whole_model() {
         })
     );
     assert_eq!(
-        interactive[2],
+        interactive[2].config,
         LayerConfig::CircuitBreaker(BreakerConfig {
             window: Window::Count(100),
             failure_rate: 0.5,
@@ -251,7 +255,7 @@ fn the_policies_of_a_whole_model() {
         })
     );
     assert_eq!(
-        interactive[3],
+        interactive[3].config,
         LayerConfig::Timeout(Span::Constant(ms(300)))
     );
 }

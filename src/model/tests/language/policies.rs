@@ -193,7 +193,12 @@ fn timeouts_are_constant_or_drawn() {
     let drawn = model(&around_layers(
         "[{timeout: {exponential: {mean: 1s}}}, {timeout: 5ms}, {timeout: {uniform: {low: 0s, high: 1s}}}]",
     ));
-    let timeouts: Vec<_> = drawn.policies[0].config.layers.iter().collect();
+    let timeouts: Vec<_> = drawn.policies[0]
+        .config
+        .layers
+        .iter()
+        .map(|layer| &layer.config)
+        .collect();
     assert_eq!(timeouts[0], &LayerConfig::Timeout(Span::Sampled(0)));
     assert_eq!(timeouts[1], &LayerConfig::Timeout(Span::Constant(ms(5))));
     assert_eq!(timeouts[2], &LayerConfig::Timeout(Span::Sampled(1)));

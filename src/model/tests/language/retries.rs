@@ -1,9 +1,9 @@
 //! Retries and hedges: presets, and every key that overrides them.
 
-use crate::{layer, ms};
+use crate::{extended_layer, layer, ms};
 use policy::config::{
-    AdaptiveRate, AllFailed, Backoff, HedgeConfig, HedgeDelay, Heed, Jitter, LayerConfig,
-    RetryBudget, RetryConfig, default_retry_on,
+    AdaptiveRate, AllFailed, Backoff, Extended, HedgeConfig, HedgeDelay, Heed, Jitter, LayerConfig,
+    LayerOptions, RetryBudget, RetryConfig, default_retry_on,
 };
 use policy::{Outcome, OutcomeSet};
 
@@ -12,6 +12,10 @@ fn retry(text: &str) -> RetryConfig {
         LayerConfig::Retry(retry) => retry,
         other => panic!("{other:?}"),
     }
+}
+
+fn options(text: &str) -> LayerOptions {
+    extended_layer(&format!("retry: {{{text}}}")).options
 }
 
 fn hedge(text: &str) -> HedgeConfig {
@@ -24,27 +28,28 @@ fn hedge(text: &str) -> HedgeConfig {
 #[test]
 fn presets_equal_those_of_the_policy_crate() {
     for (name, config) in [
-        ("resilience4j", RetryConfig::resilience4j()),
-        ("polly", RetryConfig::polly()),
+        ("resilience4j", Extended::from(RetryConfig::resilience4j())),
+        ("polly", RetryConfig::polly().into()),
         ("dotnet", RetryConfig::dotnet()),
-        ("spring_retry", RetryConfig::spring_retry()),
-        ("spring_framework", RetryConfig::spring_framework()),
-        ("grpc", RetryConfig::grpc()),
-        ("envoy", RetryConfig::envoy()),
-        ("istio", RetryConfig::istio()),
-        ("linkerd", RetryConfig::linkerd()),
+        ("spring_retry", RetryConfig::spring_retry().into()),
+        ("spring_framework", RetryConfig::spring_framework().into()),
+        ("grpc", RetryConfig::grpc().into()),
+        ("envoy", RetryConfig::envoy().into()),
+        ("istio", RetryConfig::istio_extended()),
+        ("linkerd", RetryConfig::linkerd().into()),
         ("haproxy", RetryConfig::haproxy()),
         ("nginx", RetryConfig::nginx()),
-        ("cockatiel", RetryConfig::cockatiel()),
-        ("finagle", RetryConfig::finagle()),
-        ("aws_legacy", RetryConfig::aws_legacy()),
-        ("aws_javascript", RetryConfig::aws_javascript()),
+        ("cockatiel", RetryConfig::cockatiel().into()),
+        ("finagle", RetryConfig::finagle_extended()),
+        ("aws_legacy", RetryConfig::aws_legacy().into()),
+        ("aws_javascript", RetryConfig::aws_javascript().into()),
         ("aws_java", RetryConfig::aws_java()),
-        ("aws_standard", RetryConfig::aws_standard()),
-        ("aws_standard_2026", RetryConfig::aws_standard_2026()),
-        ("aws_adaptive", RetryConfig::aws_adaptive()),
+        ("aws_standard", RetryConfig::aws_standard().into()),
+        ("aws_standard_2026", RetryConfig::aws_standard_2026().into()),
+        ("aws_adaptive", RetryConfig::aws_adaptive().into()),
     ] {
-        assert_eq!(retry(&format!("preset: {name}")), config, "{name}");
+        let read = extended_layer(&format!("retry: {{preset: {name}}}"));
+        assert_eq!(read, config.map(LayerConfig::Retry), "{name}");
     }
 }
 
@@ -87,13 +92,8 @@ fn keys_override_a_preset() {
 
 #[test]
 fn keys_about_instances() {
-    let retry = retry("preset: nginx, repicks: 3, once_per_instance: false");
-    let expected = RetryConfig {
-        repicks: 3,
-        once_per_instance: false,
-        ..RetryConfig::nginx()
-    };
-    assert_eq!(retry, expected);
+    let options = options("preset: nginx, repicks: 3, once_per_instance: false");
+    assert_eq!((options.repicks, options.once_per_instance), (3, false));
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn refusals_of_both_sides_are_told_apart() {
 
 #[test]
 fn a_retry_may_go_to_another_instance() {
-    let repicks = |text: &str| retry(text).repicks;
+    let repicks = |text: &str| options(text).repicks;
     assert_eq!(repicks("attempts: 2"), 0);
     assert_eq!(repicks("attempts: 2, another: true"), 100);
     assert_eq!(repicks("preset: istio, another: false"), 0);
@@ -121,7 +121,7 @@ fn grpc_takes_more_than_five_attempts_as_five() {
 
 #[test]
 fn successes_can_earn_the_budget() {
-    let earned = |text: &str| retry(text).deposit_on_success;
+    let earned = |text: &str| options(text).deposit_on_success;
     assert!(earned(
         "attempts: 2, budget: {ratio: 10%, counts: successes}"
     ));
@@ -215,7 +215,6 @@ fn all_hedges() {
             all_failed: AllFailed::Last,
             heed_pushback: true,
             budget: None,
-            deposit_on_success: false,
         }
     );
     assert_eq!(
@@ -236,7 +235,6 @@ fn all_hedges() {
                 max_tokens: 10.0,
                 token_ratio: 0.1
             }),
-            deposit_on_success: false,
         }
     );
     assert_eq!(hedge("delay: on_failure").delay, HedgeDelay::OnFailure);

@@ -13,7 +13,7 @@ fn sets_change_values_at_paths() {
             Err(report) => panic!("{report}"),
         }
     };
-    let attempts = |model: &Model| match &model.policies[0].config.layers[1] {
+    let attempts = |model: &Model| match &model.policies[0].config.layers[1].config {
         LayerConfig::Retry(retry) => retry.attempts,
         other => panic!("{other:?}"),
     };
@@ -29,7 +29,7 @@ fn sets_change_values_at_paths() {
         attempts(&changed(&["policies.interactive.1.retry.attempts=7"])),
         7
     );
-    let timeout = |model: &Model| model.policies[1].config.layers[0].clone();
+    let timeout = |model: &Model| model.policies[1].config.layers[0].config.clone();
     assert_eq!(
         timeout(&changed(&["policies.browser.timeout=3s"])),
         LayerConfig::Timeout(Span::Constant(ms(3000)))

@@ -4,6 +4,7 @@
 use super::{
     Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, Opens, Released, SlowCall, Window,
 };
+use crate::config::Extended;
 use crate::outcome::Outcome;
 use clock::Duration;
 
@@ -80,22 +81,24 @@ impl BreakerConfig {
 
     /// opossum: more than 50 % of the calls that started in the last 10 s, however few; 30 s open, then one
     /// probe. Defaults of `lib/circuit.js` and `lib/status.js`. Its timeout of 10 s is a separate layer inside.
-    pub fn opossum() -> Self {
-        Self {
+    pub fn opossum() -> Extended<Self> {
+        let config = Self {
             window: Window::Time {
                 length: Duration::from_secs(10),
                 buckets: 10,
             },
             failure_rate: 0.5,
-            opens: Opens::Above,
             minimum_calls: 1,
             open_for: Duration::from_secs(30),
             half_open_calls: 1,
             end_of_open: EndOfOpen::At,
             judged: Judged::OnFailure,
-            counts: Counts::Started,
             ..Self::default()
-        }
+        };
+        Extended::<Self>::new(config, |options| {
+            options.opens = Opens::Above;
+            options.counts = Counts::Started;
+        })
     }
 
     /// cockatiel as in its documentation, since it has no defaults: five failures in a row, 10 s open, then one

@@ -4,6 +4,7 @@
 //! stands for it here; each preset documents the mapping.
 
 use super::{AdaptiveRate, Backoff, ClampRange, Heed, Jitter, RetryBudget, RetryConfig};
+use crate::config::Extended;
 use crate::outcome::{Outcome, OutcomeSet};
 use clock::Duration;
 
@@ -45,16 +46,16 @@ impl RetryConfig {
     /// jittered 2 s that doubles, or after the time in `Retry-After`. Statuses from 500 on, 408, 429, failed
     /// connections and timeouts are retried; a refusal by its own circuit breaker is not
     /// (`HttpRetryStrategyOptions.cs`, `HttpClientResiliencePredicates.cs`).
-    pub fn dotnet() -> Self {
-        Self {
+    pub fn dotnet() -> Extended<Self> {
+        let config = Self {
             attempts: 4,
             backoff: doubling(Duration::from_secs(2), Duration::MAX),
             jitter: Jitter::Polly,
             retry_on: callee_errors(),
             heed: Heed::Clamp,
-            clamp: ClampRange::ANY,
             ..Self::default()
-        }
+        };
+        Extended::<Self>::new(config, |options| options.clamp = ClampRange::ANY)
     }
 
     /// Spring Framework 7's `@Retryable`, which counts retries: four attempts, 1 s apart, after any
@@ -130,9 +131,13 @@ impl RetryConfig {
             backoff: envoy_backoff(),
             jitter: Jitter::Full,
             retry_on: only(&[Outcome::Unavailable]),
-            repicks: 5,
             ..Self::default()
         }
+    }
+
+    /// [`Self::istio`], and as Istio does, it avoids the instances that the call has tried.
+    pub fn istio_extended() -> Extended<Self> {
+        Extended::<Self>::new(Self::istio(), |options| options.repicks = 5)
     }
 
     /// Linkerd with `retry.linkerd.io/http: 5xx`: one retry (`retry.linkerd.io/limit`) after 25 ms and up to as much
@@ -152,25 +157,27 @@ impl RetryConfig {
     /// connections (`retries`, `retry-on conn-failure`; `back_handle_st_cer` in `backend.c`). HAProxy avoids
     /// only the server that failed last, this preset all that have failed. Without the option, HAProxy tries
     /// the same server every second.
-    pub fn haproxy() -> Self {
-        Self {
+    pub fn haproxy() -> Extended<Self> {
+        let config = Self {
             attempts: 4,
             retry_on: only(&[Outcome::Unavailable]),
-            repicks: 100,
             ..Self::default()
-        }
+        };
+        Extended::<Self>::new(config, |options| options.repicks = 100)
     }
 
     /// nginx's `proxy_next_upstream error timeout`: the next server at once, until each has had the request
     /// (`ngx_http_upstream_round_robin.c`). nginx does not pass on a POST that was already sent.
-    pub fn nginx() -> Self {
-        Self {
+    pub fn nginx() -> Extended<Self> {
+        let config = Self {
             attempts: 100,
             retry_on: only(&[Outcome::Timeout, Outcome::Unavailable]),
-            repicks: 100,
-            once_per_instance: true,
             ..Self::default()
-        }
+        };
+        Extended::<Self>::new(config, |options| {
+            options.repicks = 100;
+            options.once_per_instance = true;
+        })
     }
 
     /// cockatiel's `retry(handleAll, …)` as in its documentation: three retries with its `ExponentialBackoff`,
@@ -198,9 +205,13 @@ impl RetryConfig {
                 min_per_second: 10.0,
                 ttl: Duration::from_secs(10),
             }),
-            deposit_on_success: true,
             ..Self::default()
         }
+    }
+
+    /// [`Self::finagle`], and as in Finagle, only calls that succeed deposit in the budget.
+    pub fn finagle_extended() -> Extended<Self> {
+        Extended::<Self>::new(Self::finagle(), |options| options.deposit_on_success = true)
     }
 
     /// The AWS SDKs' standard mode: three attempts; `uniform(0, min(2^(n-1) s, 20 s))`; a quota of
@@ -249,8 +260,8 @@ impl RetryConfig {
     /// The standard mode of the AWS SDK for Java 2: the first back-off is 100 ms, and 1 s after throttling;
     /// every retry takes 5; `Retry-After` is the minimum delay (`DefaultRetryStrategy.java`,
     /// `BaseRetryStrategy.java`).
-    pub fn aws_java() -> Self {
-        Self {
+    pub fn aws_java() -> Extended<Self> {
+        let config = Self {
             backoff: doubling(Duration::from_millis(100), Duration::from_secs(20)),
             budget: Some(RetryBudget::Aws {
                 capacity: 500.0,
@@ -259,10 +270,10 @@ impl RetryConfig {
                 throttled_cost: 5.0,
             }),
             heed: Heed::Clamp,
-            clamp: ClampRange::AT_LEAST,
             throttled_initial: Some(Duration::from_secs(1)),
             ..Self::aws_standard()
-        }
+        };
+        Extended::<Self>::new(config, |options| options.clamp = ClampRange::AT_LEAST)
     }
 
     /// boto3's `legacy` mode, its default: five attempts, `uniform(0, 2^(n-1) s)`, and no quota

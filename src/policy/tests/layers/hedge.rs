@@ -124,7 +124,6 @@ fn config(attempts: u32, delay: HedgeDelay) -> HedgeConfig {
         all_failed: AllFailed::Last,
         heed_pushback: true,
         budget: None,
-        deposit_on_success: false,
     }
 }
 

@@ -133,7 +133,6 @@ pub(crate) fn retry() -> impl Strategy<Value = LayerConfig> {
             throttled_initial,
             pause_when_exhausted,
             adaptive,
-            ..RetryConfig::default()
         })
     })
 }
@@ -210,7 +209,6 @@ pub(crate) fn breaker() -> impl Strategy<Value = LayerConfig> {
             late,
             released,
             scope,
-            ..BreakerConfig::default()
         })
     })
 }
@@ -435,7 +433,6 @@ pub(crate) fn hedge() -> impl Strategy<Value = LayerConfig> {
                     all_failed,
                     heed_pushback,
                     budget,
-                    deposit_on_success: false,
                 })
             },
         )

@@ -196,11 +196,12 @@ fn a_partition_waits_only_for_the_session_of_a_disconnected_consumer() {
 fn a_failed_message_can_wait_for_the_end_of_its_timeout() {
     let config = Config {
         ack_timeout: Duration::from_millis(30),
-        redeliver_at_timeout: true,
         requeue: false,
         ..Config::default()
     };
-    let mut broker = Broker::new(config, [0]).unwrap();
+    let mut options = Options::default();
+    options.redeliver_at_timeout = true;
+    let mut broker = Broker::new(config, [0]).unwrap().with_options(options);
     let mut out = Vec::new();
     broker.connect(at(0), Group(0), Consumer(1), &mut out);
     let first = publish(&mut broker, at(1), &[0], 0);
@@ -221,10 +222,11 @@ fn a_failed_message_can_wait_for_the_end_of_its_timeout() {
 fn rejections_need_not_count() {
     let config = Config {
         max_deliveries: Some(2),
-        count_rejected: false,
         ..Config::default()
     };
-    let mut broker = Broker::new(config, [0]).unwrap();
+    let mut options = Options::default();
+    options.count_rejected = false;
+    let mut broker = Broker::new(config, [0]).unwrap().with_options(options);
     let mut out = Vec::new();
     broker.connect(at(0), Group(0), Consumer(1), &mut out);
     let mut last = publish(&mut broker, at(0), &[0], 0);
@@ -245,7 +247,6 @@ fn rejections_need_not_count() {
 #[test]
 fn a_consumer_that_polls_gets_the_next_messages_when_it_has_answered_for_all() {
     let config = Config {
-        polls: true,
         sharing: Sharing::Exclusive {
             rebalance: Duration::from_millis(3),
         },
@@ -253,7 +254,9 @@ fn a_consumer_that_polls_gets_the_next_messages_when_it_has_answered_for_all() {
         ack_timeout: Duration::from_millis(100),
         ..Config::default()
     };
-    let mut broker = Broker::new(config, [0]).unwrap();
+    let mut options = Options::default();
+    options.polls = true;
+    let mut broker = Broker::new(config, [0]).unwrap().with_options(options);
     let mut out = Vec::new();
     broker.connect(at(0), Group(0), Consumer(1), &mut out);
     let first = publish(&mut broker, at(1), &[0, 1, 2, 3, 4, 5], 0);

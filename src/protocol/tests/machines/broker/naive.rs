@@ -156,7 +156,6 @@ fn both(exclusive: bool, prefetch: u32, expire_after: Duration) -> (Broker, Naiv
         sharing,
         prefetch,
         ack_timeout: ACK,
-        expire_after,
         max_deliveries: Some(MOST),
         backoff: Backoff {
             initial: BACKOFF,
@@ -165,7 +164,10 @@ fn both(exclusive: bool, prefetch: u32, expire_after: Duration) -> (Broker, Naiv
         },
         ..Config::default()
     };
+    let mut options = Options::default();
+    options.expire_after = expire_after;
     let broker = Broker::new(config, [0]).expect("it is in range");
+    let broker = broker.with_options(options);
     let naive = Naive {
         messages: Vec::new(),
         expiries: Vec::new(),

@@ -15,6 +15,7 @@ pub(crate) fn world(seed: u64, sabotage: Sabotage) -> World {
     let r = &mut random;
     let partitions = 1 + r.below(3) as u32;
     let retain = r.chance(0.5);
+    // Every field by name, as programs for version 0.1.0 may: further settings belong into `Options`.
     let config = Config {
         groups: 1 + r.below(2) as u32,
         capacity: r.chance(0.5).then(|| 2 + r.below(6)),
@@ -43,16 +44,16 @@ pub(crate) fn world(seed: u64, sabotage: Sabotage) -> World {
         idempotent: r.chance(0.5),
         requeue: r.chance(0.5),
         retain,
-        count_rejected: r.chance(0.7),
-        redeliver_at_timeout: r.chance(0.3),
-        polls: false,
-        expire_after: match r.chance(0.2) {
-            true => r.millis(100, 3_000),
-            false => Duration::MAX,
-        },
     };
+    let mut options = Options::default();
+    options.count_rejected = r.chance(0.7);
+    options.redeliver_at_timeout = r.chance(0.3);
+    if r.chance(0.2) {
+        options.expire_after = r.millis(100, 3_000);
+    }
     let settings = Settings {
         config,
+        options,
         partitions,
         consumers: 1 + r.below(3) as u32,
         producers: 1 + r.below(3) as u32,

@@ -30,6 +30,7 @@ pub(crate) enum Sabotage {
 #[derive(Clone, Debug)]
 pub(crate) struct Settings {
     pub(crate) config: Config,
+    pub(crate) options: Options,
     pub(crate) partitions: u32,
     pub(crate) consumers: u32,
     pub(crate) producers: u32,
@@ -104,8 +105,8 @@ impl World {
         let broker = Broker::new(hosted, 0..settings.partitions).expect("it is in range");
         let mut world = Self {
             now: Instant::ZERO,
-            broker,
-            checker: Checker::new(settings.config.clone()),
+            broker: broker.with_options(settings.options),
+            checker: Checker::new(settings.config.clone()).with_options(settings.options),
             random: Random::new(seed),
             events: BTreeMap::new(),
             next: 0,
@@ -397,7 +398,9 @@ impl World {
             if self.settings.sabotage == Sabotage::ForgetsLog {
                 let config = self.settings.config.clone();
                 let empty = Broker::new(config, 0..self.settings.partitions);
-                self.broker = empty.expect("it is in range");
+                self.broker = empty
+                    .expect("it is in range")
+                    .with_options(self.settings.options);
             }
             let delay = self.random.millis(1, 1_000);
             self.at(delay, Event::Recover);

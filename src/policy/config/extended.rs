@@ -1,0 +1,99 @@
+//! Configurations with options.
+//!
+//! Programs may name every field of a struct such as [`RetryConfig`](super::RetryConfig), and would not compile if it
+//! got another one. So all further settings are *options*, in structs that may grow.
+
+use super::{ClampRange, Counts, LayerConfig, Opens, PolicyConfig};
+use core::ops::{Deref, DerefMut};
+
+/// A configuration, to which it dereferences, and its options. Types that take one have a constructor `extended`
+/// beside `new`.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Extended<C, O = LayerOptions> {
+    /// The basic settings.
+    pub config: C,
+    /// The further ones.
+    pub options: O,
+}
+
+/// The options of a retry, a hedge or a circuit breaker. A layer ignores those of other kinds, a custom one all.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct LayerOptions {
+    /// Retry and hedge: whether only calls that succeed deposit in a [`RetryBudget::Ratio`](super::RetryBudget::Ratio),
+    /// as in Finagle's `RequeueFilter.scala` and tower's documentation: while nothing succeeds, only the free retries
+    /// are left.
+    pub deposit_on_success: bool,
+    /// Retry: the limits of [`Heed::Clamp`](super::Heed::Clamp).
+    pub clamp: ClampRange,
+    /// Retry: how many more times the balancer is asked when it picks an instance that the call has tried (Envoy's
+    /// `previous_hosts` with `host_selection_retry_max_attempts`); 0: whatever it picks is taken. Has no effect around
+    /// a hedge.
+    pub repicks: u32,
+    /// Retry: also limits the attempts to the number of instances (nginx, which passes a request to each server once).
+    pub once_per_instance: bool,
+    /// Circuit breaker: whether exactly the `failure_rate` opens it, or only a greater one.
+    pub opens: Opens,
+    /// Circuit breaker: which calls a window of time counts.
+    pub counts: Counts,
+}
+
+/// The layers of a pipeline with their options.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct ExtendedPolicy {
+    /// Outermost first; empty means that the call is sent as it is.
+    pub layers: Vec<Extended<LayerConfig>>,
+}
+
+impl<C, O> Extended<C, O> {
+    /// Changes the configuration, and keeps the options: `RetryConfig::nginx().map(LayerConfig::Retry)` is a layer.
+    pub fn map<D>(self, change: impl FnOnce(C) -> D) -> Extended<D, O> {
+        Extended {
+            config: change(self.config),
+            options: self.options,
+        }
+    }
+}
+
+impl<C, O: Default> Extended<C, O> {
+    /// With the default options, but for those that `set` changes.
+    pub fn new(config: C, set: impl FnOnce(&mut O)) -> Self {
+        let mut options = O::default();
+        set(&mut options);
+        Self { config, options }
+    }
+}
+
+impl<C, O: Default> From<C> for Extended<C, O> {
+    fn from(config: C) -> Self {
+        Self::new(config, |_| ())
+    }
+}
+
+impl<C, O> Deref for Extended<C, O> {
+    type Target = C;
+
+    fn deref(&self) -> &C {
+        &self.config
+    }
+}
+
+impl<C, O> DerefMut for Extended<C, O> {
+    fn deref_mut(&mut self) -> &mut C {
+        &mut self.config
+    }
+}
+
+impl ExtendedPolicy {
+    /// See [`PolicyConfig::slots`].
+    pub fn slots(&self) -> Option<usize> {
+        super::slots(self.layers.iter().map(|layer| &layer.config))
+    }
+}
+
+impl From<PolicyConfig> for ExtendedPolicy {
+    fn from(policy: PolicyConfig) -> Self {
+        let layers = policy.layers.into_iter().map(Extended::from).collect();
+        Self { layers }
+    }
+}
