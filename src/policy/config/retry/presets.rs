@@ -121,10 +121,9 @@ impl RetryConfig {
     }
 
     /// Istio: two retries with Envoy's back-off after `connect-failure`, `refused-stream`, `unavailable` and
-    /// `cancelled`, without a limit over all calls: Istio sets Envoy's `max_retries` to the maximum. They go to
-    /// an instance that has not been tried, for which the balancer picks up to five times more. Defaults of
+    /// `cancelled`, without a limit over all calls: Istio sets Envoy's `max_retries` to the maximum. Defaults of
     /// `route/retry/retry.go` and `cluster_traffic_policy.go` in `pilot/pkg/networking/core`. For versions that
-    /// also retry any 503, add `error` and `rejected`.
+    /// also retry any 503, add `error` and `rejected`. [`Self::istio_extended`] is closer to Istio.
     pub fn istio() -> Self {
         Self {
             attempts: 3,
@@ -135,7 +134,8 @@ impl RetryConfig {
         }
     }
 
-    /// [`Self::istio`], and as Istio does, it avoids the instances that the call has tried.
+    /// [`Self::istio`], with retries that go to an instance that has not been tried, for which the balancer picks up to
+    /// five times more.
     pub fn istio_extended() -> Extended<Self> {
         Extended::<Self>::new(Self::istio(), |options| options.repicks = 5)
     }
@@ -193,9 +193,9 @@ impl RetryConfig {
     }
 
     /// Finagle's requeues: at once, for requests that no server has started (failed connections, and servers'
-    /// nacks), within the default budget of 20 % of the successes and ten a second. One request takes at most a
+    /// nacks), within the default budget of 20 % of the calls and ten a second. One request takes at most a
     /// fifth of the balance (`RequeueFilter.scala`). A new client has a balance of a hundred, so that is
-    /// twenty, and here it is always twenty.
+    /// twenty, and here it is always twenty. [`Self::finagle_extended`] is closer to Finagle.
     pub fn finagle() -> Self {
         Self {
             attempts: 21,
