@@ -1,8 +1,8 @@
 //! A map with numbers as keys, which finds an entry in constant time and lists all entries in key order.
 //!
 //! The compiler copies a whole `BTreeMap` for every pair of key and value types; thirty such pairs were more than half
-//! of the code that this crate handed to LLVM. [`OrderedMap`] keeps its entries in a vector and finds them by one
-//! [index](Index) of plain numbers that all types share, so that another pair costs little.
+//! of the code that this crate handed to LLVM. `OrderedMap` keeps its entries in a vector and finds them by one
+//! index of plain numbers that all types share, so that another pair costs little.
 //!
 //! Listing a large map sorts its keys. Where the first entry or a range is needed often, use a `BTreeMap`. The vector
 //! keeps the capacity of the largest size the map ever had.

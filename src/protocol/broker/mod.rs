@@ -28,7 +28,7 @@
 //! * **Expiry.** A message that was not delivered within [`Options::expire_after`] is dropped. One in flight can still be
 //!   acknowledged, and is dropped if its delivery fails.
 //! * **Order.** [`Sharing::Exclusive`] has one message of a partition in flight at a time in each group, and
-//!   continues when it is settled; with [`Config::polls`] the consumer keeps the order. [`Sharing::Competing`] guarantees no order.
+//!   continues when it is settled; with [`Options::polls`] the consumer keeps the order. [`Sharing::Competing`] guarantees no order.
 //! * **Retries of producers.** Messages carry a sequence number of their producer. With
 //!   [`Config::idempotent`] the broker remembers the numbers that can still be retried: each message
 //!   says below which number there are no more retries.
