@@ -1,7 +1,7 @@
 //! What stations hand to the core, to get it back when it is due. The core does not look into it.
 
 use crate::config::events as config;
-use crate::core::CacheKey;
+use crate::core::id::CacheKey;
 use crate::deployments::events as deployments;
 use crate::discovery::events as discovery;
 use crate::groups::events as groups;

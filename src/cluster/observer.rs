@@ -3,7 +3,7 @@
 //! The most frequent ones are counted immediately, in the [`Counters`]. An observer cannot change what happens.
 
 use crate::cause::ChainId;
-use crate::core::TaskId;
+use crate::core::id::TaskId;
 use crate::counters::Counters;
 use crate::facts::{
     BulkheadFact, DeploymentFact, DiscoveryFact, EdgeId, GroupFact, MessageFact, QuotaFact,

@@ -4,7 +4,7 @@
 //! [`SpanFact::CallBegins`], [`SpanFact::Sent`], [`SpanFact::Branches`], and [`SpanFact::Arrives`] with a cause.
 //! Facts about a number after its owner has ended have no meaning.
 
-use crate::core::{CallId, TaskId};
+use crate::core::id::{CallId, TaskId};
 use policy::Outcome;
 
 /// An instance of a service.

@@ -18,7 +18,7 @@ mod event;
 mod fast;
 mod faults;
 mod handler;
-mod id;
+pub(crate) mod id;
 mod in_flight;
 mod instance;
 mod interface;

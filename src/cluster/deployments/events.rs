@@ -1,6 +1,6 @@
 //! The timers and jobs of this station: plain data, which the core keeps until it is due.
 
-use crate::core::InstanceId;
+use crate::core::id::InstanceId;
 
 /// What a timer is for. Those of an earlier `round` of a change are ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,6 +1,6 @@
 //! The messages and timers of this station: plain data, which the core keeps until it is due.
 
-use crate::core::InstanceId;
+use crate::core::id::InstanceId;
 use protocol::discovery::{GossipTimer, HealthTimer, SubscriberTimer};
 
 /// Messages about the state of instances. `view_id` is the number of the caller's view.

@@ -1,6 +1,6 @@
 //! The messages and timers of this station: plain data, which the core keeps until it is due.
 
-use crate::core::StepId;
+use crate::core::id::StepId;
 use protocol::replication;
 
 /// What replicas send to each other.

@@ -1,6 +1,6 @@
 //! The messages, timers and jobs of this station: plain data, which the core keeps until it is due.
 
-use crate::core::{InstanceId, StepId};
+use crate::core::id::{InstanceId, StepId};
 use clock::Instant;
 use protocol::broker::{Message, Publish, Receipt};
 use protocol::ordered_map::Key;

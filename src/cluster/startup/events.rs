@@ -1,6 +1,6 @@
 //! The timers and jobs of this station: plain data, which the core keeps until it is due.
 
-use crate::core::InstanceId;
+use crate::core::id::InstanceId;
 
 /// An attempt to start, or the time for the next one. Those of an earlier `incarnation` of the instance are ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

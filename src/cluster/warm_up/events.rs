@@ -1,6 +1,6 @@
 //! The timers of this station: plain data, which the core keeps until it is due.
 
-use crate::core::InstanceId;
+use crate::core::id::InstanceId;
 
 /// The next step of an instance is due. It is ignored if the instance has restarted since, as `incarnation` shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
