@@ -17,7 +17,7 @@ pub(super) struct Format {
 
 /// Adds the content of a document to the system.
 type Read = fn(usize, &Node, &Files, &mut System);
-/// What a proxy's document tells before any service is known.
+/// What can be read from a proxy's configuration before any service is known.
 type Describe = fn(usize, &Node) -> Proxy;
 
 impl Format {

@@ -2,6 +2,7 @@
 
 use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
 use super::custom::{SettingsShape, resolve_custom};
+use crate::problem::Span;
 use crate::quantity::{Count, ExclusiveRatio, Number, PositiveNumber, Ratio};
 use crate::reader::{List, Nullable, Reader, ShortOrMap, Spanned, Value, WithKeySpans, apply_keys};
 use crate::schema::Defs;
@@ -214,40 +215,18 @@ pub(super) fn resolve_retry(
             .note(repicks.span, "`repicks` is here");
     }
     let preset = shape.preset.as_deref().cloned().unwrap_or_default();
+    let (defaults, options) = (preset.config, set_options(preset.options, &shape));
     let Some(name) = &shape.implementation else {
-        let config = configure(preset.config, &shape, cx);
-        let options = set_options(preset.options, &shape);
-        return Some(Extended { config, options }.map(LayerConfig::Retry));
+        let config = LayerConfig::Retry(configure(defaults, &shape, cx));
+        return Some(Extended { config, options });
     };
-    let by_instance = [
-        shape
-            .repicks
-            .as_ref()
-            .filter(|it| it.0 > 0)
-            .map(|it| it.span),
-        shape
-            .another
-            .as_ref()
-            .filter(|it| it.value)
-            .map(|it| it.span),
-        shape
-            .once_per_instance
-            .as_ref()
-            .filter(|it| it.value)
-            .map(|it| it.span),
-    ];
-    if let Some(span) = by_instance.into_iter().flatten().next() {
+    if let Some(span) = key_about_instances(&shape) {
         let name = truncated(name);
-        cx.problem(
-            span,
-            format!(
-                "`{name}` does not support this: it does not see to which instances attempts go"
-            ),
-        )
-        .help("remove this key, or `implementation`");
+        let why = "it does not see to which instances attempts go";
+        cx.problem(span, format!("`{name}` does not support this: {why}"))
+            .help("remove this key, or `implementation`");
         return None;
     }
-    let (defaults, options) = (preset.config, set_options(preset.options, &shape));
     // What a preset sets about the caller's own refusals is left out where it is not supported.
     let retry_on = match defaults.retry_on.splits_rejected() {
         true => defaults.retry_on.with(Outcome::Rejected),
@@ -279,6 +258,14 @@ pub(super) fn resolve_retry(
     }
     let config = resolve_custom(name, shape.with, roles, &keys, cx)?;
     Some(Extended { config, options })
+}
+
+/// The location of a key that makes the retry depend on the instances that it has tried.
+fn key_about_instances(shape: &RetryShape) -> Option<Span> {
+    let repicks = shape.repicks.iter().filter(|repicks| repicks.0 > 0);
+    let flags = shape.another.iter().chain(&shape.once_per_instance);
+    let flags = flags.filter(|flag| flag.value).map(|flag| flag.span);
+    repicks.map(|repicks| repicks.span).chain(flags).next()
 }
 
 /// So many picks find another instance wherever the balancer ever picks one.

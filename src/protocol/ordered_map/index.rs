@@ -8,7 +8,7 @@ const FEW: usize = 8;
 
 #[expect(
     clippy::disallowed_types,
-    reason = "its order never shows: keys are sorted to list them"
+    reason = "the only iteration, in `positions`, sorts the keys"
 )]
 type Table = std::collections::HashMap<Rank, u32, BuildHasherDefault<RankHasher>>;
 

@@ -199,7 +199,7 @@ impl Core {
         id
     }
 
-    /// The end of an attempt, for those who choose an instance for the next one.
+    /// The end of an attempt, for balancers that choose an instance for the next one.
     pub(in crate::core) fn report_to_peers(
         &mut self,
         id: CallId,

@@ -569,7 +569,7 @@ fn times_are_whole_nanoseconds() {
     assert!(Duration::MAX > duration && Duration::ZERO.is_zero());
 }
 
-/// A program may name every field of a struct, so these get no more: further settings are options.
+/// This does not compile if a released struct gets a field. New settings go into its options.
 #[test]
 fn settings_can_be_written_without_defaults() {
     macro_rules! every_field {

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use study::record::{Entry, LinkKind, Node, NodeKind, RunRecord};
 
-/// Nobody can read a drawing of more boxes than this, and its layout would take minutes.
+/// The maximum number of boxes. Larger drawings are unreadable and slow to lay out.
 const MOST_BOXES: usize = 100;
 
 /// The drawing; `None` if there is nothing to draw.
