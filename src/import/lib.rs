@@ -10,6 +10,7 @@ mod contradictions;
 mod cycles;
 mod distribution;
 mod names;
+mod runtime;
 mod settings;
 mod sorted_map;
 mod system;

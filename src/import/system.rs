@@ -2,6 +2,7 @@
 //! model.
 
 use crate::distribution::Distribution;
+use crate::runtime::Runtime;
 use crate::settings::CallSettings;
 use crate::sorted_map::SortedMap;
 use std::borrow::Borrow;
@@ -15,6 +16,8 @@ pub(crate) enum Origin {
     Throttled(usize),
     /// Written in a file, at this place.
     Declared(String),
+    /// What this software does where its settings, which were read, say nothing.
+    Default(String),
     /// Found in no file; with the reason for this value.
     Assumed(String),
 }
@@ -31,6 +34,7 @@ impl Origin {
             Self::Measured(requests) => format!("measured: {requests} requests"),
             Self::Throttled(calls) => format!("measured: throttling of {calls} calls"),
             Self::Declared(place) => format!("declared: {place}"),
+            Self::Default(software) => format!("default: {software}"),
             Self::Assumed(why) => format!("assumed: {why}"),
         }
     }
@@ -105,6 +109,9 @@ pub(crate) struct Service {
     pub(crate) cores: Option<Sourced<f64>>,
     /// The CPU that it is guaranteed, in cores.
     pub(crate) requested: Option<Sourced<f64>>,
+    /// The CPU that all its instances used together while they were traced, in cores.
+    pub(crate) cpu_used: Option<Sourced<f64>>,
+    pub(crate) runtime: Runtime,
     /// Settings that are copied to the model: the key, and its value in YAML.
     pub(crate) keys: Vec<(&'static str, Sourced<String>)>,
     pub(crate) endpoints: Vec<Endpoint>,

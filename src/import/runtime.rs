@@ -1,0 +1,30 @@
+//! How an instance serves requests side by side, as its command line and settings state it.
+
+use crate::system::Sourced;
+
+/// What files state about the server of a service. `None` is unknown.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Runtime {
+    /// The processes of an instance that serve requests.
+    pub(crate) processes: Option<Sourced<u32>>,
+    /// The requests that one process serves at a time. An event loop has no such limit, unless one is set.
+    pub(crate) threads: Option<Sourced<u32>>,
+    /// Whether a handler keeps its thread while it waits.
+    pub(crate) blocks: Option<Sourced<bool>>,
+    /// Whether a process computes on one core at most, as an event loop or an interpreter with a global lock does.
+    pub(crate) one_core: Option<Sourced<bool>>,
+    /// Where an owner finds the number of workers, such as `gunicorn --workers and --threads`.
+    pub(crate) see: Option<&'static str>,
+    pub(crate) pools: Vec<Pool>,
+}
+
+/// A pool of connections; each process has its own.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Pool {
+    /// The service that the connections lead to; `None` for the caller's database, whichever that is.
+    pub(crate) to: Option<String>,
+    /// The most connections, with any overflow.
+    pub(crate) size: Option<Sourced<u32>>,
+    /// How long a request waits for a connection before it fails, in nanoseconds.
+    pub(crate) max_wait: Option<Sourced<f64>>,
+}
