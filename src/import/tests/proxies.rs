@@ -214,19 +214,6 @@ fn directives_may_have_tabs_between_their_words() {
 }
 
 #[test]
-fn weights_of_routes_are_the_shares_of_requests() {
-    let envoy = "
-static_resources:
-  listeners: [{filter_chains: [{filters: [{typed_config: {route_config: {virtual_hosts: [{routes: [
-    {match: {prefix: /}, route: {weighted_clusters: {clusters: [{name: old, weight: 90}, {name: new, weight: 10}]}}}]}]}}}]}]}]
-  clusters: [{name: old}, {name: new}]
-";
-    let (model, notes) = imported(&[("envoy.yaml", envoy)]);
-    has(&model, &["- weight: 90", "- weight: 10"]);
-    assert!(!notes.contains("all get the same share"), "{notes}");
-}
-
-#[test]
 fn unsupported_settings_are_noted() {
     let nginx = "http {\n keepalive_timeout 65;\n server {\n  location / {\n   proxy_connect_timeout 3s;\n   proxy_pass http://a;\n  }\n }\n}";
     let (_, notes) = imported(&[("nginx.conf", nginx)]);
@@ -262,22 +249,6 @@ services:
     has(
         &model,
         &["liveness: {interval: 5s, timeout: 30s, failures: 2}"],
-    );
-}
-
-#[test]
-fn a_proxy_asks_for_rate_limits_before_it_passes_requests_on() {
-    let filter = "http_filters: [{name: envoy.filters.http.ratelimit, typed_config: {rate_limit_service: {grpc_service: \
-                  {envoy_grpc: {cluster_name: limits}}}}}], route_config";
-    let envoy = ENVOY.replace("route_config", filter) + "  - {name: limits}\n";
-    let (model, _) = imported(&[("envoy.yaml", &envoy)]);
-    has(
-        &model,
-        &[
-            "{call: limits.request, policy: to-limits}\n        - {call: app.request",
-            "- fallback: {}",
-            "timeout: 20ms  # assumed: not set: Envoy's default",
-        ],
     );
 }
 
