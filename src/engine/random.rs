@@ -9,6 +9,7 @@
 use std::convert::Infallible;
 
 use rand::{SeedableRng, TryRng};
+use rand_distr::{Distribution, Open01, StandardUniform};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
 /// 2^64 divided by the golden ratio, odd: the step of `SplitMix64`.
@@ -54,14 +55,14 @@ pub trait Bits {
     /// Uniform in [0, 1): a multiple of 2^-53.
     #[inline]
     fn unit(&mut self) -> f64 {
-        (self.next_u64() >> 11) as f64 * (1.0 / (1_u64 << 53) as f64)
+        StandardUniform.sample(&mut Source(self))
     }
 
     /// Uniform in (0, 1): an odd multiple of 2^-53, so that its logarithm is finite and it is as far
     /// from 0 as from 1.
     #[inline]
     fn open_unit(&mut self) -> f64 {
-        ((self.next_u64() >> 12) as f64 + 0.5) * (1.0 / (1_u64 << 52) as f64)
+        Open01.sample(&mut Source(self))
     }
 
     /// Uniform in 0..n, and 0 for n = 0 (Lemire's multiplication, 2019, on 64 bits and without his
@@ -69,6 +70,17 @@ pub trait Bits {
     #[inline]
     fn below(&mut self, n: u32) -> u32 {
         ((u128::from(self.next_u64()) * u128::from(n)) >> 64) as u32
+    }
+}
+
+/// Any bits as a generator for `rand_distr`. Only those of its distributions that need nothing but arithmetic may draw
+/// from it: the others take `exp` and `ln` from the machine as soon as a crate turns on `num-traits/std`, as plotters does.
+struct Source<'a, B: ?Sized>(&'a mut B);
+
+impl<B: Bits + ?Sized> Bits for Source<'_, B> {
+    #[inline]
+    fn next_u64(&mut self) -> u64 {
+        self.0.next_u64()
     }
 }
 
@@ -132,8 +144,8 @@ impl Bits for Stream {
 
 /// Makes the streams usable with the `rand` crates.
 macro_rules! rand_source {
-    ($stream:ty) => {
-        impl TryRng for $stream {
+    ($stream:ty $(, $bits:ident)?) => {
+        impl$(<$bits: Bits + ?Sized>)? TryRng for $stream {
             type Error = Infallible;
 
             #[inline]
@@ -159,3 +171,4 @@ macro_rules! rand_source {
 
 rand_source!(Keyed);
 rand_source!(Stream);
+rand_source!(Source<'_, B>, B);

@@ -9,7 +9,9 @@
 //! - **Winchester**: Winchester et al., "Complexity at Scale", arXiv 2504.13141v2, Table 1.
 //! - **chosen**: nothing published was found. The text of the SoCC paper itself could not be read, only its abstract.
 
-use engine::{Bits, Keyed, stream_key};
+use engine::{Keyed, stream_key};
+use rand_distr::weighted::WeightedIndex;
+use rand_distr::{Bernoulli, Distribution, Uniform};
 use std::collections::BTreeMap;
 
 /// Share of calls at depth 0, 1, … that lead to further calls, in per mille. The last one holds for all deeper calls.
@@ -18,7 +20,7 @@ const CALLS_ON: [u32; 7] = [898, 705, 701, 431, 347, 221, 199];
 
 /// Numbers of calls, from and to. Erms, `depthDistribution.csv`; the table groups them, and leaves out 0.1 % to 0.3 %
 /// above 100 calls.
-const FAN_OUT: [(u32, u32); 8] = [
+const FAN_OUT: [(usize, usize); 8] = [
     (1, 1),
     (2, 2),
     (3, 3),
@@ -195,12 +197,12 @@ impl Growing {
     /// Draws the calls of a service.
     fn calls(&mut self, caller: usize) {
         let depth = self.nodes[caller].depth;
-        if self.random.below(1000) >= CALLS_ON[depth.min(CALLS_ON.len() - 1)] {
+        if !self.happens(CALLS_ON[depth.min(CALLS_ON.len() - 1)], 1000) {
             return;
         }
         let row = depth.min(FAN_OUT_SHARES.len() - 1);
         let (from, to) = FAN_OUT[self.one_of(&FAN_OUT_SHARES[row])];
-        let calls = from + self.random.below(to - from + 1) + u32::from(depth == 0);
+        let calls = self.between(from, to) + usize::from(depth == 0);
         let mut kinds = [0; 3];
         for _ in 0..calls {
             kinds[self.one_of(&KINDS[row][usize::from(calls > 3)])] += 1;
@@ -209,7 +211,7 @@ impl Growing {
             self.call(caller, 1, Kind::Service, depth + 1);
         }
         for (kind, times) in [(Kind::Cache, kinds[1]), (Kind::Database, kinds[2])] {
-            let two = times > 1 && self.random.below(100) < TWO_STORES;
+            let two = times > 1 && self.happens(TWO_STORES, 100);
             let second = if two { times / 2 } else { 0 };
             for times in [times - second, second] {
                 if times > 0 {
@@ -224,12 +226,13 @@ impl Growing {
             Kind::Service => NEW_SERVICE,
             Kind::Cache | Kind::Database => NEW_STORE,
         };
-        let new = self.random.below(100) < new;
-        let known = self.called.get(&(kind, depth)).map_or(&[][..], |all| all);
-        let callee = if self.nodes.len() < self.most && (new || known.is_empty()) {
+        let new = self.happens(new, 100);
+        let known = self.called.get(&(kind, depth)).map_or(0, Vec::len);
+        let callee = if self.nodes.len() < self.most && (new || known == 0) {
             self.add(kind, depth, self.nodes[caller].request)
-        } else if !known.is_empty() {
-            known[self.random.below(known.len() as u32) as usize]
+        } else if known > 0 {
+            let call = self.between(0, known - 1);
+            self.called[&(kind, depth)][call]
         } else {
             // A small graph is complete before it has one of each kind.
             return;
@@ -244,14 +247,20 @@ impl Growing {
 
     /// An index, by weight.
     fn one_of(&mut self, weights: &[u32]) -> usize {
-        let mut drawn = self.random.below(weights.iter().sum());
-        for (index, &weight) in weights.iter().enumerate() {
-            if drawn < weight {
-                return index;
-            }
-            drawn -= weight;
-        }
-        unreachable!("a number below the sum is below one of the partial sums")
+        let index = WeightedIndex::new(weights.iter().copied().map(u64::from));
+        index.expect("a table has weights").sample(&mut self.random)
+    }
+
+    /// True so many times out of `all`.
+    fn happens(&mut self, times: u32, all: u32) -> bool {
+        let chance = Bernoulli::from_ratio(times, all).expect("a share is at most the whole");
+        chance.sample(&mut self.random)
+    }
+
+    /// A number of `from..=to`.
+    fn between(&mut self, from: usize, to: usize) -> usize {
+        let range = Uniform::new_inclusive(from as u64, to as u64).expect("a range rises");
+        range.sample(&mut self.random) as usize
     }
 }
 

@@ -4,8 +4,9 @@
 
 use super::quantity::number;
 use model::{Axis, Comparison, Constraint, Experiment, Sampling};
+use rand_distr::{Distribution, StandardUniform, Uniform};
 use rand_xoshiro::Xoshiro256PlusPlus;
-use rand_xoshiro::rand_core::{Rng, SeedableRng};
+use rand_xoshiro::rand_core::SeedableRng;
 use std::cmp::Ordering;
 
 /// The maximum number of cells in a sweep.
@@ -88,11 +89,11 @@ fn latin_hypercube(axes: usize, samples: u32, seed: u64) -> Vec<Vec<f64>> {
         let mut parts: Vec<usize> = (0..n).collect();
         // Fisher and Yates.
         for last in (1..n).rev() {
-            let other = ((u128::from(random.next_u64()) * (last as u128 + 1)) >> 64) as usize;
-            parts.swap(last, other);
+            let other = Uniform::new_inclusive(0, last as u64).expect("0 is at most `last`");
+            parts.swap(last, other.sample(&mut random) as usize);
         }
         for (point, part) in points.iter_mut().zip(parts) {
-            let within = (random.next_u64() >> 11) as f64 / (1u64 << 53) as f64;
+            let within: f64 = StandardUniform.sample(&mut random);
             point[axis] = (part as f64 + within) / n as f64;
         }
     }

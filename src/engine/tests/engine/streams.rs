@@ -196,3 +196,15 @@ fn streams_serve_the_rand_crates() {
     assert_eq!(bytes[..8], again.next_u64().to_le_bytes());
     assert_eq!(bytes[8..], again.next_u64().to_le_bytes()[..3]);
 }
+
+/// Results depend on these bits, whatever version of `rand_distr` makes the numbers.
+#[test]
+fn uniform_numbers_are_the_upper_bits_of_one_draw() {
+    let (mut drawn, mut bits) = (Keyed::new(3), Keyed::new(3));
+    for _ in 0..1000 {
+        let unit = (bits.next_u64() >> 11) as f64 / 2_f64.powi(53);
+        assert_eq!(drawn.unit(), unit);
+        let open = ((bits.next_u64() >> 12) as f64 + 0.5) / 2_f64.powi(52);
+        assert_eq!(drawn.open_unit(), open);
+    }
+}
