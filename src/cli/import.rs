@@ -37,7 +37,9 @@ pub(crate) struct ImportArgs {
 }
 
 /// Files in folders are read if they end like one of these.
-const ENDINGS: [&str; 11] = [
+const ENDINGS: [&str; 13] = [
+    "ini",
+    "cnf",
     "csv",
     "env",
     "yaml",
@@ -49,6 +51,15 @@ const ENDINGS: [&str; 11] = [
     "cfg",
     "properties",
     "config",
+];
+/// Or if they have one of these names.
+const NAMES: [&str; 6] = [
+    "Dockerfile",
+    "gunicorn.conf.py",
+    "gunicorn_conf.py",
+    "gunicorn_config.py",
+    "puma.rb",
+    "unicorn.rb",
 ];
 /// Folders with the code of others, or what was built: no configuration of the system.
 const SKIPPED: [&str; 3] = ["node_modules", "target", "vendor"];
@@ -157,9 +168,11 @@ fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Exit> {
             continue;
         }
         let ending = name.rsplit_once('.').map(|(_, ending)| ending);
+        let is_known =
+            ending.is_some_and(|ending| ENDINGS.contains(&ending)) || NAMES.contains(&&*name);
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             find(&path, found)?;
-        } else if path.is_file() && ending.is_some_and(|ending| ENDINGS.contains(&ending)) {
+        } else if path.is_file() && is_known {
             found.push(path);
         }
         if found.len() > MAX_FILES {

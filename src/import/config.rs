@@ -19,6 +19,7 @@ mod prometheus;
 mod proxies;
 mod resilience4j;
 mod roles;
+mod servers;
 mod spring;
 mod tree;
 mod units;
@@ -184,6 +185,7 @@ impl Configuration {
             self.files.add_name(caller.file, &caller.document);
         }
         let others = self.files.active(others, system);
+        servers::add(&others, &self.files, system);
         read_all(others, &self.files, system);
         self.compose.note_unread(system);
         self.files.complete = !self.files.hosts.is_empty();

@@ -108,6 +108,11 @@ impl ComposeServices {
             service.add(model_name, files, system);
             service.add_health(model_name, is_swarm, system);
             service.add_links(model_name, files, system);
+            let node = &service.node;
+            let program = super::servers::Program::new(model_name, node.get("image").str())
+                .with_command(node.get("entrypoint"), node.get("command"))
+                .with_variables(environment(node, files));
+            files.programs.push(program);
         }
         dependencies::note_shared_resources(&self.services, system);
         for service in &left_out {

@@ -33,6 +33,8 @@ pub(crate) struct Files {
     pub(super) properties: SortedMap<String, String>,
     pub(super) proxies: Vec<Proxy>,
     pub(super) containers: Vec<Container>,
+    /// What the main container of each service runs.
+    pub(super) programs: Vec<super::servers::Program>,
 }
 
 /// Pods with the same labels.

@@ -3,7 +3,7 @@
 use super::files::Files;
 use super::proxies::Proxy;
 use super::tree::Node;
-use super::{dotnet, envoy, grpc, haproxy, nginx, prometheus, resilience4j};
+use super::{dotnet, envoy, grpc, haproxy, nginx, prometheus, resilience4j, servers};
 use crate::system::System;
 
 /// A format of settings of callers or proxies.
@@ -35,6 +35,11 @@ impl Format {
             proxy: Some(describe),
             ..Self::caller(name, read)
         }
+    }
+
+    /// The settings of a server, which are read together with its command line.
+    pub(super) const fn server(name: &'static str) -> Self {
+        Self::caller(name, |_, _, _, _| {})
     }
 
     const fn spring(name: &'static str) -> Self {
@@ -81,10 +86,22 @@ pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {
         return Some((nginx::parse(text), &NGINX));
     }
     let is_setting = |line: &str| {
-        line.split_once('=')
-            .is_some_and(|(key, _)| key.starts_with("resilience4j.") || key.starts_with("spring."))
+        line.split_once('=').is_some_and(|(key, _)| {
+            [
+                "resilience4j.",
+                "spring.",
+                "server.tomcat.",
+                "server.jetty.",
+                "server.undertow.",
+            ]
+            .iter()
+            .any(|start| key.starts_with(start))
+        })
     };
-    has(is_setting).then(|| (resilience4j::properties(text), &RESILIENCE4J))
+    if has(is_setting) {
+        return Some((resilience4j::properties(text), &RESILIENCE4J));
+    }
+    servers::parse(text)
 }
 
 /// The settings in a document of YAML or JSON, if their format is known.
@@ -100,6 +117,13 @@ pub(super) fn of_document(document: &Node) -> Option<(Node, &'static Format)> {
         if keys.any(|known| known == Some(key)) {
             return Some((resilience4j::nested(document), format));
         }
+    }
+    let server = resilience4j::nested(document.get("server"));
+    if ["tomcat", "jetty", "undertow"]
+        .iter()
+        .any(|key| server.get(key).exists())
+    {
+        return Some((resilience4j::nested(document), &SPRING));
     }
     if prometheus::recognises(document) {
         return Some((document.clone(), &PROMETHEUS));

@@ -161,6 +161,11 @@ impl Manifests {
                 files.hosts.insert(name, service.clone());
             }
             self.add_container(workload, &service, files);
+            let main = main_container(workload);
+            let program = super::servers::Program::new(&service, main.get("image").str())
+                .with_command(main.get("command"), main.get("args"))
+                .with_variables(self.variables(main));
+            files.programs.push(program);
             self.add_workload(workload, &service, files, system);
         }
         for workload in &self.workloads {

@@ -19,22 +19,10 @@ const MILLIS: f64 = 1e6;
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
     let reader = Reader { document, files };
-    let caller = document
-        .at("spring.application.name")
-        .text()
-        .filter(|name| !name.contains('$'));
-    let from = match caller {
-        Some(name) => {
-            (files.service(name)).map_or_else(|| crate::names::service(name), str::to_owned)
-        }
-        None => match files.owner(file, document, system) {
-            Some(owner) => owner,
-            None => {
-                let text = "no file says which service these settings belong to: they are left out";
-                system.note_at(document, text);
-                return;
-            }
-        },
+    let Some(from) = files.application(file, document, system) else {
+        let text = "no file says which service these settings belong to: they are left out";
+        system.note_at(document, text);
+        return;
     };
     // An application without calls still serves requests.
     system.service(&from);

@@ -29,9 +29,26 @@ impl Files {
         }
     }
 
-    /// The service whose settings a document has. Those in a ConfigMap that no pod mounts may be for all; its routes are
+    /// The service whose settings a document has.
+    pub(super) fn application(
+        &self,
+        file: usize,
+        document: &Node,
+        system: &System,
+    ) -> Option<String> {
+        let name = document.at("spring.application.name").text();
+        match name.filter(|name| !name.contains('$')) {
+            Some(name) => Some(
+                self.service(name)
+                    .map_or_else(|| crate::names::service(name), str::to_owned),
+            ),
+            None => self.owner(file, document, system),
+        }
+    }
+
+    /// The same without its name. Those in a ConfigMap that no pod mounts may be for all; its routes are
     /// those of the gateway.
-    pub(super) fn owner(&self, file: usize, document: &Node, system: &System) -> Option<String> {
+    fn owner(&self, file: usize, document: &Node, system: &System) -> Option<String> {
         let stem = self.configured_service(file, system);
         let is_known = system.services.iter().any(|service| service.name == stem);
         if self.name_inside(file).is_none() || self.hosts.is_empty() || is_known {

@@ -185,6 +185,20 @@ impl Node {
         self.used.0.load(Ordering::Relaxed) & ASKED != 0
     }
 
+    /// The text, which does not count as read by this.
+    pub(crate) fn peek(&self) -> &str {
+        match &self.value {
+            Value::Text(text) => text,
+            _ => "",
+        }
+    }
+
+    /// Says that nothing in this node needs to be listed as left out.
+    pub(crate) fn dismiss_all(&self) {
+        self.used.0.fetch_or(ASKED | UNDERSTOOD, Ordering::Relaxed);
+        self.children().for_each(Self::dismiss_all);
+    }
+
     /// Whether it had to be a number or a time, and is none.
     pub(crate) fn is_malformed(&self) -> bool {
         self.used.0.load(Ordering::Relaxed) & (TRIED | UNDERSTOOD) == TRIED

@@ -63,6 +63,12 @@ fn clock(text: &str) -> Option<f64> {
     Some((((days? * 24.0 + hours?) * 60.0 + minutes?) * 60.0 + seconds?) * 1e9)
 }
 
+/// A name in lower case and without punctuation, so that all its spellings are the same.
+pub(crate) fn letters(name: &str) -> String {
+    let letters = name.chars().filter(|c| c.is_alphanumeric());
+    letters.map(|c| c.to_ascii_lowercase()).collect()
+}
+
 /// The text behind base64, as in Kubernetes' secrets.
 pub(crate) fn decoded(text: &str) -> Option<String> {
     const DIGITS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";

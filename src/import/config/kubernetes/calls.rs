@@ -67,7 +67,7 @@ impl Manifests {
     }
 
     /// The variables of a container, those of ConfigMaps and Secrets included, each with its place.
-    fn variables<'a>(&self, container: &'a Node) -> Vec<(String, String, &'a Node)> {
+    pub(super) fn variables<'a>(&self, container: &'a Node) -> Vec<(String, String, &'a Node)> {
         let mut variables: Vec<(String, String, &Node)> = Vec::new();
         for source in container.get("envFrom").items() {
             for (kind, name) in [

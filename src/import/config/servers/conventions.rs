@@ -1,0 +1,427 @@
+//! Variables that an application reads itself, and whose names say what they are by convention: `DB_POOL_SIZE`,
+//! `CATALOG_TIMEOUT_MS`, `WORKERS`.
+
+use super::super::addresses::addresses;
+use super::super::notation::{FlowMap, attempts};
+use super::super::tree::Node;
+use super::super::units::nanos;
+use super::program::Settings;
+use crate::distribution::duration;
+use crate::runtime::{Pool, Runtime};
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Origin, Sourced, System};
+
+#[derive(Clone, Copy, PartialEq)]
+enum Kind {
+    PoolWait,
+    Overflow,
+    PoolSize,
+    RetryPause,
+    Attempts,
+    Retries,
+    Timeout,
+    Processes,
+    Threads,
+}
+
+/// How the names of each kind end. The first that fits counts.
+const ENDINGS: [(Kind, &str); 9] = [
+    (
+        Kind::PoolWait,
+        "POOL_TIMEOUT POOL_WAIT POOL_WAIT_TIMEOUT POOL_MAX_WAIT POOL_ACQUIRE_TIMEOUT ACQUIRE_TIMEOUT POOL_ACQUIRE POOL_CONNECTION_TIMEOUT CHECKOUT_TIMEOUT",
+    ),
+    (
+        Kind::Overflow,
+        "POOL_MAX_OVERFLOW POOL_OVERFLOW MAX_OVERFLOW",
+    ),
+    (
+        Kind::PoolSize,
+        "MAXIMUM_POOL_SIZE MAX_POOL_SIZE POOL_MAX_SIZE POOL_SIZE_MAX POOL_SIZE POOLSIZE POOL_MAX_CONNECTIONS POOL_MAX_CONNS POOL_MAX MAX_POOL POOL MAX_OPEN_CONNS MAX_OPEN_CONNECTIONS MAX_CONNECTIONS MAX_CONNS MAX_CONN CONNECTION_LIMIT MAX_SOCKETS",
+    ),
+    (
+        Kind::RetryPause,
+        "RETRY_DELAY RETRY_BACKOFF RETRY_WAIT RETRY_INTERVAL RETRY_PAUSE RETRY_SLEEP BACKOFF",
+    ),
+    (
+        Kind::Attempts,
+        "RETRY_MAX_ATTEMPTS MAX_RETRY_ATTEMPTS RETRY_ATTEMPTS MAX_ATTEMPTS ATTEMPTS MAX_TRIES TRIES",
+    ),
+    (
+        Kind::Retries,
+        "MAX_RETRIES NUM_RETRIES RETRIES RETRY_COUNT RETRY_MAX RETRY_LIMIT MAX_RETRY RETRY",
+    ),
+    (Kind::Timeout, "TIMEOUT DEADLINE"),
+    (
+        Kind::Threads,
+        "WORKER_THREADS MAX_THREADS NUM_THREADS THREADS_MAX THREAD_COUNT THREAD_POOL_SIZE THREAD_POOL THREADS",
+    ),
+    (
+        Kind::Processes,
+        "WEB_CONCURRENCY WORKER_PROCESSES MAX_WORKERS NUM_WORKERS WORKER_COUNT WORKERS_COUNT WORKERS PROCESSES",
+    ),
+];
+
+/// The last word of a name, with the nanoseconds of its unit.
+const UNITS: [(&str, f64); 4] = [
+    ("MS MSEC MILLIS MILLISECONDS", 1e6),
+    ("S SEC SECS SECOND SECONDS", 1e9),
+    ("US MICROS MICROSECONDS", 1e3),
+    ("MINUTES", 60e9),
+];
+
+/// Words that say that a setting is about calls, without naming the callee.
+const CALLS: &str =
+    "HTTP CLIENT REQUEST REQUESTS UPSTREAM DOWNSTREAM OUTBOUND CALL GRPC RPC API FETCH AXIOS HTTPX";
+/// Words that say nothing about the callee.
+const FILLERS: &str = "APP SERVICE SVC DEFAULT READ RESPONSE BASE WEB SERVER";
+const DATABASE: &str = "DB DATABASE PG POSTGRES POSTGRESQL MYSQL MARIADB SQL SQLALCHEMY JDBC HIKARI DATASOURCE STATEMENT QUERY";
+const ADDRESS: &str = "URL URI HOST HOSTNAME ADDR ADDRESS ENDPOINT DSN TARGET URLS HOSTS";
+/// Words in the names and images of databases, and of other stores.
+const DATABASES: &str =
+    "db database postgres postgresql pg pgbouncer mysql mariadb mssql mongo mongodb";
+const STORES: &str = "redis valkey memcached cache kafka rabbitmq nats";
+/// Words of names that may be about behaviour under load.
+const BEHAVIOUR: &str = "TIMEOUT DEADLINE RETRY RETRIES ATTEMPTS BACKOFF POOL POOLSIZE WORKERS THREADS THREAD CONCURRENCY CONNECTIONS CONNS BREAKER BULKHEAD LIMIT GOMAXPROCS MAXCONN BACKLOG CHILDREN";
+
+fn is_in(list: &str, word: &str) -> bool {
+    list.split(' ').any(|known| known == word)
+}
+
+/// Whom a variable is about.
+#[derive(Clone, PartialEq)]
+enum Target {
+    Itself,
+    Database,
+    Callee(String),
+    AnyCallee,
+}
+
+struct Variable<'a> {
+    name: &'a str,
+    value: &'a Node,
+    kind: Kind,
+    target: Target,
+    /// The nanoseconds of the unit in its name.
+    unit: Option<f64>,
+}
+
+struct Reader<'a> {
+    settings: &'a Settings<'a>,
+    variables: Vec<Variable<'a>>,
+}
+
+pub(super) fn add(settings: &Settings, runtime: &mut Runtime, system: &mut System) {
+    let all = &settings.program.variables;
+    let unread = all
+        .iter()
+        .filter(|(_, value)| !value.is_used() && !value.peek().is_empty());
+    let variables = unread.filter_map(|(name, value)| variable(name, value, settings));
+    let reader = Reader {
+        settings,
+        variables: variables.collect(),
+    };
+    reader.workers(runtime);
+    reader.pools(runtime);
+    reader.calls(system);
+    for (name, value) in all {
+        let words = words(name);
+        let is_about_load = words.iter().any(|word| is_in(BEHAVIOUR, word)) && words[0] != "OTEL";
+        if is_about_load
+            && (!value.is_used() || value.is_malformed())
+            && !value.peek().contains("://")
+        {
+            let text = format!(
+                "`{name}` may change how {} behaves under load, but was not understood: it is left out",
+                settings.program.service
+            );
+            system.note_at(value, text);
+        }
+    }
+}
+
+/// The words of a name in capitals: `Catalog__TimeoutMs` has three.
+fn words(name: &str) -> Vec<String> {
+    let mut spaced = String::new();
+    let mut is_lower = false;
+    for c in name.chars() {
+        if is_lower && c.is_ascii_uppercase() {
+            spaced.push('_');
+        }
+        is_lower = c.is_ascii_lowercase();
+        spaced.push(c.to_ascii_uppercase());
+    }
+    let words = spaced
+        .split(['_', '.', '-', ':'])
+        .filter(|word| !word.is_empty());
+    words.map(str::to_owned).collect()
+}
+
+fn variable<'a>(name: &'a str, value: &'a Node, settings: &Settings) -> Option<Variable<'a>> {
+    let mut words = words(name);
+    let last = words.last()?;
+    let unit = UNITS
+        .iter()
+        .find(|(names, _)| is_in(names, last))
+        .map(|(_, unit)| *unit);
+    if unit.is_some() {
+        words.pop();
+        words.pop_if(|word| word == "IN");
+    }
+    let joined = format!("_{}", words.join("_"));
+    let endings = ENDINGS
+        .iter()
+        .flat_map(|(kind, endings)| endings.split(' ').map(move |end| (*kind, end)));
+    let mut fitting = endings.filter_map(|(kind, end)| {
+        let start = joined.strip_suffix(end)?.strip_suffix('_')?;
+        let start: Vec<&str> = start.split('_').skip(1).collect();
+        Some((kind, target(kind, end, &start, settings)?))
+    });
+    let (kind, target) = fitting.next()?;
+    Some(Variable {
+        name,
+        value,
+        kind,
+        target,
+        unit,
+    })
+}
+
+/// Whom a variable is about whose name has these words before its ending.
+fn target(kind: Kind, ending: &str, start: &[&str], settings: &Settings) -> Option<Target> {
+    let stem = |words: &[&str]| -> String {
+        let named = words
+            .iter()
+            .filter(|word| !is_in(CALLS, word) && !is_in(FILLERS, word));
+        named.copied().collect()
+    };
+    let own = |name: &str| settings.files.similar(name).as_ref() == Some(&settings.program.service);
+    let name = stem(start);
+    if matches!(kind, Kind::Processes | Kind::Threads) {
+        return (name.is_empty() || own(&name)).then_some(Target::Itself);
+    }
+    let is_pool = matches!(kind, Kind::PoolSize | Kind::PoolWait | Kind::Overflow);
+    if start.iter().any(|word| is_in(DATABASE, word))
+        && start.iter().all(|word| {
+            is_in(DATABASE, word)
+                || is_in(FILLERS, word)
+                || own(word)
+                || is_pool && *word == "CONNECTION"
+        })
+    {
+        // Applications mostly retry their first connection, not their statements.
+        return (is_pool || kind == Kind::Timeout).then_some(Target::Database);
+    }
+    // `API_TIMEOUT` is about the host in `API_URL`, and `CATALOG_HTTP_TIMEOUT` about that in `CATALOG_BASE_URL`.
+    for (other, value) in &settings.program.variables {
+        let other = words(other);
+        let other: Vec<&str> = other.iter().map(|word| &**word).collect();
+        if let Some((last, before)) = other.split_last()
+            && is_in(ADDRESS, last)
+            && (before == start && !start.is_empty() || stem(before) == name && !name.is_empty())
+        {
+            let hosts = addresses(value.peek());
+            let mut known = hosts
+                .iter()
+                .filter_map(|(host, _)| settings.files.service(host));
+            let outside = || {
+                hosts
+                    .iter()
+                    .find(|(_, is_url)| *is_url)
+                    .and_then(|(host, _)| host.split(':').next())
+            };
+            if let Some(to) = known
+                .next()
+                .map(str::to_owned)
+                .or_else(|| outside().map(crate::names::service))
+            {
+                return Some(Target::Callee(to));
+            }
+        }
+    }
+    if !name.is_empty() {
+        return settings
+            .files
+            .similar(&name)
+            .filter(|_| !own(&name))
+            .map(Target::Callee);
+    }
+    let is_call = start.iter().any(|word| is_in(CALLS, word));
+    match kind {
+        _ if start.contains(&"SERVER") => None,
+        _ if is_pool => (!is_call && (ending.contains("POOL") || kind == Kind::Overflow))
+            .then_some(Target::Database),
+        Kind::Timeout => is_call.then_some(Target::AnyCallee),
+        _ => Some(Target::AnyCallee),
+    }
+}
+
+impl Reader<'_> {
+    fn find(&self, kind: Kind, target: &Target) -> Option<&Variable<'_>> {
+        self.variables
+            .iter()
+            .find(|one| one.kind == kind && one.target == *target)
+    }
+
+    fn number(&self, variable: &Variable) -> Option<Sourced<u32>> {
+        let text = self.settings.text(variable.value);
+        let number = variable.value.parsed(|_| text.parse::<u32>().ok())?;
+        Some(Sourced::new(number.min(1_000_000), variable.value.origin()))
+    }
+
+    fn count(&self, kind: Kind, target: &Target) -> Option<Sourced<u32>> {
+        self.number(self.find(kind, target)?)
+            .filter(|count| count.value > 0)
+    }
+
+    /// A number without any unit is taken as seconds if it is small, otherwise as milliseconds.
+    fn time(&self, variable: &Variable) -> Option<Sourced<f64>> {
+        let text = self.settings.text(variable.value);
+        let place = variable.value.location();
+        let is_pause = variable.kind == Kind::RetryPause;
+        let (bare, origin) = match (variable.unit, text.parse::<f64>()) {
+            (None, Ok(number)) => {
+                let is_seconds = number < if is_pause { 10.0 } else { 100.0 };
+                let (bare, unit) = if is_seconds {
+                    (1e9, "seconds")
+                } else {
+                    (1e6, "milliseconds")
+                };
+                let why = format!(
+                    "{} has no unit, and is taken as {unit} ({place})",
+                    variable.name
+                );
+                (bare, Origin::Assumed(why))
+            }
+            (unit, _) => (unit.unwrap_or(1e9), variable.value.origin()),
+        };
+        let time = variable.value.parsed(|_| nanos(&text, bare))?;
+        (time > 0.0).then(|| Sourced::new(time, origin))
+    }
+
+    /// The numbers of processes and threads, where the server's own settings do not give them.
+    fn workers(&self, runtime: &mut Runtime) {
+        let blocks = runtime.blocks.as_ref().is_none_or(|blocks| blocks.value);
+        let counts = [
+            (Kind::Processes, &mut runtime.processes, true),
+            (Kind::Threads, &mut runtime.threads, blocks),
+        ];
+        for (kind, known, applies) in counts {
+            let is_open = known
+                .as_ref()
+                .is_none_or(|known| matches!(known.origin, Origin::Assumed(_)));
+            if applies
+                && is_open
+                && let Some(count) = self.count(kind, &Target::Itself)
+            {
+                *known = Some(count);
+            }
+        }
+    }
+
+    fn pools(&self, runtime: &mut Runtime) {
+        let mut targets: Vec<&Target> = Vec::new();
+        for variable in &self.variables {
+            let is_pool = matches!(
+                variable.kind,
+                Kind::PoolSize | Kind::PoolWait | Kind::Overflow
+            );
+            if is_pool && !targets.contains(&&variable.target) {
+                targets.push(&variable.target);
+            }
+        }
+        for target in targets {
+            let mut size = self.count(Kind::PoolSize, target);
+            if let Some(more) = self.find(Kind::Overflow, target) {
+                // SQLAlchemy has five connections by default, and no limit with an overflow of -1.
+                let base = size.unwrap_or_else(|| Sourced::new(5, more.value.origin()));
+                size = self
+                    .number(more)
+                    .map(|more| Sourced::new(base.value + more.value, base.origin));
+            }
+            let max_wait = self
+                .find(Kind::PoolWait, target)
+                .and_then(|wait| self.time(wait));
+            let to = match target {
+                Target::Callee(to) => Some(to.clone()),
+                _ => None,
+            };
+            match runtime.pools.iter_mut().find(|pool| pool.to == to) {
+                // The application passes these to its library.
+                Some(pool) => {
+                    pool.size = size.or(pool.size.take());
+                    pool.max_wait = max_wait.or(pool.max_wait.take());
+                }
+                None if size.is_some() || max_wait.is_some() => {
+                    runtime.pools.push(Pool { to, size, max_wait })
+                }
+                None => {}
+            }
+        }
+    }
+
+    /// Adds the timeout and the retries of the calls to each callee.
+    fn calls(&self, system: &mut System) {
+        let from = &self.settings.program.service;
+        let service = system.service(from);
+        let mut callees: Vec<String> = service.callees.iter().map(|to| to.value.clone()).collect();
+        callees.extend(service.calls().map(|(to, _)| to.to_owned()));
+        callees.sort();
+        callees.dedup();
+        for to in callees {
+            let general = match self.is_any_of(DATABASES, &to) {
+                true => Some(Target::Database),
+                false => (!self.is_any_of(STORES, &to)).then_some(Target::AnyCallee),
+            };
+            let own = Target::Callee(to.clone());
+            let find = |kind| {
+                self.find(kind, &own)
+                    .or_else(|| self.find(kind, general.as_ref()?))
+            };
+            let origin = |variable: &Variable, origin: Origin| match (&variable.target, origin) {
+                (Target::AnyCallee, Origin::Declared(place)) => Origin::Assumed(format!(
+                    "{} is taken to hold for all calls ({place})",
+                    variable.name
+                )),
+                (_, origin) => origin,
+            };
+            let mut settings = CallSettings::between(from, &to);
+            let counted = [(Kind::Retries, 0), (Kind::Attempts, 1)].into_iter();
+            let counted = counted.filter_map(|(kind, first)| Some((find(kind)?, first)));
+            if let Some((variable, first)) = counted.min_by_key(|(one, _)| one.target != own)
+                && let Some(number) = self.number(variable)
+            {
+                let pause = find(Kind::RetryPause).and_then(|pause| self.time(pause));
+                let keys = FlowMap::new("attempts", attempts(number.value.saturating_sub(first)))
+                    .with_some("backoff", pause.as_ref().map(|pause| duration(pause.value)));
+                let guess = pause
+                    .map(|pause| pause.origin)
+                    .filter(|one| matches!(one, Origin::Assumed(_)));
+                if number.value > first {
+                    let origin = origin(variable, guess.unwrap_or(number.origin));
+                    settings.add(Slot::Retry, format!("retry: {keys}"), origin);
+                }
+            }
+            if let Some(variable) = find(Kind::Timeout)
+                && let Some(time) = self.time(variable)
+            {
+                let origin = origin(variable, time.origin);
+                settings.timeout(Slot::AttemptTimeout, Some(duration(time.value)), origin);
+            }
+            if !settings.layers.is_empty() {
+                system.settings.push(settings);
+            }
+        }
+    }
+
+    /// Whether the name or the image of a service has one of these words.
+    fn is_any_of(&self, list: &str, service: &str) -> bool {
+        let programs = self.settings.files.programs.iter();
+        let images = programs
+            .filter(|program| program.service == service)
+            .map(|program| &*program.image);
+        let mut words = images
+            .chain([service])
+            .flat_map(|text| text.split(['/', ':', '-', '_', '.']));
+        words.any(|word| is_in(list, word))
+    }
+}
