@@ -24,13 +24,25 @@ pub(crate) struct Traced {
 
 /// Finds the workloads of the model `file` in traces.
 pub(crate) fn traced(model: &Model, file: &Path, traces: &[PathBuf]) -> Result<Vec<Traced>, Exit> {
-    let mut measured = import::read(traces, String::new(), None, None)?.measured;
+    let measured = import::read(traces, String::new(), None, None)?.measured;
     let mut found = Vec::new();
     for workload in &model.workloads {
         let service = &model.services[workload.target.service];
         let endpoint = &service.endpoints[workload.target.endpoint].name;
         let target = format!("{}.{endpoint}", service.name);
-        if let Some(measured) = measured.iter_mut().find(|one| one.target == target) {
+        // `import` names the endpoints of a proxy that no trace shows after those behind it.
+        let prefix = format!("{}.", service.name);
+        let is_traced = measured.iter().any(|one| one.target.starts_with(&prefix));
+        let is_behind = |traced: &str| {
+            traced.split_once('.').is_some_and(|(behind, name)| {
+                let is_known = model.services.iter().any(|one| one.name == behind);
+                !is_traced
+                    && is_known
+                    && (name == endpoint || format!("{behind}_{name}") == *endpoint)
+            })
+        };
+        let own = measured.iter().find(|one| one.target == target);
+        if let Some(measured) = own.or_else(|| measured.iter().find(|one| is_behind(&one.target))) {
             found.push(Traced {
                 workload: workload.name.clone(),
                 requests: measured.requests,

@@ -5,6 +5,7 @@ use crate::config::is_called_at_startup;
 use crate::cycles;
 use crate::distribution::{Distribution, digits};
 use crate::names::{self, UsedNames};
+use crate::proxied;
 use crate::sorted_map::SortedMap;
 use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
 
@@ -16,6 +17,7 @@ const RATE: f64 = 10.0;
 
 /// Completes a system so that it can run.
 pub(crate) fn complete(system: &mut System) {
+    proxied::insert(system);
     for at in 0..system.settings.len() {
         // A time of zero is none, for all of them.
         let layers = &mut system.settings[at].layers;
@@ -64,15 +66,18 @@ fn configured_services(system: &mut System) {
     for at in &silent {
         let service = &mut system.services[*at];
         let cores = (service.cores.as_ref()).map_or(1.0, |cores| cores.value.min(1.0));
+        let is_proxy = !service.routes.is_empty();
+        let work = if is_proxy { proxied::WORK_NS } else { WORK_NS };
         let endpoints = &mut service.endpoints;
         if endpoints.is_empty() {
             endpoints.push(Endpoint {
                 name: "request".into(),
+                route: None,
                 steps: Vec::new(),
             });
         }
         for endpoint in endpoints {
-            let compute = Distribution::Constant(WORK_NS * cores);
+            let compute = Distribution::Constant(work * cores);
             let compute = Sourced::new(compute, Origin::assumed("no trace shows this service"));
             endpoint.steps.push(Step::Compute(compute));
         }
@@ -94,6 +99,9 @@ fn configured_services(system: &mut System) {
                 Some((_, weight)) => {
                     all_weighted &= weight.is_some();
                     routes.push((weight.unwrap_or(1), vec![call]));
+                    let to = system.service(link).clone();
+                    let further = proxied::further_calls(&system.services[at].name, &to, system);
+                    routes.extend(further.into_iter().map(|call| (1, vec![call])));
                 }
                 None => links.push(call),
             }
@@ -130,6 +138,7 @@ fn consumers(system: &mut System) {
         );
         system.service(&service).endpoints.push(Endpoint {
             name: "request".into(),
+            route: None,
             steps: vec![Step::Compute(compute)],
         });
         system.note(

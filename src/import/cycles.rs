@@ -174,6 +174,7 @@ mod tests {
         for (name, steps) in calls {
             let endpoint = Endpoint {
                 name: "get".into(),
+                route: None,
                 steps,
             };
             system.service(name).endpoints.push(endpoint);

@@ -10,6 +10,8 @@ mod contradictions;
 mod cycles;
 mod distribution;
 mod names;
+mod proxied;
+mod routes;
 mod runtime;
 mod settings;
 mod sorted_map;

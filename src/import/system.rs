@@ -2,6 +2,7 @@
 //! model.
 
 use crate::distribution::Distribution;
+use crate::routes::Route;
 use crate::runtime::Runtime;
 use crate::settings::CallSettings;
 use crate::sorted_map::SortedMap;
@@ -64,6 +65,8 @@ pub(crate) struct System {
     pub(crate) network: Network,
     /// Settings of callers for calls to a service.
     pub(crate) settings: Vec<CallSettings>,
+    /// What spans say about calls: the caller, the service that answered, and the host that was asked.
+    pub(crate) hosts_called: Vec<[String; 3]>,
     pub(crate) faults: Vec<Sourced<String>>,
     /// Services that load generators call, with the number of users.
     pub(crate) users: Vec<(String, Sourced<u32>)>,
@@ -122,11 +125,15 @@ pub(crate) struct Service {
     /// Those of the callees to which it passes requests on, as a proxy: each request takes one. With the share of the
     /// requests if a file says it.
     pub(crate) routes: Vec<(String, Option<u32>)>,
+    /// The routes whose settings depend on the path of a request.
+    pub(crate) paths: Vec<Route>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Endpoint {
     pub(crate) name: String,
+    /// The traced method and path, such as `GET /items/{id}`.
+    pub(crate) route: Option<String>,
     pub(crate) steps: Vec<Step>,
 }
 
@@ -153,6 +160,15 @@ impl Step {
         match self {
             Self::Parallel(branches) => branches.iter().map(Vec::as_slice).collect(),
             Self::Choose(ways) => ways.iter().map(|(_, steps)| &**steps).collect(),
+            Self::Repeat(_, steps) => vec![steps],
+            Self::Compute(_) | Self::Call { .. } | Self::Publish(_) | Self::Fail(_) => Vec::new(),
+        }
+    }
+
+    pub(crate) fn inner_mut(&mut self) -> Vec<&mut Vec<Self>> {
+        match self {
+            Self::Parallel(branches) => branches.iter_mut().collect(),
+            Self::Choose(ways) => ways.iter_mut().map(|(_, steps)| steps).collect(),
             Self::Repeat(_, steps) => vec![steps],
             Self::Compute(_) | Self::Call { .. } | Self::Publish(_) | Self::Fail(_) => Vec::new(),
         }
@@ -326,6 +342,7 @@ impl System {
         if !endpoints.iter().any(|known| known.name == name) {
             endpoints.push(Endpoint {
                 name: name.to_owned(),
+                route: None,
                 steps: Vec::new(),
             });
         }

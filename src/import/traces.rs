@@ -1,5 +1,6 @@
 //! Reads traces in any of the common formats: what services did, and which services they called.
 
+mod addresses;
 mod handler;
 mod irregular;
 mod notes;

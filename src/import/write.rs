@@ -184,7 +184,7 @@ impl Writer<'_> {
             self.known(2, format!("{key}: {value}"), origin);
         }
         self.line(2, "endpoints:");
-        for Endpoint { name, steps } in &service.endpoints {
+        for Endpoint { name, steps, .. } in &service.endpoints {
             let empty = if steps.is_empty() { " []" } else { "" };
             self.line(3, format!("{name}:{empty}"));
             self.steps(&service.name, steps, 4);

@@ -7,8 +7,9 @@ use super::proxies::Proxy;
 use super::tree::{Node, Value};
 use super::units;
 use super::unread::note_unread_directives;
+use crate::routes::{Paths, Route};
 use crate::settings::{CallSettings, Slot};
-use crate::system::{Origin, System};
+use crate::system::{Origin, Sourced, System};
 
 pub(super) fn begins_block(line: &str) -> bool {
     let block = line.strip_suffix('{').map(str::trim_end);
@@ -115,7 +116,15 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     {
         system.service(&from).entry = true;
     }
-    reader.passes(document, &[], &from, &upstreams, system);
+    reader.passes(("", document), &[], &from, &upstreams, system);
+    let precedence = |route: &Route| match &route.paths {
+        Paths::Exact(_) => (0, 0),
+        Paths::Pattern(_) => (1, 0),
+        Paths::Prefix(prefix) => (2, usize::MAX - prefix.len()),
+    };
+    if system.services.iter().any(|service| service.name == from) {
+        system.service(&from).paths.sort_by_key(precedence);
+    }
     note_unread_directives(&lines, &READ, system);
 }
 
@@ -240,7 +249,7 @@ impl Reader<'_> {
     /// Adds the calls of a block to upstreams, with the settings that it inherits from the blocks around it.
     fn passes(
         &self,
-        block: &Node,
+        (header, block): (&str, &Node),
         around: &[&Node],
         from: &str,
         upstreams: &[(String, String, usize)],
@@ -256,7 +265,7 @@ impl Reader<'_> {
         let is_here = |node: &Node| block.items().iter().any(|own| std::ptr::eq(own, node));
         let here = passed.filter(|(_, (_, node))| is_here(node));
         if let Some(passed) = here {
-            self.pass(passed, &directives, from, upstreams, system);
+            self.pass(passed, header, &directives, from, upstreams, system);
         }
         for limit in ["limit_req ", "limit_conn "] {
             let directives = block.items().iter();
@@ -270,8 +279,8 @@ impl Reader<'_> {
             }
         }
         for node in block.items() {
-            for (_, inside) in node.entries() {
-                self.passes(inside, &directives, from, upstreams, system);
+            for (header, inside) in node.entries() {
+                self.passes((header, inside), &directives, from, upstreams, system);
             }
         }
     }
@@ -280,6 +289,7 @@ impl Reader<'_> {
     fn pass(
         &self,
         (kind, (address, node)): (&str, (&str, &Node)),
+        header: &str,
         directives: &[&Node],
         from: &str,
         upstreams: &[(String, String, usize)],
@@ -309,7 +319,6 @@ impl Reader<'_> {
         if host.is_empty() || host.contains('$') {
             return;
         }
-        system.route(from, &to, node.origin());
         let mut settings = CallSettings::between(from, &to);
         for (name, slot) in [
             ("read_timeout", Slot::AttemptTimeout),
@@ -329,7 +338,21 @@ impl Reader<'_> {
             let text = format!("retry: {{attempts: {attempts}, retry_on: {on}, another: true}}");
             settings.add(Slot::Retry, text, node.origin());
         }
-        system.settings.push(settings);
+        let sent = address.split_once(host).map_or("", |(_, path)| path);
+        let paths = match *header.split_whitespace().collect::<Vec<_>>() {
+            ["location", "=", path] => Paths::Exact(path.into()),
+            ["location", "~" | "~*", pattern] => Paths::Pattern(pattern.into()),
+            ["location", .., _] if sent.starts_with('/') => Paths::Prefix(sent.into()),
+            ["location", .., prefix] => Paths::Prefix(prefix.into()),
+            _ => Paths::all(),
+        };
+        let mut route = Route::new(paths, settings);
+        if attempts > 1 && conditions.contains("error") && !conditions.contains("non_idempotent") {
+            let text =
+                format!("retry: {{attempts: {attempts}, retry_on: [unavailable], another: true}}");
+            route.retry_of_writes = Some(Sourced::new(text, node.origin()));
+        }
+        system.add_route(from, route, node.origin());
     }
 }
 

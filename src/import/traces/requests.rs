@@ -80,6 +80,8 @@ pub(crate) struct Requests {
     pub(crate) consumers: SortedMap<Name, Vec<EndpointId>>,
     /// The recorded instances of each service.
     pub(crate) instances: SortedMap<Name, Vec<Name>>,
+    /// Of calls that both sides recorded: the caller, the callee, and the host that was asked.
+    pub(crate) hosts: SortedMap<[Name; 3], ()>,
     /// The number of traces.
     pub(crate) traces: u64,
     /// Messages that came from outside, by queue.

@@ -55,6 +55,7 @@ impl StepBuilder<'_> {
             let name = format!("{}_{special}", self.endpoints[id as usize]);
             endpoints.push(Endpoint {
                 name: names::unused(&name, &mut taken),
+                route: None,
                 steps: self.of_variant(id, variant, handler),
             });
         }
@@ -70,6 +71,7 @@ impl StepBuilder<'_> {
         }
         Endpoint {
             name: self.endpoints[id as usize].clone(),
+            route: None,
             steps: match ways.len() {
                 0 | 1 => ways.pop().unwrap_or_default().1,
                 _ => vec![Step::Choose(ways)],
@@ -95,6 +97,7 @@ impl StepBuilder<'_> {
         }
         Endpoint {
             name: self.endpoints[id as usize].clone(),
+            route: None,
             steps,
         }
     }

@@ -50,6 +50,7 @@ pub(crate) fn add(requests: &Requests, names: &Names, rate: Option<f64>, system:
         }
     }
     add_endpoints(&steps, &mut workloads, system);
+    super::addresses::add(&steps, names, system);
     instances(&steps, system);
     limits(&steps, system);
     network(&steps, system);
@@ -247,6 +248,7 @@ fn add_queues(steps: &StepBuilder<'_>, workloads: &mut Workloads<'_>, system: &m
         if endpoints.iter().all(|known| known.name != *name) {
             endpoints.push(system::Endpoint {
                 name: name.clone(),
+                route: None,
                 steps: vec![Step::Publish(name.clone())],
             });
         }

@@ -37,6 +37,7 @@ impl Requests {
                         if span.kind == SpanKind::Client || tree.children(child) == [*callee] =>
                     {
                         let callee = tree.span(*callee);
+                        self.hosts.entry([span.service, callee.service, span.peer]);
                         let target = self.recorded(callee.service, callee.operation);
                         self.push_call(span, Target::Endpoint(target), Some(callee));
                     }

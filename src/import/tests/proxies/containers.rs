@@ -1,24 +1,9 @@
 //! Proxies in containers: each is one service, and so are the servers behind it. The files are invented.
 
-mod common;
+use crate::common::imported;
+use crate::{has, services};
 
-use common::imported;
-
-fn has(model: &str, lines: &[&str]) {
-    for line in lines {
-        assert!(model.contains(line), "{line} is missing:\n{model}");
-    }
-}
-
-/// The names of the services in a model.
-fn services(model: &str) -> Vec<&str> {
-    let inside = model.split("\nservices:\n").nth(1).unwrap_or_default();
-    let lines = inside.lines().take_while(|line| !line.is_empty());
-    let names = lines.filter(|line| !line.starts_with("   "));
-    names.map(|line| line.trim_matches([' ', ':'])).collect()
-}
-
-const ENVOY: &str = "
+pub(crate) const ENVOY: &str = "
 static_resources:
   listeners:
   - address: {socket_address: {address: 0.0.0.0, port_value: 10000}}

@@ -1,0 +1,104 @@
+//! The routes of a proxy: which requests it passes on to a service, and with which settings.
+
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Origin, Sourced, System};
+use regex_lite::Regex;
+
+/// The paths of requests, as the service behind the proxy gets them.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Paths {
+    Exact(String),
+    Prefix(String),
+    /// A regular expression that matches some part of the path.
+    Pattern(String),
+}
+
+impl Paths {
+    pub(crate) fn all() -> Self {
+        Self::Prefix("/".into())
+    }
+
+    pub(crate) fn text(&self) -> &str {
+        let (Self::Exact(text) | Self::Prefix(text) | Self::Pattern(text)) = self;
+        text
+    }
+
+    fn contain(&self, path: &str) -> bool {
+        match self {
+            Self::Exact(exact) => path == exact,
+            Self::Prefix(prefix) => path.starts_with(prefix),
+            Self::Pattern(pattern) => Regex::new(pattern).is_ok_and(|regex| regex.is_match(path)),
+        }
+    }
+}
+
+/// How a proxy passes some requests on.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Route {
+    pub(crate) paths: Paths,
+    pub(crate) settings: CallSettings,
+    /// The retry layer of requests that must not be sent twice, where it differs.
+    pub(crate) retry_of_writes: Option<Sourced<String>>,
+}
+
+impl Route {
+    pub(crate) fn new(paths: Paths, settings: CallSettings) -> Self {
+        Self {
+            paths,
+            settings,
+            retry_of_writes: None,
+        }
+    }
+
+    /// Whether both treat requests alike.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        let layers = |route: &Self| -> Vec<String> {
+            let layers = route.settings.layers.iter();
+            layers.map(|(_, layer)| layer.value.clone()).collect()
+        };
+        layers(self) == layers(other)
+    }
+
+    /// The settings for an endpoint that was traced with this method and path.
+    pub(crate) fn settings_for(&self, endpoint: &str, traced: Option<&str>) -> CallSettings {
+        let mut settings = self.settings.clone();
+        settings.endpoint = Some(endpoint.to_owned());
+        let method = traced.and_then(|traced| traced.split(' ').next());
+        let method = method.unwrap_or_default().to_ascii_uppercase();
+        if let Some(retry) = &self.retry_of_writes
+            && matches!(&*method, "POST" | "PATCH" | "LOCK")
+        {
+            settings.layers.retain(|(slot, _)| *slot != Slot::Retry);
+            settings.layers.push((Slot::Retry, retry.clone()));
+        }
+        settings
+    }
+}
+
+/// The first of the routes that takes a traced request, such as `GET /items/{id}`.
+pub(crate) fn taking<'a>(routes: &[&'a Route], traced: &str) -> Option<&'a Route> {
+    let template = traced.rsplit(' ').next()?.trim_start_matches('/');
+    let is_variable = |part: &str| part.starts_with(['{', '<', ':', '*']);
+    let parts = template.split('/');
+    let parts = parts.map(|part| if is_variable(part) { "1" } else { part });
+    let path = format!("/{}", parts.collect::<Vec<_>>().join("/"));
+    let found = routes.iter().find(|route| route.paths.contain(&path));
+    found.copied()
+}
+
+/// The route that takes the most paths.
+pub(crate) fn widest<'a>(routes: &[&'a Route]) -> Option<&'a Route> {
+    let narrowness = |route: &&Route| match &route.paths {
+        Paths::Prefix(prefix) => prefix.len(),
+        Paths::Exact(_) | Paths::Pattern(_) => usize::MAX,
+    };
+    routes.iter().copied().min_by_key(narrowness)
+}
+
+impl System {
+    /// Adds a route of a proxy. Of the routes that fit a request, the one that was added first takes it.
+    pub(crate) fn add_route(&mut self, proxy: &str, route: Route, origin: Origin) {
+        self.route(proxy, &route.settings.to, origin);
+        self.service(proxy).paths.push(route);
+    }
+}
