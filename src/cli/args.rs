@@ -3,16 +3,39 @@
 use crate::terminal;
 use clap::ValueEnum;
 use clap::builder::{PathBufValueParser, TypedValueParser};
-use model::Set;
+use model::{LoadLevel, Set};
 use report::Style;
 use std::path::{Path, PathBuf};
+
+/// New values for the model.
+#[derive(clap::Args, Clone, Debug)]
+pub(crate) struct Values {
+    /// Change a value of the model, such as `policies.browser.timeout=2s`; can be repeated.
+    #[arg(long = "set", value_name = "PATH=VALUE")]
+    pub(crate) sets: Vec<Set>,
+
+    /// Scale all workloads: by a factor, such as `3x`, or to a total rate, such as `300/s`.
+    #[arg(long, value_name = "LOAD", value_parser = load)]
+    pub(crate) load: Option<Set>,
+}
+
+impl Values {
+    /// All of them as sets; `--load` wins over `--set`.
+    pub(crate) fn sets(&self) -> Vec<Set> {
+        self.sets.iter().chain(&self.load).cloned().collect()
+    }
+}
+
+fn load(text: &str) -> Result<Set, String> {
+    text.parse::<LoadLevel>()?;
+    Ok(Set::new("run.load", text))
+}
 
 /// Changes of the model.
 #[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Changes {
-    /// Change a value of the model, such as `policies.browser.timeout=2s`; can be repeated.
-    #[arg(long = "set", value_name = "PATH=VALUE")]
-    pub(crate) sets: Vec<Set>,
+    #[command(flatten)]
+    pub(crate) values: Values,
 
     /// Random seed [default: the model's].
     #[arg(long, value_name = "N")]

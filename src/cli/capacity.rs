@@ -28,7 +28,7 @@ pub(crate) struct CapacityArgs {
     #[arg(value_parser = input_file())]
     file: PathBuf,
 
-    /// The workload whose load grows [default: the only one with a rate].
+    /// The one workload whose load grows [default: all that have a rate, in proportion].
     #[arg(long, value_name = "NAME")]
     workload: Option<String>,
 
@@ -74,7 +74,9 @@ pub(crate) struct CapacityArgs {
 /// Reads the model, searches, prints and saves the result.
 pub(crate) fn capacity(args: &CapacityArgs) -> Result<Exit, Exit> {
     let input = Input::read(&args.file).map_err(Exit::BadInput)?;
-    let loaded = input.model(&args.changes.sets).map_err(Exit::BadInput)?;
+    let loaded = input
+        .model(&args.changes.values.sets())
+        .map_err(Exit::BadInput)?;
     let mut model: Model = loaded.model.clone();
     if args.calm {
         model.faults.clear();

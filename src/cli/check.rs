@@ -1,10 +1,10 @@
 //! `stormglass check`: mistakes in model files.
 
-use crate::args::input_file;
+use crate::args::{Values, input_file};
 use crate::exit::Exit;
 use crate::input::Input;
 use crate::terminal;
-use model::Loaded;
+use model::{Assumption, Diagnostic, Loaded};
 use std::path::PathBuf;
 
 /// Options of `check`.
@@ -17,6 +17,9 @@ pub(crate) struct CheckArgs {
     #[arg(long)]
     strict: bool,
 
+    #[command(flatten)]
+    values: Values,
+
     /// The model files; `-` is standard input.
     #[arg(required = true, value_name = "FILE", value_parser = input_file())]
     files: Vec<PathBuf>,
@@ -24,7 +27,11 @@ pub(crate) struct CheckArgs {
 
 /// Tells on standard error what has no effect in a model that is run.
 pub(crate) fn warn_of_effects(loaded: &Loaded) {
-    let warnings = model::lint_effects(loaded);
+    warn(&model::lint_effects(loaded));
+}
+
+/// Prints a line for each warning on standard error.
+pub(crate) fn warn(warnings: &[Diagnostic]) {
     let lines = warnings
         .iter()
         .map(|warning| format!("warning: {}\n", warning.line()));
@@ -37,12 +44,12 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Exit> {
     let mut mistakes = String::new();
     for file in &args.files {
         let checked = Input::read(file).and_then(|input| {
-            let loaded = input.model(&[])?;
+            let loaded = input.model(&args.values.sets())?;
             input.scenarios(&loaded)?;
-            Ok(model::lint(&loaded))
+            Ok((model::lint(&loaded), listed(loaded.sources.assumptions())))
         });
-        let warnings = match checked {
-            Ok(warnings) => warnings,
+        let (warnings, assumptions) = match checked {
+            Ok(found) => found,
             Err(wrong) => {
                 mistakes.push_str(&wrong);
                 continue;
@@ -53,7 +60,7 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Exit> {
             1 => ", with 1 warning".to_owned(),
             n => format!(", with {n} warnings"),
         };
-        terminal::print(&format!("{}: valid{count}\n", file.display()));
+        terminal::print(&format!("{}: valid{count}\n{assumptions}", file.display()));
         let drawn = warnings
             .iter()
             .map(|warning| warning.render(width, color) + "\n");
@@ -65,5 +72,21 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Exit> {
     match mistakes.is_empty() {
         true => Ok(Exit::Done),
         false => Err(Exit::BadInput(mistakes)),
+    }
+}
+
+/// A line for each assumption, below their number.
+fn listed(assumptions: &[Assumption]) -> String {
+    let line = |one: &Assumption| {
+        let see = (one.see.as_ref()).map_or_else(String::new, |see| format!("; see {see}"));
+        let paths = one.paths.join(", ");
+        let line = format!("    {paths}: {} ({}){see}", one.assumed, one.range);
+        line.replace(char::is_control, " ") + "\n"
+    };
+    let lines: String = assumptions.iter().map(line).collect();
+    match assumptions.len() {
+        0 => lines,
+        1 => format!("  1 value is assumed:\n{lines}"),
+        n => format!("  {n} values are assumed:\n{lines}"),
     }
 }

@@ -142,12 +142,12 @@ fn settings(inputs: &[Input], args: &CompareArgs) -> Result<Vec<Setting>, Exit> 
             true => stem.clone(),
             false => input.file.display().to_string(),
         };
-        add(name, input, args.changes.sets.clone());
+        add(name, input, args.changes.values.sets());
     }
     for (i, variant) in args.with.iter().enumerate() {
         let name = variant.name.clone();
         let name = name.unwrap_or_else(|| default_name(inputs.len() + i));
-        let sets = [&args.changes.sets[..], &variant.sets].concat();
+        let sets = [&args.changes.values.sets()[..], &variant.sets].concat();
         add(name, &inputs[0], sets);
     }
     if !mistakes.is_empty() {

@@ -1,6 +1,6 @@
 //! `stormglass fit`: finds unknown values of a model from measured figures.
 
-use crate::args::{Format, Threads, input_file};
+use crate::args::{Format, Threads, Values, input_file};
 use crate::exit::Exit;
 use crate::input::Input;
 use crate::measured::{Traced, table, traced, usual_unknowns};
@@ -33,9 +33,8 @@ pub(crate) struct FitArgs {
     #[arg(long = "unknown", value_name = "PATH=LOWEST..HIGHEST")]
     unknowns: Vec<Unknown>,
 
-    /// Change a value of the model, such as `run.duration=2m`; can be repeated.
-    #[arg(long = "set", value_name = "PATH=VALUE")]
-    sets: Vec<Set>,
+    #[command(flatten)]
+    values: Values,
 
     /// Replications per candidate model.
     #[arg(long, value_name = "N", default_value_t = 4,
@@ -54,7 +53,7 @@ pub(crate) struct FitArgs {
 pub(crate) fn fit(args: &FitArgs) -> Result<Exit, Exit> {
     let input = Input::read(&args.model).map_err(Exit::BadInput)?;
     let with = |sets: &[Set]| {
-        let sets: Vec<Set> = args.sets.iter().chain(sets).cloned().collect();
+        let sets: Vec<Set> = [&args.values.sets(), sets].concat();
         input.model(&sets).map(|loaded| loaded.model)
     };
     let model = with(&[]).map_err(Exit::BadInput)?;
@@ -89,7 +88,7 @@ fn next(args: &FitArgs, found: &[FittedValue]) -> String {
     }
     let found =
         (found.iter().filter(is_determined)).map(|found| Set::new(&*found.path, &*found.best));
-    let sets: Vec<Set> = args.sets.iter().cloned().chain(found).collect();
+    let sets: Vec<Set> = args.values.sets().into_iter().chain(found).collect();
     let file = args.model.display().to_string();
     format!("next: {}", study::run_command(&file, &sets, &[]))
 }

@@ -1,17 +1,21 @@
 //! Model files, each read once: standard input and pipes cannot be read again.
 
+use crate::check::warn;
 use crate::exit::Exit;
 use crate::terminal;
 use model::{Loaded, Report, Scenario, Set, Template};
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
+use std::sync::Once;
 use study::StudyError;
 
 /// A model file that was read.
 pub(crate) struct Input {
     pub(crate) file: PathBuf,
     template: Template,
+    /// Tells of workloads that are not scaled, however many models are made.
+    unscaled: Once,
 }
 
 impl Input {
@@ -26,6 +30,7 @@ impl Input {
         Ok(Self {
             file: file.to_owned(),
             template,
+            unscaled: Once::new(),
         })
     }
 
@@ -34,7 +39,12 @@ impl Input {
     /// # Errors
     /// What to print: all mistakes, with their places.
     pub(crate) fn model(&self, sets: &[Set]) -> Result<Loaded, String> {
-        self.template.loaded(sets).map_err(|report| draw(&report))
+        let loaded = self.template.loaded(sets).map_err(|report| draw(&report))?;
+        let unscaled = model::unscaled(&loaded);
+        if !unscaled.is_empty() {
+            self.unscaled.call_once(|| warn(&unscaled));
+        }
+        Ok(loaded)
     }
 
     /// The scenarios of the model.
@@ -53,7 +63,6 @@ pub(crate) fn with_location(error: StudyError, file: &Path, loaded: &Loaded) -> 
         StudyError::Stopped | StudyError::Output { .. } => return error.into(),
         StudyError::NoRate { workload, .. } => Some(format!("workloads.{workload}")),
         StudyError::NoSuch { kind, .. } if *kind == "workload" => Some("workloads".to_owned()),
-        StudyError::WhichWorkload { .. } => Some("workloads".to_owned()),
         StudyError::NoTrigger { .. } => Some("faults".to_owned()),
         _ => None,
     };

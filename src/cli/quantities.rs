@@ -42,16 +42,8 @@ impl FromStr for Rate {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let seconds = |unit: &str| match unit.trim() {
-            "s" => Some(1.0),
-            "min" => Some(60.0),
-            "h" => Some(3600.0),
-            _ => None,
-        };
-        let (number, unit) = text.split_once('/').unwrap_or((text, ""));
-        let rate = number.trim().parse::<f64>().ok().zip(seconds(unit));
-        let rate = rate.map(|(number, seconds)| number / seconds);
-        rate.filter(|rate| rate.is_finite() && *rate > 0.0)
+        let rate = model::parse_rate(&plain(text)).ok();
+        rate.filter(|rate| *rate > 0.0)
             .map(Self)
             .ok_or_else(|| format!("`{text}` is not a rate above 0, such as `150/s` or `30/min`"))
     }
@@ -61,16 +53,22 @@ impl FromStr for PositiveDuration {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        // Models refuse `10 s` and `.5s`, but version 0.1.0 takes them here.
-        let mut plain = text.replace(' ', "");
-        if plain.starts_with('.') {
-            plain.insert(0, '0');
-        }
-        let length = model::parse_duration(&plain).ok();
+        let length = model::parse_duration(&plain(text)).ok();
         length
             .filter(|length| !length.is_zero())
             .map(Self)
             .ok_or_else(|| format!("`{text}` is not a duration above 0, such as `500ms` or `10s`"))
+    }
+}
+
+/// A quantity as models write it. They refuse `10 s`, `.5s` and `1e3/s`, but version 0.1.0 takes them in options.
+fn plain(text: &str) -> String {
+    let text = text.replace(' ', "");
+    let (number, unit) = text.split_at(text.find('/').unwrap_or(0));
+    match number.parse::<f64>() {
+        Ok(number) => format!("{number}{unit}"),
+        Err(_) if text.starts_with('.') => format!("0{text}"),
+        Err(_) => text,
     }
 }
 
@@ -139,7 +137,7 @@ mod tests {
         for wrong in ["", "150", "0/s", "x/s", "1/d", "inf/s"] {
             assert!(wrong.parse::<Rate>().is_err(), "{wrong}");
         }
-        for wrong in ["", "10", "0s", "s", "1d"] {
+        for wrong in ["", "10", "0s", "s", "1w"] {
             assert!(wrong.parse::<PositiveDuration>().is_err(), "{wrong}");
         }
     }

@@ -89,7 +89,12 @@ impl RunArgs {
         let short = short
             .into_iter()
             .filter_map(|(path, value)| Some(Set::new(path, value?)));
-        self.changes.sets.iter().cloned().chain(short).collect()
+        self.changes
+            .values
+            .sets()
+            .into_iter()
+            .chain(short)
+            .collect()
     }
 }
 

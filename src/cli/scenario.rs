@@ -1,6 +1,6 @@
 //! `stormglass run --scenario`: the changes of one scenario of the model, or a comparison with all of them.
 
-use crate::args::Changes;
+use crate::args::{Changes, Values};
 use crate::compare::{CompareArgs, MOST_PAIRS};
 use crate::exit::Exit;
 use crate::input::Input;
@@ -62,7 +62,10 @@ fn compare_all(args: &RunArgs, scenarios: Vec<Scenario>) -> Result<CompareArgs, 
         files: vec![args.file.clone()],
         with: scenarios.into_iter().map(variant).collect(),
         changes: Changes {
-            sets: args.sets(),
+            values: Values {
+                sets: args.sets(),
+                load: None,
+            },
             seed: args.changes.seed,
         },
         replications: args.replications,

@@ -1,17 +1,17 @@
 //! `stormglass stability`: the load above which a system does not recover from a fault.
 
-use crate::args::{Changes, Output, Threads, input_file};
+use crate::args::{Output, Threads, input_file};
 use crate::exit::{Exit, after_result};
 use crate::files::Sink;
 use crate::input::{Input, with_location};
 use crate::quantities::{PositiveDuration, Rate, Share, Vary};
 use crate::work;
-use model::{Loaded, Model, Set};
+use model::{LoadLevel, Loaded, Model, Set};
 use report::{stability_files, stability_page};
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::stability::StabilityPlan;
-use study::{Progress, ResultKind, to_json};
+use study::{Load, Progress, ResultKind, to_json};
 
 /// Options of `stability`.
 #[derive(clap::Args, Debug)]
@@ -25,16 +25,21 @@ pub(crate) struct StabilityArgs {
     #[arg(value_parser = input_file())]
     file: PathBuf,
 
-    /// The workload whose load is varied and whose recovery is measured [default: the only one with a rate].
+    /// The one workload whose load is varied and whose recovery is measured [default: all that have a rate].
     #[arg(long, value_name = "NAME")]
     workload: Option<String>,
 
-    #[command(flatten)]
-    changes: Changes,
+    /// Change a value of the model, such as `policies.browser.timeout=2s`; can be repeated.
+    #[arg(long = "set", value_name = "PATH=VALUE")]
+    sets: Vec<Set>,
 
-    /// The loads to try, such as `100/s,200/s` [default: evenly up to the capacity].
-    #[arg(long, value_name = "RATE,…", value_delimiter = ',')]
-    load: Vec<Rate>,
+    /// Random seed [default: the model's].
+    #[arg(long, value_name = "N")]
+    seed: Option<u64>,
+
+    /// The loads to try, such as `100/s,200/s` or `1x,2x` [default: evenly up to the capacity].
+    #[arg(long, value_name = "LOAD,…", value_delimiter = ',', value_parser = load)]
+    load: Vec<LoadLevel>,
 
     /// Number of loads to try, without `--load`.
     #[arg(long, value_name = "N", default_value_t = 10, conflicts_with = "load",
@@ -80,14 +85,18 @@ pub(crate) fn stability(args: &StabilityArgs) -> Result<Exit, Exit> {
         name,
         None,
     )?;
+    let own = Load::of(&first.model, args.workload.as_deref());
+    let own = own
+        .map_err(|error| with_location(error, &args.file, &first))?
+        .own();
     let plan = StabilityPlan {
         workload: args.workload.clone(),
-        loads: args.load.iter().map(|load| load.0).collect(),
+        loads: args.load.iter().map(|load| load.rate(own)).collect(),
         points: args.points,
         triggers: args.trigger.iter().map(|length| length.0).collect(),
         vary: args.vary.as_ref().map(|vary| vary.path.clone()),
         replications: args.replications,
-        seed: args.changes.seed,
+        seed: args.seed,
         healthy: args.healthy.0,
         within: args.within.0,
     };
@@ -101,20 +110,25 @@ pub(crate) fn stability(args: &StabilityArgs) -> Result<Exit, Exit> {
     Ok(after_result(record.violations, progress.is_stopped(), true))
 }
 
+fn load(text: &str) -> Result<LoadLevel, String> {
+    let rate = text.parse().map(|Rate(rate)| LoadLevel::Rate(rate));
+    rate.or_else(|_| text.parse())
+}
+
 type Settings = Vec<(String, Model)>;
 
 /// The model with each value of `--vary`, and the first of these models with its places in the file.
 fn settings(args: &StabilityArgs) -> Result<(Settings, Loaded), String> {
     let input = Input::read(&args.file)?;
     let Some(vary) = &args.vary else {
-        let loaded = input.model(&args.changes.sets)?;
+        let loaded = input.model(&args.sets)?;
         return Ok((vec![(String::new(), loaded.model.clone())], loaded));
     };
     let mut settings = Vec::new();
     let mut first = None;
     for value in &vary.values {
         let own = Set::new(vary.path.clone(), value.clone());
-        let loaded = input.model(&[&args.changes.sets[..], &[own]].concat())?;
+        let loaded = input.model(&[&args.sets[..], &[own]].concat())?;
         settings.push((value.clone(), loaded.model.clone()));
         first.get_or_insert(loaded);
     }

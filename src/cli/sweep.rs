@@ -1,7 +1,8 @@
 //! `stormglass sweep`: runs every combination of an experiment, keeps each as soon as it is finished, and writes the
 //! tables.
 
-use crate::args::{Format, STDIN, Threads, input_file};
+use crate::args::{Format, STDIN, Threads, Values, input_file};
+use crate::check::warn;
 use crate::exit::{Exit, after_result};
 use crate::files::{Destination, save};
 use crate::input::{check_path, draw};
@@ -29,6 +30,9 @@ pub(crate) struct SweepArgs {
     /// The experiment file; `-` is standard input.
     #[arg(value_parser = input_file())]
     file: PathBuf,
+
+    #[command(flatten)]
+    values: Values,
 
     /// Only print the number of runs and an estimate of their time.
     #[arg(long)]
@@ -80,8 +84,20 @@ pub(crate) fn sweep(args: &SweepArgs) -> Result<Exit, Exit> {
 fn plan(args: &SweepArgs) -> Result<SweepPlan, Exit> {
     let file = &args.file;
     check_path(file, "vary").map_err(Exit::BadInput)?;
-    let experiment = read_experiment(file)?;
+    let mut experiment = read_experiment(file)?;
+    for set in args.values.sets() {
+        if experiment.vary.iter().any(|axis| axis.path == set.path) {
+            let why = format!("`{}` cannot be set: the experiment varies it", set.path);
+            return Err(Exit::bad_input(why));
+        }
+        experiment.set.push(set);
+    }
     let registry = adapters::registry();
+    if experiment.set.iter().any(|set| set.path == "run.load")
+        && let Ok(loaded) = model::load_with(&experiment.model, &experiment.set, &registry)
+    {
+        warn(&model::unscaled(&loaded));
+    }
     let pool = work::pool(args.threads.threads)?;
     let progress = Progress::new();
     let plan = || SweepPlan::new(&experiment, file, &registry, &program(), &progress);
@@ -194,7 +210,12 @@ fn dry_run(args: &SweepArgs, plan: &SweepPlan, store: &CellStore) -> Result<Exit
     if args.format == Format::Json {
         let most = outline.cells.len().min(MOST_TASKS) as u32;
         let shards = args.shards.unwrap_or(most);
-        terminal::print_json(&study::sweep::tasks(outline, store, shards));
+        terminal::print_json(&study::sweep::tasks(
+            outline,
+            store,
+            shards,
+            &args.values.sets(),
+        ));
         return Ok(Exit::Done);
     }
     let cells = outline.cells.iter();

@@ -53,7 +53,7 @@ pub(crate) fn trace(args: &TraceArgs) -> Result<Exit, Exit> {
     let input = Input::read(&args.file).map_err(Exit::BadInput)?;
     let seed = args.changes.seed;
     let seed = seed.map(|n| Set::new("run.seed", n.to_string()));
-    let sets: Vec<Set> = args.changes.sets.iter().cloned().chain(seed).collect();
+    let sets: Vec<Set> = args.changes.values.sets().into_iter().chain(seed).collect();
     let loaded = input.model(&sets).map_err(Exit::BadInput)?;
     let name = format!("{}-trace", loaded.model.name);
     let sink = Sink::open(

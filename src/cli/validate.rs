@@ -1,5 +1,6 @@
 //! `stormglass validate`: simulated figures beside what theory, real servers or a user's own traces say.
 
+use crate::args::Values;
 use crate::exit::Exit;
 use crate::input::Input;
 use crate::measured::{Quantile, Traced, traced};
@@ -79,6 +80,9 @@ pub(crate) struct ValidateArgs {
     #[arg(long, value_name = "FILE", num_args = 1.., requires = "model")]
     against: Vec<PathBuf>,
 
+    #[command(flatten)]
+    values: Values,
+
     /// How to print the result.
     #[arg(long, value_enum, default_value_t = Page::Text)]
     format: Page,
@@ -97,7 +101,12 @@ enum Page {
 pub(crate) fn validate(args: &ValidateArgs) -> Result<Exit, Exit> {
     let progress = Arc::new(Progress::new());
     let (comparisons, undecided) = match &args.model {
-        Some(model) => own(model, &args.against, &progress)?,
+        Some(model) => own(model, &args.values.sets(), &args.against, &progress)?,
+        None if !args.values.sets().is_empty() => {
+            return Err(Exit::bad_input(
+                "`--set` and `--load` need a model, and `--against`",
+            ));
+        }
         None => (suite(&progress)?, String::new()),
     };
     match args.format {
@@ -207,11 +216,12 @@ fn shipped(name: &str, changes: &str) -> Model {
 /// tell too little.
 fn own(
     file: &Path,
+    sets: &[Set],
     against: &[PathBuf],
     progress: &Arc<Progress>,
 ) -> Result<(Vec<CheckedFigure>, String), Exit> {
     let loaded = Input::read(file)
-        .and_then(|input| input.model(&[]))
+        .and_then(|input| input.model(sets))
         .map_err(Exit::BadInput)?;
     let mut model = loaded.model;
     let traced = traced(&model, file, against)?;

@@ -4,6 +4,7 @@
 //! mistakes with their lines. Nothing is ignored: an unknown key, or one that is not supported yet, is a
 //! mistake. Running a model is left to other crates.
 
+mod assumptions;
 mod changes;
 mod config;
 mod deployments;
@@ -13,6 +14,7 @@ mod experiment;
 mod faults;
 mod files;
 mod lint;
+mod load;
 mod moments;
 mod names;
 mod network;
@@ -46,13 +48,15 @@ mod types;
 mod workloads;
 mod yaml;
 
+pub use assumptions::{Alternatives, Assumption};
 pub use experiment::{
     Axis, Comparison, Constraint, Experiment, Replications, Sampling, Until, experiment_schema,
     load_experiment, read_experiment,
 };
 pub use files::Files;
 pub use lint::{lint, lint_effects};
-pub use quantity::parse_duration;
+pub use load::{LoadLevel, unscaled};
+pub use quantity::{Dimension, parse_duration, parse_quantity, parse_rate};
 pub use report::{Diagnostic, DiagnosticKind, Location, Report};
 pub use scenarios::{Scenario, read_scenarios, scenarios};
 pub use schema::schema;
@@ -144,7 +148,7 @@ pub fn read_with(
     }
     let required = "a model has at least `services` and `workloads`";
     let tree = parse(text, required, &sources, &mut cx)?;
-    read_tree(tree, sources, name, sets, cx)
+    read_tree(tree, sources, name, sets, Ends::Checked, cx)
 }
 
 /// The tree of a file; `required` is the help for an empty one.
@@ -167,12 +171,20 @@ fn file_stem(name: &str) -> String {
     stem.map_or_else(|| name.into(), |stem| stem.to_string_lossy().into())
 }
 
+/// Whether a model is also read with the other values of its assumptions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ends {
+    Checked,
+    Unchecked,
+}
+
 /// Reads a model from the tree of its text.
 fn read_tree(
     mut tree: tree::Node,
     mut sources: Sources,
     name: &str,
     sets: &[Set],
+    ends: Ends,
     mut cx: Reader<'_>,
 ) -> Result<Loaded, Report> {
     sources.texts[0].tree = Some(tree.clone());
@@ -181,11 +193,17 @@ fn read_tree(
         sources.texts[source].tree = set::apply(&mut tree, set, source as u32, &mut cx.problems);
     }
     drop_extensions(&mut tree);
+    sources.scenarios = tree.get("scenarios").cloned();
+    let assumed = assumptions::settle(&mut tree, &mut cx);
 
     let model = root::read(&tree, &file_stem(name), &mut cx);
+    if ends == Ends::Checked && cx.problems.is_empty() {
+        assumptions::check_ends(&tree, &assumed, &mut cx);
+    }
     match model {
         Some(model) if cx.problems.is_empty() => {
             sources.tree = Some(tree);
+            sources.assumptions = assumed.into_iter().map(|one| one.assumption).collect();
             Ok(Loaded { model, sources })
         }
         _ => Err(report(&sources, cx.problems)),
@@ -204,7 +222,12 @@ fn sources(text: &str, name: &str, sets: &[Set]) -> Sources {
     let texts = std::iter::once(SourceText::of_file(name, text))
         .chain(sets.iter().map(SourceText::of_set))
         .collect();
-    Sources { texts, tree: None }
+    Sources {
+        texts,
+        tree: None,
+        scenarios: None,
+        assumptions: Vec::new(),
+    }
 }
 
 /// A report of the problems, first those of the file, then those of the sets, each in order.

@@ -2,16 +2,9 @@
 
 use crate::names::Names;
 use crate::quantity::{PositiveDuration, Ratio};
-use crate::reader::{NamedMap, Nullable, OptionalKey, Reader, Value};
-use crate::schema::{Defs, parsed};
+use crate::reader::{NamedMap, Nullable, OptionalKey, Reader};
 use crate::shape::record;
-use crate::tree::Node;
 use crate::types::{LatencyQuantile, QuantileLimits, Slo, WorkloadSlo};
-use clock::Duration;
-use serde_json::{Value as Json, json};
-
-/// The longest period: a century, as of any duration.
-const MAX_DAYS: u64 = 36_500;
 
 record! {
     /// The objectives that a run is checked against.
@@ -24,7 +17,7 @@ record! {
         optional degraded: Ratio,
         /// The period for which `availability` and `degraded` are promised, such as 30d. A run may then
         /// use part of the period's error budget; when absent each run must meet the objectives itself.
-        optional period: PeriodShape,
+        optional period: PositiveDuration,
         /// Objectives of single workloads, which replace those above; `none` removes one.
         optional workloads: NamedMap<WorkloadSloShape>,
         /// Objectives of message queues.
@@ -66,31 +59,6 @@ record! {
         /// The maximum time from publishing a message to its acknowledgement. Messages that still wait
         /// at the end of the run count with their age.
         required delay: LatencyShape,
-    }
-}
-
-/// A time in days, such as `30d`, or any other duration.
-pub(crate) struct PeriodShape(Duration);
-
-impl Value for PeriodShape {
-    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        if let Some(days) = node.text().strip_suffix('d')
-            && let Ok(days) = days.parse::<u64>()
-        {
-            if (1..=MAX_DAYS).contains(&days) {
-                return Some(Self(Duration::from_secs(days * 86_400)));
-            }
-            cx.expected("a period of 1 to 36500 days", node);
-            return None;
-        }
-        PositiveDuration::read(node, cx).map(|duration| Self(duration.0))
-    }
-
-    fn schema(defs: &mut Defs) -> Json {
-        let days = r#"{
-            "description": "Days.", "type": "string", "pattern": "^[1-9][0-9]*d$", "examples": ["30d"]
-        }"#;
-        json!({"oneOf": [parsed(days), Duration::schema(defs)]})
     }
 }
 

@@ -10,7 +10,8 @@ mod tests;
 
 pub use duration::parse_duration;
 pub(crate) use number::{CoreCount, Count, Number, PositiveNumber, parse_number};
-pub(crate) use rate::{Rate, parse_rate};
+pub(crate) use rate::Rate;
+pub use rate::parse_rate;
 pub(crate) use ratio::{OverprovisioningFactor, Ratio, parse_percent};
 
 use crate::reader::{Plain, Reader, Value};
@@ -18,6 +19,47 @@ use crate::schema::Defs;
 use crate::tree::Node;
 use clock::Duration;
 use serde_json::Value as Json;
+use std::fmt;
+
+/// What a quantity measures.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Dimension {
+    /// A count, a number or a ratio: `3`, `0.2`, `20%`.
+    Number,
+    /// `1m30s`, in milliseconds.
+    Duration,
+    /// `30/min`, per second.
+    Rate,
+    /// `3x`, of a load.
+    Factor,
+}
+
+/// With its article.
+impl fmt::Display for Dimension {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Number => "a number",
+            Self::Duration => "a duration",
+            Self::Rate => "a rate",
+            Self::Factor => "a factor",
+        })
+    }
+}
+
+/// Reads any quantity as models write it; `None` for other text.
+pub fn parse_quantity(text: &str) -> Option<(Dimension, f64)> {
+    let number = parse_number(text).or_else(|| parse_percent(text));
+    let ms = || Some(parse_duration(text).ok()?.as_nanos() as f64 / 1e6);
+    (number.map(|number| (Dimension::Number, number)))
+        .or_else(|| Some((Dimension::Duration, ms()?)))
+        .or_else(|| Some((Dimension::Rate, parse_rate(text).ok()?)))
+        .or_else(|| Some((Dimension::Factor, parse_factor(text)?)))
+}
+
+/// `1.5x` is 1.5.
+pub(crate) fn parse_factor(text: &str) -> Option<f64> {
+    parse_number(text.strip_suffix('x').filter(|text| is_decimal(text))?)
+}
 
 /// Declares a quantity that is another one within a narrower range.
 macro_rules! restricted {

@@ -5,6 +5,7 @@ use crate::config::{self, ConfigShape};
 use crate::deployments::{self, DeploymentShape};
 use crate::endless_calls::{self};
 use crate::faults::{self, FaultShape};
+use crate::load;
 use crate::names::{Names, Section, ServiceNames};
 use crate::network::{self, NetworkShape, ZoneShape};
 use crate::objectives::{self, SloShape};
@@ -75,7 +76,10 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     let network = network::resolve(root.network, &names, cx);
     let policies = policies::resolve(entries(root.policies), cx);
     let services = services::resolve(entries(root.services), &names, cx);
-    let workloads = workloads::resolve(entries(root.workloads), &names, cx);
+    let mut workloads = workloads::resolve(entries(root.workloads), &names, cx);
+    if let Some(level) = root.run.load.as_ref().filter(|_| cx.problems.is_empty()) {
+        load::apply(level, &mut workloads, cx);
+    }
     let (mut faults, bad_pushes) = root.faults.map_or_else(Default::default, |list| {
         faults::resolve(list.value, &names, cx)
     });

@@ -1,5 +1,6 @@
 //! `run`: how long a model runs.
 
+use crate::load::LoadLevel;
 use crate::quantity::{Count, PositiveDuration};
 use crate::reader::{Reader, Value};
 use crate::schema::Defs;
@@ -24,6 +25,8 @@ record! {
         default seed: u64 = "1",
         /// The number of independent repetitions.
         default replications: Count<1, 1_000_000> = "1",
+        /// Scales all workloads: by a factor, `3x`, or to a rate of all of them together, `300/s`.
+        optional load: LoadLevel,
     }
 }
 

@@ -1,6 +1,7 @@
 //! `scenarios`: named variants of a model, kept in its file. Each is put into a copy of the model's tree,
 //! which is read like any other, so that a mistake in a scenario is reported where it stands.
 
+use crate::assumptions::{check_ends, settle};
 use crate::experiment::flow_yaml;
 use crate::faults::FaultShape;
 use crate::files::Folder;
@@ -128,15 +129,18 @@ pub fn read_scenarios(
     registry: &Registry,
 ) -> Result<Vec<Scenario>, Report> {
     let sources = &loaded.sources;
-    let known = sources.tree.as_ref().and_then(|tree| tree.get("scenarios"));
-    let entries = known.map_or(&[][..], Node::entries);
+    let entries = sources.scenarios.as_ref().map_or(&[][..], Node::entries);
     let mut problems = Vec::new();
     let mut scenarios = Vec::with_capacity(entries.len());
     for (name, changes) in entries {
         let mut cx = Reader::new(files, registry);
         let changed = changed(sources, changes, &mut cx);
-        let read = changed.and_then(|(tree, sets)| {
+        let read = changed.and_then(|(mut tree, sets)| {
+            let assumed = settle(&mut tree, &mut cx);
             let model = root::read(&tree, &loaded.model.name, &mut cx)?;
+            if cx.problems.is_empty() {
+                check_ends(&tree, &assumed, &mut cx);
+            }
             Some((model, sets))
         });
         match read {

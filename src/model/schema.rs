@@ -1,6 +1,7 @@
 //! The JSON Schema of the model language, for editors: it comes from the same declarations as the
 //! readers.
 
+use crate::assumptions::AssumedShape;
 use crate::reader::Value;
 use crate::root::Root;
 use crate::shape::{Choice, Record};
@@ -12,7 +13,53 @@ pub fn schema() -> String {
     let root = Root::schema(&mut defs);
     // A place for anchors.
     defs.made["Root"]["patternProperties"] = json!({"^x-": {}});
+    let assumed = AssumedShape::schema(&mut defs);
+    let known = defs.made.clone();
+    for (name, definition) in &mut defs.made {
+        if name != "AssumedShape" {
+            allow_assumptions(definition, &assumed, &known);
+        }
+    }
     defs.document("stormglass model", &root)
+}
+
+/// Lets every single value within a schema be an assumption.
+fn allow_assumptions(schema: &mut Json, assumed: &Json, known: &Map<String, Json>) {
+    let allow = |value: &mut Json| {
+        allow_assumptions(value, assumed, known);
+        if is_single(value, known) {
+            let mut either = json!({});
+            for key in ["description", "default"] {
+                if let Some(note) = value.as_object_mut().and_then(|own| own.remove(key)) {
+                    either[key] = note;
+                }
+            }
+            either["oneOf"] = json!([value.take(), assumed]);
+            *value = either;
+        }
+    };
+    for (keyword, rule) in schema.as_object_mut().into_iter().flatten() {
+        match (keyword.as_str(), rule) {
+            ("properties", Json::Object(properties)) => properties.values_mut().for_each(&allow),
+            ("items" | "additionalProperties", value) => allow(value),
+            ("oneOf", Json::Array(forms)) => {
+                (forms.iter_mut()).for_each(|form| allow_assumptions(form, assumed, known));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Whether a schema accepts a word or a number.
+fn is_single(schema: &Json, known: &Map<String, Json>) -> bool {
+    if let Some(name) = schema["$ref"].as_str().and_then(|to| to.rsplit('/').next()) {
+        return is_single(&known[name], known);
+    }
+    match (&schema["type"], schema["oneOf"].as_array()) {
+        (Json::Null, Some(forms)) => forms.iter().any(|form| is_single(form, known)),
+        (Json::Null, None) => !schema["const"].is_null(),
+        (kind, _) => kind != "object" && kind != "array",
+    }
 }
 
 /// The named parts of a JSON Schema.

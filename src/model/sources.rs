@@ -1,5 +1,6 @@
 //! The texts of a model, and the places of its keys in them.
 
+use crate::assumptions::Assumption;
 use crate::problem::{Problem, Span};
 use crate::report::{Diagnostic, Location};
 use crate::set::{Set, find};
@@ -13,8 +14,11 @@ use std::sync::{Arc, OnceLock};
 #[derive(Clone, Debug)]
 pub struct Sources {
     pub(crate) texts: Vec<SourceText>,
-    /// The tree that was read, `--set`s included.
+    /// The tree that was read, `--set`s included, with the assumed values.
     pub(crate) tree: Option<Node>,
+    /// Its `scenarios`, with their assumptions.
+    pub(crate) scenarios: Option<Node>,
+    pub(crate) assumptions: Vec<Assumption>,
 }
 
 /// A file, or a `--set`.
@@ -60,6 +64,11 @@ impl Sources {
     /// The text of the model file as it was read; the file may have changed since, or be a pipe.
     pub fn text(&self) -> &str {
         &self.texts[0].text
+    }
+
+    /// The values that the model does not know, in the order of the file.
+    pub fn assumptions(&self) -> &[Assumption] {
+        &self.assumptions
     }
 
     /// The place of a path, such as `services.order` or `policies.interactive.retry`.

@@ -3,7 +3,7 @@
 use crate::files::{Folder, MAX_FILE, read_limited};
 use crate::reader::Reader;
 use crate::tree::Node;
-use crate::{Files, Model, Report, Set, read_tree, read_with, sources, unreadable, yaml};
+use crate::{Ends, Files, Model, Report, Set, read_tree, read_with, sources, unreadable, yaml};
 use policy::custom::Registry;
 use std::io;
 use std::path::Path;
@@ -29,6 +29,15 @@ impl Template {
     pub fn load(path: &Path, registry: &Registry) -> Result<Self, Report> {
         let name = path.display().to_string();
         let text = read_limited(path, MAX_FILE).map_err(|error| unreadable(&name, &[], &error))?;
+        Self::of_text(text, path, registry)
+    }
+
+    /// [`load`](Self::load), if the file at `path` had this text.
+    ///
+    /// # Errors
+    /// When it is not YAML.
+    pub fn of_text(text: String, path: &Path, registry: &Registry) -> Result<Self, Report> {
+        let name = path.display().to_string();
         let files = CachedFiles {
             folder: Folder::containing(path),
             texts: Mutex::default(),
@@ -62,9 +71,19 @@ impl Template {
     /// # Errors
     /// All mistakes of the file and of the sets.
     pub fn loaded(&self, sets: &[Set]) -> Result<crate::Loaded, Report> {
+        self.read(sets, Ends::Checked)
+    }
+
+    /// The model with sets that give its assumptions other values; `None` if they exclude each other. The ranges of the
+    /// remaining assumptions need not fit these values.
+    pub fn assuming(&self, sets: &[Set]) -> Option<Model> {
+        Some(self.read(sets, Ends::Unchecked).ok()?.model)
+    }
+
+    fn read(&self, sets: &[Set], ends: Ends) -> Result<crate::Loaded, Report> {
         let sources = sources(&self.text, &self.name, sets);
         let cx = Reader::new(&self.files, &self.registry);
-        read_tree(self.tree.clone(), sources, &self.name, sets, cx)
+        read_tree(self.tree.clone(), sources, &self.name, sets, ends, cx)
     }
 
     /// The scenarios of a model that [`loaded`](Self::loaded) has made.

@@ -104,6 +104,9 @@ impl Node {
             NodeKind::Scalar(s) => format!("`\"{}\"`", truncated(&s.text)),
             NodeKind::List(_) => "a list".to_owned(),
             NodeKind::Map(entries) if entries.is_empty() => "an empty map".to_owned(),
+            NodeKind::Map(entries) if entries.len() == 1 && self.get("between").is_some() => {
+                "a range without `assumed`".to_owned()
+            }
             NodeKind::Map(_) => "a map".to_owned(),
         }
     }

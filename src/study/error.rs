@@ -55,12 +55,6 @@ pub enum StudyError {
         /// How its requests arrive.
         source_kind: &'static str,
     },
-    /// There are several workloads with a rate.
-    #[error("several workloads have a rate; set `--workload` to one of `{}`", known.join("`, `"))]
-    WhichWorkload {
-        /// Their names.
-        known: Vec<String>,
-    },
     /// A model without objectives.
     #[error(
         "the model has no objectives; add them under `slo`, or with `--set slo.availability=99.9%` and `--set \

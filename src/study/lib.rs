@@ -56,7 +56,7 @@ mod within_run;
 
 pub use error::StudyError;
 pub use json::{results_schema, schema_of, to_json, write_json};
-pub use load::Load;
+pub use load::{Load, Share};
 pub use loss::Loss;
 pub use metrics::{Better, Metric, Unit, find_metric, is_of_workload};
 pub use output::contents::Contents;

@@ -1,55 +1,86 @@
-//! The load of a workload as one number, and the same model with another load.
+//! The load of a workload, or of all together, as one number, and the same model with another load.
 //!
-//! All rates of the workload are scaled by the same factor, so a profile keeps its shape. The random draws stay
-//! the same: the gaps between requests are stretched, and the n-th request has the same demands under any load.
+//! All rates are scaled by the same factor, so a mix keeps its shares and a profile its shape.
 
 use crate::StudyError;
-use model::{Distribution, MmppState, Model, RateProfile, RateSegment, Source};
+use model::Model;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
-/// A workload whose rate can be changed.
+/// Workloads whose rate can be changed.
 #[derive(Clone, Debug)]
 pub struct Load {
-    workload: usize,
-    name: String,
+    /// Their positions in the model, the largest first.
+    workloads: Vec<usize>,
+    shares: Vec<Share>,
     own: f64,
 }
 
+/// A workload of a mix.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "ShareOfMix")]
+pub struct Share {
+    /// Its name.
+    pub workload: String,
+    /// Its share of the load, 0..=1.
+    pub share: f64,
+}
+
 impl Load {
-    /// The workload with this name; without a name, the only workload that has a rate.
+    /// The workload with this name; without a name, all workloads that have a rate.
     ///
     /// # Errors
     ///
-    /// [`StudyError::NoSuch`] for a name that the model does not have, [`StudyError::NoRate`] for a workload
-    /// without a rate, [`StudyError::WhichWorkload`] if a name is needed.
+    /// [`StudyError::NoSuch`] for a name that the model does not have, [`StudyError::NoRate`] if there is no rate.
     pub fn of(model: &Model, name: Option<&str>) -> Result<Self, StudyError> {
-        let workload = match name {
-            Some(name) => find_workload(model, name)?,
-            None => only(model)?,
+        let wanted = match name {
+            Some(name) => vec![find_workload(model, name)?],
+            None => (0..model.workloads.len()).collect(),
         };
-        let found = &model.workloads[workload];
-        let own = rate(&found.source).ok_or_else(|| StudyError::NoRate {
-            workload: found.name.clone(),
-            source_kind: kind(&found.source),
-        })?;
+        let rated = |at: &usize| Some((*at, model.workloads[*at].source.rate()?));
+        let mut rated: Vec<(usize, f64)> = wanted.iter().filter_map(rated).collect();
+        if rated.is_empty() {
+            let first = &model.workloads[wanted[0]];
+            return Err(StudyError::NoRate {
+                workload: first.name.clone(),
+                source_kind: first.source.without_rate(),
+            });
+        }
+        let own: f64 = rated.iter().map(|(_, rate)| rate).sum();
+        rated.sort_by(|a, b| b.1.total_cmp(&a.1));
+        let share = |(at, rate): &(usize, f64)| Share {
+            workload: model.workloads[*at].name.clone(),
+            share: rate / own,
+        };
         Ok(Self {
-            workload,
-            name: found.name.clone(),
+            workloads: rated.iter().map(|(at, _)| *at).collect(),
+            shares: rated.iter().map(share).collect(),
             own,
         })
     }
 
-    /// The workload's name.
+    /// The name of the largest workload.
     pub fn name(&self) -> &str {
-        &self.name
+        &self.shares[0].workload
     }
 
-    /// The position of the workload in the model.
-    pub fn workload(&self) -> usize {
-        self.workload
+    /// The names of all, the largest first.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.shares.iter().map(|share| &*share.workload)
     }
 
-    /// The load in the model, in requests per second: the highest rate of a profile, the mean rate of a process
-    /// that moves between states, one request per mean gap of a renewal process.
+    /// The workloads of a mix, the largest first; none if there is only one.
+    pub fn mix(&self) -> Vec<Share> {
+        let is_mix = self.shares.len() > 1;
+        self.shares.iter().filter(|_| is_mix).cloned().collect()
+    }
+
+    /// The positions of the workloads in the model.
+    pub fn workloads(&self) -> &[usize] {
+        &self.workloads
+    }
+
+    /// The load in the model, in requests per second: the sum of the [rates](model::Source::rate).
     pub fn own(&self) -> f64 {
         self.own
     }
@@ -57,12 +88,24 @@ impl Load {
     /// The model with this load, in requests per second, above 0.
     pub fn at(&self, model: &Model, rate: f64) -> Model {
         let mut model = model.clone();
-        let source = &mut model.workloads[self.workload].source;
-        if rate != self.own {
-            *source = scaled(source, rate / self.own);
-            set_single(source, rate);
+        for at in &self.workloads {
+            let source = &mut model.workloads[*at].source;
+            if self.workloads.len() == 1 {
+                source.set_rate(rate);
+            } else {
+                source.scale(rate / self.own);
+            }
         }
         model
+    }
+}
+
+/// What grows, in words: the name of a workload, or "all workloads" of a mix.
+pub(crate) fn grown<'a>(workload: &'a str, mix: &[Share]) -> &'a str {
+    if mix.is_empty() {
+        workload
+    } else {
+        "all workloads"
     }
 }
 
@@ -71,130 +114,6 @@ pub(crate) fn find_workload(model: &Model, name: &str) -> Result<usize, StudyErr
     let names = model.workloads.iter().map(|workload| &workload.name);
     let found = names.clone().position(|known| known == name);
     found.ok_or_else(|| StudyError::no_such("workload", name, names.cloned()))
-}
-
-/// The only workload with a rate; the first one if none has a rate.
-fn only(model: &Model) -> Result<usize, StudyError> {
-    let rated = |w: &usize| rate(&model.workloads[*w].source).is_some();
-    let all: Vec<usize> = (0..model.workloads.len()).filter(rated).collect();
-    match all[..] {
-        [one] => Ok(one),
-        [] => Ok(0),
-        _ => Err(StudyError::WhichWorkload {
-            known: Vec::from_iter(all.iter().map(|w| model.workloads[*w].name.clone())),
-        }),
-    }
-}
-
-fn kind(source: &Source) -> &'static str {
-    match source {
-        Source::Poisson(_) | Source::Deterministic(_) | Source::Renewal(_) | Source::Mmpp(_) => {
-            "never arrive"
-        }
-        Source::Times(_) => "come at the times of a trace",
-        Source::Closed { .. } => "come from users who wait for their answers",
-        Source::Batch { .. } => "come all at once",
-    }
-}
-
-/// Requests per second; `None` if the workload has no rate, or no requests.
-fn rate(source: &Source) -> Option<f64> {
-    let rate = match source {
-        Source::Poisson(profile) | Source::Deterministic(profile) => {
-            let rates = profile.0.iter().map(|segment| segment.rate);
-            rates.fold(0.0, f64::max)
-        }
-        Source::Renewal(gap) => 1e9 / gap.mean_ns(),
-        Source::Mmpp(states) => {
-            let time: f64 = states.iter().map(|state| state.hold.mean_ns()).sum();
-            let requests = states.iter().map(|s| s.rate * s.hold.mean_ns());
-            requests.sum::<f64>() / time
-        }
-        Source::Times(_) | Source::Closed { .. } | Source::Batch { .. } => return None,
-    };
-    (rate.is_finite() && rate > 0.0).then_some(rate)
-}
-
-fn scaled(source: &Source, factor: f64) -> Source {
-    let profile = |profile: &RateProfile| {
-        let segments = profile.0.iter().map(|segment| RateSegment {
-            rate: segment.rate * factor,
-            ..*segment
-        });
-        RateProfile(segments.collect())
-    };
-    match source {
-        Source::Poisson(rates) => Source::Poisson(profile(rates)),
-        Source::Deterministic(rates) => Source::Deterministic(profile(rates)),
-        Source::Renewal(gap) => Source::Renewal(stretched(gap, 1.0 / factor)),
-        Source::Mmpp(states) => {
-            let states = states.iter().map(|state| MmppState {
-                rate: state.rate * factor,
-                hold: state.hold.clone(),
-            });
-            Source::Mmpp(states.collect())
-        }
-        other => other.clone(),
-    }
-}
-
-/// Sets exactly the requested rate, so that `--set …rate=769.7/s` gives the same run to the bit.
-fn set_single(source: &mut Source, rate: f64) {
-    if let Source::Poisson(RateProfile(segments)) | Source::Deterministic(RateProfile(segments)) =
-        source
-        && let [only] = &mut segments[..]
-    {
-        only.rate = rate;
-    }
-}
-
-/// Multiplies each duration by a factor.
-fn stretched(gap: &Distribution, by: f64) -> Distribution {
-    use Distribution::*;
-    match *gap {
-        Constant(duration) => Constant(duration.mul_f64(by)),
-        Exponential { mean } => Exponential { mean: mean * by },
-        Uniform { low, high } => Uniform {
-            low: low * by,
-            high: high * by,
-        },
-        Normal { mean, sd } => Normal {
-            mean: mean * by,
-            sd: sd * by,
-        },
-        Lognormal { mu, sigma } => Lognormal {
-            mu: mu + by.ln(),
-            sigma,
-        },
-        Gamma { shape, scale } => Gamma {
-            shape,
-            scale: scale * by,
-        },
-        Erlang { k, mean } => Erlang { k, mean: mean * by },
-        Weibull { scale, shape } => Weibull {
-            scale: scale * by,
-            shape,
-        },
-        Pareto {
-            minimum,
-            shape,
-            maximum,
-        } => Pareto {
-            minimum: minimum * by,
-            shape,
-            maximum: maximum.map(|most| most * by),
-        },
-        Hyperexponential { p, mean1, mean2 } => Hyperexponential {
-            p,
-            mean1: mean1 * by,
-            mean2: mean2 * by,
-        },
-        Mixture(ref parts) => {
-            let parts = parts.iter().map(|(w, part)| (*w, stretched(part, by)));
-            Mixture(parts.collect())
-        }
-        Empirical(ref values) => Empirical(values.iter().map(|value| value * by).collect()),
-    }
 }
 
 #[cfg(test)]
@@ -239,14 +158,19 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_needed_where_there_are_several() {
+    fn all_grow_unless_one_is_named() {
         let model = testing::model(
             "services: {s: {endpoints: {e: []}}}\n\
              workloads:\n  users: {target: s.e, arrivals: {poisson: {rate: 1/s}}}\n  \
              robots: {target: s.e, arrivals: {poisson: {rate: 2/s}}}\n",
         );
-        let error = Load::of(&model, None).unwrap_err().to_string();
-        assert!(error.contains("`users`, `robots`"), "{error}");
+        let all = Load::of(&model, None).unwrap();
+        assert_eq!((all.own(), all.name()), (3.0, "robots"));
+        let grown = all.at(&model, 12.0).workloads;
+        assert_eq!(
+            [0, 1].map(|at| grown[at].source.rate()),
+            [Some(4.0), Some(8.0)]
+        );
         assert_eq!(Load::of(&model, Some("robots")).unwrap().own(), 2.0);
         let error = Load::of(&model, Some("user")).unwrap_err().to_string();
         assert!(error.contains("did you mean `users`"), "{error}");

@@ -10,15 +10,16 @@ use serde_json::{Value as Json, json};
 /// The longest duration that a model may name, a century: sums of a few of them do not overflow.
 const LONGEST: Duration = Duration::from_secs(100 * 365 * 86_400);
 
-const UNITS: [(&str, u64); 6] = [
+const UNITS: [(&str, u64); 7] = [
     ("ns", 1),
     ("us", 1_000),
     ("ms", 1_000_000),
     ("s", 1_000_000_000),
     ("m", 60_000_000_000),
     ("h", 3_600_000_000_000),
+    ("d", 86_400_000_000_000),
 ];
-pub(super) const UNIT_LIST: &str = "the units are `ns`, `us`, `ms`, `s`, `m` and `h`";
+pub(super) const UNIT_LIST: &str = "the units are `ns`, `us`, `ms`, `s`, `m`, `h` and `d`";
 
 impl Value for Duration {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
@@ -36,7 +37,7 @@ impl Value for Duration {
     fn schema(defs: &mut Defs) -> Json {
         defs.named("Duration", &|_| {
             json!({
-                "description": "A duration: numbers with their units, `ns`, `us`, `ms`, `s`, `m` or `h`.",
+                "description": "A duration: numbers with their units, `ns`, `us`, `ms`, `s`, `m`, `h` or `d`.",
                 "type": "string",
                 "pattern": duration_pattern(),
                 "examples": ["250us", "5ms", "1.5s", "2m30s", "1h"],
@@ -95,6 +96,7 @@ fn unit_size(number: &str, unit: &str) -> Result<u64, String> {
         "sec" | "second" | "seconds" => "s",
         "min" | "minute" | "minutes" => "m",
         "hour" | "hours" | "hr" => "h",
+        "day" | "days" => "d",
         _ => return Err(UNIT_LIST.to_owned()),
     };
     Err(format!("write `{number}{meant}`: {UNIT_LIST}"))

@@ -44,7 +44,7 @@ const ALLOWED: &str = "a rate is a number and `/s`, `/min` or `/h`";
 ///
 /// # Errors
 /// Says what to write instead.
-pub(crate) fn parse_rate(text: &str) -> Result<f64, String> {
+pub fn parse_rate(text: &str) -> Result<f64, String> {
     parse_or_advise(text, ALLOWED, parse)
 }
 

@@ -1,12 +1,13 @@
 //! Paths into a tree: the place of a value, and its replacement.
 
+use crate::assumptions::passed;
 use crate::problem::{Problem, Span};
 use crate::suggest::did_you_mean;
 use crate::tree::{Key, Node, NodeKind, truncated};
 
 /// The place of the value at a path: its key, its element of a list, or the set that gave the value.
 pub(crate) fn find(root: &Node, path: &str) -> Option<Span> {
-    let segments: Vec<&str> = path.split('.').collect();
+    let segments = segments(root, path);
     let mut node = root;
     let mut at = root.span;
     for index in 0..segments.len() {
@@ -22,6 +23,32 @@ pub(crate) fn find(root: &Node, path: &str) -> Option<Span> {
         };
     }
     Some(at)
+}
+
+/// Splits a path at its dots, except within keys that are paths themselves, as those of a deployment's changes.
+fn segments<'p>(root: &Node, path: &'p str) -> Vec<&'p str> {
+    let (mut segments, mut node, mut rest) = (Vec::new(), Some(root), path);
+    loop {
+        let keys = node.map_or(&[][..], Node::entries).iter();
+        let known = keys.filter_map(|(key, _)| {
+            let after = rest.strip_prefix(&*key.text)?;
+            (after.is_empty() || after.starts_with('.')).then_some(key.text.len())
+        });
+        let end = known.max().or(rest.find('.')).unwrap_or(rest.len());
+        let segment = &rest[..end];
+        segments.push(segment);
+        let Some(after) = rest.get(end + 1..) else {
+            return segments;
+        };
+        node = node.and_then(|node| match &node.kind {
+            NodeKind::List(items) => {
+                let item = &items[element(items, segment).ok()?];
+                item.get(segment).or(Some(item))
+            }
+            _ => node.get(segment),
+        });
+        rest = after;
+    }
 }
 
 fn placed((key, value): &(Key, Node)) -> (&Node, Span) {
@@ -79,7 +106,7 @@ enum PathTarget {
 
 /// Puts a value at a path, which is written at `at`.
 pub(crate) fn put(root: &mut Node, path: &str, value: Node, at: Span) -> Result<(), Problem> {
-    let segments: Vec<&str> = path.split('.').collect();
+    let segments = segments(root, path);
     let mut node = root;
     let mut start = at.start;
     for (index, segment) in segments.iter().enumerate() {
@@ -88,6 +115,9 @@ pub(crate) fn put(root: &mut Node, path: &str, value: Node, at: Span) -> Result<
             end: start + segment.len() as u32,
             ..at
         };
+        if let Some(assumed) = passed(node, segment) {
+            *node = assumed.clone();
+        }
         let found = locate(node, &segments, index, here)?;
         node = follow(node, found, segment, here);
         start = here.end + 1;

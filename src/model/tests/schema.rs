@@ -374,7 +374,10 @@ fn it_refuses_what_the_reader_refuses_by_its_shape() {
 }
 
 /// Values from all parts of models, valid and invalid.
-const WORDS: [&str; 75] = [
+const WORDS: [&str; 78] = [
+    "{assumed: 7, between: [1, 8]}",
+    "{assumed: 5ms, between: [1ms, 1s], see: the manual}",
+    "{assumed: async, or: [blocking]}",
     "0",
     "1",
     "7",

@@ -29,7 +29,7 @@ const MOST_NAMED: usize = 4;
 /// The page: the answers first, then the curve behind each, then how they were measured.
 pub fn capacity_page(record: &Capacity, style: &Style) -> String {
     Page::write(style, |page| {
-        let title = format!("Capacity of {} for {}", record.model, record.workload);
+        let title = format!("Capacity of {} for {}", record.model, record.grown());
         for case in &record.cases {
             match case.without.as_str() {
                 "" => page.item(Tone::Heading, 0, &title),
@@ -55,6 +55,12 @@ pub fn capacity_page(record: &Capacity, style: &Style) -> String {
             match case.without.as_str() {
                 "" => page.heading("Latency against load"),
                 lost => page.heading(&format!("Latency against load without {lost}")),
+            }
+            if let Some(largest) = record.mix.first() {
+                let (name, share) = (&largest.workload, percent(largest.share));
+                let text =
+                    format!("the figures are those of `{name}`, which is {share} of the load");
+                page.item(Tone::Faint, 2, &text);
             }
             curve(record, case, page);
         }

@@ -105,6 +105,7 @@ pub(crate) fn record() -> Capacity {
         workload: "users".into(),
         seed: 7,
         simulated_s: 60.0,
+        mix: Vec::new(),
         own_load: 30.0,
         within: 0.02,
         precise: false,

@@ -180,7 +180,7 @@ fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<R
     let loads = curves.iter().flat_map(|curve| curve.x.iter().flatten());
     let most = loads.copied().chain(bands.iter().map(|band| band.to));
     let x = Axis::from_zero(ValueFormat::Rate, most);
-    let x = x.named(format!("load of {}", record.workload));
+    let x = x.named(format!("load of {}", record.grown()));
     let title = format!("{what} of {} against load", record.workload);
     Plot {
         group: "load",

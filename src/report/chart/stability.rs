@@ -43,7 +43,7 @@ pub(crate) fn picture(record: &Stability) -> Picture {
         source: record.model.clone(),
         body: Body::Maps(Maps {
             down: "trigger duration".to_owned(),
-            across: format!("load of {}", record.workload),
+            across: format!("load of {}", record.grown()),
             rows: triggers.iter().map(|(s, t)| name(record, s, t)).collect(),
             columns: record.loads.iter().map(|rate| load(*rate)).collect(),
             maps: vec![map],

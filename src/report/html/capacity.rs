@@ -17,7 +17,8 @@ pub(super) fn report(record: &Capacity, about: &About) -> String {
     let mut plots = Plots::default();
     let title = about.title(&format!(
         "Capacity of {} for {}",
-        record.model, record.workload
+        record.model,
+        record.grown()
     ));
     let head = html! {
         (facts(record))

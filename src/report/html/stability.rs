@@ -15,7 +15,8 @@ use study::stability::{SettingRecord, Stability};
 pub(super) fn report(record: &Stability, about: &About) -> String {
     let title = about.title(&format!(
         "Stability of {} under {}",
-        record.model, record.workload
+        record.model,
+        record.grown()
     ));
     let head = html! {
         (facts(record))

@@ -15,7 +15,7 @@ const LEAST_DEGRADED: f64 = 0.01;
 /// The page: the stable loads, then the outcome of every trigger, then how it was measured.
 pub fn stability_page(record: &Stability, style: &Style) -> String {
     Page::write(style, |page| {
-        let title = format!("Stability of {} under {}", record.model, record.workload);
+        let title = format!("Stability of {} under {}", record.model, record.grown());
         page.item(Tone::Heading, 0, &title);
         let (trigger, time) = (record.trigger.join(" and "), seconds(record.begins_s));
         page.item(Tone::Plain, 2, &format!("trigger: {trigger} at {time}"));

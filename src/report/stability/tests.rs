@@ -59,6 +59,7 @@ fn record(triggers: usize) -> Stability {
         replications: 8,
         simulated_s: 600.0,
         window_s: 5.0,
+        mix: Vec::new(),
         own_load: 200.0,
         healthy: 0.9,
         slowest_ms: Some(400.0),

@@ -152,9 +152,7 @@ impl Search<'_> {
             (None, _) => (Outcome::Below, None),
         };
         let runner = &self.runner;
-        let recorded = |point: &MeasuredLoad| {
-            recorded(point, runner.load.name(), runner.metrics, runner.objectives)
-        };
+        let recorded = |point: &MeasuredLoad| recorded(point, runner);
         let loads: Vec<LoadRecord> = tested.iter().map(recorded).collect();
         let limit = high.and_then(|high| tested.iter().find(|point| point.load == high));
         // If nothing limits the load, the highest one shows what comes closest.

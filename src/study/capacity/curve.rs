@@ -3,7 +3,7 @@
 use super::record::{Bounded, Latencies, LoadRecord, ObjectiveAtLoad};
 use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
-use crate::metrics::{Metric, find_metric};
+use crate::metrics::find_metric;
 use crate::objectives::{Judgement, Objective, Objectives, Verdict};
 use crate::record::Estimate;
 use crate::replicator::summary;
@@ -127,12 +127,15 @@ pub(super) fn missed_objectives(objectives: &Objectives, judgement: &Judgement) 
 }
 
 /// The record of one load.
-pub(super) fn recorded(
-    tested: &MeasuredLoad,
-    workload: &str,
-    metrics: &[Metric],
-    objectives: &Objectives,
-) -> LoadRecord {
+pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRecord {
+    let (workload, metrics, objectives) = (runner.load.name(), runner.metrics, runner.objectives);
+    let throughputs = runner.throughputs();
+    let throughput = (tested.runs.iter()).filter_map(|run| {
+        throughputs
+            .iter()
+            .map(|at| run.values[*at])
+            .sum::<Option<f64>>()
+    });
     let of = |what: &str| match find_metric(metrics, &format!("{workload}.{what}")) {
         Some(at) => Estimate::of(&summary(&tested.runs, at), metrics[at].unit),
         None => Estimate::default(),
@@ -149,7 +152,7 @@ pub(super) fn recorded(
         searched: tested.searched,
         verdict: tested.judgement.verdict,
         cut: tested.runs.iter().find_map(|run| run.cut.clone()),
-        throughput: of("throughput"),
+        throughput: Estimate::of(&throughput.collect(), metrics[throughputs[0]].unit),
         availability: of("availability"),
         degraded: of("degraded"),
         latency_ms: Latencies {

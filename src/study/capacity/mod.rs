@@ -39,7 +39,7 @@ const CONFIDENCE: f64 = 0.95;
 /// The settings of a search for the capacity.
 #[derive(Clone, Debug)]
 pub struct CapacityPlan {
-    /// The workload whose load is varied; not needed if only one has a rate.
+    /// The workload whose load is varied; otherwise all that have a rate.
     pub workload: Option<String>,
     /// The losses, each of which is a case of its own.
     pub without: Vec<Loss>,
@@ -119,6 +119,7 @@ pub fn capacity(
         stopped: progress.is_stopped().then(|| stopped(&found, wanted)),
         model: model.name.clone(),
         workload: load.name().to_owned(),
+        mix: load.mix(),
         seed: plan.seed.unwrap_or(model.run.seed),
         simulated_s: model.run.duration.as_secs_f64(),
         own_load: load.own(),

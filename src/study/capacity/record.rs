@@ -2,6 +2,7 @@
 //!
 //! Loads are requests per second, shares 0..=1, times milliseconds, as in the results of a run.
 
+use crate::load::{Share, grown};
 use crate::objectives::{Objective, Verdict};
 use crate::record::Estimate;
 use schemars::JsonSchema;
@@ -17,6 +18,10 @@ pub struct Capacity {
     pub model: String,
     /// The workload whose load was varied.
     pub workload: String,
+    /// If several workloads grew together: their shares. Loads are then those of all of them, and `workload` is the
+    /// largest.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mix: Vec<Share>,
     /// The seed of every load: replication r of one has the same draws as replication r of any other.
     pub seed: u64,
     /// Simulated seconds of one replication, including the warm-up.
@@ -37,6 +42,13 @@ pub struct Capacity {
     pub warnings: Vec<String>,
     /// Violated invariants of stormglass itself; 0 in sound runs.
     pub violations: u64,
+}
+
+impl Capacity {
+    /// What grew: the name of a workload, or "all workloads".
+    pub fn grown(&self) -> &str {
+        grown(&self.workload, &self.mix)
+    }
 }
 
 /// The complete system, or the system without some instances.
@@ -150,7 +162,7 @@ pub struct LoadRecord {
     /// objective.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cut: Option<String>,
-    /// Successful requests of the workload per second.
+    /// Successful requests per second, of all workloads that grew.
     pub throughput: Estimate,
     /// The workload's successful requests ÷ ended requests.
     pub availability: Estimate,

@@ -62,6 +62,12 @@ impl MeasuredLoad {
 }
 
 impl LoadRunner<'_> {
+    /// The positions of the throughputs of the workloads that grow.
+    pub(super) fn throughputs(&self) -> Vec<usize> {
+        let position = |name| find_metric(self.metrics, &format!("{name}.throughput"));
+        self.load.names().filter_map(position).collect()
+    }
+
     /// Prepares a load.
     pub(super) fn prepare(&self, model: &Model, load: f64) -> Result<MeasuredLoad, StudyError> {
         let mut model = self.load.at(model, load);
@@ -154,11 +160,11 @@ impl LoadRunner<'_> {
             let name = &self.metrics[*at].name;
             name.starts_with("services.") && name.ends_with(".utilization")
         });
-        let throughput = find_metric(self.metrics, &format!("{}.throughput", self.load.name()));
+        let throughputs = self.throughputs();
         Ok(RoughResult {
             reading: self.objectives.reading(load, &done),
             busiest: busy.map(mean).fold(0.0, f64::max),
-            served: throughput.map_or(0.0, mean) / load,
+            served: throughputs.into_iter().map(mean).sum::<f64>() / load,
             full: !is_short,
         })
     }

@@ -32,7 +32,7 @@ const BEYOND: f64 = 1.1;
 /// The settings of a stability study.
 #[derive(Clone, Debug)]
 pub struct StabilityPlan {
-    /// The workload whose load is varied; not needed if only one has a rate.
+    /// The workload whose load is varied; otherwise all that have a rate.
     pub workload: Option<String>,
     /// The loads of the map, above 0. Without any there are `points` loads, evenly up to a little above the
     /// capacity.
@@ -81,7 +81,7 @@ pub fn stability(
     }
     let load = Load::of(first, plan.workload.as_deref())?;
     let slowest = first.slo.latency.iter().map(|(_, limit)| *limit).max();
-    let runner = MapRunner::new(plan, load.workload(), slowest, progress);
+    let runner = MapRunner::new(plan, load.workloads(), slowest, progress);
     runner.foresee(first, settings.len() * lengths.len());
 
     let mut violations = 0;
@@ -129,6 +129,7 @@ pub fn stability(
         stopped,
         model: first.name.clone(),
         workload: load.name().to_owned(),
+        mix: load.mix(),
         seed: plan.seed.unwrap_or(first.run.seed),
         replications: plan.replications,
         simulated_s: first.run.duration.as_secs_f64(),

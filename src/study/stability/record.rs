@@ -3,6 +3,7 @@
 //! Loads are requests per second, times seconds, shares 0..=1.
 
 use crate::keywords::keywords;
+use crate::load::{Share, grown};
 use crate::record::Estimate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -17,6 +18,10 @@ pub struct Stability {
     pub model: String,
     /// The workload whose load was varied, and whose requests are judged.
     pub workload: String,
+    /// If several workloads grew together: their shares. Loads are then those of all of them, and `workload` is the
+    /// largest.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mix: Vec<Share>,
     /// The seed of every run.
     pub seed: u64,
     /// The replications of every cell.
@@ -47,6 +52,13 @@ pub struct Stability {
     pub warnings: Vec<String>,
     /// Violated invariants of stormglass itself; 0 in sound runs.
     pub violations: u64,
+}
+
+impl Stability {
+    /// What grew: the name of a workload, or "all workloads".
+    pub fn grown(&self) -> &str {
+        grown(&self.workload, &self.mix)
+    }
 }
 
 /// The results for one setting.

@@ -22,7 +22,7 @@ const FAR: f64 = 4.0;
 
 /// What the runs of a study have in common.
 pub(super) struct MapRunner<'a> {
-    workload: usize,
+    workloads: &'a [usize],
     options: Options,
     health: Health,
     plan: &'a StabilityPlan,
@@ -64,16 +64,16 @@ impl LoadResult {
 }
 
 impl<'a> MapRunner<'a> {
-    /// For this workload, whose median latency is at most `slowest` in a healthy system.
+    /// For these workloads, whose median latency is at most `slowest` in a healthy system.
     pub(super) fn new(
         plan: &'a StabilityPlan,
-        workload: usize,
+        workloads: &'a [usize],
         slowest: Option<Duration>,
         progress: &'a Progress,
     ) -> Self {
         let share = plan.healthy;
         Self {
-            workload,
+            workloads,
             options: Options::seeded(plan.seed),
             health: Health { share, slowest },
             plan,
@@ -232,13 +232,15 @@ impl<'a> MapRunner<'a> {
                     return None;
                 }
                 let span = (from, schedule.end);
-                let time =
-                    self.health
-                        .recovery(&pooled.windows, self.workload, schedule.window, span);
+                let (windows, length) = (&pooled.windows, schedule.window);
+                let time = (self.workloads.iter()).try_fold(Duration::ZERO, |latest, workload| {
+                    Some(latest.max(self.health.recovery(windows, *workload, length, span)?))
+                });
                 let cut = matches!(simulated.ended.reason, EndReason::Limit(_));
                 let time = time.filter(|_| !cut).map(Duration::as_secs_f64);
                 let degraded =
-                    Degraded::at_end(&pooled.windows, self.workload, schedule.window, span);
+                    |workload: &usize| Degraded::at_end(windows, *workload, length, span);
+                let degraded = self.workloads.iter().map(degraded).sum();
                 Some((time, degraded, simulated.violations.len() as u64))
             })
             .collect();

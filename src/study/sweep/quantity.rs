@@ -2,6 +2,7 @@
 //! tables store them.
 
 use crate::keywords::keywords;
+use model::{Dimension, parse_quantity};
 
 keywords! {
     /// The type of all values of an axis. Times are converted to milliseconds and rates to per second, as in all
@@ -42,19 +43,12 @@ impl ValueType {
 
     /// A value as a number of this type; `None` if it is not one.
     pub fn number(self, value: &str) -> Option<f64> {
-        let (number, unit) = parts(value)?;
-        match (self, unit) {
-            (Self::Integer | Self::Number | Self::Ratio, "") => number.parse().ok(),
-            (Self::Ratio, "%") => shifted(number, -2),
-            (Self::Ms, "ns") => shifted(number, -6),
-            (Self::Ms, "us") => shifted(number, -3),
-            (Self::Ms, "ms") => number.parse().ok(),
-            (Self::Ms, "s") => shifted(number, 3),
-            (Self::Ms, "m") => shifted(number, 3).map(|n| n * 60.0),
-            (Self::Ms, "h") => shifted(number, 3).map(|n| n * 3600.0),
-            (Self::PerS, "/s") => number.parse().ok(),
-            (Self::PerS, "/min") => number.parse::<f64>().ok().map(|n| n / 60.0),
-            (Self::PerS, "/h") => number.parse::<f64>().ok().map(|n| n / 3600.0),
+        match (self, parse_quantity(value)?) {
+            (Self::Integer | Self::Number, _) if value.ends_with('%') => None,
+            (Self::Integer | Self::Number | Self::Ratio, (Dimension::Number, number))
+            | (Self::Number, (Dimension::Factor, number))
+            | (Self::Ms, (Dimension::Duration, number))
+            | (Self::PerS, (Dimension::Rate, number)) => Some(number),
             _ => None,
         }
     }
@@ -63,24 +57,7 @@ impl ValueType {
 /// The number that a value stands for: in milliseconds, per second, as a share, or unchanged, so that equal
 /// types can be compared; `None` for text.
 pub fn number(text: &str) -> Option<f64> {
-    let text = text.trim();
-    [ValueType::Ratio, ValueType::Ms, ValueType::PerS]
-        .into_iter()
-        .find_map(|kind| kind.number(text))
-}
-
-/// The digits and what follows them.
-fn parts(text: &str) -> Option<(&str, &str)> {
-    let end = text
-        .find(|c: char| !(c.is_ascii_digit() || matches!(c, '.' | '-')))
-        .unwrap_or(text.len());
-    let (number, unit) = text.split_at(end);
-    number.parse::<f64>().ok().map(|_| (number, unit))
-}
-
-/// Shifts a decimal number by powers of ten, rounding only once: `99.9` shifted by -2 is 0.999.
-fn shifted(number: &str, by: i32) -> Option<f64> {
-    format!("{number}e{by}").parse().ok()
+    parse_quantity(text.trim()).map(|(_, number)| number)
 }
 
 #[cfg(test)]
@@ -91,6 +68,7 @@ mod tests {
     fn values_are_converted_to_one_unit() {
         assert_eq!(number("1.5s"), Some(1500.0));
         assert_eq!(number("2m"), Some(120_000.0));
+        assert_eq!(number("1m30s"), Some(90_000.0));
         assert_eq!(number("20%"), Some(0.2));
         assert_eq!(number("120/min"), Some(2.0));
         assert_eq!(number("full"), None);

@@ -70,9 +70,9 @@ struct Task {
     finished: bool,
 }
 
-/// The plan with this number of tasks as indented JSON, without a newline at the end.
+/// The plan with this number of tasks as indented JSON, without a newline at the end. `sets` are those of the command line.
 #[inline]
-pub fn tasks(outline: &Outline, store: &CellStore, shards: u32) -> String {
+pub fn tasks(outline: &Outline, store: &CellStore, shards: u32, sets: &[model::Set]) -> String {
     let folder = store.folder().display().to_string();
     let there: Vec<bool> = outline
         .cells
@@ -91,18 +91,23 @@ pub fn tasks(outline: &Outline, store: &CellStore, shards: u32) -> String {
         let is_recorded = record.is_some_and(|record| record.sweep.plan == outline.plan);
         let which = format!("{shard}/{shards}");
         let file = &*outline.experiment.file;
+        let mut command: Vec<String> = words(&[
+            "stormglass",
+            "sweep",
+            file,
+            "--shard",
+            &which,
+            "--out",
+            &folder,
+        ]);
+        command.extend(
+            sets.iter()
+                .flat_map(|set| ["--set".to_owned(), set.to_string()]),
+        );
         Task {
             shard,
             of: shards,
-            command: words(&[
-                "stormglass",
-                "sweep",
-                file,
-                "--shard",
-                &which,
-                "--out",
-                &folder,
-            ]),
+            command,
             finished: is_recorded && cells.iter().all(|cell| there[*cell]),
             cells,
             files,

@@ -274,7 +274,7 @@ replications: {min: 2, max: 3, until: {metric: users.availability, half_width: 1
     let store = CellStore::new(&folder);
     for (text, schema) in [
         (manifest(&plan.outline, &record), manifest_schema()),
-        (tasks(&plan.outline, &store, 3), plan_schema()),
+        (tasks(&plan.outline, &store, 3, &[]), plan_schema()),
     ] {
         let [value, schema] = [text, schema].map(|text| serde_json::from_str(&text).unwrap());
         crate::testing::conforms_to(&value, &schema);

@@ -114,7 +114,7 @@ fn bad_input_is_answered_with_what_is_allowed() {
         (&["never.yaml"], "never.yaml:1"),
         (&["db.yaml", "--trigger", "190s"], "no time to recover"),
         (&["db.yaml", "--trigger", "10"], "such as `500ms`"),
-        (&["db.yaml", "--load", "100"], "such as `150/s`"),
+        (&["db.yaml", "--load", "100"], "such as `300/s`"),
         (&["db.yaml", "--healthy", "120%"], "not a share"),
         (&["db.yaml", "--workload", "usrs"], "did you mean `users`?"),
         (

@@ -1,6 +1,7 @@
 //! Every section of the model language, with its defaults and limits.
 
 mod admission;
+mod assumptions;
 mod breakers;
 mod changes;
 mod connections;
@@ -8,6 +9,7 @@ mod custom;
 mod distributions;
 mod files;
 mod limits;
+mod load;
 mod objectives;
 mod places;
 mod policies;

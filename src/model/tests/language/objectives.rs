@@ -63,7 +63,7 @@ fn invalid_objectives() {
         ("{workloads: {robot: {availability: 9%}}}", "robot"),
         ("{queues: {job: {delay: {p99: 1s}}}}", "job"),
         ("{queues: {jobs: {}}}", "`delay` is missing"),
-        ("{availability: 9%, period: 0d}", "1 to 36500 days"),
+        ("{availability: 9%, period: 0d}", "above 0"),
         (
             "{latency: {p99: 1s}, period: 30d}",
             "`period` needs `availability` or `degraded`",
