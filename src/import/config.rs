@@ -236,6 +236,7 @@ fn read_all(callers: Vec<Caller>, files: &Files, system: &mut System) {
         }
         files.resolve(&mut caller.document);
         (caller.format.read)(caller.file, &caller.document, files, system);
+        caller.document.dismiss(caller.format.harmless);
         unread::note_unread(&caller.document, system);
     }
 }

@@ -196,6 +196,7 @@ impl ComposeServices {
 
     pub(crate) fn note_unread(&self, system: &mut System) {
         for service in &self.services {
+            service.node.dismiss(super::unread::harmless::COMPOSE);
             note_unread(&service.node, system);
         }
     }

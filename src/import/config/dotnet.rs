@@ -112,7 +112,7 @@ impl<'a> Calls<'a> {
                 self.add(key, value);
             }
             let is_address = name == "ConnectionStrings" || names_address(key);
-            if value.text().is_some() && is_address && !is_own_address(key) {
+            if is_address && value.text().is_some() && !is_own_address(key) {
                 self.addresses.push((name, key, value));
             }
         }

@@ -3,6 +3,7 @@
 use super::files::Files;
 use super::proxies::Proxy;
 use super::tree::Node;
+use super::unread::harmless;
 use super::{dotnet, envoy, grpc, haproxy, nginx, prometheus, resilience4j, servers};
 use crate::system::System;
 
@@ -13,6 +14,8 @@ pub(super) struct Format {
     pub(super) proxy: Option<Describe>,
     /// Whether a document may hold for a profile only.
     pub(super) has_profiles: bool,
+    /// Its keys that have no effect on behaviour.
+    pub(super) harmless: &'static str,
 }
 
 /// Adds the content of a document to the system.
@@ -27,6 +30,7 @@ impl Format {
             read,
             proxy: None,
             has_profiles: false,
+            harmless: "",
         }
     }
 
@@ -39,25 +43,32 @@ impl Format {
 
     /// The settings of a server, which are read together with its command line.
     pub(super) const fn server(name: &'static str) -> Self {
-        Self::caller(name, |_, _, _, _| {})
+        Self::caller(name, |_, _, _, _| {}).dismissing(harmless::SERVERS)
+    }
+
+    const fn dismissing(self, harmless: &'static str) -> Self {
+        Self { harmless, ..self }
     }
 
     const fn spring(name: &'static str) -> Self {
         Self {
             has_profiles: true,
+            harmless: harmless::SPRING,
             ..Self::caller(name, resilience4j::add)
         }
     }
 }
 
-static ENVOY: Format = Format::proxy("Envoy", envoy::add, envoy::describe);
+static ENVOY: Format =
+    Format::proxy("Envoy", envoy::add, envoy::describe).dismissing(harmless::ENVOY);
 static HAPROXY: Format = Format::proxy("HAProxy", haproxy::add, haproxy::describe);
 static NGINX: Format = Format::proxy("nginx", nginx::add, nginx::describe);
 static GRPC: Format = Format::caller("gRPC's service config", grpc::add);
 static RESILIENCE4J: Format = Format::spring("Resilience4j");
 static SPRING: Format = Format::spring("Spring");
-pub(super) static PROMETHEUS: Format = Format::caller("Prometheus", prometheus::add);
-pub(super) static DOTNET: Format = Format::caller(".NET", dotnet::add);
+pub(super) static PROMETHEUS: Format =
+    Format::caller("Prometheus", prometheus::add).dismissing("*");
+pub(super) static DOTNET: Format = Format::caller(".NET", dotnet::add).dismissing(harmless::DOTNET);
 
 /// The content of a text that is neither YAML nor JSON, if its format is known.
 pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {

@@ -70,6 +70,7 @@ impl Rules {
             virtual_service(rule, &destinations, files, system);
         }
         for rule in self.destinations.iter().chain(&self.routes) {
+            rule.dismiss(super::unread::harmless::ISTIO);
             note_unread(rule, system);
         }
     }

@@ -287,7 +287,7 @@ impl Reader<'_> {
             .text()
             .map_or(String::new(), |port| format!(":{port}"));
         for (key, value) in section.entries() {
-            let Some(text) = value.text().filter(|_| names_address(key)) else {
+            let Some(text) = names_address(key).then(|| value.text()).flatten() else {
                 continue;
             };
             let text = match key.as_str() {

@@ -25,6 +25,8 @@ struct Usage(AtomicU8);
 const ASKED: u8 = 1;
 const TRIED: u8 = 2;
 const UNDERSTOOD: u8 = 4;
+/// A reader knows that it has no effect, or has said itself what became of it.
+const DISMISSED: u8 = 8;
 
 impl Clone for Usage {
     fn clone(&self) -> Self {
@@ -195,8 +197,41 @@ impl Node {
 
     /// Says that nothing in this node needs to be listed as left out.
     pub(crate) fn dismiss_all(&self) {
-        self.used.0.fetch_or(ASKED | UNDERSTOOD, Ordering::Relaxed);
-        self.children().for_each(Self::dismiss_all);
+        self.used.0.fetch_or(DISMISSED, Ordering::Relaxed);
+    }
+
+    /// Dismisses the keys at any depth whose paths end like one of these, which spaces separate: `image ports.name
+    /// x-*`. Lists are no part of a path; case, `-` and `_` do not count; `*` ends a key that may go on.
+    pub(crate) fn dismiss(&self, paths: &str) {
+        let paths = paths
+            .split_whitespace()
+            .map(|path| path.rsplit('.').collect());
+        self.dismiss_below(&mut Vec::new(), &paths.collect::<Vec<_>>());
+    }
+
+    fn dismiss_below<'a>(&'a self, path: &mut Vec<&'a str>, ends: &[Vec<&str>]) {
+        let fits = |(wanted, key): (&&str, &&str)| match wanted.strip_suffix('*') {
+            Some(start) => key
+                .get(..start.len())
+                .is_some_and(|own| own.eq_ignore_ascii_case(start)),
+            None => units::is_same_name(wanted, key),
+        };
+        let is_end = |end: &Vec<&str>| {
+            end.len() <= path.len() && end.iter().zip(path.iter().rev()).all(fits)
+        };
+        if ends.iter().any(is_end) {
+            return self.dismiss_all();
+        }
+        for (at, child) in self.children().enumerate() {
+            let depth = path.len();
+            path.extend(self.entries().get(at).map(|(key, _)| &**key));
+            child.dismiss_below(path, ends);
+            path.truncate(depth);
+        }
+    }
+
+    pub(crate) fn is_dismissed(&self) -> bool {
+        self.used.0.load(Ordering::Relaxed) & DISMISSED != 0
     }
 
     /// Whether it had to be a number or a time, and is none.

@@ -69,6 +69,15 @@ pub(crate) fn letters(name: &str) -> String {
     letters.map(|c| c.to_ascii_lowercase()).collect()
 }
 
+/// Whether two names are the same but for case, `-` and `_`.
+pub(crate) fn is_same_name(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|name| {
+        let letters = name.bytes().filter(|b| !matches!(b, b'-' | b'_'));
+        letters.map(|b| b.to_ascii_lowercase())
+    });
+    one.eq(other)
+}
+
 /// The text behind base64, as in Kubernetes' secrets.
 pub(crate) fn decoded(text: &str) -> Option<String> {
     const DIGITS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";

@@ -1,113 +1,55 @@
-//! Tells which settings have no counterpart in a model: those about behaviour for which no reader has asked. And
-//! those whose values cannot be read.
+//! Lists what no reader took from a file: every key, unless a reader has dismissed it, and every value that cannot be
+//! read.
+
+pub(super) mod harmless;
 
 use super::tree::{Node, Value};
 use super::units;
 use crate::sorted_map::SortedMap;
 use crate::system::System;
 
-/// Words in the names of settings about behaviour.
-const WORDS: [&str; 35] = [
-    "timeout",
-    "interval",
-    "retries",
-    "retry",
-    "attempts",
-    "tries",
-    "max",
-    "min",
-    "limit",
-    "connections",
-    "threshold",
-    "duration",
-    "delay",
-    "period",
-    "backoff",
-    "window",
-    "percent",
-    "ratio",
-    "weight",
-    "replicas",
-    "memory",
-    "cpu",
-    "grace",
-    "pool",
-    "ttl",
-    "budget",
-    "concurren",
-    "burst",
-    "seconds",
-    "mirror",
-    "affinity",
-    "keepalive",
-    "cache",
-    "processes",
-    "thread",
-];
-/// Sections about something else.
-const OTHERS: [&str; 30] = [
-    "metadata",
-    "status",
-    "labels",
-    "annotations",
-    "env",
-    "environment",
-    "command",
-    "args",
-    "entrypoint",
-    "volumes",
-    "volumeMounts",
-    "volumeClaimTemplates",
-    "image",
-    "ports",
-    "secrets",
-    "configs",
-    "networks",
-    "logging",
-    "test",
-    "access_log",
-    "tracing",
-    "admin",
-    "transport_socket",
-    "tls",
-    "strategy",
-    "data",
-    "selector",
-    "x-logging",
-    "securityContext",
-    "build",
-];
-
-/// Notes the settings in a document for which nothing has asked.
+/// Notes the keys in a document that no reader has asked for or dismissed. Of a section of which nothing was read,
+/// only the section is named.
 pub(super) fn note_unread(node: &Node, system: &mut System) {
     for (key, value) in node.entries() {
-        if OTHERS.contains(&&**key) {
-            continue;
-        }
-        match &value.value {
-            Value::Text(text) if !value.is_used() && is_behaviour(key, text) => {
-                add_unread(key, value, system)
-            }
-            Value::Text(text)
-                if value.is_malformed() && !matches!(&**text, "" | "true" | "false") =>
-            {
-                system.note_at(value, malformed(key, text));
-            }
-            _ => note_unread(value, system),
-        }
-    }
-    if let Value::List(items) = &node.value {
-        items.iter().for_each(|item| note_unread(item, system));
+        note_value(key, value, system);
     }
 }
 
-/// The same for a format of directives: those that are not among the ones that are `read`.
+fn note_value(key: &str, value: &Node, system: &mut System) {
+    match &value.value {
+        _ if value.is_dismissed() => {}
+        Value::Text(text) if value.is_malformed() && !matches!(&**text, "" | "true" | "false") => {
+            system.note_at(value, malformed(key, text));
+        }
+        _ if !is_touched(value) && is_set(value) => add_unread(key, value, system),
+        Value::List(items) => items.iter().for_each(|item| note_value(key, item, system)),
+        _ => note_unread(value, system),
+    }
+}
+
+/// Whether anything in a node was read or dismissed.
+fn is_touched(node: &Node) -> bool {
+    node.is_used() || node.is_dismissed() || node.children().any(is_touched)
+}
+
+/// An empty map may switch something on; an empty text or list does not.
+fn is_set(node: &Node) -> bool {
+    match &node.value {
+        Value::Null => false,
+        Value::Text(text) => !text.is_empty(),
+        Value::List(items) => !items.is_empty(),
+        Value::Map(_) => true,
+    }
+}
+
+/// The same for a format of directives: all that are neither `read` nor harmless.
 pub(super) fn note_unread_directives(directives: &[&Node], read: &[&str], system: &mut System) {
     for directive in directives {
         let text = directive.str();
         let known = |read: &&str| {
             text.strip_prefix(read)
-                .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+                .is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', '\t', ';']))
         };
         let mut words = text.split_whitespace();
         let mut key = words.next().unwrap_or_default().to_owned();
@@ -124,19 +66,41 @@ pub(super) fn note_unread_directives(directives: &[&Node], read: &[&str], system
             if is_number && !value.is_empty() && units::nanos(value, 1.0).is_none() {
                 system.note_at(directive, malformed(&key, value));
             }
-        } else if is_behaviour(&key, text) {
+        } else if !key.is_empty() && !harmless::DIRECTIVES.iter().any(known) {
             add_unread(&key, directive, system);
         }
     }
 }
 
 fn add_unread(key: &str, node: &Node, system: &mut System) {
-    let setting = (node.file().to_owned(), key.to_owned());
+    let setting = (node.file().to_owned(), shown(key).to_owned());
     system.unread.entry(setting).push(node.line);
 }
 
+/// A key, if it looks like the name of a setting: a token or a line of a certificate may stand where a key should.
+fn shown(key: &str) -> &str {
+    let is_plain = |c: char| c.is_alphanumeric() || " _-./@".contains(c);
+    let digits = key.bytes().filter(u8::is_ascii_digit).count();
+    if key.len() <= 60 && digits <= 3 && key.chars().all(is_plain) {
+        key
+    } else {
+        "…"
+    }
+}
+
 fn malformed(key: &str, value: &str) -> String {
-    format!("`{value}` is not a valid value for `{key}`: the default is used")
+    const SECRETS: [&str; 5] = ["pass", "pwd", "secret", "key", "credential"];
+    let name = key.to_ascii_lowercase();
+    let is_safe = value.len() <= 16 && !SECRETS.iter().any(|word| name.contains(word));
+    let value = if is_safe {
+        format!("`{value}`")
+    } else {
+        "this".into()
+    };
+    format!(
+        "{value} is not a valid value for `{}`: the default is used",
+        shown(key)
+    )
 }
 
 /// Notes all of them, by file.
@@ -158,12 +122,4 @@ pub(super) fn note_all(system: &mut System) {
         );
         system.note(&**file, text);
     }
-}
-
-/// Whether a setting with this name and value says how something behaves under load or in a failure.
-fn is_behaviour(key: &str, value: &str) -> bool {
-    let key = key.to_ascii_lowercase();
-    let has_value =
-        value.contains(|c: char| c.is_ascii_digit()) || matches!(value, "true" | "ClientIP");
-    has_value && WORDS.iter().any(|word| key.contains(word))
 }

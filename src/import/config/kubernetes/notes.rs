@@ -2,7 +2,7 @@
 
 use super::super::addresses;
 use super::super::tree::Node;
-use super::super::unread::note_unread;
+use super::super::unread::{harmless, note_unread};
 use super::pods::{containers, cpu, main_container, pod};
 use super::{Manifests, Workload};
 use crate::sorted_map::SortedMap;
@@ -45,6 +45,7 @@ impl Manifests {
         let text = "of pods have no counterpart in the model, and are left out";
         system.note_list(&left_out.keys(), text);
         for scaler in &self.autoscalers {
+            scaler.dismiss(harmless::KUBERNETES);
             note_unread(scaler, system);
         }
         self.note_workloads(system);
@@ -54,6 +55,7 @@ impl Manifests {
     fn note_workloads(&self, system: &mut System) {
         let (mut unlimited, mut unprobed, mut uncounted) = (Vec::new(), Vec::new(), Vec::new());
         for workload in &self.workloads {
+            workload.node.dismiss(harmless::KUBERNETES);
             note_unread(&workload.node, system);
             if workload.node.get("kind").text() == Some("DaemonSet") {
                 let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";

@@ -1,0 +1,73 @@
+//! Keys that have no effect on how a system behaves under load or in a failure, by format. Each is the end of a path;
+//! see [`Node::dismiss`](super::Node::dismiss).
+
+/// The variables of a container are judged where they are read, by `servers`.
+pub(crate) const COMPOSE: &str = "image build platform pull_policy container_name hostname domainname labels annotations \
+    environment env_file command entrypoint working_dir user group_add volumes volumes_from tmpfs configs secrets ports \
+    expose networks network_mode links extra_hosts dns depends_on logging tty stdin_open init cap_add cap_drop privileged \
+    read_only security_opt profiles extends develop healthcheck.test x-*";
+
+pub(crate) const KUBERNETES: &str = "apiVersion kind status metadata.name metadata.namespace metadata.labels metadata.uid \
+    metadata.creationTimestamp metadata.generation metadata.resourceVersion metadata.managedFields metadata.selfLink \
+    annotations.kubectl* annotations.deployment* annotations.kompose* annotations.prometheus* annotations.meta* \
+    annotations.checksum* spec.selector spec.serviceName revisionHistoryLimit scaleTargetRef serviceAccount \
+    serviceAccountName automountServiceAccountToken securityContext imagePullSecrets imagePullPolicy volumes volumeMounts \
+    volumeClaimTemplates containers.name containers.image containers.ports containers.env containers.envFrom \
+    containers.command containers.args initContainers.name initContainers.image initContainers.env workingDir \
+    terminationMessagePath terminationMessagePolicy dnsPolicy schedulerName enableServiceLinks httpGet tcpSocket \
+    readinessProbe.exec readinessProbe.grpc livenessProbe.exec livenessProbe.grpc startupProbe.exec startupProbe.grpc";
+
+pub(crate) const ISTIO: &str =
+    "apiVersion kind status metadata http.name headers corsPolicy tls.mode port.number";
+
+pub(crate) const ENVOY: &str = "admin node access_log tracing stats_sinks stats_config transport_socket tls_context stat_prefix \
+    codec_type @type name listeners.address socket_address.protocol cluster_name domains dns_lookup_family \
+    generate_request_id request_headers_to_add response_headers_to_add";
+
+pub(crate) const SPRING: &str = "logging management info springdoc eureka.client eureka.instance server.port server.servlet \
+    server.error server.ssl spring.application spring.profiles spring.config spring.main.banner-mode \
+    spring.main.allow* spring.output spring.jackson spring.messages spring.thymeleaf spring.security spring.flyway \
+    spring.liquibase spring.sql spring.devtools spring.zipkin spring.sleuth spring.jpa.hibernate spring.jpa.show-sql \
+    spring.jpa.database* spring.cloud.config username password driver-class-name pool-name routes.id globalcors \
+    register-health-indicator allow-health-indicator-to-fail event-consumer-buffer-size writable-stack-trace-enabled \
+    subscribe-for-events logger-level";
+
+pub(crate) const DOTNET: &str = "Logging Serilog NLog AllowedHosts ApplicationInsights OpenTelemetry Authentication Jwt* Cors \
+    Swagger* OpenApi AzureAd ConnectionStrings Transforms UpstreamPathTemplate DownstreamScheme BaseUrl $schema";
+
+pub(crate) const SERVERS: &str = "bind listen* port socket http http-socket module callable chdir uid gid user group pidfile \
+    accesslog errorlog log* access* auth* admin_users";
+
+/// How directives of HAProxy and nginx begin.
+pub(super) const DIRECTIVES: [&str; 30] = [
+    "log",
+    "option httplog",
+    "option tcplog",
+    "option dontlognull",
+    "option forwardfor",
+    "stats",
+    "daemon",
+    "user",
+    "group",
+    "chroot",
+    "pidfile",
+    "bind",
+    "errorfile",
+    "listen",
+    "server_name",
+    "access_log",
+    "error_log",
+    "log_format",
+    "pid",
+    "default_type",
+    "charset",
+    "server_tokens",
+    "proxy_set_header",
+    "add_header",
+    "proxy_redirect",
+    "root",
+    "index",
+    "error_page",
+    "ssl_certificate",
+    "ssl_certificate_key",
+];
