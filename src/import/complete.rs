@@ -46,6 +46,7 @@ pub(crate) fn complete(system: &mut System) {
     cycles::cut(system);
     consumers(system);
     workloads(system);
+    crate::splits::apply(system);
     limits(system);
     crate::config::apply_rates(system);
 }

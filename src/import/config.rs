@@ -9,10 +9,13 @@ mod embedded;
 mod envoy;
 mod files;
 mod formats;
+mod gateway_api;
 mod grpc;
 mod haproxy;
+mod ingress;
 mod istio;
 mod kubernetes;
+mod mesh;
 mod nginx;
 mod notation;
 mod prometheus;
@@ -42,7 +45,7 @@ use tree::Node;
 pub(crate) struct Configuration {
     files: Files,
     manifests: kubernetes::Manifests,
-    rules: istio::Rules,
+    rules: mesh::Rules,
     compose: compose::ComposeServices,
     /// The settings of callers and proxies.
     callers: Vec<Caller>,
@@ -138,8 +141,8 @@ impl Configuration {
             }
             return Some("Kubernetes");
         }
-        if version.starts_with("networking.istio.io/") && self.rules.add(document) {
-            return Some("Istio");
+        if let Some(format) = self.rules.add(document) {
+            return Some(format);
         }
         if !version.is_empty() && document.get("kind").exists() {
             self.manifests.add(document);

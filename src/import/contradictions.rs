@@ -9,7 +9,16 @@ use crate::system::{Origin, Sourced, System};
 pub(crate) fn check(system: &mut System) {
     let mut notes = Vec::new();
     for (at, settings) in system.settings.iter().enumerate() {
-        notes.extend(too_long(settings));
+        for slots in [
+            [Slot::Timeout, Slot::Retry, Slot::AttemptTimeout],
+            [
+                Slot::ProxyTimeout,
+                Slot::ProxyRetry,
+                Slot::ProxyAttemptTimeout,
+            ],
+        ] {
+            notes.extend(too_long(settings, slots));
+        }
         let same = |other: &&CallSettings| {
             (&other.from, &other.to, &other.endpoint)
                 == (&settings.from, &settings.to, &settings.endpoint)
@@ -35,11 +44,11 @@ pub(crate) fn check(system: &mut System) {
 }
 
 /// Attempts and pauses that last longer than the time for all of them.
-fn too_long(settings: &CallSettings) -> Option<(String, String)> {
-    let whole = time(settings.layer(Slot::Timeout)?, "timeout: ")?;
-    let retry = settings.layer(Slot::Retry)?;
+fn too_long(settings: &CallSettings, [whole, retry, each]: [Slot; 3]) -> Option<(String, String)> {
+    let whole = time(settings.layer(whole)?, "timeout: ")?;
+    let retry = settings.layer(retry)?;
     let attempts: u32 = word(&retry.value, "attempts: ")?.parse().ok()?;
-    let each = settings.layer(Slot::AttemptTimeout);
+    let each = settings.layer(each);
     let each = each.and_then(|each| time(each, "timeout: ")).unwrap_or(0.0);
     let factor = word(&retry.value, "factor: ").and_then(|text| text.parse().ok());
     let most = time(retry, "max: ").unwrap_or(f64::INFINITY);

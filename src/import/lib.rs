@@ -15,6 +15,7 @@ mod routes;
 mod runtime;
 mod settings;
 mod sorted_map;
+mod splits;
 mod system;
 mod traces;
 mod write;

@@ -19,10 +19,17 @@ pub(crate) enum Slot {
     Bulkhead,
     /// For each attempt.
     AttemptTimeout,
+    /// What Envoy does with each attempt of the application beside which it runs, or on its own.
+    ProxyTimeout,
+    ProxyRetry,
+    ProxyLimit,
+    ProxyAttemptTimeout,
+    /// The limit of the callee's own sidecar.
+    CalleeLimit,
 }
 
 impl Slot {
-    pub(crate) const COUNT: usize = Self::AttemptTimeout as usize + 1;
+    pub(crate) const COUNT: usize = Self::CalleeLimit as usize + 1;
 }
 
 /// The settings of calls to a service.

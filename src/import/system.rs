@@ -68,6 +68,7 @@ pub(crate) struct System {
     /// What spans say about calls: the caller, the service that answered, and the host that was asked.
     pub(crate) hosts_called: Vec<[String; 3]>,
     pub(crate) faults: Vec<Sourced<String>>,
+    pub(crate) splits: Vec<crate::splits::Split>,
     /// Services that load generators call, with the number of users.
     pub(crate) users: Vec<(String, Sourced<u32>)>,
     /// Rates from metrics, kept until all workloads are known.

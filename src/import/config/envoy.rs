@@ -1,20 +1,24 @@
-//! Envoy's static configuration, APIs v2 and v3 (envoy 1.36): routes, retries, limits, faults.
+//! Envoy's static configuration, APIs v2 and v3 (data-plane-api 84e8436, Envoy 1.37): listeners and their routes.
 
-mod clusters;
-
-pub(super) use clusters::limits;
+pub(super) mod clusters;
+pub(super) mod ejection;
+mod filters;
+pub(super) mod policy;
 
 use super::files::Files;
-use super::notation::{self, FlowMap};
+use super::mesh::routes::{self, Route, Target, leave_out};
 use super::proxies::Proxy;
 use super::tree::Node;
-use super::units;
 use crate::distribution::duration;
-use crate::settings::{CallSettings, Slot};
-use crate::system::System;
-use clusters::socket_addresses;
+use crate::routes::Paths;
+use crate::system::{Origin, Sourced, System};
+use clusters::{Cluster, socket_addresses};
+use policy::{Conditions, Policy, Retry};
 
-const UNSET: &str = "not set: Envoy's default";
+/// The origin of what the configuration does not set.
+fn default() -> Origin {
+    Origin::Default("Envoy 1.37".into())
+}
 
 /// The groups of servers, and the ports on which Envoy listens.
 pub(crate) fn describe(file: usize, document: &Node) -> Proxy {
@@ -51,229 +55,257 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         ),
     };
     let resources = document.get("static_resources");
-    let reader = Reader { files, from };
-    let mut services = Vec::new();
-    for cluster in resources.get("clusters").items() {
-        let name = cluster.get("name").str();
-        if let Some(to) = reader.cluster(name, cluster, system) {
-            services.push((name, to));
+    let clusters = resources.get("clusters").items().iter();
+    let clusters = clusters.filter_map(|node| Cluster::read(node, &from, files, system));
+    let reader = Reader {
+        clusters: clusters.collect(),
+        from: &from,
+    };
+    system.service(&from);
+    let mut routes = Vec::new();
+    for listener in resources.get("listeners").items() {
+        reader.filters(listener, system);
+        for host in virtual_hosts(listener) {
+            reader.routes(host, &mut routes, system);
         }
+        reader.tcp_proxies(listener, &mut routes, system);
     }
-    reader.asked_first(resources, &services, system);
-    for host in resources
-        .find_all("virtual_hosts")
-        .into_iter()
-        .flat_map(Node::items)
-    {
-        for route in host.get("routes").items() {
-            reader.route(host, route, &services, system);
-        }
-    }
-    reader.faults(resources, system);
-    reader.note_ineffective(document, system);
+    reader.add(routes, system);
+    note_ineffective(document, system);
 }
 
 struct Reader<'a> {
-    files: &'a Files,
     /// The service that the proxy is, or belongs to.
-    from: String,
+    from: &'a str,
+    clusters: Vec<Cluster<'a>>,
 }
 
-impl Reader<'_> {
-    fn route(&self, host: &Node, route: &Node, services: &[(&str, String)], system: &mut System) {
-        let action = route.get("route");
-        let mut clusters = vec![(action.get("cluster"), None)];
+impl<'a> Reader<'a> {
+    fn cluster(&self, name: &Node) -> Option<&Cluster<'a>> {
+        let name = name.text()?;
+        self.clusters.iter().find(|cluster| cluster.name == name)
+    }
+
+    /// The clusters to which a route or a TCP proxy sends requests, each with its weight.
+    fn targets(&self, action: &Node, policy: &Policy) -> Vec<Target> {
+        let mut named = vec![(action.get("cluster"), None)];
         for cluster in action.at("weighted_clusters.clusters").items() {
-            clusters.push((cluster.get("name"), cluster.get("weight").integer()));
+            let weight = cluster.get("weight").integer().unwrap_or(0);
+            named.push((cluster.get("name"), Some(weight)));
         }
-        let condition = route.get("match");
-        for key in ["headers", "query_parameters"] {
-            if condition.get(key).exists() {
-                let text =
-                    "applies to some requests only, and their share is unknown: it is left out";
-                system.note_at(condition, text);
-                return;
-            }
-        }
-        for (cluster, weight) in clusters {
-            let name = cluster.str();
-            let Some((_, to)) = services.iter().find(|(known, _)| *known == name) else {
+        let target = |(name, weight)| {
+            let cluster = self.cluster(name)?;
+            let target = Target::new(&cluster.service, policy.layers(&cluster.limits));
+            Some(Target { weight, ..target })
+        };
+        named.into_iter().filter_map(target).collect()
+    }
+
+    /// Adds the routes of a virtual host, of which the first that matches a request applies.
+    fn routes(&self, host: &'a Node, routes: &mut Vec<Route<'a>>, system: &mut System) {
+        let mut is_closed = false;
+        for node in host.get("routes").items() {
+            if is_closed {
+                leave_out(node, routes::UNREACHABLE, system);
                 continue;
-            };
-            let mut settings = route_settings(host, action, to);
-            if *to != self.from {
-                settings.from = Some(self.from.clone());
-                system.weighted_route(&self.from, to, weight, action.origin());
-                system.service(&self.from).entry = true;
             }
-            system.settings.push(settings);
+            let (condition, action) = (node.get("match"), node.get("route"));
+            if let Some(key) = other_condition(condition) {
+                leave_out(node, routes::conditional(key), system);
+                continue;
+            }
+            let path = path(condition);
+            is_closed = path == Paths::all();
+            leave_out(
+                action.get("request_mirror_policies"),
+                routes::MIRRORED,
+                system,
+            );
+            let text =
+                "`hedge_policy` is left out: an attempt that times out is given up in the model";
+            leave_out(
+                action.get("hedge_policy").or(host.get("hedge_policy")),
+                text,
+                system,
+            );
+            let policy = route_policy(host, action, system);
+            let targets = self.targets(action, &policy);
+            let path = routes::rewritten(path, action.get("prefix_rewrite"));
+            routes.push(Route::new(node, vec![path], targets));
         }
     }
 
-    /// Adds the calls to services that must agree to each request: for rate limits and authorization.
-    fn asked_first(&self, resources: &Node, services: &[(&str, String)], system: &mut System) {
-        // With the time that each has by default.
-        const FILTERS: [(&str, &str); 3] = [
-            ("ratelimit", "20ms"),
-            ("ext_authz", "200ms"),
-            ("ext_proc", "200ms"),
-        ];
-        for filter in resources
-            .find_all("http_filters")
-            .into_iter()
-            .flat_map(Node::items)
-        {
-            let name = filter.get("name").str();
-            let Some((_, default)) = FILTERS.iter().find(|(known, _)| name.ends_with(known)) else {
+    /// Adds the filters that pass on connections, whatever is sent on them.
+    fn tcp_proxies(&self, listener: &'a Node, routes: &mut Vec<Route<'a>>, system: &mut System) {
+        let filters = listener.find_all("filters").into_iter();
+        for filter in filters.flat_map(Node::items) {
+            if !filters::is(filter, "tcpproxy") {
                 continue;
-            };
-            let clusters = ["cluster_name", "cluster"]
-                .map(|key| filter.find_all(key))
-                .concat();
-            let timeouts = filter.find_all("timeout");
-            let named = clusters.iter().filter_map(|cluster| cluster.text());
-            let mut found =
-                named.filter_map(|name| services.iter().find(|(known, _)| *known == name));
-            let Some((_, to)) = found.next() else {
-                continue;
-            };
-            let mut settings = CallSettings::between(&self.from, to);
-            let config = filter.get("typed_config");
-            let is_strict = match config.get("failure_mode_deny") {
-                deny if name.ends_with("ratelimit") => deny.is_true(),
-                _ => !config.get("failure_mode_allow").is_true(),
-            };
-            if !is_strict {
-                // If it does not answer, the request continues.
-                settings.add(Slot::Fallback, "fallback: {}", filter.origin());
             }
-            if let Some(timeout) = timeouts.first() {
-                settings.timeout(Slot::Timeout, timeout.positive(1e9), timeout.origin());
+            let mut targets = self.targets(filters::settings(filter), &Policy::default());
+            for target in &mut targets {
+                let mut clusters = self.clusters.iter();
+                if let Some(cluster) = clusters.find(|known| known.service == target.service) {
+                    target.layers = cluster.for_connections(filter, system);
+                }
             }
-            settings.assume(Slot::Timeout, &format!("timeout: {default}"), UNSET);
-            system.add_call(&self.from, to, filter.origin());
-            system.settings.push(settings);
+            routes.push(Route::new(filter, vec![Paths::all()], targets));
         }
     }
 
-    /// Faults that the proxy injects into requests for its service.
-    fn faults(&self, resources: &Node, system: &mut System) {
-        let from = &self.from;
-        system.service(from);
-        for abort in resources.find_all("abort") {
-            let share = percentage(abort.get("percentage"));
-            system.add_fault(notation::error_fault(from, share), abort.origin());
+    /// Adds the calls on the routes, with their policies.
+    fn add(&self, mut routes: Vec<Route<'_>>, system: &mut System) {
+        // A sidecar's policy for its own service is for all who call that.
+        let mut inbound = Vec::new();
+        for route in &mut routes {
+            let own = route.targets.extract_if(.., |to| to.service == self.from);
+            inbound.push(Route::new(route.node, route.paths.clone(), own.collect()));
         }
-        for delay in resources.find_all("delay") {
-            let share = percentage(delay.get("percentage"));
-            let add = delay.get("fixed_delay").positive(1e9);
-            system.add_fault(notation::delay_fault(from, add, share), delay.origin());
-        }
-    }
-
-    /// Notes settings that Envoy would refuse or ignore.
-    fn note_ineffective(&self, document: &Node, system: &mut System) {
-        for key in [
-            "thresholds",
-            "access_log",
-            "filters",
-            "routes",
-            "clusters",
-            "hosts",
-        ] {
-            for node in document.find_all(key) {
-                if !node.entries().is_empty() {
-                    let text = format!(
-                        "`{key}` is a map where the schema has a list: it is read as one item"
-                    );
-                    system.note_at(node, text);
+        routes::add_settings(&inbound, |_, _| vec![None], system);
+        let is_sidecar = inbound.iter().any(|route| !route.targets.is_empty());
+        for route in &routes {
+            for Target {
+                service, weight, ..
+            } in &route.targets
+            {
+                let origin = route.node.origin();
+                if is_sidecar {
+                    system.add_call(self.from, service, origin);
+                    continue;
+                }
+                // Weights compare the clusters of one route only.
+                let weight = weight.filter(|_| routes::is_only(route, &routes));
+                system.weighted_route(self.from, service, weight, origin.clone());
+                system.service(self.from).entry = true;
+                for mut way in route.ways(service) {
+                    way.settings.from = Some(self.from.to_owned());
+                    system.add_route(self.from, way, origin.clone());
                 }
             }
         }
-        for cluster in document.at("static_resources.clusters").items() {
-            let text = "`hosts` is from API v2: since v3 it is `load_assignment`";
-            system.note_if_set(cluster.get("hosts"), text);
-        }
-        let listeners = document.at("static_resources.listeners").items();
-        let found = document.find_all("resource_limits");
-        for (name, limits) in found
-            .iter()
-            .flat_map(|limits| limits.get("listener").entries())
-        {
-            let known = |listener: &Node| listener.get("name").text() == Some(name);
-            let text = match listeners.iter().any(known) {
-                true => {
-                    format!("the limit of connections of the listener `{name}` has no counterpart")
-                }
-                false => format!("limits the listener `{name}`, which does not exist"),
-            };
-            system.note_at(limits, text);
+        if is_sidecar {
+            routes::add_settings(&routes, |_, _| vec![Some(self.from.to_owned())], system);
         }
     }
 }
 
-fn route_settings(host: &Node, action: &Node, to: &str) -> CallSettings {
-    let mut settings = CallSettings::to(to);
-    let timeout = action.get("timeout");
-    // A timeout of 0 turns the default off.
-    if timeout.duration(1e9).is_none() {
-        settings.assume(Slot::Timeout, "timeout: 15s", UNSET);
-    }
-    settings.timeout(Slot::Timeout, timeout.positive(1e9), timeout.origin());
-    let retry = action.get("retry_policy").or(host.get("retry_policy"));
-    if !retry.exists() {
-        return settings;
-    }
-    let nanos = |key: &str| units::nanos(retry.get("retry_back_off").get(key).text()?, 1e9);
-    let backoff = nanos("base_interval").map(|initial| {
-        let max = nanos("max_interval").unwrap_or(10.0 * initial).max(initial);
-        let keys = FlowMap::new("initial", duration(initial)).with("max", duration(max));
-        FlowMap::new("exponential", keys)
-    });
-    let retries = retry.get("num_retries").integer().unwrap_or(1);
-    let keys = FlowMap::new("preset", "envoy")
-        .with("attempts", notation::attempts(retries))
-        .with("retry_on", retried_outcomes(retry.get("retry_on").str()))
-        .with_some("backoff", backoff);
-    settings.add(Slot::Retry, format!("retry: {keys}"), retry.origin());
-    let each = retry.get("per_try_timeout");
-    settings.timeout(Slot::AttemptTimeout, each.positive(1e9), each.origin());
-    settings
+fn virtual_hosts(listener: &Node) -> impl Iterator<Item = &Node> {
+    let hosts = listener.find_all("virtual_hosts").into_iter();
+    hosts.flat_map(Node::items)
 }
 
-/// The outcomes in a model for the conditions in `x-envoy-retry-on`.
-pub(super) fn retried_outcomes(conditions: &str) -> String {
-    const MEANT: [(&str, &[&str]); 12] = [
-        ("5xx", &["error", "unavailable", "rejected", "timeout"]),
-        ("gateway-error", &["unavailable", "rejected", "timeout"]),
-        ("reset", &["unavailable"]),
-        ("reset-before-request", &["unavailable"]),
-        ("connect-failure", &["unavailable"]),
-        ("refused-stream", &["unavailable"]),
-        ("unavailable", &["unavailable"]),
-        ("cancelled", &["unavailable"]),
-        ("retriable-4xx", &["conflict"]),
-        ("deadline-exceeded", &["timeout"]),
-        ("resource-exhausted", &["rejected"]),
-        ("internal", &["error"]),
+/// What a request must have to take a route, besides its path.
+fn other_condition(condition: &Node) -> Option<&'static str> {
+    const KEYS: [&str; 6] = [
+        "headers",
+        "query_parameters",
+        "runtime_fraction",
+        "cookies",
+        "dynamic_metadata",
+        "filter_state",
     ];
-    let conditions = conditions.split(',').map(str::trim);
-    let known =
-        conditions.filter_map(|condition| MEANT.iter().find(|(known, _)| *known == condition));
-    let outcomes = known.flat_map(|(_, outcomes)| outcomes.iter().copied());
-    notation::outcome_list(outcomes).unwrap_or_else(|| "[unavailable]".into())
+    KEYS.into_iter().find(|key| condition.get(key).exists())
 }
 
-/// 100 if there is no value.
-fn percentage(node: &Node) -> f64 {
-    let scale = match node.get("denominator").text() {
-        Some("TEN_THOUSAND") => 1e-2,
-        Some("MILLION") => 1e-4,
-        _ => 1.0,
-    };
-    let share = match node.get("numerator").number() {
-        Some(numerator) => numerator * scale,
-        None => node.number().unwrap_or(100.0),
-    };
-    share.clamp(0.0, 100.0)
+fn path(condition: &Node) -> Paths {
+    let prefix = condition.get("prefix");
+    let prefix = prefix.or(condition.get("path_separated_prefix"));
+    let regex = condition.at("safe_regex.regex").or(condition.get("regex"));
+    let paths = routes::paths(condition.get("path"), prefix, regex);
+    // Templates and other matchers take paths that are unknown here.
+    paths.unwrap_or(Paths::Exact(String::new()))
+}
+
+fn route_policy(host: &Node, action: &Node, system: &mut System) -> Policy {
+    let timeout = action.get("timeout");
+    // A route's policy replaces that of its virtual host whole.
+    let retry = action.get("retry_policy").or(host.get("retry_policy"));
+    Policy {
+        // A timeout of 0 turns the default off.
+        timeout: match nanos(timeout) {
+            Some(_) => time(timeout),
+            None => Some(Sourced::new("15s".into(), default())),
+        },
+        retry: retries(retry, system),
+        attempt_timeout: time(retry.get("per_try_timeout")),
+    }
+}
+
+fn retries(policy: &Node, system: &mut System) -> Option<Retry> {
+    if !policy.exists() {
+        return None;
+    }
+    let named = policy.get("retry_on").str();
+    let mut conditions = Conditions::named(named);
+    if named.contains("retriable-status-codes") {
+        conditions.add_statuses(policy.get("retriable_status_codes").texts());
+    }
+    let predicates = policy.get("retry_host_predicate").items();
+    let avoids = (predicates.iter()).any(|predicate| filters::is(predicate, "previoushosts"));
+    let repicks = policy.get("host_selection_retry_max_attempts").integer();
+    let backoff = policy.get("retry_back_off");
+    Some(Retry {
+        retries: Some(policy.get("num_retries").integer().unwrap_or(1)),
+        on: Some(conditions.outcomes(policy, system)?),
+        backoff: policy::backoff(
+            backoff.get("base_interval"),
+            Some(backoff.get("max_interval")),
+        ),
+        repicks: avoids.then(|| repicks.unwrap_or(1).clamp(1, 100)),
+        ..Retry::preset("envoy", policy.origin())
+    })
+}
+
+/// A protobuf `Duration`: `1.5s`, or a map of `seconds` and `nanos`.
+fn nanos(node: &Node) -> Option<f64> {
+    if node.entries().is_empty() {
+        return node.parsed(|text| super::units::nanos(text, 1e9));
+    }
+    let [seconds, nanos] = ["seconds", "nanos"].map(|key| node.get(key).number().unwrap_or(0.0));
+    Some((seconds * 1e9 + nanos).max(0.0))
+}
+
+/// The same as a model writes it; `None` for 0, which turns limits off.
+pub(super) fn time(node: &Node) -> Option<Sourced<String>> {
+    let time = nanos(node).map(duration).filter(|time| time != "0s")?;
+    Some(Sourced::new(time, node.origin()))
+}
+
+/// Notes settings that Envoy would refuse, or that a model cannot have.
+fn note_ineffective(document: &Node, system: &mut System) {
+    const LISTS: [&str; 6] = [
+        "thresholds",
+        "access_log",
+        "filters",
+        "routes",
+        "clusters",
+        "hosts",
+    ];
+    for key in LISTS {
+        for node in document.find_all(key) {
+            if !node.entries().is_empty() {
+                let text =
+                    format!("`{key}` is a map where the schema has a list: it is read as one item");
+                system.note_at(node, text);
+            }
+        }
+    }
+    let text = "comes from a management server or other files, which are not read: it is left out";
+    for key in ["rds", "lds_config", "cds_config", "eds_cluster_config"] {
+        for node in document.find_all(key) {
+            leave_out(node, format!("what `{key}` names {text}"), system);
+        }
+    }
+    let listeners = document.at("static_resources.listeners").items();
+    let found = document.find_all("resource_limits");
+    let limits = found.iter().map(|limits| limits.get("listener"));
+    for (name, limits) in limits.flat_map(Node::entries) {
+        let known = |listener: &Node| listener.get("name").text() == Some(name);
+        let text = if listeners.iter().any(known) {
+            format!("the limit of connections of the listener `{name}` has no counterpart")
+        } else {
+            format!("limits the listener `{name}`, which does not exist")
+        };
+        leave_out(limits, text, system);
+    }
 }

@@ -357,7 +357,7 @@ impl Reader<'_> {
 }
 
 /// The outcomes for the conditions in `proxy_next_upstream`; none for `off`, or for answers that are no failures.
-fn outcomes(conditions: &str) -> Option<String> {
+pub(super) fn outcomes(conditions: &str) -> Option<String> {
     let outcome = |condition| match condition {
         "error" | "http_502" | "invalid_header" => Some("unavailable"),
         "timeout" | "http_504" => Some("timeout"),

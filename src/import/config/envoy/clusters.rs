@@ -1,155 +1,260 @@
 //! Envoy's clusters: the services behind them, with balancing, limits, ejection and health checks.
 
+use super::super::files::Files;
+use super::super::mesh::routes::{Layers, leave_out};
 use super::super::notation::{self, FlowMap};
 use super::super::roles::is_monitoring;
 use super::super::tree::Node;
-use super::Reader;
-use crate::settings::{CallSettings, Slot};
-use crate::system::System;
+use super::policy::{self, Limits, Policy, Protocol, Thresholds};
+use super::{default, ejection, time};
+use crate::system::{Sourced, System};
 
-/// A limit of at least this value is meant as "no limit".
-const NO_LIMIT: u32 = 1_000_000;
+/// Envoy's `LEAST_REQUEST` with so many choices.
+pub(in crate::config) fn least_requests(choices: u32) -> (&'static str, String) {
+    let keys = FlowMap::new("choices", choices).with("with_replacement", true);
+    ("least_requests", keys.to_string())
+}
 
-impl Reader<'_> {
-    /// The service behind a cluster, with its settings; `None` if it only observes the system.
-    pub(super) fn cluster(
-        &self,
-        name: &str,
-        cluster: &Node,
+/// A balancer of this kind with its keys, in which new instances may start slowly.
+pub(in crate::config) fn balancer(
+    (kind, keys): (&str, String),
+    slow_start: Option<Sourced<String>>,
+) -> String {
+    match slow_start.filter(|_| matches!(kind, "round_robin" | "least_requests")) {
+        Some(time) => format!("{{{kind}: {keys}, slow_start: {}}}", time.value),
+        None if keys == "{}" && kind != "consistent_hash" => kind.to_owned(),
+        None => FlowMap::new(kind, keys).to_string(),
+    }
+}
+
+pub(super) struct Cluster<'a> {
+    node: &'a Node,
+    pub(super) name: &'a str,
+    pub(super) service: String,
+    pub(super) limits: Limits,
+}
+
+impl<'a> Cluster<'a> {
+    /// Adds the service behind a cluster of the proxy `from`; `None` if it only observes the system.
+    pub(super) fn read(
+        node: &'a Node,
+        from: &str,
+        files: &Files,
         system: &mut System,
-    ) -> Option<String> {
-        let addresses = socket_addresses(cluster);
+    ) -> Option<Self> {
+        let name = node.get("name").str();
+        let addresses = socket_addresses(node);
         let addresses: Vec<&str> = addresses.iter().map(|address| &**address).collect();
-        let own = match *addresses {
-            [only] => only.starts_with("127.0.0.1") || only.starts_with("localhost"),
-            _ => false,
+        let is_local =
+            |address: &&str| address.starts_with("127.0.0.1:") || address.starts_with("localhost:");
+        let service = match *addresses {
+            // The address is that of the sidecar's own service.
+            [only] if is_local(&only) && files.service(only).is_none() => from.to_owned(),
+            _ => files.of_servers(&addresses, name),
         };
-        let to = match own && self.files.service(addresses[0]).is_none() {
-            // The address is that of the sidecar's own service, which is named after the file.
-            true => self.from.clone(),
-            false => self.files.of_servers(&addresses, name),
-        };
-        if is_monitoring(&to, None) {
-            let text = format!("{to} is monitoring: left out");
-            system.note_at(cluster, text);
+        if is_monitoring(&service, None) {
+            leave_out(node, format!("{service} is monitoring: left out"), system);
             return None;
         }
-        if !own
-            && !addresses.is_empty()
-            && addresses
-                .iter()
-                .all(|address| address.starts_with("127.0.0.1:"))
-        {
-            let text = format!(
-                "{} are instances of {to}, which listens there",
-                addresses.join(", ")
-            );
-            system.note_at(cluster, text);
-        }
-        let service = system.service(&to);
         if addresses.len() > 1 {
-            service.infer_instances(addresses.len(), cluster.origin());
+            if addresses.iter().all(is_local) {
+                let addresses = addresses.join(", ");
+                let text = format!("{addresses} are instances of {service}, which listens there");
+                system.note_at(node, text);
+            }
+            let known = system.service(&service);
+            known.infer_instances(addresses.len(), node.origin());
         }
-        cluster_settings(cluster, &to, system);
-        Some(to)
+        let known = system.service(&service).instances.as_ref();
+        let hosts = (service != from).then(|| known.map_or(1, |instances| instances.value));
+        let cluster = Self {
+            limits: limits(node, protocol(node), hosts),
+            node,
+            name,
+            service,
+        };
+        // A sidecar has one server, and does not choose among the instances of its service.
+        if cluster.service == from {
+            node.dismiss("lb_policy");
+        } else {
+            cluster.add_balancer(system);
+            cluster.add_health(system);
+        }
+        cluster.note_left_out(system);
+        Some(cluster)
     }
-}
 
-fn cluster_settings(cluster: &Node, to: &str, system: &mut System) {
-    let balancer = cluster.get("lb_policy");
-    let picks = match balancer.text().map(str::to_ascii_lowercase).as_deref() {
-        Some("least_request") => "{least_requests: {choices: 2, with_replacement: true}}",
-        Some("random") => "random",
-        Some("ring_hash") => "{consistent_hash: {}}",
-        Some("maglev") => "maglev",
-        _ => "round_robin",
-    };
-    let origin = balancer.origin_or("Envoy's default");
-    system.service(to).set("balancer", picks, origin);
-    // The first threshold applies to requests of default priority.
-    let thresholds = cluster.at("circuit_breakers.thresholds");
-    let whole = |key: &str| thresholds.items().first()?.get(key).integer();
-    let limits = limits(
-        whole("max_connections"),
-        whole("max_pending_requests"),
-        whole("max_requests"),
-    );
-    match limits {
-        Some(bulkhead) => {
-            let mut settings = CallSettings::to(to);
-            settings.add(Slot::Bulkhead, bulkhead, thresholds.origin());
-            system.settings.push(settings);
-            let text = "over HTTP/1 `max_connections` and `max_pending_requests` count, over HTTP/2 `max_requests`: \
-                            the model uses the lowest";
-            system.note_at(thresholds, text);
+    /// Balances connections instead of requests, as this TCP proxy does. Returns the layers of its calls.
+    pub(super) fn for_connections(&self, proxy: &Node, system: &mut System) -> Layers {
+        let text = "passes on connections, whose number no file gives: the model balances requests, as if each had its own";
+        system.note_at(proxy, text);
+        Policy::default().layers(&limits(self.node, Protocol::Tcp, Some(1)))
+    }
+
+    fn add_balancer(&self, system: &mut System) {
+        // The newer form is a list of extensions, of which the first is used.
+        let policies = self.node.at("load_balancing_policy.policies").items();
+        let extension = (policies.first()).map(|policy| policy.get("typed_extension_config"));
+        let named = extension.map_or(self.node.get("lb_policy"), |newer| newer.get("name"));
+        let name = named.str().to_ascii_lowercase();
+        let name = name.rsplit('.').next().filter(|name| !name.is_empty());
+        let name = name.unwrap_or("round_robin");
+        let older = self.node.get(&format!("{name}_lb_config"));
+        let settings = extension.map_or(older, |newer| newer.get("typed_config"));
+        let weights = weights(self.node);
+        let is_weighted = weights.iter().any(|weight| *weight != weights[0]);
+        let kind = match name {
+            "round_robin" | "least_request" if is_weighted => ("weighted", format!("{weights:?}")),
+            "least_request" => least_requests(settings.get("choice_count").count().unwrap_or(2)),
+            "ring_hash" => ("consistent_hash", "{}".into()),
+            "round_robin" | "random" | "maglev" => (name, "{}".into()),
+            other => {
+                let text = format!("the balancer `{other}` has no counterpart: it is left out");
+                return system.note_at(named, text);
+            }
+        };
+        let origin = match (named.exists(), is_weighted || settings.exists()) {
+            (true, _) => named.origin(),
+            (false, true) => self.node.origin(),
+            (false, false) => default(),
+        };
+        let text = balancer(
+            kind,
+            time(settings.at("slow_start_config.slow_start_window")),
+        );
+        system.service(&self.service).set("balancer", text, origin);
+    }
+
+    /// Adds outlier detection and health checks.
+    fn add_health(&self, system: &mut System) {
+        let threshold = self.node.at("common_lb_config.healthy_panic_threshold");
+        let panic = || threshold.get("value").percent().unwrap_or("0%".into());
+        let panic = threshold.exists().then(panic);
+        let detection = self.node.get("outlier_detection");
+        if detection.exists() {
+            let text = ejection::read(detection, panic.clone(), system);
+            let service = system.service(&self.service);
+            service.set("outlier_ejection", text, detection.origin());
         }
-        None if thresholds.exists() => {
+        let Some(check) = self.node.get("health_checks").items().first() else {
+            return;
+        };
+        let [interval, timeout] = ["interval", "timeout"].map(|key| time(check.get(key)));
+        let [unhealthy, healthy] =
+            ["unhealthy_threshold", "healthy_threshold"].map(|key| check.get(key).integer());
+        let (Some(interval), Some(timeout), Some(unhealthy), Some(healthy)) =
+            (interval, timeout, unhealthy, healthy)
+        else {
+            let text = "Envoy refuses a health check that lacks `interval`, `timeout`, `unhealthy_threshold` or \
+                        `healthy_threshold`: it is left out";
+            return system.note_at(check, text);
+        };
+        let text =
+            notation::health_check(&interval.value, Some(&timeout.value), unhealthy, healthy);
+        let service = system.service(&self.service);
+        service.set("discovery", text, check.origin());
+        let panic = panic.unwrap_or("50%".into());
+        if panic != "0%" {
+            let text = format!(
+                "with less than {panic} of the instances healthy, Envoy panics and uses all of them; the model goes on \
+                 using the healthy ones, and then shows fewer failures"
+            );
+            system.note_at(check, text);
+        }
+    }
+
+    fn note_left_out(&self, system: &mut System) {
+        if self.limits.bulkhead.is_none() && self.limits.of_callee.is_none() {
             let text = "limits of a million or more count as unlimited: no bulkhead";
-            system.note_at(thresholds, text);
+            system.note_at(self.node.get("circuit_breakers"), text);
         }
-        None => {}
+        let text = "`connect_timeout` is left out: connecting takes no time in a model";
+        system.note_if_set(self.node.get("connect_timeout"), text);
+        let text = "`hosts` is from API v2: since v3 it is `load_assignment`";
+        system.note_if_set(self.node.get("hosts"), text);
+        let groups = self.node.at("load_assignment.endpoints").items().iter();
+        for group in groups.filter(|group| priority(group) > 0) {
+            let text =
+                "these endpoints take over when too few others are healthy: they are left out";
+            leave_out(group, text, system);
+        }
     }
-    let detection = cluster.get("outlier_detection");
-    if detection.exists() {
-        let text = ejection(detection);
-        system
-            .service(to)
-            .set("outlier_ejection", text, detection.origin());
-    }
-    if let Some(check) = cluster.get("health_checks").items().first() {
-        let [interval, timeout] = ["interval", "timeout"].map(|key| check.get(key).positive(1e9));
-        let unhealthy = check.get("unhealthy_threshold").integer().unwrap_or(3);
-        let healthy = check.get("healthy_threshold").integer().unwrap_or(1);
-        let interval = interval.as_deref().unwrap_or("5s");
-        let text = notation::health_check(interval, timeout.as_deref(), unhealthy, healthy);
-        system.service(to).set("discovery", text, check.origin());
-    }
-    let text = "`connect_timeout` is left out: connecting takes no time in a model";
-    system.note_if_set(cluster.get("connect_timeout"), text);
 }
 
-fn ejection(detection: &Node) -> FlowMap {
-    let time = |key: &str| detection.get(key).positive(1e9);
-    let failures = detection.get("consecutive_5xx").integer();
-    let consecutive = failures.map(|count| match count {
-        0 => "none".to_owned(),
-        count => count.to_string(),
-    });
-    FlowMap::default()
-        .with_some("interval", time("interval"))
-        .with_ejection_times(time("base_ejection_time"), time("max_ejection_time"))
-        .with_some("consecutive", consecutive)
-        .with_some(
-            "max_ejection",
-            detection.get("max_ejection_percent").percent(),
-        )
+fn protocol(cluster: &Node) -> Protocol {
+    // With the other two ways to choose, the protocol is that of the client, or is negotiated.
+    let explicit = cluster.find_all("explicit_http_config");
+    let mut places = explicit.into_iter().chain([cluster]);
+    if places.any(|place| place.get("http2_protocol_options").exists()) {
+        Protocol::Http2
+    } else {
+        Protocol::Http1
+    }
 }
 
-/// Envoy's limits as a bulkhead. With HTTP/1.1 a request needs its own connection, and others wait for one;
-/// with HTTP/2 the number of requests is limited.
-pub(in crate::config) fn limits(
-    connections: Option<u32>,
-    pending: Option<u32>,
-    requests: Option<u32>,
-) -> Option<String> {
-    let real = |limit: Option<u32>| limit.filter(|limit| *limit < NO_LIMIT);
-    let most = real(connections).into_iter().chain(real(requests)).min()?;
-    let queue = real(pending).unwrap_or(1024);
-    let most = most.max(1);
-    Some(format!(
-        "bulkhead: {{max_concurrent: {most}, queue: {queue}}}"
-    ))
-}
-
-/// `host:port` of all endpoints of a cluster.
-pub(super) fn socket_addresses(cluster: &Node) -> Vec<String> {
-    let address = |socket: &Node| {
-        let [host, port] = ["address", "port_value"].map(|key| socket.get(key).str());
-        format!("{host}:{port}")
+/// The first thresholds for requests of default priority (`circuit_breaker.proto`). `hosts` is `None` for the one
+/// server beside a sidecar.
+fn limits(cluster: &Node, protocol: Protocol, hosts: Option<u32>) -> Limits {
+    let mut all = cluster.at("circuit_breakers.thresholds").items().iter();
+    let is_high = |set: &Node| set.get("priority").str().eq_ignore_ascii_case("high");
+    let missing = Node::default();
+    let set = all.find(|set| !is_high(set)).unwrap_or(&missing);
+    let limits = ["max_connections", "max_pending_requests", "max_requests"];
+    let limits = limits.map(|key| set.get(key).integer());
+    let [connections, pending, requests] = limits.map(|limit| limit.unwrap_or(1024));
+    let thresholds = Thresholds {
+        connections,
+        pending,
+        requests,
     };
-    cluster
-        .find_all("socket_address")
-        .into_iter()
-        .map(address)
-        .collect()
+    let is_set = limits.iter().any(Option::is_some);
+    let origin = if is_set { set.origin() } else { default() };
+    let (budget, retries) = (set.get("retry_budget"), set.get("max_retries").integer());
+    let budget = budget.exists().then(|| {
+        let percent = budget.at("budget_percent.value").number();
+        let least = budget.get("min_retry_concurrency").integer();
+        policy::budget(percent.unwrap_or(20.0), least.unwrap_or(3))
+    });
+    let keys = thresholds.bulkhead(protocol, hosts.unwrap_or(1));
+    let layer = |keys: FlowMap| Sourced::new(format!("bulkhead: {keys}"), origin);
+    let (bulkhead, of_callee) = match hosts {
+        Some(_) => (keys.map(layer), None),
+        None => (None, keys.map(|keys| layer(keys.with("scope", "instance")))),
+    };
+    Limits {
+        bulkhead,
+        of_callee,
+        budget: budget.or(retries.map(|most| policy::budget(0.0, most))),
+    }
+}
+
+fn priority(group: &Node) -> u32 {
+    group.get("priority").integer().unwrap_or(0)
+}
+
+/// The endpoints that get requests while they are healthy: those of the first priority.
+fn endpoints(cluster: &Node) -> Vec<&Node> {
+    let groups = cluster.at("load_assignment.endpoints").items();
+    let first = groups.iter().map(priority).min();
+    let groups = groups.iter().filter(|group| Some(priority(group)) == first);
+    let endpoints = groups.flat_map(|group| group.get("lb_endpoints").items());
+    endpoints.chain(cluster.get("hosts").items()).collect()
+}
+
+fn weights(cluster: &Node) -> Vec<u32> {
+    let weight = |endpoint: &Node| endpoint.get("load_balancing_weight").count().unwrap_or(1);
+    endpoints(cluster).into_iter().map(weight).collect()
+}
+
+/// `host:port` of those endpoints, or the path of their socket.
+pub(super) fn socket_addresses(cluster: &Node) -> Vec<String> {
+    let address = |endpoint: &Node| {
+        let address = endpoint.at("endpoint.address").or(endpoint);
+        let socket = address.get("socket_address");
+        let port = socket.get("port_value").str();
+        let host = socket.get("address").text();
+        let path = address.at("pipe.path").text().map(str::to_owned);
+        host.map(|host| format!("{host}:{port}")).or(path)
+    };
+    endpoints(cluster).into_iter().filter_map(address).collect()
 }

@@ -1,223 +1,298 @@
-//! DestinationRule: versions of a service, limits, ejection and balancing.
+//! DestinationRule: versions of a service, limits, ejection and balancing (`cluster_traffic_policy.go`).
 
-use super::super::envoy::limits;
-use super::super::files::Files;
+use super::super::envoy::clusters::{balancer, least_requests};
+use super::super::envoy::ejection::Consecutive;
+use super::super::envoy::policy::{self, Limits, Protocol, Thresholds, UNLIMITED};
+use super::super::envoy::time;
 use super::super::kubernetes;
-use super::super::notation::{FlowMap, weighted};
+use super::super::mesh::routes::{Labels, leave_out};
+use super::super::mesh::services::{Cluster, namespace};
+use super::super::notation::FlowMap;
 use super::super::tree::Node;
-use crate::settings::{CallSettings, Slot};
+use super::default;
 use crate::system::{Origin, Sourced, System};
 
-/// Labels by their keys.
-type Labels = Vec<(String, String)>;
-
-/// The content of destination rules, for the routes that lead to their services.
-#[derive(Default)]
-pub(super) struct Destinations {
-    /// Service, name and labels of each version.
-    subsets: Vec<(String, String, Labels)>,
-    /// The services with a traffic policy, each with its limit on concurrent retries.
-    policies: Vec<(String, Option<u32>)>,
+pub(super) struct Destinations<'a> {
+    cluster: &'a Cluster<'a>,
+    /// The rules for one service, with its name.
+    rules: Vec<(String, &'a Node)>,
+    /// The rules for all hosts with an ending, the longest first.
+    wildcards: Vec<(&'a str, &'a Node)>,
 }
 
-impl Destinations {
-    pub(super) fn add(&mut self, rule: &Node, files: &Files, system: &mut System) {
-        let spec = rule.get("spec");
-        let policy = spec.get("trafficPolicy");
-        let subsets = spec.get("subsets").items();
-        if !policy.exists() && subsets.is_empty() {
-            return;
+/// The parts of traffic policies that apply to calls to a service.
+pub(super) struct Traffic<'a> {
+    pool: Option<&'a Node>,
+    detection: Option<&'a Node>,
+    balancer: Option<&'a Node>,
+    budget: Option<&'a Node>,
+    pub(super) protocol: Protocol,
+}
+
+impl<'a> Destinations<'a> {
+    pub(super) fn new(
+        all: impl Iterator<Item = &'a Node>,
+        cluster: &'a Cluster<'a>,
+        system: &mut System,
+    ) -> Self {
+        let (mut rules, mut wildcards) = (Vec::<(String, &Node)>::new(), Vec::new());
+        for rule in all {
+            let host = rule.at("spec.host");
+            if rule.at("spec.workloadSelector").exists() {
+                let text = "is for some callers only (`workloadSelector`): it is left out";
+                leave_out(rule, text, system);
+            } else if let (Some(ending), None) = (
+                host.str().strip_prefix('*'),
+                cluster.files.hosts.get(host.str()),
+            ) {
+                wildcards.push((ending, rule));
+            } else if let Some(to) = cluster.named(host, namespace(rule), system) {
+                if rules.iter().any(|(known, _)| *known == to) {
+                    let text = format!(
+                        "another DestinationRule is for {to}: Istio merges them, and the first traffic policy applies"
+                    );
+                    system.note_at(rule, text);
+                }
+                note_empty_subsets(rule, &to, cluster, system);
+                rules.push((to, rule));
+            } else {
+                rule.dismiss_all();
+            }
         }
-        let Some(to) = super::service(spec.get("host"), files, system) else {
-            return;
+        wildcards.sort_by_key(|(ending, _)| std::cmp::Reverse(ending.len()));
+        Self {
+            cluster,
+            rules,
+            wildcards,
+        }
+    }
+
+    fn of(&self, service: &str) -> impl Iterator<Item = &'a Node> {
+        let own = self.rules.iter().filter(move |(known, _)| known == service);
+        own.map(|(_, rule)| *rule)
+    }
+
+    /// The first rule that names a service.
+    pub(super) fn rule(&self, service: &str) -> Option<&'a Node> {
+        self.of(service).next()
+    }
+
+    fn wildcard(&self, service: &str) -> Option<&'a Node> {
+        let object = self.cluster.object(service)?;
+        let name = object.at("metadata.name").str();
+        let found = self.wildcards.iter().find(|(ending, rule)| {
+            let space = namespace(object).or(namespace(rule)).unwrap_or("default");
+            format!("{name}.{space}.svc.cluster.local").ends_with(ending)
+        });
+        found.map(|(_, rule)| *rule)
+    }
+
+    fn subset(&self, service: &str, name: &str) -> Option<&'a Node> {
+        let mut subsets = (self.of(service)).flat_map(|rule| rule.at("spec.subsets").items());
+        subsets.find(|subset| subset.get("name").str() == name)
+    }
+
+    pub(super) fn has_subset(&self, service: &str, name: &str) -> bool {
+        self.subset(service, name).is_some()
+    }
+
+    /// The labels of the pods in a subset.
+    pub(super) fn labels(&self, service: &str, subset: Option<&str>) -> Labels {
+        let labels = |name: &str| match self.subset(service, name) {
+            Some(subset) => kubernetes::labels(subset.get("labels")),
+            None => vec![("version".into(), name.into())],
         };
-        let known = |(service, _): &(String, Option<u32>)| *service == to;
-        if self.policies.iter().any(known)
-            || self.subsets.iter().any(|(service, _, _)| *service == to)
-        {
+        subset.map(labels).unwrap_or_default()
+    }
+
+    /// A subset's policy replaces the parts that it has, and a port's policy all of them (`MergeSubsetTrafficPolicy`).
+    pub(super) fn traffic(&self, service: &str, subset: Option<&str>) -> Traffic<'a> {
+        let port = self
+            .cluster
+            .port(service)
+            .map(|port| port.get("port").str());
+        let of_port = |policy: &'a Node| {
+            let mut ports = policy.get("portLevelSettings").items().iter();
+            ports.find(|own| port.is_none_or(|port| own.at("port.number").str() == port))
+        };
+        let rules = self.rule(service).is_none().then(|| self.wildcard(service));
+        let rules = self.of(service).chain(rules.flatten());
+        let mut policies = rules.map(|rule| rule.at("spec.trafficPolicy"));
+        let whole = policies.find(|policy| policy.exists());
+        let whole = whole.map(|policy| of_port(policy).unwrap_or(policy));
+        let own = subset.and_then(|name| self.subset(service, name));
+        let own = own.map(|subset| subset.get("trafficPolicy"));
+        let policies = own
+            .and_then(of_port)
+            .map_or([own, whole], |port| [Some(port), None]);
+        let part = |key: &str| {
+            let mut parts = policies.into_iter().flatten().map(|policy| policy.get(key));
+            parts.find(|part| part.exists())
+        };
+        let pool = part("connectionPool");
+        let is_upgraded =
+            pool.is_some_and(|pool| pool.at("http.h2UpgradePolicy").str() == "UPGRADE");
+        let protocol = self.cluster.protocol(service).unwrap_or(Protocol::Http1);
+        Traffic {
+            pool,
+            detection: part("outlierDetection"),
+            balancer: part("loadBalancer"),
+            budget: part("retryBudget"),
+            protocol: if is_upgraded {
+                Protocol::Http2
+            } else {
+                protocol
+            },
+        }
+    }
+}
+
+impl Traffic<'_> {
+    pub(super) fn is_hashed(&self) -> bool {
+        (self.balancer).is_some_and(|balancer| balancer.get("consistentHash").exists())
+    }
+
+    /// Istio has no limit where a rule has none, or 0.
+    pub(super) fn limits(&self, service: &str, system: &mut System) -> Limits {
+        let limit = |path: &str| self.pool?.at(path).integer().filter(|limit| *limit > 0);
+        let thresholds = Thresholds {
+            connections: limit("tcp.maxConnections").unwrap_or(UNLIMITED),
+            pending: limit("http.http1MaxPendingRequests").unwrap_or(UNLIMITED),
+            requests: limit("http.http2MaxRequests").unwrap_or(UNLIMITED),
+        };
+        let instances = system.service(service).instances.as_ref();
+        let hosts = instances.map_or(1, |instances| instances.value);
+        let bulkhead = thresholds.bulkhead(self.protocol, hosts).zip(self.pool);
+        let budget = self.budget.map(|budget| {
+            let least = budget.get("minRetryConcurrency").integer();
+            let percent = budget.get("percent").number().unwrap_or(20.0);
+            policy::budget(percent, least.filter(|least| *least > 0).unwrap_or(3))
+        });
+        let retries = limit("http.maxRetries").map(|most| policy::budget(0.0, most));
+        if let Some(pool) = self.pool {
+            self.note_pool(pool, hosts, system);
+        }
+        Limits {
+            bulkhead: bulkhead
+                .map(|(keys, pool)| Sourced::new(format!("bulkhead: {keys}"), pool.origin())),
+            of_callee: None,
+            budget: budget.or(retries),
+        }
+    }
+
+    fn note_pool(&self, pool: &Node, hosts: u32, system: &mut System) {
+        let connections = pool.at("tcp.maxConnections");
+        let mut reasons = vec![
+            ("tcp.connectTimeout", "connecting takes no time in a model"),
+            (
+                "http.maxRequestsPerConnection",
+                "a model's connections cost nothing",
+            ),
+        ];
+        if self.protocol == Protocol::Http2 {
+            let why = "with HTTP/2 one connection carries all requests";
+            reasons.extend([
+                ("tcp.maxConnections", why),
+                ("http.http1MaxPendingRequests", why),
+            ]);
+        } else if !connections.exists() {
+            let why = "requests wait only above `tcp.maxConnections`, or while a connection opens";
+            reasons.push(("http.http1MaxPendingRequests", why));
+        } else if self.protocol == Protocol::Http1 && connections.count() < Some(hosts) {
             let text = format!(
-                "another DestinationRule is for {to}: Istio merges them, and the first traffic policy applies"
+                "each instance gets a connection even above `maxConnections`: the limit is {hosts}"
             );
-            system.note_at(rule, text);
+            system.note_at(connections, text);
         }
-        for subset in subsets {
-            let name = subset.get("name").str();
-            let labels = kubernetes::labels(subset.get("labels"));
-            let of_service = || files.versions_of(&to);
-            let selects = |pods: &Labels| labels.iter().all(|label| pods.contains(label));
-            if of_service().next().is_some()
-                && !of_service().any(|version| selects(&version.labels))
-            {
-                let text =
-                    format!("no pods have the labels of version `{name}`: nothing is sent there");
-                system.note_at(subset, text);
-            }
-            let text =
-                "has a policy for one version only: a model has one for all, so it is left out";
-            system.note_if_set(subset.get("trafficPolicy"), text);
-            self.subsets.push((to.clone(), name.to_owned(), labels));
+        for (key, why) in reasons {
+            system.note_if_set(pool.at(key), format!("`{key}` is left out: {why}"));
         }
-        if !policy.exists() {
-            return;
-        }
-        if self.policies.iter().any(|(known, _)| *known == to) {
-            return;
-        }
-        // Settings for a single port have no counterpart; those of the first port are used.
-        let own = |key: &str| {
-            let ports = policy.get("portLevelSettings").items();
-            let port = ports.first().map(|port| port.get(key));
-            port.filter(|_| !policy.get(key).exists())
-                .unwrap_or(policy.get(key))
-        };
-        let pool = own("connectionPool");
-        self.policies
-            .push((to.clone(), pool.at("http.maxRetries").integer()));
-        connections(pool, &to, system);
-        let detection = own("outlierDetection");
-        if detection.exists() {
-            let text = ejection(detection, system);
-            system
-                .service(&to)
-                .set("outlier_ejection", text, detection.origin());
-        }
-        let balancer = own("loadBalancer");
-        let picks = match balancer.get("simple").text() {
-            Some("ROUND_ROBIN") => "round_robin",
-            Some("RANDOM") => "random",
-            Some(_) => "{least_requests: {choices: 2, with_replacement: true}}",
-            None if balancer.get("consistentHash").exists() => "{consistent_hash: {}}",
-            None => return,
-        };
-        let node = balancer
-            .entries()
-            .first()
-            .map_or(balancer, |(_, node)| node);
-        system.service(&to).set("balancer", picks, node.origin());
     }
 
-    /// The limit on concurrent retries, if a rule has one.
-    pub(super) fn most_retries(&self, to: &str) -> Option<u32> {
-        let policy = self.policies.iter().find(|(known, _)| known == to);
-        policy
-            .and_then(|(_, most)| *most)
-            .filter(|most| (1..1_000_000).contains(most))
-    }
-
-    /// The shares of several versions become the weights of their instances.
-    pub(super) fn weights(&self, route: &Node, to: &str, files: &Files, system: &mut System) {
-        let routes = route.get("route").items();
-
-        let is_split = match routes {
-            [] => false,
-            // All requests go to one of several versions.
-            [only] => only.at("destination.subset").exists() && files.versions_of(to).count() > 1,
-            _ => true,
-        };
-        if !is_split {
-            return;
-        }
-        let mut shares = Vec::new();
-        let mut told = Vec::new();
-        for route in routes {
-            let subset = route.at("destination.subset").str();
-            let default = if routes.len() == 1 { 100 } else { 0 };
-            let share = route.get("weight").integer().unwrap_or(default);
-            shares.push((subset, share));
-            told.push(format!("{subset} {share}"));
-        }
-        let mut weights = Vec::new();
-        for version in files.versions_of(to) {
-            let share_of = |(subset, _): &&(&str, u32)| {
-                let known = |(service, name, _): &&(String, String, Labels)| {
-                    service == to && name == subset
-                };
-                let labels = self.subsets.iter().find(known).map(|(_, _, labels)| labels);
-                labels
-                    .is_some_and(|labels| labels.iter().all(|label| version.labels.contains(label)))
+    /// Sets how callers choose among the instances of a service. A model has one way for all: the first is kept.
+    pub(super) fn add_to(&self, service: &str, system: &mut System) {
+        let ejection = self
+            .detection
+            .map(|node| (ejection(node, system).to_string(), node.origin()));
+        let balancer = self.balancer(system);
+        for (key, value) in [("balancer", balancer), ("outlier_ejection", ejection)] {
+            let Some((text, origin)) = value else {
+                continue;
             };
-            let share = shares.iter().find(share_of).map_or(0, |(_, share)| *share);
-            // Weights are multiples of 60, which most numbers of instances divide.
-            for _ in 0..version.instances.min(1000) {
-                weights.push(share.saturating_mul(60) / version.instances);
+            let known = system.service(service);
+            let set = known.keys.iter().find(|(other, _)| *other == key);
+            match (set.map(|(_, set)| (&set.origin, set.value == text)), origin) {
+                (Some((Origin::Declared(_), false)), Origin::Declared(place)) => {
+                    let text =
+                        format!("{service} already has another `{key}`, which the model keeps");
+                    system.note(place, text);
+                }
+                (Some((Origin::Declared(_), _)), _) => {}
+                (_, origin) => known.set(key, text, origin),
             }
         }
-        let origin = route.origin();
-        let place = route.location();
-        if weights.is_empty() {
-            weights.extend(shares.iter().map(|(_, share)| *share));
-            let why = "one for each version that the route names";
-            let instances = Sourced::new(shares.len() as u32, Origin::assumed(why));
-            system.service(to).instances = Some(instances);
-        } else if weights.iter().all(|weight| weight % 60 == 0) {
-            weights.iter_mut().for_each(|weight| *weight /= 60);
+    }
+
+    /// `None` where connections are balanced, not requests.
+    fn balancer(&self, system: &mut System) -> Option<(String, Origin)> {
+        if self.protocol == Protocol::Tcp {
+            return None;
         }
-        if weights.iter().all(|weight| *weight == 0) {
-            let text =
-                format!("splits traffic among versions of {to} that do not exist: it is left out");
-            system.note(place, text);
-            return;
-        }
-        system
-            .service(to)
-            .set("balancer", weighted(&weights), origin);
-        let text = format!(
-            "splits traffic among versions of {to} ({}): the model uses weights of instances, which all behave alike",
-            told.join(", ")
-        );
-        system.note(place, text);
+        let Some(node) = self.balancer else {
+            return Some((balancer(least_requests(2), None), default()));
+        };
+        let text = "`localityLbSetting` is left out, as the model has no zones: add them, and the balancer `priority`";
+        leave_out(node.get("localityLbSetting"), text, system);
+        let kind = match node.get("simple").str() {
+            _ if node.at("consistentHash.maglev").exists() => ("maglev", "{}".into()),
+            _ if self.is_hashed() => ("consistent_hash", "{}".into()),
+            "ROUND_ROBIN" => ("round_robin", "{}".into()),
+            "RANDOM" => ("random", "{}".into()),
+            // The connection goes where Kubernetes sends it.
+            "PASSTHROUGH" => return None,
+            _ => least_requests(2),
+        };
+        let warmup = node
+            .at("warmup.duration")
+            .or(node.get("warmupDurationSecs"));
+        Some((balancer(kind, time(warmup)), node.origin()))
     }
 }
 
-fn connections(pool: &Node, to: &str, system: &mut System) {
-    let whole = |path: &str| pool.at(path).integer();
-    let bulkhead = limits(
-        whole("tcp.maxConnections"),
-        whole("http.http1MaxPendingRequests"),
-        whole("http.http2MaxRequests"),
-    );
-    if let Some(bulkhead) = bulkhead {
-        let mut settings = CallSettings::to(to);
-        settings.add(Slot::Bulkhead, bulkhead, pool.origin());
-        system.settings.push(settings);
+fn note_empty_subsets(rule: &Node, to: &str, cluster: &Cluster<'_>, system: &mut System) {
+    let versions: Vec<_> = cluster.files.versions_of(to).collect();
+    for subset in rule.at("spec.subsets").items() {
+        let labels = kubernetes::labels(subset.get("labels"));
+        let has = |pods: &Labels| labels.iter().all(|label| pods.contains(label));
+        if !versions.is_empty() && !versions.iter().any(|version| has(&version.labels)) {
+            let name = subset.get("name").str();
+            system.note_at(
+                subset,
+                format!("no pods have the labels of version `{name}`"),
+            );
+        }
     }
-    for (key, why) in [
-        ("tcp.connectTimeout", "connecting takes no time in a model"),
-        (
-            "http.maxRequestsPerConnection",
-            "a model's connections cost nothing",
-        ),
-    ] {
-        system.note_if_set(pool.at(key), format!("`{key}` is left out: {why}"));
-    }
-    let text = "`http.maxRetries` limits concurrent retries: it is the `budget` of the retries";
-    system.note_if_set(pool.at("http.maxRetries"), text);
 }
 
 fn ejection(detection: &Node, system: &mut System) -> FlowMap {
-    let text = "`consecutiveErrors` once counted gateway errors, and is ignored since Istio 1.11: Envoy's default \
-                    of five consecutive failures applies";
+    let text =
+        "Istio no longer reads `consecutiveErrors`: it is now `consecutive5xxErrors`, 5 by default";
     system.note_if_set(detection.get("consecutiveErrors"), text);
-    let gateway = detection.get("consecutiveGatewayErrors").integer();
-    let keys = FlowMap::new("success_rate", "none");
-    let keys = match (detection.get("consecutive5xxErrors").integer(), gateway) {
-        (Some(0) | None, Some(count @ 1..)) => keys
-            .with("consecutive", count)
-            .with("failure_on", "[timeout, rejected, unavailable]"),
-        (Some(0), _) => keys.with("consecutive", "none"),
-        (count, _) => keys.with_some("consecutive", count),
+    let whole = |key: &str| detection.get(key).integer();
+    let is_split = detection.get("splitExternalLocalOriginErrors").is_true();
+    let local = whole("consecutiveLocalOriginFailures").filter(|count| *count > 0);
+    let consecutive = Consecutive {
+        any: whole("consecutive5xxErrors").unwrap_or(5),
+        gateway: whole("consecutiveGatewayErrors").unwrap_or(0),
+        local: is_split.then_some(local.unwrap_or(5)),
     };
-    let health = detection.get("minHealthPercent");
-    if health.percent().is_some() {
-        let text = "`minHealthPercent` is the `panic_threshold`: with fewer instances left, all are used again";
-        system.note_at(health, text);
-    }
-    let time = |key: &str| detection.get(key).positive(1e9);
-    keys.with_some("interval", time("interval"))
-        .with_ejection_times(time("baseEjectionTime"), None)
-        .with_some(
-            "max_ejection",
-            detection.get("maxEjectionPercent").percent(),
-        )
-        .with_some("panic_threshold", health.percent())
+    let span = |key: &str| time(detection.get(key)).map(|time| time.value);
+    // Istio takes 0 for "not set".
+    let share = |key: &str| detection.get(key).percent().filter(|share| share != "0%");
+    consecutive
+        .add(FlowMap::new("preset", "istio"), detection, system)
+        .with_some("interval", span("interval"))
+        .with_ejection_times(span("baseEjectionTime"), None)
+        .with_some("max_ejection", share("maxEjectionPercent"))
+        .with_some("panic_threshold", share("minHealthPercent"))
 }

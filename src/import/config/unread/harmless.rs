@@ -17,12 +17,17 @@ pub(crate) const KUBERNETES: &str = "apiVersion kind status metadata.name metada
     terminationMessagePath terminationMessagePolicy dnsPolicy schedulerName enableServiceLinks httpGet tcpSocket \
     readinessProbe.exec readinessProbe.grpc livenessProbe.exec livenessProbe.grpc startupProbe.exec startupProbe.grpc";
 
-pub(crate) const ISTIO: &str =
-    "apiVersion kind status metadata http.name headers corsPolicy tls.mode port.number";
+/// Istio, Gateway API and Ingresses.
+pub(crate) const ROUTES: &str = "apiVersion kind status metadata spec.hosts hostnames exportTo parentRefs name port ports \
+    group resolution addresses headers corsPolicy rewrite redirect directResponse tls httpStatus grpcStatus ignoreUriCase \
+    subsets.labels httpHeaderName httpCookie useSourceIp filters.type requestHeaderModifier responseHeaderModifier \
+    cors pathType urlRewrite requestRedirect method.service method.type servicePort ingressClassName";
 
 pub(crate) const ENVOY: &str = "admin node access_log tracing stats_sinks stats_config transport_socket tls_context stat_prefix \
-    codec_type @type name listeners.address socket_address.protocol cluster_name domains dns_lookup_family \
-    generate_request_id request_headers_to_add response_headers_to_add";
+    codec_type @type name listeners.address socket_address.protocol cluster_name domains dns_lookup_family clusters.type \
+    generate_request_id request_headers_to_add response_headers_to_add request_headers_to_remove response_headers_to_remove \
+    host_rewrite* auto_host_rewrite cors decorator redirect direct_response http_status grpc_status runtime_key \
+    traffic_direction start_child_span use_remote_address transport_api_version track_remaining http_health_check tcp_health_check grpc_health_check";
 
 pub(crate) const SPRING: &str = "logging management info springdoc eureka.client eureka.instance server.port server.servlet \
     server.error server.ssl spring.application spring.profiles spring.config spring.main.banner-mode \

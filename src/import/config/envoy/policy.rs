@@ -1,0 +1,208 @@
+//! What Envoy does for a call: timeouts, retries and limits. Istio configures the same with other words.
+
+use super::super::mesh::routes::Layers;
+use super::super::notation::{self, FlowMap};
+use super::super::tree::Node;
+use crate::distribution::{digits, duration};
+use crate::settings::Slot;
+use crate::system::{Origin, Sourced, System};
+
+/// The largest limit that a model takes; here it stands for "no limit".
+pub(in crate::config) const UNLIMITED: u32 = 1_000_000;
+
+/// What a route sets.
+#[derive(Clone, Default)]
+pub(in crate::config) struct Policy {
+    /// For all attempts together.
+    pub timeout: Option<Sourced<String>>,
+    pub retry: Option<Retry>,
+    /// It begins when the attempt has a connection.
+    pub attempt_timeout: Option<Sourced<String>>,
+}
+
+/// A preset of `retry`, and the keys that replace its own.
+#[derive(Clone)]
+pub(in crate::config) struct Retry {
+    pub preset: &'static str,
+    pub retries: Option<u32>,
+    pub on: Option<String>,
+    pub backoff: Option<String>,
+    pub repicks: Option<u32>,
+    pub origin: Origin,
+}
+
+/// What a cluster sets: Envoy's "circuit breakers".
+#[derive(Default)]
+pub(in crate::config) struct Limits {
+    pub bulkhead: Option<Sourced<String>>,
+    /// That of a sidecar for the instance beside it.
+    pub of_callee: Option<Sourced<String>>,
+    /// The `budget` of retries, if it is not that of the preset.
+    pub budget: Option<String>,
+}
+
+impl Retry {
+    pub(in crate::config) fn preset(preset: &'static str, origin: Origin) -> Self {
+        Self {
+            preset,
+            retries: None,
+            on: None,
+            backoff: None,
+            repicks: None,
+            origin,
+        }
+    }
+}
+
+impl Policy {
+    pub(in crate::config) fn layers(&self, limits: &Limits) -> Layers {
+        let timeout = |time: &Sourced<String>| {
+            Sourced::new(format!("timeout: {}", time.value), time.origin.clone())
+        };
+        let retry = |retry: &Retry| {
+            let keys = FlowMap::new("preset", retry.preset)
+                .with_some("attempts", retry.retries.map(notation::attempts))
+                .with_some("retry_on", retry.on.as_ref())
+                .with_some("backoff", retry.backoff.as_ref())
+                .with_some("repicks", retry.repicks)
+                .with_some("budget", limits.budget.as_ref());
+            Sourced::new(format!("retry: {keys}"), retry.origin.clone())
+        };
+        let retried = self.retry.as_ref().filter(|retry| retry.retries != Some(0));
+        let each = self.attempt_timeout.as_ref();
+        let layers = [
+            (Slot::ProxyTimeout, self.timeout.as_ref().map(timeout)),
+            (Slot::ProxyRetry, retried.map(retry)),
+            (Slot::ProxyLimit, limits.bulkhead.clone()),
+            (Slot::ProxyAttemptTimeout, each.map(timeout)),
+            (Slot::CalleeLimit, limits.of_callee.clone()),
+        ];
+        let set = layers.into_iter();
+        set.filter_map(|(slot, layer)| Some((slot, layer?)))
+            .collect()
+    }
+}
+
+/// Envoy's back-off from this interval on. The longest is ten times that, unless it is set.
+pub(in crate::config) fn backoff(base: &Node, max: Option<&Node>) -> Option<String> {
+    let base = super::nanos(base)?.max(1e6);
+    let max = max.and_then(super::nanos).unwrap_or(10.0 * base).max(base);
+    let max = duration(max);
+    Some(notation::exponential(&duration(base), None, Some(&max)))
+}
+
+/// How requests use connections.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::config) enum Protocol {
+    /// One at a time.
+    Http1,
+    /// Any number at a time.
+    Http2,
+    /// The proxy sees connections only.
+    Tcp,
+}
+
+/// The limits on connections, on requests that wait for one, and on requests that have one.
+pub(in crate::config) struct Thresholds {
+    pub connections: u32,
+    pub pending: u32,
+    pub requests: u32,
+}
+
+impl Thresholds {
+    /// The limit that requests reach first (`conn_pool_base.cc`). Only those that lack a connection wait.
+    pub(in crate::config) fn bulkhead(&self, protocol: Protocol, hosts: u32) -> Option<FlowMap> {
+        // Each host gets a connection, even above the limit.
+        let connections = self.connections.max(hosts);
+        let (most, queue) = match protocol {
+            Protocol::Tcp => (self.connections, 0),
+            Protocol::Http1 if connections <= self.requests => (connections, self.pending),
+            Protocol::Http1 | Protocol::Http2 => (self.requests, 0),
+        };
+        let keys = FlowMap::new("max_concurrent", most.max(1))
+            .with_some("queue", (queue > 0).then_some(queue.min(UNLIMITED)));
+        (most < UNLIMITED).then_some(keys)
+    }
+}
+
+/// At most so many retries at a time, or this percentage of the requests if that is more.
+pub(in crate::config) fn budget(percent: f64, retries: u32) -> String {
+    if retries >= UNLIMITED {
+        return "none".into();
+    }
+    let share = digits(percent.clamp(0.0, 100.0));
+    format!("{{envoy: {{share: {share}%, min_concurrency: {retries}}}}}")
+}
+
+const TIMEOUT: &str = "timeout";
+/// Envoy never retries what its own limits refuse.
+const REJECTED: &str = "rejected_by_callee";
+const UNAVAILABLE: &str = "unavailable";
+const ERROR: &str = "error";
+const CONFLICT: &str = "conflict";
+
+/// The failures after which a proxy retries.
+#[derive(Default)]
+pub(in crate::config) struct Conditions {
+    outcomes: Vec<&'static str>,
+    /// Those that no outcome of a model stands for.
+    others: Vec<String>,
+}
+
+impl Conditions {
+    /// The conditions in Envoy's `retry_on` (`retry_state_impl.cc`). An attempt that times out counts as reset.
+    pub(in crate::config) fn named(text: &str) -> Self {
+        let mut conditions = Self::default();
+        for name in text.split(',').map(str::trim) {
+            let outcomes: &[&str] = match name {
+                "5xx" => &[TIMEOUT, REJECTED, UNAVAILABLE, ERROR],
+                "gateway-error" => &[TIMEOUT, REJECTED, UNAVAILABLE],
+                "reset" => &[TIMEOUT, UNAVAILABLE],
+                "connect-failure" | "refused-stream" | "reset-before-request" => &[UNAVAILABLE],
+                "unavailable" | "cancelled" => &[UNAVAILABLE],
+                "resource-exhausted" | "envoy-ratelimited" => &[REJECTED],
+                "internal" => &[ERROR],
+                "retriable-4xx" => &[CONFLICT],
+                "" | "retriable-status-codes" => &[],
+                other => {
+                    conditions.others.push(other.to_owned());
+                    &[]
+                }
+            };
+            conditions.outcomes.extend(outcomes);
+        }
+        conditions
+    }
+
+    /// Adds answers of the callee. In a model, a handler that fails answers 500, and a full server 503 or 429.
+    pub(in crate::config) fn add_statuses<'a>(&mut self, statuses: impl Iterator<Item = &'a str>) {
+        for status in statuses {
+            match status {
+                "500" => self.outcomes.push(ERROR),
+                "503" | "429" => self.outcomes.push(REJECTED),
+                "409" => self.outcomes.push(CONFLICT),
+                other => self.others.push(other.to_owned()),
+            }
+        }
+    }
+
+    /// Leaves out the failures of handlers.
+    pub(in crate::config) fn without_errors(&mut self) {
+        self.outcomes.retain(|outcome| *outcome != ERROR);
+    }
+
+    /// The list for `retry_on`; `None` if nothing is retried.
+    pub(in crate::config) fn outcomes(&self, place: &Node, system: &mut System) -> Option<String> {
+        if !self.others.is_empty() {
+            let others = self.others.join("`, `");
+            let text = format!(
+                "retries on `{others}` are left out: in a model, a handler that fails answers 500, and a full server 503"
+            );
+            system.note_at(place, text);
+        } else if self.outcomes.is_empty() {
+            system.note_at(place, "names no failure to retry on: nothing is retried");
+        }
+        let all = [TIMEOUT, REJECTED, UNAVAILABLE, ERROR, CONFLICT].into_iter();
+        notation::outcome_list(all.filter(|outcome| self.outcomes.contains(outcome)))
+    }
+}
