@@ -235,7 +235,7 @@ fn limits(system: &mut System) {
         let text = format!("{} ({})", service.name, digits(cores.value));
         if !is_measured(service) {
             plain.push(text);
-        } else if service.keys.iter().any(|(key, _)| *key == "autoscale") {
+        } else if service.autoscaler.is_some() {
             twice.push(text);
         } else {
             left_out.push(text);

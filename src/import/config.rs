@@ -24,6 +24,8 @@ mod resilience4j;
 mod roles;
 mod servers;
 mod spring;
+mod templates;
+mod traced;
 mod tree;
 mod units;
 mod unread;
@@ -35,9 +37,11 @@ pub(crate) use prometheus::apply as apply_rates;
 pub(crate) use roles::{is_called_at_startup, is_load_generator};
 pub(crate) use tree::ParseError;
 
+use crate::Unreadable;
 use crate::system::System;
 use files::Files;
 use formats::Format;
+use std::collections::BTreeSet;
 use tree::Node;
 
 /// The content of all configuration, kept until all files are read, as they refer to each other.
@@ -49,11 +53,17 @@ pub(crate) struct Configuration {
     compose: compose::ComposeServices,
     /// The settings of callers and proxies.
     callers: Vec<Caller>,
+    kustomizations: Vec<Node>,
+    /// The namespaces of all objects, imported or not.
+    namespaces: BTreeSet<String>,
     /// File and line of each document that nothing reads.
     unknown: Vec<String>,
     /// Words with letters that a model's names cannot have: some are names of services.
     foreign: Vec<String>,
 }
+
+/// Reads a file that another one refers to. Fails with the reason, or without one if there is no such file.
+pub(crate) type Open<'a> = &'a dyn Fn(&str) -> Result<String, Option<String>>;
 
 /// Settings of a caller or a proxy.
 struct Caller {
@@ -66,6 +76,18 @@ struct Caller {
 pub(crate) const NOTHING_KNOWN: &str = "nothing in it is recognised";
 
 impl Configuration {
+    /// For the objects of these namespaces; for all if there is none.
+    pub(crate) fn new(namespaces: &[String]) -> Self {
+        let mut configuration = Self::default();
+        configuration.files.namespaces = namespaces.to_vec();
+        configuration
+    }
+
+    /// Notes that a file was found in a folder, and not named.
+    pub(crate) fn set_found(&mut self, name: &str) {
+        self.compose.set_found(name);
+    }
+
     /// Adds a file; returns its format.
     pub(crate) fn add(&mut self, name: &str, text: &str) -> Result<&'static str, ParseError> {
         let file = self.files.add(name);
@@ -75,10 +97,10 @@ impl Configuration {
             let words = text.split(ends).filter(|word| !word.is_ascii());
             self.foreign.extend(words.map(str::to_owned));
         }
-        if name.ends_with(".env") {
-            self.files
-                .variables
-                .push((name.to_owned(), variables::read(text)));
+        if name.ends_with(".env") || files::file_name(name).starts_with(".env.") {
+            let variables = variables::read(text, &|_| None);
+            self.files.variables.push((name.to_owned(), variables));
+            self.compose.add_variables(name, text);
             return Ok("variables");
         }
         if name.to_ascii_lowercase().ends_with(".csv") || csv::begins_with_header(text) {
@@ -89,16 +111,12 @@ impl Configuration {
             self.add_caller(file, document, format);
             return Ok(format.name);
         }
-        if let Some(line) = text.lines().position(is_template) {
-            return Err(ParseError {
-                line: line + 1,
-                message: "this is a Helm template: import the output of `helm template`".into(),
-            });
-        }
+        templates::refuse_template(text)?;
         let mut documents = match yaml::parse(text) {
             Err(_) if is_other(name) => Vec::new(),
             parsed => parsed?,
         };
+        templates::refuse_values(name, &documents)?;
         let (mut kind, known_before) = (None, self.unknown.len());
         for document in &mut documents {
             document.set_file(name);
@@ -141,6 +159,17 @@ impl Configuration {
             }
             return Some("Kubernetes");
         }
+        if templates::is_kustomization(document) {
+            self.kustomizations.push(document.clone());
+            return Some("Kustomize");
+        }
+        if let Some(namespace) = document.at("metadata.namespace").text() {
+            self.namespaces.insert(namespace.to_owned());
+            if !self.files.is_chosen(Some(namespace)) {
+                return Some("Kubernetes");
+            }
+        }
+        self.files.add_public_hosts(document);
         if let Some(format) = self.rules.add(document) {
             return Some(format);
         }
@@ -148,8 +177,13 @@ impl Configuration {
             self.manifests.add(document);
             return Some("Kubernetes");
         }
-        let caller = formats::of_document(document);
-        if caller.is_none() && !document.get("services").entries().is_empty() {
+        // What looks like settings of .NET in YAML is more likely to be the values of a chart.
+        let is_yaml = [".yaml", ".yml"]
+            .iter()
+            .any(|end| document.file().ends_with(end));
+        let is_possible = |format: &Format| !is_yaml || !std::ptr::eq(format, &formats::DOTNET);
+        let caller = formats::of_document(document).filter(|(_, format)| is_possible(format));
+        if caller.is_none() && compose::recognises(document) {
             self.compose.add(file, document);
             return Some("Compose");
         }
@@ -160,6 +194,47 @@ impl Configuration {
         let (document, format) = caller.or_else(dotnet)?;
         self.add_caller(file, document, format);
         Some(format.name)
+    }
+
+    /// Reads the files that others refer to, and returns their names. Refuses files that are not what a cluster gets.
+    pub(crate) fn resolve(
+        &mut self,
+        open: Open<'_>,
+        system: &mut System,
+    ) -> Result<Vec<String>, Unreadable> {
+        // The last one of a folder is more likely to be an overlay than a base.
+        for kustomization in self.kustomizations.iter().rev() {
+            let message = templates::render(kustomization);
+            if templates::changes_resources(kustomization) || self.manifests.is_empty() {
+                let name = kustomization.file().to_owned();
+                return Err(Unreadable {
+                    name,
+                    line: 0,
+                    message,
+                });
+            }
+            system.note(kustomization.file(), message);
+        }
+        let all = Vec::from_iter(self.namespaces.iter().map(String::as_str));
+        let mut chosen = self.files.namespaces.iter();
+        if let Some(missing) =
+            chosen.find(|name| !all.is_empty() && !self.namespaces.contains(*name))
+        {
+            return Err(Unreadable {
+                name: "--namespace".into(),
+                line: 0,
+                message: format!(
+                    "no object is in `{missing}`; the files have {}",
+                    all.join(", ")
+                ),
+            });
+        }
+        let others = all
+            .into_iter()
+            .filter(|name| !self.files.is_chosen(Some(name)));
+        system.note_list(&Vec::from_iter(others), "other namespaces: left out");
+        self.load_compose(open, system);
+        Ok(std::mem::take(&mut self.compose.opened))
     }
 
     /// Adds the content of all files to the system.
@@ -190,6 +265,7 @@ impl Configuration {
         let others = self.files.active(others, system);
         servers::add(&others, &self.files, system);
         read_all(others, &self.files, system);
+        self.compose.add_discovery(&self.files, system);
         self.compose.note_unread(system);
         self.files.complete = !self.files.hosts.is_empty();
         self.rules.finish(&mut self.files, system);
@@ -242,17 +318,6 @@ fn read_all(callers: Vec<Caller>, files: &Files, system: &mut System) {
         caller.document.dismiss(caller.format.harmless);
         unread::note_unread(&caller.document, system);
     }
-}
-
-/// Whether this line takes a value that Helm puts in.
-fn is_template(line: &str) -> bool {
-    let mut parts = line.split("{{").skip(1);
-    parts.any(|part| {
-        let inside = part.split("}}").next().unwrap_or_default();
-        [".Values", ".Release", "include \""]
-            .iter()
-            .any(|word| inside.contains(word))
-    })
 }
 
 /// Whether a file with this ending has a format of its own, and is not broken YAML.

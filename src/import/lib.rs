@@ -4,6 +4,7 @@
 //! value has its origin. `complete` guesses what is missing and marks the guesses, and `write` creates the text
 //! of the model. Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
 
+mod autoscaler;
 mod complete;
 mod config;
 mod contradictions;
@@ -23,7 +24,7 @@ mod write;
 pub use system::{Measured, Note};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
-use std::io::{BufRead, Read};
+use std::io::{self, BufRead, Read};
 use system::System;
 use traces::requests::Requests;
 use traces::span::Spans;
@@ -38,6 +39,20 @@ pub struct Options {
     /// The number of requests that an instance of a service processes at the same time.
     pub workers: Option<u32>,
 }
+
+/// An import with more settings than [`Options`].
+///
+/// ```text
+/// Importer::new(&options).namespace("prod").open_with(&open).import(sources)
+/// ```
+pub struct Importer<'a> {
+    options: &'a Options,
+    namespaces: Vec<String>,
+    open: Option<&'a Opener<'a>>,
+}
+
+/// Opens the file with a path, which is relative to the same folder as the names of the sources.
+pub type Opener<'a> = dyn Fn(&str) -> io::Result<Box<dyn BufRead>> + 'a;
 
 /// A file that was opened.
 pub struct Source<'a> {
@@ -73,7 +88,8 @@ pub struct Unreadable {
 
 /// Follows after a file was refused as unknown.
 const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo), Kubernetes, Istio, Compose, Envoy, \
-                       HAProxy, nginx, gRPC's service config, Resilience4j, Polly and Prometheus range queries";
+                       HAProxy, nginx, gRPC's service config, Resilience4j, Polly and Prometheus range queries. Of a \
+                       Helm chart, import the output of `helm template`";
 
 /// The maximum size of a configuration file; traces may have any size.
 const MAX_BYTES: u64 = 64 << 20;
@@ -95,8 +111,59 @@ impl std::error::Error for Unreadable {}
 ///
 /// If a file has no known format, or is broken.
 pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, Unreadable> {
+    Importer::new(options).import(sources)
+}
+
+impl<'a> Importer<'a> {
+    /// Reads all namespaces, and no file but the sources.
+    pub fn new(options: &'a Options) -> Self {
+        Self {
+            options,
+            namespaces: Vec::new(),
+            open: None,
+        }
+    }
+
+    /// Reads only the objects of this namespace of Kubernetes, and of others that are added.
+    #[must_use]
+    pub fn namespace(mut self, name: impl Into<String>) -> Self {
+        self.namespaces.push(name.into());
+        self
+    }
+
+    /// Lets the import ask for the files that Compose files refer to: `.env`, `env_file`, `include` and `extends`.
+    #[must_use]
+    pub fn open_with(mut self, open: &'a Opener<'a>) -> Self {
+        self.open = Some(open);
+        self
+    }
+
+    /// As [`import`].
+    ///
+    /// # Errors
+    ///
+    /// If a file has no known format or is broken, or a namespace is in no file.
+    pub fn import(&self, sources: Vec<Source<'_>>) -> Result<Imported, Unreadable> {
+        model_of(sources, self).map_err(|error| Unreadable {
+            name: names::shown(&error.name),
+            message: names::shown(&error.message),
+            ..error
+        })
+    }
+
+    /// The text of a file that a source refers to.
+    fn text(&self, path: &str) -> Result<String, Option<String>> {
+        let why =
+            |error: io::Error| (error.kind() != io::ErrorKind::NotFound).then(|| error.to_string());
+        let mut content = self.open.ok_or(None)?(path).map_err(why)?;
+        text(&mut content).map_err(Some)
+    }
+}
+
+fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Imported, Unreadable> {
+    let options = importer.options;
     let mut spans = Spans::default();
-    let mut configuration = Configuration::default();
+    let mut configuration = Configuration::new(&importer.namespaces);
     let mut made_of = Vec::new();
     let mut left_out = LeftOut::default();
     for Source {
@@ -105,6 +172,9 @@ pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, U
         found,
     } in sources
     {
+        if found {
+            configuration.set_found(&name);
+        }
         let before = spans.all.len();
         match read(&name, content, &mut spans, &mut configuration) {
             Ok(kind) => made_of.push(format!("{name}: {kind}")),
@@ -129,6 +199,12 @@ pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, U
 
         traces::system::add(&requests, &spans.names, options.rate, &mut system);
     }
+    let opened = configuration.resolve(&|path| importer.text(path), &mut system)?;
+    made_of.extend(
+        opened
+            .iter()
+            .map(|path| format!("{path}: a part of a Compose project")),
+    );
     configuration.finish(&mut system);
     if system.services.is_empty() && system.settings.is_empty() {
         let notes = system.joined_notes();
@@ -312,5 +388,11 @@ fn text(content: &mut dyn BufRead) -> Result<String, String> {
             MAX_BYTES >> 20
         ));
     }
-    model::decode(bytes)
+    // The line that it quotes may have a secret.
+    model::decode(bytes).map_err(|why| match why.split_once(": `") {
+        Some((what, _)) => format!(
+            "{what}; it may be in an older code page, such as Windows-1252: save it as UTF-8"
+        ),
+        None => why,
+    })
 }

@@ -36,7 +36,7 @@ pub(crate) fn service(text: &str) -> String {
 }
 
 /// `reviews` of `reviews.shop.svc.cluster.local`.
-fn host(text: &str) -> &str {
+pub(crate) fn host(text: &str) -> &str {
     match text.split_once('.') {
         Some((first, _)) if !first.is_empty() && !first.bytes().all(|b| b.is_ascii_digit()) => {
             first
@@ -57,6 +57,13 @@ pub(crate) fn endpoint(operation: &str) -> String {
         name if name.is_empty() => "request".into(),
         name => name,
     }
+}
+
+/// A text with users' words in it as one line that cannot command a terminal.
+pub(crate) fn shown(text: &str) -> String {
+    let turns = |c: char| matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let breaks = |c: char| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}');
+    text.replace(|c| turns(c) || breaks(c), "\u{fffd}")
 }
 
 /// Names in use, with the number of names derived from each.

@@ -1,12 +1,15 @@
 //! A system as known from files: each value with its origin. Readers fill it, and `write` turns it into a
 //! model.
 
+use crate::autoscaler::Autoscaler;
 use crate::distribution::Distribution;
+use crate::names::shown;
 use crate::routes::Route;
 use crate::runtime::Runtime;
 use crate::settings::CallSettings;
 use crate::sorted_map::SortedMap;
 use std::borrow::Borrow;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The origin of a value, which becomes a comment behind it in the model.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -57,7 +60,10 @@ impl<T> Sourced<T> {
 /// The content of all files.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct System {
+    /// A service keeps its name, and only `service` adds one.
     pub(crate) services: Vec<Service>,
+    /// The position of each service.
+    places: BTreeMap<String, usize>,
     pub(crate) workloads: Vec<Workload>,
     /// Measurements of some workloads in traces.
     pub(crate) measured: Vec<Measured>,
@@ -108,6 +114,8 @@ pub struct Measured {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Service {
     pub(crate) name: String,
+    /// What traces call the Deployment, StatefulSet or container in which it runs.
+    pub(crate) aliases: Vec<String>,
     pub(crate) instances: Option<Sourced<u32>>,
     /// Its CPU limit, in cores.
     pub(crate) cores: Option<Sourced<f64>>,
@@ -115,6 +123,7 @@ pub(crate) struct Service {
     pub(crate) requested: Option<Sourced<f64>>,
     /// The CPU that all its instances used together while they were traced, in cores.
     pub(crate) cpu_used: Option<Sourced<f64>>,
+    pub(crate) autoscaler: Option<Sourced<Autoscaler>>,
     pub(crate) runtime: Runtime,
     /// Settings that are copied to the model: the key, and its value in YAML.
     pub(crate) keys: Vec<(&'static str, Sourced<String>)>,
@@ -215,8 +224,13 @@ impl Rate {
     pub(crate) fn mean(&self) -> f64 {
         match self {
             Self::Constant(rate) => *rate,
-            Self::Profile(points, _) => {
-                points.iter().map(|(_, rate)| rate).sum::<f64>() / points.len() as f64
+            Self::Profile(points, length) => {
+                let ends = points.iter().skip(1).map(|(at, _)| at).chain([length]);
+                let parts = points.iter().zip(ends);
+                parts
+                    .map(|((at, rate), end)| rate * (end - at))
+                    .sum::<f64>()
+                    / length
             }
         }
     }
@@ -261,6 +275,12 @@ impl Service {
             .get_or_insert(Sourced::new(servers as u32, origin));
     }
 
+    /// Whether traces show what it does. Holds until the system is completed.
+    pub(crate) fn is_traced(&self) -> bool {
+        let mut endpoints = self.endpoints.iter();
+        endpoints.any(|endpoint| !endpoint.steps.is_empty())
+    }
+
     /// Service and endpoint of all its calls, in order.
     pub(crate) fn calls(&self) -> impl Iterator<Item = (&str, &str)> {
         let endpoints = self.endpoints.iter();
@@ -280,11 +300,14 @@ impl Service {
 impl System {
     /// The service with this name, which is created if necessary.
     pub(crate) fn service(&mut self, name: &str) -> &mut Service {
-        let found = self
-            .services
-            .iter()
-            .position(|service| service.name == name);
-        let at = found.unwrap_or_else(|| {
+        let is_there = |at: &usize| self.services.get(*at).is_some_and(|one| one.name == name);
+        // Services may have been removed or sorted.
+        if self.places.len() != self.services.len() || !self.places.get(name).is_none_or(is_there) {
+            let names = self.services.iter().map(|service| service.name.clone());
+            self.places = names.zip(0..).collect();
+        }
+        let at = self.places.get(name).copied().unwrap_or_else(|| {
+            self.places.insert(name.to_owned(), self.services.len());
             self.services.push(Service {
                 name: name.to_owned(),
                 ..Service::default()
@@ -353,8 +376,10 @@ impl System {
     pub(crate) fn joined_notes(&self) -> Vec<Note> {
         const SHOWN: usize = 12;
         let mut joined: Vec<(&str, Vec<&str>)> = Vec::new();
-        for note in &self.notes {
-            match joined.iter_mut().find(|(text, _)| *text == note.text) {
+        let (mut seen, mut places) = (BTreeSet::new(), BTreeMap::new());
+        for note in self.notes.iter().filter(|note| seen.insert(*note)) {
+            let place = *places.entry(&note.text).or_insert(joined.len());
+            match joined.get_mut(place) {
                 Some((_, places)) => places.push(&note.about),
                 None => joined.push((&note.text, vec![&note.about])),
             }
@@ -377,7 +402,7 @@ impl System {
             if places.len() > SHOWN {
                 about += &format!(" and {} others", places.len() - SHOWN);
             }
-            let text = text.to_owned();
+            let (about, text) = (shown(&about), shown(text));
             Note { about, text }
         };
         joined.into_iter().map(join).collect()
@@ -391,12 +416,9 @@ impl System {
     }
 
     pub(crate) fn note(&mut self, about: impl Into<String>, text: impl Into<String>) {
-        let note = Note {
+        self.notes.push(Note {
             about: about.into(),
             text: text.into(),
-        };
-        if !self.notes.contains(&note) {
-            self.notes.push(note);
-        }
+        });
     }
 }

@@ -180,6 +180,13 @@ impl Writer<'_> {
         let (workers, why) = workers.map_or((WORKERS, "more than enough"), |n| (n, "--workers"));
         self.known(2, format!("workers: {workers}"), &Origin::assumed(why));
         self.line(2, "threading: async");
+        if let Some(Sourced { value, origin }) = &service.autoscaler {
+            let capacity = service
+                .cores
+                .as_ref()
+                .map_or(workers.into(), |cores| cores.value);
+            self.known(2, format!("autoscale: {}", value.written(capacity)), origin);
+        }
         for (key, Sourced { value, origin }) in &service.keys {
             self.known(2, format!("{key}: {value}"), origin);
         }

@@ -1,10 +1,13 @@
 //! The addresses of other services in settings: variables, arguments, files.
 
+mod find;
+
 use super::files::Files;
 use super::roles;
 use super::tree::Node;
 use crate::settings::{CallSettings, Slot};
 use crate::system::{Sourced, System};
+use find::{Address, SECRETS, find};
 
 impl Files {
     /// Records that a service gets the address of another one, in a setting with this name.
@@ -19,7 +22,7 @@ impl Files {
         // These name queues, not services that are called.
         const MESSAGES: [&str; 4] = ["QUEUE", "TOPIC", "CHANNELNAME", "EXCHANGE"];
 
-        if is_own_address(key) {
+        if is_own_address(key) || roles::is_for_monitoring(key) {
             return;
         }
         let value = &*with_port(value);
@@ -36,43 +39,36 @@ impl Files {
             system.note_at(node, text);
         }
         let mut called = None;
-        // The comments of a file name licences.
-        let is_comment = |line: &&str| line.trim_start().starts_with(['#', ';']);
-        let lines = value.lines().filter(|line| !is_comment(line));
-        for (address, is_url) in lines.flat_map(addresses) {
-            let host = address.split(':').next().unwrap_or_default();
-            let port = address
-                .rsplit_once(':')
-                .map(|(_, port)| port.parse::<u16>().is_ok());
-            let sure = names_one || is_url || port.is_some();
-            if !sure || roles::is_monitoring(host, None) {
-                continue;
+        for line in value.lines().filter(|line| !is_remark(line)) {
+            let mut found = find(line);
+            let is_list = names_host(key) && is_list_of_hosts(value);
+            for address in &mut found {
+                address.is_safe &= !ends_with_word(key, &SECRETS) && (address.is_marked || is_list);
             }
-            if let Some(to) = self.service(address) {
-                if !roles::is_called_at_startup(to) {
-                    system.add_call(from, to, node.origin());
-                    called = Some(to.to_owned());
-                }
-            } else if is_url && is_outside(host) {
-                // `db.shop.svc.cluster.local` is in the cluster.
-                let inside = host.split_once('.').filter(|(_, domain)| {
-                    domain.ends_with(".svc") || domain.ends_with(".svc.cluster.local")
-                });
-                let name = crate::names::service(inside.map_or(host, |(short, _)| short));
-                let service = system.service(&name);
-                let taken = match inside {
-                    Some(_) => "a service of the cluster",
-                    None => {
-                        service.set("external", "true", node.origin());
-                        "a third-party service"
+            found.retain(|one| one.is_marked || names_one || one.text.contains(':'));
+            let mut is_clear = !found.iter().any(|one| one.is_marked && !one.is_safe);
+            for address in found {
+                let host = address.text.split(':').next().unwrap_or_default();
+                let to = match self.called_by(from, address.text) {
+                    Some(to) if roles::is_discovery(to, key, value) => {
+                        let text = "names a registry or a server of settings, which is not asked for each request";
+                        system.note_at(node, text);
+                        None
                     }
+                    Some(to) => Some(to.to_owned()),
+                    None if self.is_left_out(host) => None,
+                    None if address.is_safe => self.unknown(from, key, address, node, system),
+                    None => continue,
                 };
-                system.add_call(from, &name, node.origin());
-                let text = format!("no file describes `{host}`: it is treated as {taken}");
-                system.note_at(node, text);
-                called = Some(name);
-            } else if port == Some(true) && names_one && is_outside(host) {
-                let text = format!("names `{host}`, which no file describes: the call is left out");
+                is_clear = true;
+                if let Some(to) = to {
+                    system.add_call(from, &to, node.origin());
+                    called = Some(to);
+                }
+            }
+            if !is_clear {
+                let text = "the host of this address cannot be told apart from a secret, so the call is left out; \
+                            write `@`, `/`, `#` and `?` in passwords as `%40`, `%2F`, `%23` and `%3F`";
                 system.note_at(node, text);
             }
         }
@@ -87,6 +83,54 @@ impl Files {
             settings.add(Slot::Bulkhead, text, node.origin());
             system.settings.push(settings);
         }
+    }
+
+    /// Adds the service at an address that no file describes, if it is likely to be called.
+    fn unknown(
+        &self,
+        from: &str,
+        key: &str,
+        address: Address<'_>,
+        node: &Node,
+        system: &mut System,
+    ) -> Option<String> {
+        let host = address.text.split(':').next().unwrap_or_default();
+        if !is_other_machine(host) || roles::is_monitoring(host, None) {
+            return None;
+        }
+        let why_not = if is_link(key) || self.public_hosts.contains(host) {
+            Some(format!(
+                "`{host}` is taken for a link or the system's own address"
+            ))
+        } else if system.service(from).is_traced() {
+            Some(format!("names `{host}`, which no trace shows"))
+        } else if !address.is_marked && !host.contains('.') {
+            Some(format!("names `{host}`, which no file describes"))
+        } else {
+            None
+        };
+        if let Some(why) = why_not {
+            system.note_at(node, format!("{why}: the call is left out"));
+            return None;
+        }
+        let labels: Vec<&str> = host.split('.').collect();
+        let (name, is_inside) = match *labels {
+            [name, namespace, "svc", ..] if self.hosts.has(name) => {
+                (format!("{name}-{namespace}"), true)
+            }
+            [name] | [name, _, "svc", ..] => (name.to_owned(), true),
+            _ => (host.to_owned(), false),
+        };
+        let name = crate::names::service(&name);
+        let taken = if is_inside {
+            "a service of the system"
+        } else {
+            system.service(&name).set("external", "true", node.origin());
+            "a third-party service"
+        };
+        let text = format!("no file describes `{host}`: it is treated as {taken}");
+        system.note_at(node, text);
+        Some(name)
     }
 
     /// Reads the number of users of a load generator, and the service that they call, from its variables.
@@ -113,7 +157,10 @@ impl Files {
 
 /// Whether a setting with this name has an address of the service itself, or only a name.
 pub(super) fn is_own_address(key: &str) -> bool {
-    const OTHERS: [&str; 10] = [
+    const OTHERS: [&str; 13] = [
+        "ALLOWED",
+        "VIRTUAL",
+        "LETSENCRYPT",
         "ORIGIN",
         "ORIGINS",
         "CORS",
@@ -125,16 +172,71 @@ pub(super) fn is_own_address(key: &str) -> bool {
         "BIND",
         "ADVERTISED",
     ];
-    has_word(key, &OTHERS)
+    has_word(key, &OTHERS) || key.eq_ignore_ascii_case("no_proxy")
 }
+
+/// Whether a setting with this name has an address for people: that of the system itself, or of some page.
+fn is_link(key: &str) -> bool {
+    const WORDS: [&str; 14] = [
+        "PUBLIC",
+        "SITE",
+        "LINK",
+        "DOCS",
+        "HELP",
+        "LOGO",
+        "TERMS",
+        "PRIVACY",
+        "FRONTEND",
+        "CDN",
+        "ASSET",
+        "ASSETS",
+        "CANONICAL",
+        "HOMEPAGE",
+    ];
+    const OWN: [&str; 9] = [
+        "HOST",
+        "HOSTNAME",
+        "URL",
+        "APP_HOST",
+        "APP_URL",
+        "BASE_URL",
+        "ROOT_URL",
+        "EXTERNAL_URL",
+        "NEXTAUTH_URL",
+    ];
+    has_word(key, &WORDS) || OWN.contains(&key)
+}
+
+/// Whether a line of a file has addresses that nothing calls: licences in comments, and the names of schemas.
+fn is_remark(line: &str) -> bool {
+    const SCHEMAS: [&str; 4] = ["xmlns", "schemaLocation", "$schema", "DOCTYPE"];
+    line.trim_start().starts_with(['#', ';']) || SCHEMAS.iter().any(|word| line.contains(word))
+}
+
+/// Whether the whole value of a setting with this name is a host, or several.
+fn names_host(key: &str) -> bool {
+    ends_with_word(key, &ADDRESSES) || ends_with_word(key, &["HOSTNAME"])
+}
+
+fn is_list_of_hosts(value: &str) -> bool {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || ".-_:,".contains(c);
+    value.trim().chars().all(is_plain)
+}
+
+fn ends_with_word(key: &str, words: &[&str]) -> bool {
+    let last = key.rsplit(|c: char| !c.is_ascii_alphanumeric()).next();
+    has_word(last.unwrap_or_default(), words)
+}
+
+/// Words in the names of settings with the address of a service.
+const ADDRESSES: [&str; 11] = [
+    "HOST", "HOSTS", "ADDR", "ADDRESS", "URL", "URI", "ENDPOINT", "SERVICE", "SERVER", "BROKERS",
+    "SERVERS",
+];
 
 /// Whether a setting with this name has the address of a service.
 pub(super) fn names_address(key: &str) -> bool {
-    const WORDS: [&str; 11] = [
-        "HOST", "HOSTS", "ADDR", "ADDRESS", "URL", "URI", "ENDPOINT", "SERVICE", "SERVER",
-        "BROKERS", "SERVERS",
-    ];
-    has_word(key, &WORDS)
+    (has_word(key, &ADDRESSES) || names_host(key)) && !ends_with_word(key, &SECRETS)
 }
 
 /// Whether a part of a setting's name ends with one of these words.
@@ -163,25 +265,26 @@ fn pool_size(value: &str) -> Option<u32> {
     digits.parse().ok().filter(|most| *most > 0)
 }
 
-/// Whether a host that no file describes may be a third party's service.
-fn is_outside(host: &str) -> bool {
-    let named = host.contains(|c: char| c.is_ascii_alphabetic());
-    named && host != "localhost" && !host.contains(['$', '<', '{']) && host.len() > 2
-}
-
-/// The hosts in a setting, with their ports if there are any, and whether a scheme marks them as hosts.
-pub(super) fn addresses(value: &str) -> Vec<(&str, bool)> {
-    let parts =
-        value.split(|c: char| c.is_whitespace() || matches!(c, ',' | ';' | '"' | '\'' | '|'));
-    let mut addresses = Vec::new();
-    for part in parts {
-        match part.split_once("://") {
-            Some(("file" | "unix" | "s3" | "gs" | "abfs" | "arn", _)) => {}
-            Some((_, rest)) => addresses.extend(host(rest).map(|host| (host, true))),
-            None => addresses.extend(part.split('=').filter_map(host).map(|host| (host, false))),
+/// Whether a host that no file describes is the name or the address of another machine.
+fn is_other_machine(host: &str) -> bool {
+    const NO_HOSTS: [&str; 6] = ["localhost", "true", "false", "none", "null", "default"];
+    match host.parse::<std::net::Ipv4Addr>() {
+        Ok(address) => {
+            !address.is_loopback() && !address.is_unspecified() && !address.is_link_local()
+        }
+        Err(_) => {
+            host.contains(|c: char| c.is_ascii_alphabetic())
+                && host.len() > 1
+                && !NO_HOSTS.contains(&&*host.to_ascii_lowercase())
         }
     }
-    addresses
+}
+
+/// The hosts in a setting that are no part of a secret, with their ports if there are any, and whether a URL or a
+/// connection string marks them as hosts.
+pub(super) fn addresses(value: &str) -> Vec<(&str, bool)> {
+    let found = value.lines().flat_map(find).filter(|one| one.is_safe);
+    found.map(|one| (one.text, one.is_marked)).collect()
 }
 
 /// A connection string with its port behind the host: `Host=db:5432;Port=5432` for `Host=db;Port=5432`.
@@ -204,15 +307,6 @@ pub(super) fn with_port(value: &str) -> String {
         }
     }
     value.to_owned()
-}
-
-/// The host and the port at the beginning of an address.
-fn host(address: &str) -> Option<&str> {
-    let host = address.split(['/', '?', '#']).next()?.rsplit('@').next()?;
-    let plain = host
-        .bytes()
-        .all(|b| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'-' | b'_' | b':'));
-    Some(host).filter(|host| plain && !host.is_empty())
 }
 
 #[cfg(test)]
@@ -239,7 +333,7 @@ mod tests {
             [("identity:8081", true)]
         );
         let postgres = addresses("Host=db:5432;Database=rinha;Max Auto Prepare=10");
-        assert!(postgres.contains(&("db:5432", false)), "{postgres:?}");
+        assert!(postgres.contains(&("db:5432", true)), "{postgres:?}");
         assert_eq!(addresses("a:1,b:2"), [("a:1", false), ("b:2", false)]);
         assert_eq!(addresses("{not} an&address"), [("an&address", false)][..0]);
     }

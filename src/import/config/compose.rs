@@ -1,19 +1,24 @@
-//! Compose files and Swarm stacks (compose-spec, 2024): services, replicas, limits, and the addresses that
+//! Compose files and Swarm stacks (compose-spec, June 2026): services, replicas, limits, and the addresses that
 //! services get.
 
 mod dependencies;
 mod hosts;
 mod instances;
 mod join;
+mod load;
 mod paths;
+mod projects;
+mod resources;
 
-use super::files::{Files, Version};
+use super::files::{Files, file_name};
 use super::proxies::Container;
-use super::roles::{is_called_at_startup, is_load_generator, is_monitoring, role, runs_once};
+use super::roles::{is_load_generator, is_monitoring, runs_once};
+use super::servers::Program;
+use super::traced::{Identity, Traced, reported_name};
 use super::tree::Node;
-use super::units;
 use super::unread::note_unread;
-use crate::system::{Origin, Sourced, System};
+use crate::system::System;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A service in a file.
 struct Service {
@@ -22,9 +27,23 @@ struct Service {
     node: Node,
 }
 
+/// The content of a Compose file.
+#[derive(Clone)]
+struct Document {
+    file: usize,
+    node: Node,
+}
+
 /// Services, kept until all files are read.
 #[derive(Default)]
 pub(crate) struct ComposeServices {
+    documents: Vec<Document>,
+    /// The texts of files of variables, and of files that others refer to, by path.
+    texts: BTreeMap<String, String>,
+    /// The paths of the files that were found in folders.
+    found: BTreeSet<String>,
+    /// The paths of the files that were read because others refer to them.
+    pub(super) opened: Vec<String>,
     services: Vec<Service>,
     /// The paths of the files in `configs` and `secrets`: the number of the Compose file, their name, and the path.
     configs: Vec<(usize, String, String)>,
@@ -32,65 +51,104 @@ pub(crate) struct ComposeServices {
     model_names: Vec<String>,
 }
 
+/// Whether a document is a Compose file.
+pub(super) fn recognises(document: &Node) -> bool {
+    let only_includes = document.entries().iter().all(|(key, _)| {
+        ["include", "name", "version", "networks", "volumes"].contains(&&**key)
+            || key.starts_with("x-")
+    });
+    !document.get("services").entries().is_empty()
+        || only_includes && document.get("include").exists()
+}
+
 impl ComposeServices {
     pub(crate) fn add(&mut self, file: usize, document: &Node) {
-        for (name, service) in document.get("services").entries() {
-            self.services.push(Service {
-                file,
-                name: name.clone(),
-                node: service.clone(),
-            });
-        }
+        let node = document.clone();
+        self.documents.push(Document { file, node });
+    }
+
+    /// Keeps a file of variables.
+    pub(super) fn add_variables(&mut self, name: &str, text: &str) {
+        self.texts
+            .insert(paths::resolved(name, ""), text.to_owned());
+    }
+
+    /// Notes that a file was found in a folder, and not named.
+    pub(super) fn set_found(&mut self, name: &str) {
+        self.found.insert(paths::resolved(name, ""));
+    }
+
+    fn add_configs(&mut self, document: &Document) {
         for kind in ["configs", "secrets"] {
-            for (name, config) in document.get(kind).entries() {
+            for (name, config) in document.node.get(kind).entries() {
                 let path = config.get("file").str();
-                self.configs.push((file, name.clone(), path.to_owned()));
+                self.configs
+                    .push((document.file, name.clone(), path.to_owned()));
             }
         }
     }
 
-    pub(crate) fn finish(&mut self, files: &mut Files, system: &mut System) {
-        let all = join::joined(std::mem::take(&mut self.services), files, system);
+    /// Keeps the services that run and get requests. Returns what traces call each of them, and the load generators.
+    fn keep_running(
+        &mut self,
+        files: &mut Files,
+        system: &mut System,
+    ) -> (Vec<Option<String>>, Vec<Service>) {
+        let all = std::mem::take(&mut self.services);
         let active = files.variable("COMPOSE_PROFILES").unwrap_or_default();
+        let is_active = |profile: &str| {
+            active
+                .split(',')
+                .any(|one| [profile, "*"].contains(&one.trim()))
+        };
         let (all, off): (Vec<Service>, Vec<Service>) = all.into_iter().partition(|service| {
-            let profiles = service.node.get("profiles").items();
-            let mut on = profiles.iter().filter_map(Node::text);
-            profiles.is_empty() || on.any(|profile| active.split(',').any(|one| one == profile))
+            let profiles = service.node.get("profiles");
+            profiles.items().is_empty() || profiles.texts().any(is_active)
         });
-        if !off.is_empty() && !all.is_empty() {
+        if !all.is_empty() {
             let names: Vec<&str> = off.iter().map(|service| &*service.name).collect();
             let text = "need a profile, and none is active (`COMPOSE_PROFILES`): they are left out";
-            system.note(names.join(", "), text);
+            system.note_list(&names, text);
         }
         let all = if all.is_empty() { off } else { all };
-        let (mut left_out, mut names, mut once) = (Vec::new(), Vec::new(), Vec::new());
-        let awaited = |name: &str| {
-            let mut conditions = all
-                .iter()
-                .map(|one| one.node.get("depends_on").get(name).get("condition"));
-            conditions.any(|condition| condition.text() == Some("service_completed_successfully"))
-        };
-        let ends: Vec<bool> = all
+        let conditions = all
             .iter()
-            .map(|one| runs_once(&one.name) || awaited(&one.name))
-            .collect();
-        for (service, ends) in all.into_iter().zip(ends) {
-            if ends && !service.node.get("ports").exists() {
-                once.push(service.name);
+            .flat_map(|one| one.node.get("depends_on").entries());
+        let ends = conditions
+            .filter(|(_, it)| it.get("condition").str() == "service_completed_successfully");
+        let ends: BTreeSet<String> = ends.map(|(name, _)| name.clone()).collect();
+        let traced = Traced::new(system, all.iter().map(|one| one.node.get("image").str()));
+        let (mut names, mut generators) = (Vec::new(), Vec::new());
+        for service in all {
+            let (name, image) = (&service.name, service.node.get("image").text());
+            let found = traced.find(&Identity {
+                names: &hosts::names(&service),
+                reported: reported_name(&environment(&service.node, files)).as_deref(),
+                image: image.unwrap_or_default(),
+            });
+            let is_once =
+                (runs_once(name) || ends.contains(name)) && !service.node.get("ports").exists();
+            if found.is_some()
+                || !(is_once || is_monitoring(name, image) || is_load_generator(name))
+            {
+                names.push(found.map(str::to_owned));
+                self.services.push(service);
                 continue;
             }
-            let image = service.node.get("image").text();
-            if is_monitoring(&service.name, image) || is_load_generator(&service.name) {
-                names.push(service.name.clone());
-                left_out.push(service);
+            let text = if is_once {
+                "runs only at startup: left out"
             } else {
-                self.services.push(service);
-            }
+                "monitoring or load generation: left out"
+            };
+            system.note(name, text);
+            files.left_out.extend(hosts::names(&service));
+            generators.extend(is_load_generator(name).then_some(service));
         }
-        let text = "monitoring or load generation: left out";
-        system.note_list(&names, text);
-        let text = "runs only at startup: left out";
-        system.note_list(&once, text);
+        (names, generators)
+    }
+
+    pub(crate) fn finish(&mut self, files: &mut Files, system: &mut System) {
+        let (traced, generators) = self.keep_running(files, system);
         let mut readers = Vec::new();
         for file in &files.settings {
             let mut services = self.services.iter();
@@ -101,24 +159,20 @@ impl ComposeServices {
             let found = readers.iter().find(|(known, _)| *known == file);
             found.map(|(_, reader)| *reader)
         };
-        self.model_names = instances::names(&self.services, &reader, files, system);
+        self.model_names = instances::names(&self.services, &traced, &reader, files, system);
         self.add_hosts(files);
-        let is_swarm = self.is_swarm(files);
+        self.add_resources(files, system);
         for (service, model_name) in self.services.iter().zip(&self.model_names) {
-            service.add(model_name, files, system);
-            service.add_health(model_name, is_swarm, system);
             service.add_links(model_name, files, system);
             let node = &service.node;
-            let program = super::servers::Program::new(model_name, node.get("image").str())
+            let program = Program::new(model_name, node.get("image").str())
                 .with_command(node.get("entrypoint"), node.get("command"))
                 .with_variables(environment(node, files));
             files.programs.push(program);
         }
         dependencies::note_shared_resources(&self.services, system);
-        for service in &left_out {
-            if is_load_generator(&service.name) {
-                files.users(&environment(&service.node, files), system);
-            }
+        for service in &generators {
+            files.users(&environment(&service.node, files), system);
         }
     }
 
@@ -135,7 +189,8 @@ impl ComposeServices {
                 files.published.insert(port, model_name.clone());
             }
             // An alias may hold in one network only.
-            for other in hosts::aliases(service, files) {
+            let reported = reported_name(&environment(&service.node, files));
+            for other in hosts::aliases(service, files).into_iter().chain(reported) {
                 if !files.hosts.has(&other) {
                     files.hosts.insert(other, model_name.clone());
                 }
@@ -203,174 +258,42 @@ impl ComposeServices {
 
     /// Whether the services run in a swarm, which acts on health checks.
     fn is_swarm(&self, files: &Files) -> bool {
-        const KEYS: [&str; 4] = [
-            "placement",
-            "update_config",
-            "restart_policy",
-            "endpoint_mode",
-        ];
+        const KEYS: [&str; 3] = ["placement", "update_config", "endpoint_mode"];
         self.services.iter().any(|service| {
             let deploy = service.node.get("deploy");
-            let name = files.names[service.file].to_ascii_lowercase();
-            let named = ["stack", "swarm"].iter().any(|word| name.contains(word));
+            let mut words = file_name(&files.names[service.file]).split(['.', '-', '_']);
+            let named = words.any(|word| ["stack", "swarm"].contains(&word));
             named || KEYS.iter().any(|key| deploy.get(key).exists())
         })
     }
 }
 
 impl Service {
-    fn add(&self, model_name: &str, files: &mut Files, system: &mut System) {
-        let node = &self.node;
-
-        let replicas = node.at("deploy.replicas").or(node.get("scale"));
-        let count = replicas.integer();
-        if node.at("deploy.mode").text() == Some("global") {
-            let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
-            system.note_at(node.at("deploy.mode"), text);
-        }
-        if count == Some(0) {
-            system.note_at(replicas, "has no replicas: the model uses one instance");
-        }
-        let origin = if count.is_some() { replicas } else { node }.origin();
-        let instances = Sourced::new(count.unwrap_or(1).max(1), origin);
-        if let Some(role) = node.get("image").text().and_then(role) {
-            system.note(model_name, role);
-        }
-        let service = system.service(model_name);
-        let version = Version {
-            service: model_name.to_owned(),
-            labels: Vec::new(),
-            instances: instances.value,
-        };
-        // Manifests of Kubernetes may describe the same service: their number counts.
-        let of_compose = |known: &Version| known.service == model_name && known.labels.is_empty();
-        match &mut service.instances {
-            Some(known) if matches!(known.origin, Origin::Declared(..)) => {
-                if files.versions.iter().any(of_compose) {
-                    known.value += instances.value;
-                }
-            }
-            known => *known = Some(instances),
-        }
-        service.entry |= !node.get("ports").items().is_empty()
-            && !is_store(node)
-            && !is_called_at_startup(model_name);
-        let limit = node.at("deploy.resources.limits.cpus").or(node.get("cpus"));
-        let cores = limit
-            .text()
-            .and_then(|text| units::cores(&files.expanded(text)));
-        if let Some(cores) = cores.filter(|cores| *cores > 0.0) {
-            let before = files.versions.iter().filter(|known| of_compose(known));
-            let before = f64::from(before.map(|known| known.instances).sum::<u32>());
-            let count = f64::from(version.instances);
-            match &mut service.cores {
-                // Instances of one service have one limit in the model.
-                Some(known) if before > 0.0 && known.value != cores => {
-                    known.value = (known.value * before + cores * count) / (before + count);
-                    let text = format!(
-                        "instances of {model_name} have different CPU limits: in the model, all have the mean"
-                    );
-                    system.note_at(limit, text);
-                }
-                Some(_) => {}
-                none => *none = Some(Sourced::new(cores, limit.origin())),
-            }
-        }
-        files.versions.push(version);
-    }
-
-    /// Adds its health check, and the time that it has to end.
-    fn add_health(&self, model_name: &str, is_swarm: bool, system: &mut System) {
-        let grace = self.node.get("stop_grace_period");
-        if let Some(span) = grace.positive(1e9) {
-            let text = format!("{{pre_stop: 0s, grace: {span}}}");
-            system
-                .service(model_name)
-                .set("shutdown", text, grace.origin());
-        }
-        let check = self.node.get("healthcheck");
-        if !check.exists() || check.get("disable").is_true() {
-            return;
-        }
-        let span = |key: &str| check.get(key).positive(1e9).unwrap_or_else(|| "30s".into());
-        let failures = check.get("retries").integer().unwrap_or(3).max(1);
-        let (interval, timeout) = (span("interval"), span("timeout"));
-        if is_swarm {
-            let text =
-                format!("{{interval: {interval}, timeout: {timeout}, failures: {failures}}}");
-            system
-                .service(model_name)
-                .set("liveness", text, check.origin());
-        } else {
-            let text = "`healthcheck`: Compose uses it only for the start order, and does not replace an unhealthy \
-                        container (Swarm does): it is left out";
-            system.note_at(check, text);
-        }
-    }
-
     /// Adds a call to each service that variables, arguments or dependencies name.
     fn add_links(&self, model_name: &str, files: &Files, system: &mut System) {
         let node = &self.node;
         for (key, value, variable) in environment(node, files) {
             files.add_calls_in(model_name, &key, &value, variable, system);
         }
-        for path in env_files(node) {
-            if files.variables_of(path.str()).is_empty() {
-                let text =
-                    "this file is not among those imported: it may name services that are called";
-                system.note_at(path, text);
-            }
-        }
         for key in ["command", "entrypoint"] {
             for argument in node.get(key).items() {
-                let text = files.expanded(argument.str());
-                files.add_calls_in(model_name, "", &text, argument, system);
+                files.add_calls_in(model_name, "", argument.str(), argument, system);
             }
         }
     }
 }
 
-/// Variables with their values and places: a map, or a list of `KEY=value`. Those without a value come from `.env`.
+/// Variables with their values and places. One that only the shell sets may name a host: `PAY_HOST` is `pay`.
 fn environment<'a>(node: &'a Node, files: &Files) -> Vec<(String, String, &'a Node)> {
-    let environment = node.get("environment");
-    let mut variables = Vec::new();
-    let mut add = |key: &str, value: Option<&str>, place| {
-        let value = match value {
-            Some(value) => files.expanded(value),
-            None => {
-                let value = files.variable(key).or_else(|| files.host_in(key));
-                value.unwrap_or_default()
-            }
-        };
-        variables.push((key.to_owned(), value, place));
+    let variables = node.get("environment").entries().iter();
+    let variable = |(key, node): &'a (String, Node)| {
+        let value = node
+            .text()
+            .map(str::to_owned)
+            .or_else(|| files.host_in(key));
+        (key.clone(), value.unwrap_or_default(), node)
     };
-    for path in env_files(node) {
-        for (key, value) in files.variables_of(path.str()) {
-            add(key, Some(value), path);
-        }
-    }
-    if environment.entries().is_empty() {
-        for item in environment.items() {
-            let text = item.str();
-            match text.split_once('=') {
-                Some((key, value)) => add(key, Some(value), item),
-                None => add(text, None, item),
-            }
-        }
-    }
-    for (key, value) in environment.entries() {
-        add(key, value.text(), value);
-    }
-    variables
-}
-
-/// The paths in `env_file`: texts, or maps with a `path`.
-fn env_files(node: &Node) -> impl Iterator<Item = &Node> {
-    let files = node.get("env_file").items().iter();
-    files.map(|file| match file.text() {
-        Some(_) => file,
-        None => file.get("path"),
-    })
+    variables.map(variable).collect()
 }
 
 /// The image of a service, or from what it is built.
@@ -382,26 +305,4 @@ fn image(node: &Node) -> Option<String> {
         None => keys.map(Option::unwrap_or_default).join(" "),
     });
     node.get("image").text().map(str::to_owned).or(built)
-}
-
-fn is_store(node: &Node) -> bool {
-    const STORES: [&str; 15] = [
-        "valkey",
-        "cassandra",
-        "elasticsearch",
-        "opensearch",
-        "clickhouse",
-        "zookeeper",
-        "nats",
-        "postgres",
-        "mysql",
-        "mariadb",
-        "mongo",
-        "redis",
-        "memcached",
-        "rabbitmq",
-        "kafka",
-    ];
-    let image = node.get("image").str();
-    STORES.iter().any(|store| image.contains(store))
 }

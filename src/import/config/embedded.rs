@@ -6,15 +6,20 @@ use super::{Configuration, formats, yaml};
 impl Configuration {
     /// Adds the settings of callers and proxies that are values in a document.
     pub(super) fn add_embedded(&mut self, file: usize, document: &Node, text: &str) {
+        let namespace = document.at("metadata.namespace").text();
+        if !self.files.is_chosen(namespace) {
+            return;
+        }
         for item in document.get("items").items() {
             self.add_embedded(file, item, text);
         }
         if document.get("kind").text() == Some("ConfigMap") {
             let name = document.at("metadata.name").str();
             for (key, value) in document.get("data").entries() {
-                if self.add_value(file, name, value, text) {
-                    self.manifests.read_apart(name, key);
-                }
+                let first = self.files.names.len();
+                self.add_value(file, name, value, text);
+                let inside = first..self.files.names.len();
+                self.manifests.read_apart(document, key, inside);
             }
         }
         for (name, config) in document.get("configs").entries() {
@@ -23,10 +28,10 @@ impl Configuration {
     }
 
     /// Adds the settings in one value, if their format is known.
-    fn add_value(&mut self, file: usize, source: &str, value: &Node, text: &str) -> bool {
+    fn add_value(&mut self, file: usize, source: &str, value: &Node, text: &str) {
         // One line is no file.
         let Some(content) = value.text().filter(|content| content.contains('\n')) else {
-            return false;
+            return;
         };
         let mut found = Vec::new();
         match formats::of_lines(content) {
@@ -37,15 +42,16 @@ impl Configuration {
                 }
             }
         }
+        if found.is_empty() {
+            return;
+        }
         let first = first_line(value.line, content, text);
-        let is_known = !found.is_empty();
         for (mut document, format) in found {
             let line = |line: usize| first.map_or(value.line, |first| first + line.max(1) - 1);
             document.walk_mut(&mut |node| node.line = line(node.line));
             let inside = self.files.add_inside(file, source);
             self.add_caller(inside, document, format);
         }
-        is_known
     }
 }
 

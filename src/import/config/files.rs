@@ -4,6 +4,7 @@ use super::proxies::{Container, Proxy};
 use super::variables::Variables;
 use crate::sorted_map::SortedMap;
 use crate::system::System;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The files, and the services behind the hosts in them.
 #[derive(Default)]
@@ -17,6 +18,14 @@ pub(crate) struct Files {
     inside: SortedMap<usize, String>,
     /// By host name, `:port` of this machine, or name of a socket: the service.
     pub(super) hosts: SortedMap<String, String>,
+    /// The services that manifests or Compose files describe, each with its namespace if a file names one.
+    pub(super) described: BTreeMap<String, Option<String>>,
+    /// The hosts of containers that are no part of the system.
+    pub(super) left_out: BTreeSet<String>,
+    /// The names under which users reach the system.
+    pub(super) public_hosts: BTreeSet<String>,
+    /// The namespaces that are imported; all if there is none.
+    pub(super) namespaces: Vec<String>,
     /// By port of the machine on which the containers run: the service.
     pub(super) published: SortedMap<String, String>,
     /// Whether all services are known, so that any other name is not a service.
@@ -58,10 +67,10 @@ impl Files {
         inside
     }
 
-    /// The files that are values under this name.
-    pub(super) fn inside(&self, name: &str) -> Vec<usize> {
-        let found = self.inside.iter().filter(|(_, known)| known == name);
-        found.map(|(file, _)| *file).collect()
+    /// Whether objects of this namespace are imported. One without a namespace goes wherever it is applied.
+    pub(super) fn is_chosen(&self, namespace: Option<&str>) -> bool {
+        let chosen = &self.namespaces;
+        chosen.is_empty() || namespace.is_none_or(|name| chosen.iter().any(|one| one == name))
     }
 
     pub(super) fn versions_of(&self, service: &str) -> impl Iterator<Item = &Version> {
@@ -192,6 +201,41 @@ impl Files {
             .map(|name| &**name)
     }
 
+    /// The same for an address that is used in a namespace, whose own services come first.
+    pub(super) fn service_in(&self, namespace: Option<&str>, address: &str) -> Option<&str> {
+        let host = address.split(':').next().unwrap_or_default();
+        let own = namespace.and_then(|namespace| self.hosts.get(&format!("{host}.{namespace}")));
+        own.map(|name| &**name).or_else(|| self.service(address))
+    }
+
+    /// The service that another one reaches at an address. `api.example.com` is not the container `api`, and neither is
+    /// `api` of another namespace.
+    pub(super) fn called_by(&self, from: &str, address: &str) -> Option<&str> {
+        const DOMAINS: [&str; 8] = ["com", "org", "net", "io", "co", "ai", "app", "cloud"];
+        const INSIDE: [&str; 5] = ["local", "localhost", "internal", "consul", "svc"];
+        let own = self.described.get(from).and_then(Option::as_deref);
+        let service = self.service_in(own, address)?;
+        let keys = Self::keys_of(address);
+        let is_exact = (keys.iter()).any(|key| key.contains('.') && self.hosts.has(key));
+        let Some(namespace) = self.described.get(service).filter(|_| !is_exact) else {
+            return Some(service);
+        };
+        let labels: Vec<&str> = keys[0].split('.').collect();
+        let is_another = match *labels {
+            [_] | ["host", "docker", "internal"] => false,
+            [_, named, "svc", ..] => namespace.is_some() && namespace.as_deref() != Some(named),
+            [_, last] => DOMAINS.contains(&last),
+            _ => !labels.iter().any(|label| INSIDE.contains(label)),
+        };
+        (!is_another).then_some(service)
+    }
+
+    /// Whether a host is that of a container that is no part of the system.
+    pub(super) fn is_left_out(&self, host: &str) -> bool {
+        self.left_out
+            .contains(host.split('.').next().unwrap_or_default())
+    }
+
     /// The names under which the service at an address may be known, the most likely first.
     pub(super) fn keys_of(address: &str) -> Vec<String> {
         const LOCAL: [&str; 5] = [
@@ -220,8 +264,18 @@ impl Files {
             return vec![format!(":{port}")];
         }
         let lower = host.to_ascii_lowercase();
-        let short = lower.split('.').next().unwrap_or_default().to_owned();
-        vec![host.to_owned(), lower, short]
+        let labels: Vec<&str> = lower.split('.').collect();
+        // One pod of a StatefulSet, or the tasks of a swarm's service: `db-0.db.shop.svc`, `tasks.db`.
+        let is_part = matches!(*labels, ["tasks", _] | [_, _, _, "svc", ..])
+            || matches!(*labels, [pod, _] if pod.trim_end_matches(|c: char| c.is_ascii_digit()).ends_with('-'));
+        let mut keys = vec![host.to_owned(), lower.clone()];
+        for start in 0..=usize::from(is_part) {
+            if let [name, namespace, "svc", ..] = labels[start..] {
+                keys.push(format!("{name}.{namespace}"));
+            }
+            keys.push(labels[start].to_owned());
+        }
+        keys
     }
 
     /// The name of the service behind a proxy: the name that other files use, otherwise what the servers' names

@@ -3,350 +3,412 @@
 
 mod autoscale;
 mod calls;
+mod naming;
 mod notes;
+mod objects;
 mod pods;
+mod variables;
 
 use super::files::{Files, Version};
 use super::proxies::Container;
-use super::roles::{is_load_generator, is_monitoring, role};
+use super::roles::{is_load_generator, role};
+use super::servers::Program;
 use super::tree::Node;
-use super::units;
-use crate::sorted_map::SortedMap;
 use crate::system::{Origin, Sourced, System};
-use pods::{containers, cpu, image, main_container, pod, probe, shutdown, startup};
+use autoscale::Scaler;
+use objects::{Object, Objects};
+use pods::{containers, image, main_container, pod, probe, shutdown, startup};
+use std::collections::BTreeMap;
+use std::ops::Range;
 
+/// Whose defaults apply where a manifest says nothing.
+const DEFAULTS: &str = "Kubernetes 1.34";
 /// The smallest CPU limit that the kubelet sets: 1 ms of each 100 ms (`MilliCPUToQuota`).
 const LEAST_CORES: f64 = 0.01;
-
-/// A Deployment or another kind that keeps pods running.
-struct Workload {
-    name: String,
-    labels: Vec<(String, String)>,
-    node: Node,
-}
-
-/// A Service.
-struct Selector {
-    name: String,
-    labels: Vec<(String, String)>,
-    /// Whether it is reachable from outside.
-    open: bool,
-}
+/// The kinds that keep pods running.
+const WORKLOADS: [&str; 8] = [
+    "Deployment",
+    "StatefulSet",
+    "DaemonSet",
+    "ReplicaSet",
+    "ReplicationController",
+    "Rollout",
+    "DeploymentConfig",
+    "Pod",
+];
 
 /// The content of manifests, kept until all of them are read, as they refer to each other across files.
 #[derive(Default)]
 pub(crate) struct Manifests {
-    workloads: Vec<Workload>,
-    services: Vec<Selector>,
-    /// The values of ConfigMaps and Secrets, by kind with name, and key.
-    values: SortedMap<(String, String), String>,
-    /// ConfigMaps and keys whose values are read as files of their own.
-    apart: SortedMap<(String, String), ()>,
-    autoscalers: Vec<Node>,
-    budgets: Vec<Node>,
-    /// Names of services behind an Ingress or a route.
-    open: Vec<String>,
-    /// Services that are names of hosts outside of the cluster (`ExternalName`).
-    external: Vec<Node>,
-    /// Objects that occur twice.
-    repeated: Vec<Node>,
-    /// The number of objects of each other kind.
-    others: SortedMap<String, usize>,
+    objects: Vec<Node>,
+    /// The files that values of ConfigMaps are read as, by namespace, name and key.
+    apart: BTreeMap<[String; 3], Range<usize>>,
+}
+
+/// An object that keeps pods running.
+struct Workload<'a> {
+    object: &'a Object,
+    /// The object that has the template of its pods.
+    template: &'a Node,
+    labels: Vec<(String, String)>,
+    /// Its own name, then those of the Services that select it.
+    hosts: Vec<String>,
+    /// A Service that selects other workloads, too.
+    shared: Option<String>,
+    /// The name under which it reports spans.
+    reported: Option<String>,
+    /// Whether it is reachable from outside.
+    is_open: bool,
+    /// Its name in the model.
+    service: String,
+    scaler: Option<Scaler<'a>>,
 }
 
 impl Manifests {
-    /// Notes that a value of a ConfigMap is read as a file of its own.
-    pub(super) fn read_apart(&mut self, name: &str, key: &str) {
-        self.apart
-            .entry((format!("ConfigMap {name}"), key.to_owned()));
-    }
-
     /// Adds one object.
     pub(crate) fn add(&mut self, object: &Node) {
-        let kind = object.get("kind").str();
-        let name = object.at("metadata.name").str();
-        match kind {
-            "Deployment"
-            | "StatefulSet"
-            | "DaemonSet"
-            | "ReplicaSet"
-            | "ReplicationController"
-            | "Rollout"
-            | "DeploymentConfig"
-            | "Pod" => self.add_pods(name, object),
-            "Service" if object.at("spec.type").text() == Some("ExternalName") => {
-                self.external.push(object.clone());
-            }
-            "Service" => self.services.push(Selector {
-                name: name.to_owned(),
-                labels: labels(object.at("spec.selector")),
-                open: matches!(
-                    object.at("spec.type").text(),
-                    Some("LoadBalancer" | "NodePort")
-                ),
-            }),
-            "ConfigMap" | "Secret" => {
-                let source = format!("{kind} {name}");
-                for (key, value) in object.get("data").entries() {
-                    let text = value.str();
-                    let value = match kind {
-                        "Secret" => units::decoded(text).unwrap_or_default(),
-                        _ => text.to_owned(),
-                    };
-                    self.values.insert((source.clone(), key.clone()), value);
-                }
-                for (key, value) in object.get("stringData").entries() {
-                    let value = value.str().to_owned();
-                    self.values.insert((source.clone(), key.clone()), value);
-                }
-            }
-            "HorizontalPodAutoscaler" => self.autoscalers.push(object.clone()),
-            "PodDisruptionBudget" => self.budgets.push(object.clone()),
-            "Ingress" | "HTTPRoute" | "GRPCRoute" => {
-                calls::backends(object.get("spec"), &mut self.open);
-            }
-            _ => *self.others.entry(kind.to_owned()) += 1,
-        }
+        self.objects.push(object.clone());
     }
 
-    fn add_pods(&mut self, name: &str, object: &Node) {
-        // A ReplicaSet of a Deployment is a part of it.
-        if object.at("metadata.ownerReferences").exists() {
-            return;
-        }
-        let workload = Workload {
-            name: name.to_owned(),
-            labels: labels(pod(object).at("metadata.labels")),
-            node: object.clone(),
-        };
-        let same = |known: &&mut Workload| {
-            let same = |path: &str| known.node.at(path).text() == object.at(path).text();
-            same("metadata.name") && same("metadata.namespace")
-        };
-        match self.workloads.iter_mut().find(same) {
-            Some(known) => {
-                self.repeated.push(object.clone());
-                *known = workload;
-            }
-            None => self.workloads.push(workload),
-        }
+    pub(super) fn is_empty(&self) -> bool {
+        self.objects.is_empty()
+    }
+
+    /// Notes as which files a value of a ConfigMap is read.
+    pub(super) fn read_apart(&mut self, map: &Node, key: &str, files: Range<usize>) {
+        self.apart.insert(place_of(map, key), files);
+    }
+
+    fn files_of(&self, map: &Node, key: &str) -> Range<usize> {
+        self.apart
+            .get(&place_of(map, key))
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// Adds all services with what is known about them.
     pub(crate) fn finish(mut self, files: &mut Files, system: &mut System) {
-        let all = std::mem::take(&mut self.workloads);
-        let (mut left_out, mut names) = (Vec::new(), Vec::new());
-        for workload in all {
-            if is_monitoring(&workload.name, image(&workload)) || is_load_generator(&workload.name)
-            {
-                names.push(workload.name.clone());
-                left_out.push(workload);
-            } else {
-                self.workloads.push(workload);
-            }
+        let objects = Objects::new(std::mem::take(&mut self.objects), files, system);
+        let mut workloads = workloads(&objects, files, system);
+        naming::select(&mut workloads, &objects);
+        let unused = add_scalers(&mut workloads, &objects, system);
+        let left_out = naming::name(&mut workloads, &objects, files, system);
+        for versions in services(&workloads) {
+            add_service(&versions, &objects, files, system);
         }
-        let text = "monitoring or load generation: left out";
-        system.note_list(&names, text);
-        for object in &self.external {
-            let name = object.at("metadata.name").str();
-            let service = crate::names::service(name);
-            files.hosts.insert(name.to_owned(), service.clone());
-            system
-                .service(&service)
-                .set("external", "true", object.origin());
-        }
-        for workload in &self.workloads {
-            let (service, names) = self.service_of(workload);
-            for name in names {
-                files.hosts.insert(name, service.clone());
-            }
-            self.add_container(workload, &service, files);
-            let main = main_container(workload);
-            let program = super::servers::Program::new(&service, main.get("image").str())
-                .with_command(main.get("command"), main.get("args"))
-                .with_variables(self.variables(main));
-            files.programs.push(program);
-            self.add_workload(workload, &service, files, system);
-        }
-        for workload in &self.workloads {
-            self.add_links(workload, files, system);
+        naming::add_others(&objects, files, system);
+        self.add_readers(&workloads, &objects, files);
+        for workload in &workloads {
+            self.add_links(workload, &objects, files, system);
         }
         for workload in &left_out {
-            self.add_users(workload, files, system);
-            self.names(workload, system);
+            system.note(workload.name(), "monitoring or load generation: left out");
+            for container in containers(workload).filter(|_| is_load_generator(workload.name())) {
+                files.users(&objects.variables(workload, container), system);
+            }
         }
-        for autoscaler in &self.autoscalers {
-            self.add_autoscaler(autoscaler, system);
+        for scaler in unused {
+            add_lone_scaler(&scaler, workloads.is_empty(), &objects, files, system);
         }
-        self.notes(system);
+        notes::note_objects(&objects, system);
+        notes::note_workloads(&workloads, &objects, system);
+    }
+}
+
+fn place_of(map: &Node, key: &str) -> [String; 3] {
+    [
+        map.at("metadata.namespace").str(),
+        map.at("metadata.name").str(),
+        key,
+    ]
+    .map(str::to_owned)
+}
+
+/// The objects whose pods serve requests.
+fn workloads<'a>(objects: &'a Objects, files: &Files, system: &mut System) -> Vec<Workload<'a>> {
+    let mut workloads = Vec::new();
+    let mut referred = Vec::new();
+    for object in objects
+        .of(&WORKLOADS)
+        .filter(|object| !objects.is_part_of(object, &WORKLOADS))
+    {
+        let node = &object.node;
+        if object.namespace.starts_with("kube-") && files.namespaces.is_empty() {
+            let text = "is the cluster's own namespace: left out, unless `--namespace` names it";
+            system.note(&object.namespace, text);
+            continue;
+        }
+        let ends = matches!(node.at("spec.restartPolicy").str(), "Never" | "OnFailure");
+        let hook = node.at("metadata.annotations").get("helm.sh/hook").str();
+        if ends || hook.contains("test") {
+            system.note(object.known_name(), "runs only once: left out");
+            continue;
+        }
+        // A Rollout of Argo may take the template of a Deployment, which it then replaces.
+        let other = node.at("spec.workloadRef.name").text();
+        let other = other.and_then(|name| objects.get(&object.namespace, "Deployment", name));
+        referred.extend(other);
+        let template = &other.unwrap_or(object).node;
+        workloads.push(Workload {
+            object,
+            template,
+            labels: labels(pod(template).at("metadata.labels")),
+            hosts: vec![object.known_name().to_owned()],
+            shared: None,
+            reported: None,
+            is_open: false,
+            service: String::new(),
+            scaler: None,
+        });
+    }
+    workloads.retain(|workload| {
+        !referred
+            .iter()
+            .any(|other| std::ptr::eq(*other, workload.object))
+    });
+    workloads
+}
+
+/// Gives workloads their autoscalers, and returns the autoscalers that are left.
+fn add_scalers<'a>(
+    workloads: &mut [Workload<'a>],
+    objects: &'a Objects,
+    system: &mut System,
+) -> Vec<Scaler<'a>> {
+    let places = workloads
+        .iter()
+        .map(|one| (one.namespace(), one.name()))
+        .zip(0..);
+    let places: BTreeMap<(&str, &str), usize> = places.collect();
+    let mut unused = Vec::new();
+    for scaler in autoscale::scalers(objects, system) {
+        let place = places.get(&(&*scaler.object.namespace, scaler.target()));
+        match place.map(|place| &mut workloads[*place].scaler) {
+            Some(Some(_)) => {
+                let text = "scales a workload that has an autoscaler already: it is left out";
+                system.note_at(&scaler.object.node, text);
+            }
+            Some(none) => *none = Some(scaler),
+            None => unused.push(scaler),
+        }
+    }
+    unused
+}
+
+/// Adds an autoscaler whose workload is not in the manifests. If none is, traces may show it.
+fn add_lone_scaler(
+    scaler: &Scaler<'_>,
+    is_alone: bool,
+    objects: &Objects,
+    files: &Files,
+    system: &mut System,
+) {
+    let (node, named) = (&scaler.object.node, scaler.target());
+    if !is_alone {
+        let text = format!("scales `{named}`, which does not exist: it does nothing");
+        system.note_at(node, text);
+        return;
+    }
+    let autoscaler = scaler.autoscaler(None, objects, system);
+    let name = files
+        .service(named)
+        .map_or_else(|| crate::names::service(named), str::to_owned);
+    let service = system.service(&name);
+    service.autoscaler = autoscaler;
+    service.instances = Some(within(service.instances.take(), scaler));
+}
+
+/// The workloads of each service, in the order of the files.
+fn services<'w, 'a>(workloads: &'w [Workload<'a>]) -> Vec<Vec<&'w Workload<'a>>> {
+    let mut services: Vec<Vec<&Workload<'_>>> = Vec::new();
+    let mut places = BTreeMap::new();
+    for workload in workloads {
+        let place = *places.entry(&workload.service).or_insert(services.len());
+        match services.get_mut(place) {
+            Some(versions) => versions.push(workload),
+            None => services.push(vec![workload]),
+        }
+    }
+    services
+}
+
+/// Adds the service that these workloads are versions of.
+fn add_service(
+    versions: &[&Workload<'_>],
+    objects: &Objects,
+    files: &mut Files,
+    system: &mut System,
+) {
+    let counted = versions
+        .iter()
+        .map(|workload| (*workload, workload.instances(system)));
+    let mut running: Vec<_> = counted.filter(|(_, count)| count.value > 0).collect();
+    if running.is_empty() {
+        system.note_at(
+            &versions[0].object.node,
+            "has no replicas: the model uses one instance",
+        );
+        running.push((
+            versions[0],
+            Sourced::new(1, Origin::assumed("its manifest has none")),
+        ));
+    }
+    let (first, name) = (running[0].0, &versions[0].service);
+    let namespace = Some(first.namespace().to_owned()).filter(|name| !name.is_empty());
+    files.described.insert(name.clone(), namespace);
+    let sum = |count: &dyn Fn(&Scaler<'_>) -> u32| {
+        let counts = running
+            .iter()
+            .map(|(one, own)| one.scaler.as_ref().map_or(own.value, count));
+        counts.fold(0, u32::saturating_add)
+    };
+    let mut scaled = running
+        .iter()
+        .filter_map(|(one, _)| Some((*one, one.scaler.as_ref()?)));
+    let mut autoscaler =
+        scaled.find_map(|(one, scaler)| scaler.autoscaler(Some(one), objects, system));
+    if let Some(Sourced { value, .. }) = &mut autoscaler {
+        (value.min, value.max) = (sum(&|scaler| scaler.min), sum(&|scaler| scaler.max));
+    }
+    let counts = running.iter().map(|(_, count)| count.value);
+    let instances = Sourced::new(
+        counts.fold(0, u32::saturating_add),
+        running[0].1.origin.clone(),
+    );
+    let service = system.service(name);
+    service.instances = Some(instances);
+    service.autoscaler = autoscaler;
+    service.entry |= versions.iter().any(|workload| workload.is_open);
+    if running
+        .iter()
+        .any(|(other, _)| other.name() != first.name())
+    {
+        let text = "has several versions: in the model, all are like the first";
+        system.note(name, text);
+    }
+    first.add_pods(objects, system);
+    for (workload, count) in running {
+        workload.add_containers(objects, files);
+        files.versions.push(Version {
+            service: name.clone(),
+            labels: workload.labels.clone(),
+            instances: count.value,
+        });
+    }
+}
+
+/// Kubernetes at once changes a number of instances to be within the bounds of an autoscaler.
+fn within(count: Option<Sourced<u32>>, scaler: &Scaler<'_>) -> Sourced<u32> {
+    match count {
+        Some(count) if (scaler.min..=scaler.max).contains(&count.value) => count,
+        count => {
+            let nearest = count.map_or(scaler.min, |count| {
+                count.value.clamp(scaler.min, scaler.max)
+            });
+            Sourced::new(nearest, scaler.object.node.origin())
+        }
+    }
+}
+
+impl<'a> Workload<'a> {
+    fn name(&self) -> &'a str {
+        self.object.known_name()
     }
 
-    /// Records in what a service runs, and which ConfigMaps it reads as files.
-    fn add_container(&self, workload: &Workload, service: &str, files: &mut Files) {
-        let pod = pod(&workload.node).get("spec");
-        for container in containers(workload) {
-            for variable in container.get("env").items() {
-                let [name, value] = ["name", "value"].map(|key| variable.get(key).str());
-                files.add_profiles(name, value);
+    fn namespace(&self) -> &'a str {
+        &self.object.namespace
+    }
+
+    fn instances(&self, system: &mut System) -> Sourced<u32> {
+        let node = &self.object.node;
+        let replicas = node
+            .at("spec.replicas")
+            .or(node.at("status.desiredNumberScheduled"));
+        let count = replicas
+            .integer()
+            .map(|count| Sourced::new(count, replicas.origin()));
+        match (&*self.object.kind, count, &self.scaler) {
+            (_, count, Some(scaler)) => within(count, scaler),
+            (_, Some(count), None) => count,
+            ("Pod", ..) => Sourced::new(1, node.origin()),
+            ("DaemonSet", ..) => {
+                let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
+                system.note(self.name(), text);
+                Sourced::new(1, Origin::assumed("one on each node"))
+            }
+            _ if replicas.exists() => Sourced::new(1, Origin::assumed("`replicas` is no number")),
+            _ => {
+                system.note(
+                    self.name(),
+                    "`replicas` is not set: the model uses one instance",
+                );
+                Sourced::new(1, Origin::Default(DEFAULTS.into()))
+            }
+        }
+    }
+
+    /// Records in what its service runs.
+    fn add_containers(&self, objects: &Objects, files: &mut Files) {
+        let main = main_container(self);
+        let variables = objects.variables(self, main);
+        let [command, args] =
+            ["command", "args"].map(|key| variables::words(main.get(key), &variables));
+        let program = Program::new(&self.service, main.get("image").str());
+        files.programs.push(
+            program
+                .with_command(&command, &args)
+                .with_variables(variables),
+        );
+        for container in containers(self) {
+            for (name, value, _) in objects.variables(self, container) {
+                files.add_profiles(&name, &value);
             }
             let ports = container.get("ports").items().iter();
             let ports = ports.filter_map(|port| port.get("containerPort").text());
             files.containers.push(Container {
-                service: service.to_owned(),
+                service: self.service.clone(),
                 image: container.get("image").str().to_owned(),
                 ports: ports.map(str::to_owned).collect(),
             });
         }
-        for volume in pod.get("volumes").items() {
-            let projected = volume.at("projected.sources").items().iter();
-            let names = projected.map(|source| source.at("configMap.name"));
-            for name in names
-                .chain([volume.at("configMap.name")])
-                .filter_map(Node::text)
-            {
-                for file in files.inside(name) {
-                    files.readers.insert(file, service.to_owned());
-                }
-            }
-        }
     }
 
-    /// Records the other names of a workload.
-    fn names(&self, workload: &Workload, system: &mut System) {
-        let (service, names) = self.service_of(workload);
-        let mut others = Vec::new();
-        for name in names {
-            if name != service && !others.contains(&name) {
-                others.push(name);
+    /// Adds what its pods are like to its service.
+    fn add_pods(&self, objects: &Objects, system: &mut System) {
+        let (name, main) = (&self.service, main_container(self));
+        if let Some((cores, node)) = pods::limit(self, objects) {
+            if cores < LEAST_CORES {
+                let text =
+                    "the kubelet allows at least 1 ms in 100 ms: smaller CPU limits count as 10m";
+                system.note_at(node, text);
             }
+            let limit = Sourced::new(cores.max(LEAST_CORES), node.origin());
+            system.service(name).cores.get_or_insert(limit);
         }
-        let text = format!("the same service, called {service} in the model");
-        system.note_list(&others, text);
-    }
-
-    /// The name of a workload in the model, and the host names by which others reach it. Several versions
-    /// behind one Service are one service; otherwise the shorter name is used (`details`, not `details-v1`).
-    fn service_of(&self, workload: &Workload) -> (String, Vec<String>) {
-        let mut names = Vec::new();
-        let mut shared = None;
-        for selector in &self.services {
-            if !selector.selects(&workload.labels) {
-                continue;
-            }
-            let selected = |other: &&Workload| selector.selects(&other.labels);
-            if shared.is_none() && self.workloads.iter().filter(selected).count() > 1 {
-                shared = Some(selector.name.clone());
-            }
-            names.push(selector.name.clone());
-        }
-        names.push(workload.name.clone());
-        let shortest = names.iter().min_by_key(|name| name.len());
-        let service = shared.or_else(|| shortest.cloned()).unwrap_or_default();
-        (crate::names::service(&service), names)
-    }
-
-    fn add_workload(
-        &self,
-        workload: &Workload,
-        name: &str,
-        files: &mut Files,
-        system: &mut System,
-    ) {
-        let mut instances = self.instances(workload);
-        if instances.value == 0 {
-            system.note_at(
-                &workload.node,
-                "has no replicas: the model uses one instance",
-            );
-            instances.value = 1;
-        }
-        let is_open = |selector: &Selector| {
-            let open = selector.open || self.open.contains(&selector.name);
-            open && selector.selects(&workload.labels)
-        };
-        let open = self.services.iter().any(is_open);
-        let count = instances.value;
         let service = system.service(name);
-        service.entry |= open;
-        match &mut service.instances {
-            // These are versions of one service, or it was seen in traces.
-            Some(known) if matches!(known.origin, Origin::Declared(..)) => {
-                known.value += instances.value;
-            }
-            known => *known = Some(instances),
-        }
-        let mut least = None;
-        if let Some((cores, node)) = cpu(workload, "limits") {
-            least = (cores < LEAST_CORES).then_some(node);
-            let cores = cores.max(LEAST_CORES);
-            service
-                .cores
-                .get_or_insert(Sourced::new(cores, node.origin()));
-        }
-        if let Some((cores, node)) = cpu(workload, "requests") {
-            service
-                .requested
-                .get_or_insert(Sourced::new(cores, node.origin()));
-        }
-        if let Some((probe, node)) = probe(main_container(workload), "readinessProbe") {
-            let text = format!("{{kubernetes: {{readiness: {probe}}}}}");
-            service.set("discovery", text, node.origin());
-        }
-        if let Some((probe, node)) = probe(main_container(workload), "livenessProbe") {
+        let request = pods::request(self, main, objects);
+        service.requested = request.map(|(cores, node)| Sourced::new(cores, node.origin()));
+        // A container that does not run is unready, with or without a probe.
+        let (discovery, origin) = match probe(main, "readinessProbe") {
+            Some((probe, node)) => (format!("{{readiness: {probe}}}"), node.origin()),
+            None => ("{}".to_owned(), Origin::Default(DEFAULTS.into())),
+        };
+        service.set("discovery", format!("{{kubernetes: {discovery}}}"), origin);
+        if let Some((probe, node)) = probe(main, "livenessProbe") {
             service.set("liveness", probe, node.origin());
         }
-        if let Some((text, node)) = shutdown(workload) {
+        if let Some((text, node)) = shutdown(self) {
             service.set("shutdown", text, node.origin());
         }
-        if let Some((seconds, node)) = startup(workload) {
+        if let Some((seconds, node)) = startup(self) {
             service.set("startup", format!("{seconds}s"), node.origin());
             let text =
                 "`initialDelaySeconds` is the minimum time to readiness: a start may take longer";
             system.note_at(node, text);
         }
-        if let Some(node) = least {
-            let text =
-                "the kubelet allows at least 1 ms in 100 ms: smaller CPU limits count as 10m";
-            system.note_at(node, text);
-        }
-        if let Some(role) = image(workload).and_then(role) {
+        if let Some(role) = image(self).and_then(role) {
             system.note(name, role);
         }
-        if files.versions.iter().any(|version| version.service == name) {
-            let text =
-                "has several versions, whose differences are unknown: the model treats them alike";
-            system.note(name, text);
-        }
-        files.versions.push(Version {
-            service: name.to_owned(),
-            labels: workload.labels.clone(),
-            instances: count,
-        });
-    }
-
-    fn instances(&self, workload: &Workload) -> Sourced<u32> {
-        let replicas = workload.node.at("spec.replicas");
-        if let Some(count) = replicas.integer() {
-            return Sourced::new(count, replicas.origin());
-        }
-        for scaler in &self.autoscalers {
-            let least = scaler.at("spec.minReplicas");
-            if autoscale::target(scaler) == Some(&*workload.name)
-                && let Some(count) = least.integer()
-            {
-                let place = least.location();
-                let text = format!("{place}, as `replicas` is not set");
-                return Sourced::new(count, Origin::Declared(text));
-            }
-        }
-        let why = "Kubernetes runs one where `replicas` is not set";
-        Sourced::new(1, Origin::assumed(why))
-    }
-}
-
-impl Selector {
-    fn selects(&self, labels: &[(String, String)]) -> bool {
-        !self.labels.is_empty() && self.labels.iter().all(|label| labels.contains(label))
     }
 }
 

@@ -1,7 +1,11 @@
 //! Recognises containers that are not part of the system: monitoring and load generators.
 
 /// Words in names and images of monitoring tools.
-const MONITORING: [&str; 32] = [
+const MONITORING: [&str; 36] = [
+    "tempo",
+    "mimir",
+    "alloy",
+    "sentry",
     "jaeger",
     "zipkin",
     "prometheus",
@@ -54,15 +58,22 @@ const LOAD_WORDS: [&str; 10] = [
 ];
 
 pub(crate) fn is_monitoring(name: &str, image: Option<&str>) -> bool {
+    // The makers of these tools also publish applications to try them on.
+    const SAMPLES: [&str; 4] = ["demo", "example", "hotrod", "quickpizza"];
     let has = |text: &str| {
-        text.split(|c: char| !c.is_ascii_alphanumeric())
-            .any(|word| {
-                let word = word.to_ascii_lowercase();
-                MONITORING
-                    .iter()
-                    .any(|known| *known == word || word == format!("{known}tracing"))
-            })
+        let text = text.to_ascii_lowercase();
+        let words: Vec<&str> = text.split(|c: char| !c.is_ascii_alphanumeric()).collect();
+        let sample = words.iter().rposition(|word| SAMPLES.contains(word));
+        // A domain is no sample: `jaeger.example.com`.
+        let sample = sample.filter(|_| !text.contains(".example."));
+        let mut own = words[sample.unwrap_or(0)..].iter();
+        own.any(|word| MONITORING.contains(&word.trim_end_matches("tracing")))
     };
+    // The tag says how an image was built: `shop:1.2-otel`.
+    let image = image.map(|image| match image.rsplit_once(':') {
+        Some((name, tag)) if !tag.contains('/') => name,
+        _ => image,
+    });
     const PAIRS: [&str; 6] = [
         "fluent-bit",
         "mongo-express",
@@ -146,20 +157,59 @@ pub(crate) fn role(image: &str) -> Option<&'static str> {
         .then_some("may be a cache, a store or a queue: the model treats each use as a call")
 }
 
-/// Whether others ask this service when they start, and not for each request: a registry, or a server of settings.
+/// Whether a variable with this name tells where traces, metrics or logs go.
+pub(crate) fn is_for_monitoring(variable: &str) -> bool {
+    const STARTS: [&str; 5] = ["OTEL_", "JAEGER_", "ZIPKIN_", "SENTRY_", "DD_"];
+    STARTS.iter().any(|start| variable.starts_with(start))
+}
+
+/// Whether others are likely to ask this service when they start, and not for each request: a registry of services, or
+/// a server of settings.
 pub(crate) fn is_called_at_startup(name: &str) -> bool {
-    const WORDS: [&str; 7] = [
-        "registry",
-        "eureka",
-        "consul",
-        "nacos",
-        "zookeeper",
+    name == "registry" || is_discovery(name, "", "")
+}
+
+/// The same if a setting with this key and value has its address. There are registries of images, schemas and much else.
+pub(crate) fn is_discovery(name: &str, key: &str, value: &str) -> bool {
+    const WORDS: [&str; 4] = ["eureka", "consul", "nacos", "zookeeper"];
+    const PAIRS: [&str; 4] = [
         "configserver",
         "discoveryserver",
+        "serviceregistry",
+        "jhipsterregistry",
     ];
-    let name = name.to_ascii_lowercase();
-    let joined = name.replace(['-', '_'], "");
-    name == "config" || WORDS.iter().any(|word| joined.contains(word))
+    let says_so = |text: &str| {
+        let text = text.to_ascii_lowercase();
+        let words: Vec<&str> = text.split(|c: char| !c.is_ascii_alphabetic()).collect();
+        let joined = words.concat();
+        words.iter().any(|word| WORDS.contains(word))
+            || PAIRS.iter().any(|pair| joined.contains(pair))
+    };
+    name == "config"
+        || says_so(name)
+        || says_so(key)
+        || value.trim_end_matches('/').ends_with("/eureka")
+}
+
+/// The names that traces give to a data store with this image (`db.system.name`, and the older `db.system`).
+pub(crate) fn store(image: &str) -> Option<&'static [&'static str]> {
+    const STORES: [(&str, &[&str]); 13] = [
+        ("postgres", &["postgresql", "postgres"]),
+        ("postgis", &["postgresql", "postgres"]),
+        ("mysql", &["mysql"]),
+        ("mariadb", &["mariadb", "mysql"]),
+        ("mssql", &["mssql", "microsoft-sql_server"]),
+        ("mongo", &["mongodb"]),
+        ("redis", &["redis"]),
+        ("valkey", &["valkey", "redis"]),
+        ("memcached", &["memcached"]),
+        ("cassandra", &["cassandra"]),
+        ("elasticsearch", &["elasticsearch"]),
+        ("opensearch", &["opensearch"]),
+        ("clickhouse", &["clickhouse"]),
+    ];
+    let found = STORES.iter().find(|(program, _)| image.contains(program));
+    found.map(|(_, names)| *names)
 }
 
 pub(crate) fn is_load_generator(name: &str) -> bool {

@@ -6,34 +6,126 @@ use super::tree::{Node, Value};
 /// Names and values, in the order of the file.
 pub(super) type Variables = Vec<(String, String)>;
 
-/// Reads lines of `NAME=value`, whose values may refer to earlier ones.
-pub(super) fn read(text: &str) -> Variables {
+/// Finds the value of a variable.
+pub(super) type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
+
+/// No variable is put into a text that has grown to this many bytes: values that refer to each other double in each line.
+pub(super) const LONGEST: usize = 64 << 10;
+
+/// Reads lines of `NAME=value` as Compose does. Values may refer to variables outside of the file, and to earlier ones.
+pub(super) fn read(text: &str, outside: Lookup<'_>) -> Variables {
     let mut variables = Variables::new();
-    for line in text.lines().filter(|line| !line.trim().starts_with('#')) {
-        if let Some((name, value)) = line.split_once('=') {
-            let name = name.trim().trim_start_matches("export ").to_owned();
-            let value = plain(value.trim());
-            let earlier = |inside: &str| known(&variables, inside).unwrap_or_default();
-            let value = replaced(value, earlier);
-            variables.push((name, value));
+    let mut rest = text;
+    while !rest.is_empty() {
+        let (line, next) = rest.split_once('\n').unwrap_or((rest, ""));
+        let sign = line.find(['=', ':']).unwrap_or(line.len());
+        let name = line[..sign].trim().trim_start_matches("export ").trim();
+        let start = std::mem::replace(&mut rest, next);
+        let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '.' | '-');
+        if name.is_empty() || !name.chars().all(is_plain) {
+            continue;
         }
+        if sign == line.len() {
+            variables.extend(outside(name).map(|value| (name.to_owned(), value)));
+            continue;
+        }
+        let lookup = |name: &str| outside(name).or_else(|| known(&variables, name));
+        let value = match quoted(start[sign + 1..].trim_start_matches([' ', '\t'])) {
+            Some((quote, inside, after)) => {
+                rest = after.split_once('\n').map_or("", |(_, next)| next);
+                let inside = inside.replace(&format!("\\{quote}"), &quote.to_string());
+                if quote == '"' {
+                    interpolated(&inside.replace("\\$", "$$"), &lookup).0
+                } else {
+                    inside
+                }
+            }
+            None => {
+                let value = line[sign + 1..].split(" #").next().unwrap_or_default();
+                interpolated(value.trim(), &lookup).0
+            }
+        };
+        variables.push((name.to_owned(), value));
     }
     variables
 }
 
-/// A value without its quotes or the comment behind it.
-fn plain(value: &str) -> &str {
-    for quote in ['"', '\''] {
-        if let Some(inside) = value.strip_prefix(quote) {
-            return inside.split(quote).next().unwrap_or_default();
-        }
-    }
-    value.split(" #").next().unwrap_or_default().trim_end()
+/// The same for `format: raw`, which takes values as they are.
+pub(super) fn read_raw(text: &str) -> Variables {
+    let lines = text.lines().filter(|line| !line.starts_with('#'));
+    let pairs = lines.filter_map(|line| line.split_once('='));
+    pairs
+        .map(|(name, value)| (name.trim().to_owned(), value.to_owned()))
+        .collect()
 }
 
-fn known(variables: &Variables, name: &str) -> Option<String> {
+/// The quotation mark with which a text begins, what is inside, which may be several lines, and what follows.
+fn quoted(text: &str) -> Option<(char, &str, &str)> {
+    let quote = text.chars().next().filter(|c| matches!(c, '"' | '\''))?;
+    let mut is_escaped = false;
+    let (inside, after) = text[1..].split_once(|c: char| {
+        let ends = c == quote && !is_escaped;
+        is_escaped = c == '\\' && !is_escaped;
+        ends
+    })?;
+    Some((quote, inside, after))
+}
+
+pub(super) fn known(variables: &[(String, String)], name: &str) -> Option<String> {
     let found = variables.iter().rfind(|(known, _)| known == name);
     found.map(|(_, value)| value.clone())
+}
+
+/// Puts variables into a text by the rules of Compose: `$A`, `${A}`, `${A:-default}`, `${A:?error}`, `${A:+other}`, the same
+/// without the colon, and `$$`. Also returns whether all had a value or a default.
+pub(super) fn interpolated(text: &str, lookup: Lookup<'_>) -> (String, bool) {
+    interpolated_at(0, text, lookup)
+}
+
+fn interpolated_at(depth: usize, text: &str, lookup: Lookup<'_>) -> (String, bool) {
+    const MAX_DEPTH: usize = 20;
+    let name_length = |text: &str| {
+        let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+        let is_name = !text.starts_with(|c: char| c.is_ascii_digit());
+        usize::from(is_name) * end.unwrap_or(text.len())
+    };
+    let (mut made, mut is_whole, mut rest) = (String::new(), true, text);
+    while let Some((before, after)) = rest.split_once('$')
+        && depth < MAX_DEPTH
+        && made.len() < LONGEST
+    {
+        made += before;
+        let inside;
+        (inside, rest) = match after.strip_prefix('{') {
+            Some(inside) => {
+                let mut open = 1;
+                let halves = inside.split_once(|c: char| {
+                    open += i32::from(c == '{') - i32::from(c == '}');
+                    open == 0
+                });
+                halves.unwrap_or((inside, ""))
+            }
+            None => after.split_at(name_length(after)),
+        };
+        if inside.is_empty() {
+            made.push('$');
+            rest = rest.strip_prefix('$').unwrap_or(rest);
+            continue;
+        }
+        let (name, rule) = inside.split_at(name_length(inside));
+        let value = lookup(name).filter(|value| !value.is_empty() || !rule.starts_with(':'));
+        let rule = rule.strip_prefix(':').unwrap_or(rule);
+        let other = || interpolated_at(depth + 1, &rule[1..], lookup);
+        let (value, is_known) = match (rule.chars().next(), value) {
+            (Some('+'), Some(_)) | (Some('-'), None) => other(),
+            (Some('+'), None) => (String::new(), true),
+            (_, Some(value)) => (value, true),
+            (_, None) => (String::new(), false),
+        };
+        made += &value;
+        is_whole &= is_known;
+    }
+    (made + rest, is_whole)
 }
 
 /// Replaces each `${…}` by what is known about the inside.
@@ -56,17 +148,6 @@ impl Files {
         let files = files.filter(|(file, _)| file_name(file) == ".env");
         let mut values = files.filter_map(|(_, variables)| known(variables, name));
         values.find(|value| !value.is_empty())
-    }
-
-    /// The variables in the file with this path.
-    pub(super) fn variables_of(&self, path: &str) -> &[(String, String)] {
-        let path = path.trim_start_matches("./");
-        let same = |file: &str| {
-            let before = file.strip_suffix(path);
-            before.is_some_and(|before| before.is_empty() || before.ends_with('/'))
-        };
-        let found = self.variables.iter().find(|(file, _)| same(file));
-        found.map_or(&[], |(_, variables)| variables)
     }
 
     /// Replaces `${NAME:-default}` (or Spring's `${NAME:default}`) by the value of the variable or, if no file sets it, by
@@ -125,9 +206,13 @@ mod tests {
     #[test]
     fn variables_come_from_files_or_have_a_default() {
         let mut files = Files::default();
-        let set = "# shop\nHOST=stock   # in the cluster\nURL='http://${HOST}:80'\nEMPTY=\n";
-        files.variables.push(("shop/.env".into(), read(set)));
-        files.variables.push(("shop/web.env".into(), read("A=1")));
+        let set = "# shop\nHOST=stock   # in the cluster\nURL=\"http://${HOST}:80\"\nEMPTY=\n";
+        files
+            .variables
+            .push(("shop/.env".into(), read(set, &|_| None)));
+        files
+            .variables
+            .push(("shop/web.env".into(), read("A=1", &|_| None)));
         let shown = [
             "${URL}/x",
             "${EMPTY:-9}",
@@ -137,7 +222,6 @@ mod tests {
         ];
         let right = ["http://stock:80/x", "9", "5", "", "plain"];
         assert_eq!(shown.map(|text| files.expanded(text)), right);
-        assert_eq!(files.variables_of("./web.env").len(), 1);
         assert_eq!(files.variable("A"), None);
     }
 }

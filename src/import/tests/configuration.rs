@@ -75,7 +75,7 @@ kind: Deployment
 metadata: {name: api}
 spec:
   replicas: 1
-  template: {spec: {containers: [{image: example/api, resources: {requests: {cpu: 250m}}}]}}
+  template: {spec: {containers: [{image: example/api, resources: {requests: {cpu: 250m}, limits: {cpu: 1}}}]}}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler

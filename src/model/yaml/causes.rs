@@ -10,6 +10,8 @@ pub(super) struct Cause {
     pub(super) end: usize,
     pub(super) message: String,
     pub(super) help: String,
+    /// Whether message and help quote a value of the file.
+    pub(super) quotes_value: bool,
 }
 
 /// The first cause on the lines from one place to another, and on the next one.
@@ -63,6 +65,7 @@ fn in_line(line: &str) -> Option<Cause> {
             end: start + length,
             message,
             help,
+            quotes_value: false,
         })
     };
     if words.starts_with("```") || words.starts_with("~~~") {
@@ -92,7 +95,10 @@ fn in_line(line: &str) -> Option<Cause> {
     let (key, value) = line.split_once(": ")?;
     let start = key.len() + 2 + value.len() - value.trim_start().len();
     let value = value.trim();
-    in_value(value).and_then(|why| cause(start, value.len(), why))
+    Some(Cause {
+        quotes_value: true,
+        ..cause(start, value.len(), in_value(value)?)?
+    })
 }
 
 /// Why a value is no valid text on the line of its key.

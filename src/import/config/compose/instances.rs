@@ -9,9 +9,10 @@ use crate::system::System;
 
 /// The name of each service in the model. Services are instances of one if a proxy balances requests among them, or if
 /// their names differ only by a number, and they have the same image and refer to the same addresses. `reader` finds the
-/// service that reads a file.
+/// service that reads a file; `traced` has what traces call each service.
 pub(super) fn names(
     services: &[Service],
+    traced: &[Option<String>],
     reader: &dyn Fn(usize) -> Option<usize>,
     files: &mut Files,
     system: &mut System,
@@ -19,10 +20,12 @@ pub(super) fn names(
     let mut groups = Groups((0..services.len()).collect());
     let pools = balanced(services, reader, files, &mut groups);
     let keys: Vec<(&str, Vec<String>)> = services.iter().map(|one| key(one, files)).collect();
+    let mut firsts = std::collections::BTreeMap::new();
     for (at, key) in keys.iter().enumerate() {
         let (stem, dependencies) = key;
-        let first = keys[..at].iter().position(|known| known == key);
-        if let Some(first) = first.filter(|_| *stem != services[at].name) {
+        let first = *firsts.entry(key).or_insert(at);
+        // Traces may tell them apart.
+        if first < at && *stem != services[at].name && traced[first] == traced[at] {
             let taken = services.iter().any(|other| other.name == *stem);
             if !taken && dependencies.last().is_some_and(|image| !image.is_empty()) {
                 groups.join(first, at);
@@ -34,13 +37,15 @@ pub(super) fn names(
         let members = groups.members(first);
         let [_, _, ..] = *members else {
             if let [only] = *members {
-                names[only] = crate::names::service(&services[only].name);
+                let own = || crate::names::service(&services[only].name);
+                names[only] = traced[only].clone().unwrap_or_else(own);
             }
             continue;
         };
         let pool = pools.iter().find(|pool| members.contains(&pool.first));
         let name = common_name(&members, services, pool.map(|pool| &*pool.name));
-        let model_name = crate::names::service(&name);
+        let found = members.iter().find_map(|at| traced[*at].clone());
+        let model_name = found.unwrap_or_else(|| crate::names::service(&name));
         let all: Vec<&str> = members.iter().map(|at| &*services[*at].name).collect();
         let why = match pool {
             Some(_) => "a proxy balances requests among them",
@@ -52,7 +57,7 @@ pub(super) fn names(
         let text = format!("are instances of one service, {model_name}: {why}");
         system.note(all.join(", "), text);
         for at in members {
-            names[at].clone_from(&model_name);
+            names[at] = traced[at].clone().unwrap_or(model_name.clone());
         }
     }
     for (at, (stem, dependencies)) in keys.iter().enumerate() {
@@ -71,7 +76,13 @@ pub(super) fn names(
             files.hosts.insert(key, names[pool.first].clone());
         }
     }
-    for name in &names {
+    for ((name, service), traced) in names.iter().zip(services).zip(traced) {
+        if traced.is_some() && *name != service.name {
+            system.note(
+                &service.name,
+                format!("the same service, called {name} in the model"),
+            );
+        }
         files.hosts.insert(name.clone(), name.clone());
     }
     names

@@ -1,69 +1,30 @@
-//! Several Compose files about the same services (`docker compose -f a -f b`, `extends`), joined by the rules of the
-//! Compose specification.
+//! Merges two definitions of a Compose service (`docker compose -f a -f b`, `extends`) by the rules of the Compose
+//! specification.
 
-use super::super::files::Files;
 use super::super::tree::{Node, Value};
-use super::Service;
-use crate::system::System;
+use super::super::yaml::{OVERRIDE, RESET};
 
-/// Each service once.
-pub(super) fn joined(mut all: Vec<Service>, files: &Files, system: &mut System) -> Vec<Service> {
-    // `compose.override.yaml` follows `compose.yaml`, whatever their order in the folder.
-    let additions = |service: &Service| {
-        let path = &files.names[service.file];
-        path.rsplit('/').next().unwrap_or(path).matches('.').count()
-    };
-    all.sort_by_key(additions);
-    for at in 0..all.len() {
-        if let Some(node) = extended(&all, at, files) {
-            all[at].node = node;
-        }
-    }
-    let mut services: Vec<Service> = Vec::new();
-    for service in all {
-        let Some(known) = (services.iter_mut()).find(|known| known.name == service.name) else {
-            services.push(service);
-            continue;
-        };
-        let folder = |file: usize| files.names[file].rsplit_once('/').map(|(folder, _)| folder);
-        let place = known.node.location();
-        if folder(known.file) == folder(service.file) {
-            let text = "is also in a later file: they are merged, as with `docker compose -f`";
-            system.note(place, text);
-            known.node = merged(&known.node, &service.node, "");
-        } else {
-            let text =
-                "is overridden by a file in another folder: import one application at a time";
-            system.note(place, text);
-            *known = service;
-        }
-    }
-    services
-}
-
-/// The service at this position with what it takes over from the one in `extends`.
-fn extended(all: &[Service], at: usize, files: &Files) -> Option<Node> {
-    let own = &all[at];
-    let extends = own.node.get("extends");
-    let name = extends.text().or(extends.get("service").text())?;
-    let file = extends.get("file").text();
-    let base = all.iter().enumerate().find(|(place, base)| {
-        let known = match file {
-            Some(file) => files.names[base.file].ends_with(file.trim_start_matches("./")),
-            None => base.file == own.file,
-        };
-        *place != at && base.name == name && known
-    });
-    let (_, base) = base?;
-    Some(merged(&base.node, &own.node, ""))
-}
-
-/// The values of both, those of `later` where they contradict each other.
-fn merged(first: &Node, later: &Node, key: &str) -> Node {
-    // Commands are replaced as a whole.
+/// The values of both, those of `later` where they contradict each other. `key` is the one that they belong to.
+pub(super) fn merged(first: &Node, later: &Node, key: &str) -> Node {
     const WHOLE: [&str; 3] = ["command", "entrypoint", "test"];
+    // These may be a list in one file and a map in the other.
+    const MAPS: [&str; 5] = ["environment", "labels", "depends_on", "networks", "args"];
+    // These may be a single text in place of a list.
+    const LISTS: [&str; 2] = ["env_file", "dns"];
     let value = match (&first.value, &later.value) {
-        (_, Value::Null) => return first.clone(),
+        (_, Value::Null) if !WHOLE.contains(&key) => return first.clone(),
+        (Value::Null, _) => return later.clone(),
+        _ if WHOLE.contains(&key) || is_tagged(later) || is_tagged(first) => return later.clone(),
+        (Value::List(_), Value::List(_) | Value::Map(_)) if MAPS.contains(&key) => {
+            return merged(&as_map(first), later, key);
+        }
+        (Value::Map(_), Value::List(_)) if MAPS.contains(&key) => {
+            return merged(first, &as_map(later), key);
+        }
+        (Value::Text(_), Value::Map(_)) if key == "build" => {
+            let context = Value::Map(vec![("context".to_owned(), first.clone())]);
+            return merged(&first.with(context), later, key);
+        }
         (Value::Map(_), Value::Map(_)) => {
             let mut entries = first.entries().to_vec();
             for (key, value) in later.entries() {
@@ -74,48 +35,63 @@ fn merged(first: &Node, later: &Node, key: &str) -> Node {
             }
             Value::Map(entries)
         }
-        (Value::List(_), Value::List(_)) if !WHOLE.contains(&key) => {
-            // Of two variables with one name, the last counts.
-            let name = |node: &Node| {
-                let text = node.text()?;
-                text.split_once('=').map(|(name, _)| name.to_owned())
-            };
-            let replaced = |item: &&Node| {
-                let mut others = later.items().iter();
-                name(item).is_some() && others.any(|other| name(other) == name(item))
-            };
-            let mut items: Vec<Node> = Vec::new();
-            for item in first.items().iter().filter(|item| !replaced(item)) {
-                items.push(item.clone());
-            }
-            for item in later.items() {
-                if !items.iter().any(|known| known.value == item.value) {
-                    items.push(item.clone());
-                }
-            }
-            Value::List(items)
-        }
-        // Variables and dependencies may be a list in one file and a map in the other.
-        (Value::Map(_), Value::List(_)) => return merged(first, &as_map(later), key),
-        (Value::List(_), Value::Map(_)) if !later.entries().is_empty() => {
-            return merged(&as_map(first), later, key);
-        }
+        (Value::List(_), Value::List(_)) => appended(first, later, key),
+        _ if LISTS.contains(&key) => appended(first, later, key),
         _ => return later.clone(),
     };
     first.with(value)
 }
 
-/// `[A=1, b]` as `{A: 1, b: }`.
-fn as_map(list: &Node) -> Node {
-    let mut entries = Vec::new();
-    for item in list.items() {
-        let text = item.str();
-        let (key, value) = text.split_once('=').unwrap_or((text, ""));
-        let value = match value {
-            "" => Value::Null,
-            value => Value::Text(value.to_owned()),
+/// The items of both. A later mount replaces one at the same place.
+fn appended(first: &Node, later: &Node, key: &str) -> Value {
+    fn target(mount: &Node) -> Option<&str> {
+        let short = || {
+            mount
+                .text()
+                .map(|text| text.split(':').nth(1).unwrap_or(text))
         };
-        entries.push((key.to_owned(), item.with(value)));
+        mount.get("target").text().or_else(short)
     }
-    list.with(Value::Map(entries))
+    let is_mount = matches!(key, "volumes" | "configs" | "secrets");
+    let same = |one: &Node, other: &Node| {
+        one.value == other.value
+            || is_mount && target(one).is_some() && target(one) == target(other)
+    };
+    let kept = first.items().iter();
+    let kept = kept.filter(|item| !later.items().iter().any(|other| same(item, other)));
+    Value::List(kept.chain(later.items()).cloned().collect())
+}
+
+fn is_tagged(node: &Node) -> bool {
+    matches!(node.entries(), [(key, _)] if key == RESET || key == OVERRIDE)
+}
+
+/// Removes what is tagged `!reset`, and the tags `!override`, once all is merged.
+pub(super) fn remove_tags(node: &mut Node) {
+    node.walk_mut(&mut |node| {
+        if let [(key, inner)] = node.entries()
+            && key == OVERRIDE
+        {
+            *node = inner.clone();
+        }
+        if let Value::Map(entries) = &mut node.value {
+            entries.retain(|(_, value)| !is_reset(value));
+        }
+    });
+}
+
+pub(super) fn is_reset(node: &Node) -> bool {
+    matches!(node.entries(), [(key, _)] if key == RESET)
+}
+
+/// `[A=1, b]` as `{A: 1, b: }`. A map stays as it is.
+pub(super) fn as_map(list: &Node) -> Node {
+    if !matches!(list.value, Value::List(_)) {
+        return list.clone();
+    }
+    let entry = |item: &Node| match item.str().split_once('=') {
+        Some((key, value)) => (key.to_owned(), item.with(Value::Text(value.to_owned()))),
+        None => (item.str().to_owned(), item.with(Value::Null)),
+    };
+    list.with(Value::Map(list.items().iter().map(entry).collect()))
 }

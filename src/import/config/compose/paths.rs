@@ -57,12 +57,13 @@ pub(super) fn is_path(path: &str, file: &str, base: &str) -> bool {
 }
 
 /// The folder of a file.
-fn parent(file: &str) -> &str {
-    file.rsplit_once('/').map_or("", |(folder, _)| folder)
+pub(super) fn parent(file: &str) -> &str {
+    file.rsplit_once(['/', '\\'])
+        .map_or("", |(folder, _)| folder)
 }
 
 /// A path from the folder of the file `base`, without `.` and `..`.
-fn resolved(path: &str, base: &str) -> String {
+pub(super) fn resolved(path: &str, base: &str) -> String {
     let mut parts: Vec<&str> = Vec::new();
     let path = ["$PWD/", "${PWD}/"]
         .iter()
@@ -73,9 +74,10 @@ fn resolved(path: &str, base: &str) -> String {
     } else {
         parent(base)
     };
-    for part in start.split('/').chain(path.split('/')) {
+    let is_absolute = start.starts_with('/') || path.starts_with('/');
+    for part in start.split(['/', '\\']).chain(path.split(['/', '\\'])) {
         match part {
-            "" if parts.is_empty() && start.starts_with('/') => parts.push(""),
+            "" if parts.is_empty() && is_absolute => parts.push(""),
             "" | "." => {}
             ".." if parts.last().is_some_and(|last| !matches!(*last, "" | "..")) => {
                 parts.pop();

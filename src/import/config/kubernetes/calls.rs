@@ -1,134 +1,139 @@
 //! Finds calls between services: variables, arguments and configuration files that name other services.
 
 use super::super::files::Files;
-use super::super::roles::is_load_generator;
 use super::super::tree::Node;
+use super::objects::Objects;
+use super::pods::{containers, is_sidecar, keeps_running, spec};
+use super::variables::arguments;
 use super::{Manifests, Workload};
 use crate::system::System;
+use std::collections::BTreeMap;
 
 impl Manifests {
     /// Adds a call to each service whose address is in the settings of a workload.
-    pub(super) fn add_links(&self, workload: &Workload, files: &Files, system: &mut System) {
-        let (name, _) = self.service_of(workload);
-        let pod = super::pod(&workload.node).get("spec");
-        for container in pod.get("containers").items() {
-            for (key, value, place) in self.variables(container) {
-                files.add_calls_in(&name, &key, &value, place, system);
+    pub(super) fn add_links(
+        &self,
+        workload: &Workload<'_>,
+        objects: &Objects,
+        files: &Files,
+        system: &mut System,
+    ) {
+        let name = &workload.service;
+        for container in containers(workload) {
+            let variables = objects.variables(workload, container);
+            for (key, value, place) in &variables {
+                files.add_calls_in(name, key, value, place, system);
             }
-            for argument in arguments(container) {
-                files.add_calls_in(&name, "", argument.str(), argument, system);
+            for argument in arguments(container, &variables) {
+                files.add_calls_in(name, "", argument.str(), &argument, system);
             }
-        }
-        for volume in pod.get("volumes").items() {
-            let map = volume.at("configMap.name").str();
-            let source = format!("ConfigMap {map}");
-            for (key, value) in self.values("ConfigMap", volume.at("configMap.name")) {
-                if self.apart.has(&(source.clone(), key.to_owned())) {
-                    continue;
+            for mounted in mounted(workload, container, objects) {
+                if self.files_of(mounted.map, mounted.key).is_empty() {
+                    files.add_calls_in(name, "", mounted.text, mounted.volume, system);
                 }
-                files.add_calls_in(&name, "", value, volume, system);
             }
         }
-        for container in pod.get("initContainers").items() {
-            for argument in arguments(container) {
-                let text = argument.str();
+        let first = spec(workload).get("initContainers").items().iter();
+        for container in first.filter(|container| !keeps_running(container)) {
+            for place in &arguments(container, &objects.variables(workload, container)) {
                 let apart = |c: char| !c.is_ascii_alphanumeric() && !matches!(c, '-' | '.');
-                for word in text.split(apart) {
-                    let to = files.hosts.get(word).filter(|to| **to != name);
-                    let origin = argument.origin();
-                    if let Some(to) = to
-                        && system.add_call(&name, to, origin)
-                    {
+                // `db.yaml` is no host.
+                let words = place.str().split(apart);
+                let hosts = words.filter(|word| word.contains(".svc") || files.hosts.has(*word));
+                for to in hosts.filter_map(|host| files.called_by(name, host)) {
+                    if system.add_call(name, to, place.origin()) {
                         let text =
                             "an init container waits for this service: it is treated as a call";
-                        system.note_at(argument, text);
+                        system.note_at(place, text);
                     }
                 }
             }
         }
     }
 
-    /// The number of users of a load generator, and the service that they call.
-    pub(super) fn add_users(&self, workload: &Workload, files: &Files, system: &mut System) {
-        let pod = super::pod(&workload.node).get("spec");
-        for container in pod.get("containers").items() {
-            if is_load_generator(&workload.name) {
-                files.users(&self.variables(container), system);
-            }
-        }
-    }
-
-    /// The keys and values of a ConfigMap or a Secret.
-    fn values(&self, kind: &str, name: &Node) -> impl Iterator<Item = (&str, &str)> {
-        let source = name.text().map(|name| format!("{kind} {name}"));
-        let values = self.values.iter();
-        let values = values.filter(move |((known, _), _)| Some(known) == source.as_ref());
-        values.map(|((_, key), value)| (&**key, &**value))
-    }
-
-    /// The variables of a container, those of ConfigMaps and Secrets included, each with its place.
-    pub(super) fn variables<'a>(&self, container: &'a Node) -> Vec<(String, String, &'a Node)> {
-        let mut variables: Vec<(String, String, &Node)> = Vec::new();
-        for source in container.get("envFrom").items() {
-            for (kind, name) in [
-                ("ConfigMap", "configMapRef.name"),
-                ("Secret", "secretRef.name"),
-            ] {
-                for (key, value) in self.values(kind, source.at(name)) {
-                    variables.push((key.to_owned(), value.to_owned(), source));
+    /// Records which service reads each file in a ConfigMap. If several mount it, that is the one that runs its program.
+    pub(super) fn add_readers(
+        &self,
+        workloads: &[Workload<'_>],
+        objects: &Objects,
+        files: &mut Files,
+    ) {
+        let mut readers: BTreeMap<usize, (bool, &str)> = BTreeMap::new();
+        for workload in workloads {
+            for container in containers(workload) {
+                let mounted = mounted(workload, container, objects).into_iter();
+                for file in mounted.flat_map(|mounted| self.files_of(mounted.map, mounted.key)) {
+                    let proxy = files.proxies.iter().find(|proxy| proxy.file == file);
+                    let runs = match proxy {
+                        Some(proxy) => container.get("image").str().contains(proxy.program),
+                        None => !is_sidecar(container),
+                    };
+                    let known = readers.entry(file).or_insert((runs, &workload.service));
+                    if runs && !known.0 {
+                        *known = (runs, &workload.service);
+                    }
                 }
             }
         }
-        for variable in container.get("env").items() {
-            let key = variable.get("name").str();
-            let from = variable.get("valueFrom");
-            let referred = |kind, reference: &Node| {
-                let mut values = self.values(kind, reference.get("name"));
-                let wanted = reference.get("key").text();
-                let found = values.find(|(key, _)| Some(*key) == wanted);
-                found.map(|(_, value)| value)
-            };
-            let value = match from.exists() {
-                // The pod's own fields are not known here.
-                true => referred("ConfigMap", from.get("configMapKeyRef"))
-                    .or_else(|| referred("Secret", from.get("secretKeyRef"))),
-                false => Some(variable.get("value").str()),
-            };
-            let Some(value) = value else { continue };
-            let mut value = value.to_owned();
-            // `$(OTHER)` refers to a variable that was defined before it.
-            for (other, known, _) in &variables {
-                if value.contains("$(") {
-                    value = value.replace(&format!("$({other})"), known);
-                }
-            }
-            variables.push((key.to_owned(), value, variable));
-        }
-        variables
+        let readers = readers.into_iter();
+        files
+            .readers
+            .extend(readers.map(|(file, (_, service))| (file, service.to_owned())));
     }
 }
 
-fn arguments(container: &Node) -> Vec<&Node> {
-    let mut arguments = Vec::new();
-    for key in ["command", "args"] {
-        arguments.extend(container.get(key).items());
-    }
-    arguments
+/// A value of a ConfigMap that is a file in a container.
+struct Mounted<'a> {
+    volume: &'a Node,
+    map: &'a Node,
+    key: &'a str,
+    text: &'a str,
 }
 
-/// All backends that an Ingress or a route names, at any depth.
-pub(super) fn backends(node: &Node, found: &mut Vec<String>) {
-    node.walk_entries(&mut |key, value| {
-        let names = match key {
-            "service" => vec![value.get("name")],
-            "serviceName" => vec![value],
-            "backendRefs" => value
-                .items()
-                .iter()
-                .map(|backend| backend.get("name"))
-                .collect(),
-            _ => return,
+/// The values that a container has as files. Where a manifest has no mounts, all containers have all volumes.
+fn mounted<'a>(
+    workload: &Workload<'a>,
+    container: &Node,
+    objects: &'a Objects,
+) -> Vec<Mounted<'a>> {
+    let has_mounts = containers(workload).any(|one| one.get("volumeMounts").exists());
+    let mut found = Vec::new();
+    for volume in spec(workload).get("volumes").items() {
+        let is_mounted = |path: &str| {
+            let mut mounts = container.get("volumeMounts").items().iter();
+            mounts.any(|mount| {
+                mount.get("name").text() == volume.get("name").text()
+                    && mount
+                        .get("subPath")
+                        .text()
+                        .is_none_or(|part| path.starts_with(part))
+            })
         };
-        found.extend(names.into_iter().filter_map(Node::text).map(str::to_owned));
-    });
+        let projected = volume.at("projected.sources").items().iter();
+        for source in projected
+            .chain([volume])
+            .map(|source| source.get("configMap"))
+        {
+            let name = source.get("name").text();
+            let Some(map) =
+                name.and_then(|name| objects.get(workload.namespace(), "ConfigMap", name))
+            else {
+                continue;
+            };
+            let items = source.get("items").items();
+            for (key, value) in map.node.get("data").entries() {
+                let item = items.iter().find(|item| item.get("key").str() == key);
+                let path = item.map_or(&**key, |item| item.get("path").str());
+                if (items.is_empty() || item.is_some()) && (!has_mounts || is_mounted(path)) {
+                    found.push(Mounted {
+                        volume,
+                        map: &map.node,
+                        key,
+                        text: value.str(),
+                    });
+                }
+            }
+        }
+    }
+    found
 }

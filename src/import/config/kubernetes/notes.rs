@@ -3,92 +3,106 @@
 use super::super::addresses;
 use super::super::tree::Node;
 use super::super::unread::{harmless, note_unread};
-use super::pods::{containers, cpu, main_container, pod};
-use super::{Manifests, Workload};
-use crate::sorted_map::SortedMap;
+use super::objects::Objects;
+use super::pods::{containers, limit, main_container, spec};
+use super::{WORKLOADS, Workload};
 use crate::system::System;
+use std::collections::{BTreeMap, BTreeSet};
 
-impl Manifests {
-    pub(super) fn notes(&self, system: &mut System) {
-        for budget in &self.budgets {
-            let text = "a disruption budget only limits evictions, which are not simulated";
-            system.note_at(budget, text);
-        }
-        for object in &self.repeated {
-            let text = "is defined twice: the last one applies, as with `kubectl apply`";
-            system.note_at(object, text);
-        }
-        for ((source, key), value) in self.values.iter() {
-            if value.is_empty() && addresses::names_address(key) {
-                system.note(&**source, addresses::empty_address(key));
+pub(super) fn note_objects(objects: &Objects, system: &mut System) {
+    let mut others: BTreeMap<&str, usize> = BTreeMap::new();
+    for object in &objects.all {
+        match &*object.kind {
+            "PodDisruptionBudget" => {
+                let text = "a disruption budget only limits evictions, which are not simulated";
+                system.note_at(&object.node, text);
             }
-        }
-        let (mut empty, mut unread) = (Vec::new(), Vec::new());
-        for (kind, count) in self.others.iter() {
-            let kinds = if says_nothing(kind) {
-                &mut empty
-            } else {
-                &mut unread
-            };
-            kinds.push(format!("{count} {kind}"));
-        }
-        let text = "do not affect the model";
-        system.note_list(&empty, text);
-        let text = "are of unsupported kinds, and are left out";
-        system.note_list(&unread, text);
-        let mut left_out: SortedMap<&str, ()> = SortedMap::default();
-        for workload in &self.workloads {
-            for setting in without_counterpart(workload) {
-                left_out.entry(setting);
+            "Job" | "CronJob" => system.note(&object.name, "is a job: its load is left out"),
+            "HorizontalPodAutoscaler" | "ScaledObject" => {
+                object.node.dismiss(harmless::KUBERNETES);
+                object.node.dismiss(harmless::AUTOSCALERS);
+                note_unread(&object.node, system);
             }
+            "ConfigMap" | "Secret" => {
+                for (key, value) in object.values() {
+                    if value.is_empty() && addresses::names_address(key) {
+                        let source = format!("{} {}", object.kind, object.name);
+                        system.note(source, addresses::empty_address(key));
+                    }
+                }
+            }
+            "Service" | "LimitRange" => {}
+            kind if WORKLOADS.contains(&kind) => {}
+            kind => *others.entry(kind).or_default() += 1,
         }
-        let text = "of pods have no counterpart in the model, and are left out";
-        system.note_list(&left_out.keys(), text);
-        for scaler in &self.autoscalers {
-            scaler.dismiss(harmless::KUBERNETES);
-            note_unread(scaler, system);
-        }
-        self.note_workloads(system);
     }
+    let (mut empty, mut unread) = (Vec::new(), Vec::new());
+    for (kind, count) in others {
+        let kinds = if says_nothing(kind) {
+            &mut empty
+        } else {
+            &mut unread
+        };
+        kinds.push(format!("{count} {kind}"));
+    }
+    system.note_list(&empty, "do not affect the model");
+    system.note_list(&unread, "are of unsupported kinds, and are left out");
+}
 
-    /// Notes what the manifests of workloads leave open.
-    fn note_workloads(&self, system: &mut System) {
-        let (mut unlimited, mut unprobed, mut uncounted) = (Vec::new(), Vec::new(), Vec::new());
-        for workload in &self.workloads {
-            workload.node.dismiss(harmless::KUBERNETES);
-            note_unread(&workload.node, system);
-            if workload.node.get("kind").text() == Some("DaemonSet") {
-                let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
-                system.note(&*workload.name, text);
-            }
-            self.names(workload, system);
-            if cpu(workload, "limits").is_none() {
-                unlimited.push(&*workload.name);
-            }
-            if !main_container(workload).get("readinessProbe").exists() {
-                unprobed.push(&*workload.name);
-            }
-            let is_counted = matches!(
-                workload.node.get("kind").text(),
-                Some("Deployment" | "StatefulSet" | "ReplicaSet")
-            );
-            if is_counted && !workload.node.at("spec.replicas").exists() {
-                uncounted.push(&*workload.name);
+/// Notes what the manifests of workloads leave open.
+pub(super) fn note_workloads(workloads: &[Workload<'_>], objects: &Objects, system: &mut System) {
+    let mut left_out = BTreeSet::new();
+    for workload in workloads {
+        let (name, node) = (workload.name(), &workload.object.node);
+        left_out.extend(without_counterpart(workload));
+        node.dismiss(harmless::KUBERNETES);
+        note_unread(node, system);
+        if limit(workload, objects).is_none() {
+            let text = "no CPU limit is set: in the model, only `workers` bounds their work";
+            system.note(name, text);
+        }
+        if !main_container(workload).get("readinessProbe").exists() {
+            let text = "no readiness probe is set: they get requests as soon as they run";
+            system.note(name, text);
+        }
+        if containers(workload).count() > 1 {
+            let main = main_container(workload).get("name").str();
+            let text =
+                format!("has several containers: its CPU limit and probes are those of `{main}`");
+            system.note(name, text);
+        }
+        for container in containers(workload) {
+            let sources = container.get("envFrom").items().iter();
+            let variables = container.get("env").items().iter();
+            let addresses = variables.filter(|one| addresses::names_address(one.get("name").str()));
+            for source in sources.chain(addresses.map(|one| one.get("valueFrom"))) {
+                note_missing(source, workload, objects, system);
             }
         }
-        let text = "no CPU limit is set: in the model, only `workers` bounds their work";
-        system.note_list(&unlimited, text);
-        let text =
-            "`replicas` is not set: the model uses one instance, or the autoscaler's minimum";
-        system.note_list(&uncounted, text);
-        let text = "no readiness probe is set: they get requests as soon as they run";
-        system.note_list(&unprobed, text);
+    }
+    let text = "of pods have no counterpart in the model, and are left out";
+    system.note_list(&Vec::from_iter(left_out), text);
+}
+
+/// Notes a ConfigMap or a Secret that variables come from, if it was not imported.
+fn note_missing(source: &Node, workload: &Workload<'_>, objects: &Objects, system: &mut System) {
+    for (key, reference) in source.entries() {
+        let kind = match &**key {
+            "configMapRef" | "configMapKeyRef" => "ConfigMap",
+            "secretRef" | "secretKeyRef" => "Secret",
+            _ => continue,
+        };
+        let name = reference.get("name").str();
+        if objects.get(workload.namespace(), kind, name).is_none() {
+            let text = "is not among the imported objects: its variables may name services that are called";
+            system.note(format!("{kind} {name}"), text);
+        }
     }
 }
 
 /// Whether objects of this kind describe neither services nor calls.
 fn says_nothing(kind: &str) -> bool {
-    const KINDS: [&str; 18] = [
+    const KINDS: [&str; 17] = [
         "Namespace",
         "ServiceAccount",
         "Role",
@@ -99,7 +113,6 @@ fn says_nothing(kind: &str) -> bool {
         "PersistentVolumeClaim",
         "StorageClass",
         "NetworkPolicy",
-        "Kustomization",
         "CustomResourceDefinition",
         "Certificate",
         "ClusterIssuer",
@@ -112,12 +125,12 @@ fn says_nothing(kind: &str) -> bool {
 }
 
 /// The settings of a workload that could change how it behaves, and that no model has.
-fn without_counterpart(workload: &Workload) -> Vec<&'static str> {
-    let pod = pod(&workload.node).get("spec");
-    let spec = workload.node.get("spec");
+fn without_counterpart(workload: &Workload<'_>) -> Vec<&'static str> {
+    let pod = spec(workload);
+    let spec = workload.object.node.get("spec");
     let mut found = Vec::new();
     let memory = |container: &Node| container.at("resources.limits.memory").exists();
-    if containers(workload).iter().any(memory) {
+    if containers(workload).filter(|one| memory(one)).count() > 0 {
         found.push("memory limits");
     }
     for (node, key, name) in [
@@ -132,6 +145,7 @@ fn without_counterpart(workload: &Workload) -> Vec<&'static str> {
         (pod, "priorityClassName", "`priorityClassName`"),
     ] {
         if node.get(key).exists() {
+            node.get(key).dismiss_all();
             found.push(name);
         }
     }

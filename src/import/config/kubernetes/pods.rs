@@ -4,53 +4,128 @@ use super::super::roles::is_monitoring;
 use super::super::tree::Node;
 use super::super::units;
 use super::Workload;
+use super::objects::Objects;
 
 /// The template of an object's pods, or the pod that it is itself.
 pub(super) fn pod(object: &Node) -> &Node {
     object.at("spec.template").or(object)
 }
 
-pub(super) fn containers(workload: &Workload) -> &[Node] {
-    pod(&workload.node).at("spec.containers").items()
+pub(super) fn spec<'a>(workload: &Workload<'a>) -> &'a Node {
+    pod(workload.template).get("spec")
 }
 
-/// The first container that does the service's own work.
-pub(super) fn main_container(workload: &Workload) -> &Node {
-    let own = |container: &&Node| !is_sidecar(container);
-    let all = containers(workload);
-    all.iter()
-        .find(own)
+/// The containers that run as long as the pod.
+pub(super) fn containers<'a>(workload: &Workload<'a>) -> impl Iterator<Item = &'a Node> + use<'a> {
+    let first = spec(workload).get("initContainers").items().iter();
+    let sidecars = first.filter(|container| keeps_running(container));
+    spec(workload)
+        .get("containers")
+        .items()
+        .iter()
+        .chain(sidecars)
+}
+
+/// Whether an init container is a sidecar.
+pub(super) fn keeps_running(container: &Node) -> bool {
+    container.get("restartPolicy").str() == "Always"
+}
+
+/// The container that does the service's own work: the one that `kubectl` takes, one with the name of the workload, or
+/// the first that is no sidecar.
+pub(super) fn main_container<'a>(workload: &Workload<'a>) -> &'a Node {
+    let all = spec(workload).get("containers").items();
+    let annotations = pod(workload.template).at("metadata.annotations");
+    let default = annotations.get("kubectl.kubernetes.io/default-container");
+    let named = |name: &str| all.iter().find(|one| one.get("name").text() == Some(name));
+    (default.text().and_then(named))
+        .or_else(|| named(workload.name()))
+        .or_else(|| all.iter().find(|one| !is_sidecar(one)))
         .or(all.first())
-        .unwrap_or_else(|| workload.node.get(""))
+        .unwrap_or_else(|| workload.template.get(""))
 }
 
-/// Whether a container only monitors the one beside it.
-fn is_sidecar(container: &Node) -> bool {
+/// Whether a container only serves or monitors the one beside it.
+pub(super) fn is_sidecar(container: &Node) -> bool {
+    const WORDS: [&str; 6] = [
+        "proxy",
+        "sidecar",
+        "envoy",
+        "daprd",
+        "vault-agent",
+        "pgbouncer",
+    ];
     let name = container.get("name").str();
-    name == "istio-proxy" || is_monitoring(name, container.get("image").text())
+    WORDS.iter().any(|word| name.contains(word))
+        || is_monitoring(name, container.get("image").text())
 }
 
-pub(super) fn image(workload: &Workload) -> Option<&str> {
+pub(super) fn image<'a>(workload: &Workload<'a>) -> Option<&'a str> {
     main_container(workload).get("image").text()
 }
 
-/// The cores that all containers together are sure to get, or may use at most.
-pub(super) fn cpu<'a>(workload: &'a Workload, kind: &str) -> Option<(f64, &'a Node)> {
-    let mut sum = None;
-    for container in containers(workload) {
-        let node = container.get("resources").get(kind).get("cpu");
-        if !is_sidecar(container)
-            && let Some(cores) = node.parsed(units::cores)
-        {
-            let (known, first) = sum.unwrap_or((0.0, node));
-            sum = Some((known + cores, first));
-        }
+/// A number of cores, and its place.
+type Cores<'a> = Option<(f64, &'a Node)>;
+
+fn cores(quantities: &Node) -> Cores<'_> {
+    let node = quantities.get("cpu");
+    let cores = node.parsed(units::cores).filter(|cores| *cores > 0.0);
+    cores.map(|cores| (cores, node))
+}
+
+/// The first of these values that a LimitRange has for the containers of the workload's namespace.
+fn of_namespace<'a>(workload: &Workload<'_>, keys: &[&str], objects: &'a Objects) -> Cores<'a> {
+    let ranges = objects.within(workload.namespace(), "LimitRange");
+    let limits = ranges.flat_map(|range| range.node.at("spec.limits").items());
+    let mut limits = limits.filter(|limit| limit.get("type").str() == "Container");
+    limits.find_map(|limit| keys.iter().find_map(|key| cores(limit.get(key))))
+}
+
+/// The cores that the main container may use. Each container has a limit of its own, and the pod may have one for all.
+pub(super) fn limit<'a>(workload: &Workload<'a>, objects: &'a Objects) -> Cores<'a> {
+    let own = cores(main_container(workload).at("resources.limits"));
+    let own = own.or_else(|| of_namespace(workload, &["default", "max"], objects));
+    let both = own
+        .into_iter()
+        .chain(cores(spec(workload).at("resources.limits")));
+    both.min_by(|(one, _), (other, _)| one.total_cmp(other))
+}
+
+/// The cores that a container is sure to get. Without a request, that is its limit (`SetDefaults_Pod`).
+pub(super) fn request<'a>(
+    workload: &Workload<'_>,
+    container: &'a Node,
+    objects: &'a Objects,
+) -> Cores<'a> {
+    cores(container.at("resources.requests"))
+        .or_else(|| cores(container.at("resources.limits")))
+        .or_else(|| {
+            of_namespace(
+                workload,
+                &["defaultRequest", "default", "max", "min"],
+                objects,
+            )
+        })
+}
+
+/// The cores with which an autoscaler compares: the request of one container, or of the pod. `None` if a container has
+/// none (`calculateRequests`).
+pub(super) fn requested(
+    workload: &Workload<'_>,
+    only: Option<&str>,
+    objects: &Objects,
+) -> Option<f64> {
+    if let (None, Some((cores, _))) = (only, cores(spec(workload).at("resources.requests"))) {
+        return Some(cores);
     }
-    sum.filter(|(cores, _)| *cores > 0.0)
+    let counted =
+        containers(workload).filter(|one| only.is_none_or(|name| one.get("name").str() == name));
+    let requests = counted.map(|one| Some(request(workload, one, objects)?.0));
+    requests.sum::<Option<f64>>().filter(|sum| *sum > 0.0)
 }
 
 /// The longest delay before a container's first probe: the pod is not ready sooner.
-pub(super) fn startup(workload: &Workload) -> Option<(u32, &Node)> {
+pub(super) fn startup<'a>(workload: &Workload<'a>) -> Option<(u32, &'a Node)> {
     let mut longest = None;
     for container in containers(workload) {
         for probe in ["startupProbe", "readinessProbe"] {
@@ -67,7 +142,14 @@ pub(super) fn startup(workload: &Workload) -> Option<(u32, &Node)> {
 /// A probe, with Kubernetes' defaults.
 pub(super) fn probe<'a>(container: &'a Node, kind: &str) -> Option<(String, &'a Node)> {
     let probe = container.get(kind);
-    let whole = |key: &str, default: u32| probe.get(key).integer().unwrap_or(default).max(1);
+    // For the API server, 0 is the same as nothing.
+    let whole = |key: &str, default: u32| {
+        probe
+            .get(key)
+            .integer()
+            .filter(|it| *it > 0)
+            .unwrap_or(default)
+    };
     let text = format!(
         "{{interval: {}s, timeout: {}s, failures: {}}}",
         whole("periodSeconds", 10),
@@ -78,8 +160,8 @@ pub(super) fn probe<'a>(container: &'a Node, kind: &str) -> Option<(String, &'a 
 }
 
 /// How long a pod continues to serve after it was asked to stop, and when it is killed.
-pub(super) fn shutdown(workload: &Workload) -> Option<(String, &Node)> {
-    let grace = pod(&workload.node).at("spec.terminationGracePeriodSeconds");
+pub(super) fn shutdown<'a>(workload: &Workload<'a>) -> Option<(String, &'a Node)> {
+    let grace = spec(workload).get("terminationGracePeriodSeconds");
     let mut stop = None;
     for container in containers(workload) {
         let hook = container.at("lifecycle.preStop");

@@ -15,7 +15,13 @@ pub(crate) const KUBERNETES: &str = "apiVersion kind status metadata.name metada
     volumeClaimTemplates containers.name containers.image containers.ports containers.env containers.envFrom \
     containers.command containers.args initContainers.name initContainers.image initContainers.env workingDir \
     terminationMessagePath terminationMessagePolicy dnsPolicy schedulerName enableServiceLinks httpGet tcpSocket \
-    readinessProbe.exec readinessProbe.grpc livenessProbe.exec livenessProbe.grpc startupProbe.exec startupProbe.grpc";
+    readinessProbe.exec readinessProbe.grpc livenessProbe.exec livenessProbe.grpc startupProbe.exec startupProbe.grpc \
+    metadata.ownerReferences metadata.generateName metadata.finalizers annotations.helm* annotations.argocd* \
+    progressDeadlineSeconds requests.memory ephemeral-storage initContainers.command initContainers.args \
+    initContainers.envFrom initContainers.ports initContainers.resources spec.restartPolicy nodeName hostname";
+
+pub(crate) const AUTOSCALERS: &str =
+    "metrics.type target.type triggers.name pollingInterval cooldownPeriod";
 
 /// Istio, Gateway API and Ingresses.
 pub(crate) const ROUTES: &str = "apiVersion kind status metadata spec.hosts hostnames exportTo parentRefs name port ports \

@@ -1,0 +1,148 @@
+//! Which of the imported Compose files make a project, and which are only parts of others.
+
+use super::super::files::file_name;
+use super::super::tree::Node;
+use super::super::variables::{self, Variables, interpolated, known};
+use super::super::{Configuration, Open};
+use super::load::{Loader, Services, default_place};
+use super::paths::{parent, resolved};
+use crate::system::System;
+use std::collections::{BTreeMap, BTreeSet};
+
+impl Configuration {
+    /// Loads the services of all Compose files. Those of one folder are one project.
+    pub(crate) fn load_compose(&mut self, open: Open<'_>, system: &mut System) {
+        let mut loader = Loader {
+            documents: BTreeMap::new(),
+            included: BTreeSet::new(),
+            configuration: self,
+            open,
+            system,
+        };
+        let mut paths = Vec::new();
+        for mut document in std::mem::take(&mut loader.configuration.compose.documents) {
+            let path = resolved(document.node.file(), "");
+            match loader.documents.get(&path) {
+                // Several documents in one file are merged.
+                Some(first) => document.node = super::join::merged(&first.node, &document.node, ""),
+                None => paths.push(path.clone()),
+            }
+            loader.documents.insert(path, document);
+        }
+        let given = loader.given_variables();
+        let mut folders: Vec<&str> = paths.iter().map(|path| parent(path)).collect();
+        let mut seen = BTreeSet::new();
+        folders.retain(|folder| seen.insert(*folder));
+        let mut projects = Vec::new();
+        for folder in folders {
+            let mut variables = loader.dot_env(folder, &given);
+            variables.extend(given.iter().cloned());
+            let own = paths.iter().filter(|path| parent(path) == folder);
+            projects.push((Vec::from_iter(own.cloned()), variables));
+        }
+        let parts = loader.parts(&projects);
+        let is_circle = paths.iter().all(|path| parts.contains(path));
+        let mut services = Services::default();
+        for (mut own, variables) in projects {
+            own.retain(|path| is_circle || !parts.contains(path));
+            loader.choose(&mut own, &variables);
+            for service in loader.load(&own, variables, 0) {
+                let is_whole = ["image", "build"]
+                    .iter()
+                    .any(|key| service.node.get(key).exists());
+                match services.get(&service.name) {
+                    Some(known) if is_whole => {
+                        let text = "is overridden by a file in another folder: import one application at a time";
+                        loader.system.note_at(&known.node, text);
+                        services.replace(service);
+                    }
+                    _ => services.merge(service),
+                }
+            }
+        }
+        self.compose.services = services.all;
+    }
+}
+
+impl Loader<'_> {
+    /// The variables of files that were named, and that no service has as its `env_file`: they are as `--env-file`.
+    fn given_variables(&self) -> Variables {
+        let lists = self
+            .documents
+            .values()
+            .flat_map(|one| one.node.find_all("env_file"));
+        let paths = lists
+            .flat_map(Node::items)
+            .map(|file| file.get("path").or(file).str());
+        let used: BTreeSet<&str> = paths.map(file_name).collect();
+        let folders: BTreeSet<&str> = self.documents.keys().map(|path| parent(path)).collect();
+        let is_default = |path: &str| file_name(path) == ".env" && folders.contains(parent(path));
+        let compose = &self.configuration.compose;
+        let given = compose.texts.iter().filter(|(path, _)| {
+            !compose.found.contains(*path) && !used.contains(file_name(path)) && !is_default(path)
+        });
+        given
+            .flat_map(|(_, text)| variables::read(text, &|_| None))
+            .collect()
+    }
+
+    /// The paths of the files that others include or extend.
+    fn parts(&self, projects: &[(Vec<String>, Variables)]) -> BTreeSet<String> {
+        let mut parts = BTreeSet::new();
+        for (paths, variables) in projects {
+            for path in paths {
+                let node = &self.documents[path].node;
+                let full = |named: &Node| {
+                    resolved(
+                        &interpolated(named.str(), &|name| known(variables, name)).0,
+                        path,
+                    )
+                };
+                let included = node.get("include").items().iter();
+                let included = included
+                    .flat_map(|one| one.get("path").or(one).items())
+                    .map(full);
+                let services = node.get("services").children();
+                let extended = services.map(|service| full(service.at("extends.file")));
+                // A file that overrides the main one may also extend its services.
+                let extended = extended
+                    .filter(|other| default_place(other).is_none() || !paths.contains(other));
+                parts.extend(included.chain(extended).filter(|other| other != path));
+            }
+        }
+        parts
+    }
+
+    /// Puts the files of a project in order. Of a folder, it keeps those that `docker compose up` reads there.
+    fn choose(&mut self, paths: &mut Vec<String>, variables: &Variables) {
+        // A shell puts `compose.prod.yaml` before `compose.yaml`.
+        paths.sort_by_key(|path| file_name(path).matches('.').count());
+        let Some(main) = paths
+            .iter()
+            .find(|path| default_place(path) == Some(1))
+            .cloned()
+        else {
+            return;
+        };
+        let listed = known(variables, "COMPOSE_FILE").unwrap_or_default();
+        let listed: Vec<String> = listed
+            .split([':', ';'])
+            .map(|path| resolved(path, &main))
+            .collect();
+        let found = &self.configuration.compose.found;
+        paths.retain(|path| {
+            let is_read = !found.contains(path) || default_place(path).is_some() || listed.contains(path);
+            if !is_read {
+                let text = "left out: Compose reads it only if it is named; to merge it, name the files in place of their folder";
+                self.system.note(path, text);
+            }
+            is_read
+        });
+        let (stem, ending) = main.rsplit_once('.').unwrap_or_default();
+        let other = format!("{stem}.override.{ending}");
+        if !self.documents.contains_key(&other) && (self.open)(&other).is_ok() {
+            let text = "was not named, and is left out, but `docker compose up` reads it: name it, or the folder";
+            self.system.note(other, text);
+        }
+    }
+}

@@ -1,0 +1,200 @@
+//! What Compose services run with: replicas, CPU, health checks, and how others find them.
+
+use super::super::files::{Files, Version};
+use super::super::roles::{self, is_called_at_startup, role};
+use super::super::tree::Node;
+use super::super::units;
+use super::{ComposeServices, Service};
+use crate::system::{Origin, Sourced, System};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl ComposeServices {
+    /// Adds the services. Where manifests of Kubernetes describe the same one, their numbers count.
+    pub(super) fn add_resources(&self, files: &mut Files, system: &mut System) {
+        let is_swarm = self.is_swarm(files);
+        let mut counts: BTreeMap<&str, u32> = BTreeMap::new();
+        for (service, name) in self.services.iter().zip(&self.model_names) {
+            let node = &service.node;
+            if let Some(role) = node.get("image").text().and_then(role) {
+                system.note(name, role);
+            }
+            system.service(name).entry |= !node.get("ports").items().is_empty()
+                && !is_store(node)
+                && !is_called_at_startup(name);
+            if files.described.contains_key(name) {
+                continue;
+            }
+            let own = service.instances(system);
+            let before = counts.entry(name).or_default();
+            service.add_cpu(name, (*before, own.value), system);
+            service.add_health(name, is_swarm, system);
+            files.versions.push(Version {
+                service: name.clone(),
+                labels: Vec::new(),
+                instances: own.value,
+            });
+            let origin = if *before == 0 {
+                own.origin
+            } else {
+                node.origin()
+            };
+            *before = before.saturating_add(own.value);
+            system.service(name).instances = Some(Sourced::new(*before, origin));
+        }
+        let names = counts.into_keys();
+        files
+            .described
+            .extend(names.map(|name| (name.to_owned(), None)));
+    }
+
+    /// Says how callers find the replicas of a service that no proxy is in front of.
+    pub(crate) fn add_discovery(&self, files: &Files, system: &mut System) {
+        let routes = system.services.iter().flat_map(|service| &service.routes);
+        let proxied: BTreeSet<String> = routes.map(|(to, _)| to.clone()).collect();
+        let is_swarm = self.is_swarm(files);
+        for (service, name) in self.services.iter().zip(&self.model_names) {
+            let is_replicated = service.replicas().integer().is_some_and(|count| count > 1);
+            let known = system.service(name);
+            if !is_replicated
+                || proxied.contains(name)
+                || known.keys.iter().any(|(key, _)| *key == "discovery")
+            {
+                continue;
+            }
+            // As in Kubernetes without a readiness probe, a container is listed for as long as it runs.
+            let software = if is_swarm { "Swarm" } else { "Docker's DNS" };
+            let origin =
+                Origin::Default(format!("{software}, which lists the containers that run"));
+            known.set("discovery", "{kubernetes: {propagation: 0s}}", origin);
+            if !is_swarm {
+                let text = "is reached through Docker's DNS, which drops a stopped container, but not an unhealthy one. \
+                            Callers that keep addresses or connections spread requests less evenly than the model";
+                system.note(name, text);
+            }
+        }
+    }
+}
+
+impl Service {
+    fn replicas(&self) -> &Node {
+        self.node.at("deploy.replicas").or(self.node.get("scale"))
+    }
+
+    fn instances(&self, system: &mut System) -> Sourced<u32> {
+        let (replicas, mode) = (self.replicas(), self.node.at("deploy.mode"));
+        let origin = match replicas.integer() {
+            Some(count @ 1..) => return Sourced::new(count, replicas.origin()),
+            Some(0) => {
+                system.note_at(replicas, "has no replicas: the model uses one instance");
+                Origin::assumed("its Compose file has none")
+            }
+            None if mode.str() == "global" => {
+                let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
+                system.note_at(mode, text);
+                Origin::assumed("one on each node")
+            }
+            None if replicas.exists() => Origin::assumed("`replicas` is no number"),
+            None => Origin::Default("Compose".into()),
+        };
+        Sourced::new(1, origin)
+    }
+
+    /// The lowest of its CPU limits, in cores.
+    fn limit(&self) -> Option<(f64, &Node)> {
+        let node = &self.node;
+        let cpus = node.at("deploy.resources.limits.cpus").or(node.get("cpus"));
+        let (quota, set) = (node.get("cpu_quota"), node.get("cpuset"));
+        // Microseconds, as in the kernel, whose period is 100 ms.
+        let period = node
+            .get("cpu_period")
+            .number()
+            .filter(|period| *period > 0.0);
+        let limits = [
+            (cpus.parsed(units::cores), cpus),
+            (
+                quota.number().map(|quota| quota / period.unwrap_or(1e5)),
+                quota,
+            ),
+            (set.parsed(cores_in), set),
+        ];
+        let limits = limits
+            .into_iter()
+            .filter_map(|(cores, node)| Some((cores?, node)));
+        limits
+            .filter(|(cores, _)| *cores > 0.0)
+            .min_by(|a, b| a.0.total_cmp(&b.0))
+    }
+
+    /// Adds its CPU to a service that had `before` instances, and gets `count` more.
+    fn add_cpu(&self, name: &str, (before, count): (u32, u32), system: &mut System) {
+        let reserved = self.node.at("deploy.resources.reservations.cpus");
+        if let Some(cores) = reserved.parsed(units::cores).filter(|cores| *cores > 0.0) {
+            system.service(name).requested = Some(Sourced::new(cores, reserved.origin()));
+        }
+        let Some((cores, limit)) = self.limit() else {
+            return;
+        };
+        match &mut system.service(name).cores {
+            // Instances of one service have one limit in the model.
+            Some(known) if before > 0 && known.value != cores => {
+                let (before, count) = (f64::from(before), f64::from(count));
+                known.value = (known.value * before + cores * count) / (before + count);
+                let text = format!(
+                    "instances of {name} have different CPU limits: in the model, all have the mean"
+                );
+                system.note_at(limit, text);
+            }
+            Some(_) => {}
+            none => *none = Some(Sourced::new(cores, limit.origin())),
+        }
+    }
+
+    /// Adds its health check, and the time that it has to end.
+    fn add_health(&self, model_name: &str, is_swarm: bool, system: &mut System) {
+        let grace = self.node.get("stop_grace_period");
+        if let Some(span) = grace.positive(1e9) {
+            let text = format!("{{pre_stop: 0s, grace: {span}}}");
+            system
+                .service(model_name)
+                .set("shutdown", text, grace.origin());
+        }
+        let check = self.node.get("healthcheck");
+        if !check.exists()
+            || check.get("disable").is_true()
+            || check.get("test").texts().next() == Some("NONE")
+        {
+            return;
+        }
+        let span = |key: &str| check.get(key).positive(1e9).unwrap_or_else(|| "30s".into());
+        let failures = check.get("retries").integer().unwrap_or(3).max(1);
+        let (interval, timeout) = (span("interval"), span("timeout"));
+        if is_swarm {
+            let text =
+                format!("{{interval: {interval}, timeout: {timeout}, failures: {failures}}}");
+            system
+                .service(model_name)
+                .set("liveness", text, check.origin());
+        } else {
+            let text = "`healthcheck`: Compose uses it only for the start order, and does not replace an unhealthy \
+                        container (Swarm does): it is left out";
+            system.note_at(check, text);
+            check.dismiss_all();
+        }
+    }
+}
+
+/// The number of cores in a set such as `0-3,6`.
+fn cores_in(set: &str) -> Option<f64> {
+    let count = |part: &str| {
+        let (first, last) = part.split_once('-').unwrap_or((part, part));
+        let [first, last] = [first, last].map(|end| end.trim().parse::<u16>().ok());
+        Some(f64::from(last?.checked_sub(first?)?) + 1.0)
+    };
+    set.split(',').map(count).sum()
+}
+
+fn is_store(node: &Node) -> bool {
+    const BROKERS: [&str; 4] = ["zookeeper", "nats", "rabbitmq", "kafka"];
+    let image = node.get("image").str();
+    roles::store(image).is_some() || BROKERS.iter().any(|broker| image.contains(broker))
+}

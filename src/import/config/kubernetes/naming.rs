@@ -1,0 +1,197 @@
+//! Which workloads are one service, what it is called in the model, and by which host names it is reached.
+
+use super::super::files::Files;
+use super::super::roles::{is_load_generator, is_monitoring};
+use super::super::traced::{Identity, Traced, reported_name};
+use super::super::tree::Node;
+use super::objects::Objects;
+use super::pods::{image, main_container, pod};
+use super::{Workload, labels};
+use crate::names;
+use crate::system::System;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Gives each workload the names of the Services that select it.
+pub(super) fn select(workloads: &mut [Workload<'_>], objects: &Objects) {
+    let mut labelled: BTreeMap<(String, (String, String)), Vec<usize>> = BTreeMap::new();
+    for (at, workload) in workloads.iter().enumerate() {
+        for label in &workload.labels {
+            let key = (workload.namespace().to_owned(), label.clone());
+            labelled.entry(key).or_default().push(at);
+        }
+    }
+    for service in objects.of(&["Service"]) {
+        let selector = labels(service.node.at("spec.selector"));
+        let having = |label: &(String, String)| {
+            let found = labelled.get(&(service.namespace.clone(), label.clone()));
+            found.map_or(&[][..], Vec::as_slice)
+        };
+        let fewest = selector
+            .iter()
+            .map(having)
+            .min_by_key(|having| having.len());
+        let mut selected = fewest.unwrap_or_default().to_vec();
+        selected.retain(|at| {
+            selector
+                .iter()
+                .all(|label| workloads[*at].labels.contains(label))
+        });
+        let is_open = matches!(
+            service.node.at("spec.type").str(),
+            "LoadBalancer" | "NodePort"
+        );
+        for at in &selected {
+            let workload = &mut workloads[*at];
+            workload.hosts.push(service.name.clone());
+            workload.is_open |= is_open;
+            if selected.len() > 1 && workload.shared.is_none() {
+                workload.shared = Some(service.name.clone());
+            }
+        }
+    }
+}
+
+/// Names the service of each workload, and returns those that are no part of the system. Several versions behind one
+/// Service are one service. The name is that of the traces, otherwise the shortest (`details`, not `details-v1`).
+pub(super) fn name<'a>(
+    workloads: &mut Vec<Workload<'a>>,
+    objects: &Objects,
+    files: &mut Files,
+    system: &mut System,
+) -> Vec<Workload<'a>> {
+    let traced = Traced::new(system, workloads.iter().filter_map(image));
+    let mut left_out = Vec::new();
+    for mut workload in std::mem::take(workloads) {
+        let annotations = pod(workload.template).at("metadata.annotations");
+        let annotated = annotations
+            .get("resource.opentelemetry.io/service.name")
+            .text();
+        let variables = objects.variables(&workload, main_container(&workload));
+        workload.reported = reported_name(&variables).or(annotated.map(str::to_owned));
+        let found = traced.find(&Identity {
+            names: &workload.hosts,
+            reported: workload.reported.as_deref(),
+            image: image(&workload).unwrap_or_default(),
+        });
+        let shortest = workload.hosts.iter().min_by_key(|name| name.len());
+        let own = workload.shared.as_ref().or(shortest);
+        workload.service = found.map_or_else(
+            || names::service(own.map_or("", String::as_str)),
+            str::to_owned,
+        );
+        let name = workload.name();
+        if found.is_none() && (is_monitoring(name, image(&workload)) || is_load_generator(name)) {
+            files.left_out.extend(workload.hosts.iter().cloned());
+            left_out.push(workload);
+        } else {
+            workloads.push(workload);
+        }
+    }
+    keep_namespaces_apart(workloads, system);
+    add_hosts(workloads, files, system);
+    left_out
+}
+
+/// Adds the namespace to names that several have.
+fn keep_namespaces_apart(workloads: &mut [Workload<'_>], system: &mut System) {
+    let mut namespaces: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+    for workload in workloads.iter() {
+        let own = namespaces.entry(workload.service.clone()).or_default();
+        own.insert(workload.namespace());
+    }
+    for (name, all) in namespaces.iter().filter(|(_, all)| all.len() > 1) {
+        let all: Vec<&str> = all.iter().copied().collect();
+        let text = format!(
+            "exists in the namespaces {}: each is a service of its own, and none is joined with traces or metrics of \
+             this name. Choose one with `--namespace`",
+            all.join(", ")
+        );
+        system.note(name, text);
+    }
+    for workload in workloads {
+        if namespaces[&workload.service].len() > 1 {
+            let name = format!("{}-{}", workload.service, workload.namespace());
+            workload.service = names::service(&name);
+        }
+    }
+}
+
+/// Records each host name with its namespace, and alone if no other namespace has it.
+fn add_hosts(workloads: &[Workload<'_>], files: &mut Files, system: &mut System) {
+    let mut hosts = Vec::new();
+    let mut short: BTreeMap<&str, Vec<&Workload<'_>>> = BTreeMap::new();
+    for workload in workloads {
+        let (service, namespace) = (&workload.service, workload.namespace());
+        for host in &workload.hosts {
+            short.entry(host).or_default().push(workload);
+            if !namespace.is_empty() {
+                hosts.push((format!("{host}.{namespace}"), service.clone()));
+            }
+        }
+        let others = workload.hosts.iter().map(String::as_str);
+        let others: BTreeSet<&str> = others.filter(|name| name != service).collect();
+        let text = format!("the same service, called {service} in the model");
+        system.note_list(&Vec::from_iter(others), text);
+    }
+    for workload in workloads {
+        if let Some(name) = &workload.reported {
+            short.entry(name).or_insert(vec![workload]);
+        }
+    }
+    for (host, all) in short {
+        if all.iter().all(|one| one.namespace() == all[0].namespace()) {
+            hosts.push((host.to_owned(), all[0].service.clone()));
+        }
+    }
+    files.hosts.extend(hosts);
+}
+
+/// Records the Services that have no pods here: other names of hosts, and those whose manifests were not imported.
+pub(super) fn add_others(objects: &Objects, files: &mut Files, system: &mut System) {
+    let mut hosts = Vec::new();
+    for object in objects.of(&["Service"]) {
+        let (name, spec) = (&object.name, object.node.get("spec"));
+        if spec.get("sessionAffinity").str() == "ClientIP" {
+            let text = "`sessionAffinity` keeps a caller with one pod; in the model, each request may go to another";
+            system.note_at(spec.get("sessionAffinity"), text);
+        }
+        let full = format!("{name}.{}", object.namespace);
+        let is_known = files.hosts.has(&full) || files.hosts.has(name);
+        let service =
+            match spec.get("externalName").text() {
+                Some(host) if !is_known => files
+                    .called_by("", host)
+                    .map(str::to_owned)
+                    .unwrap_or_else(|| {
+                        let service = names::service(name);
+                        system
+                            .service(&service)
+                            .set("external", "true", object.node.origin());
+                        service
+                    }),
+                None if !is_known && !files.is_left_out(name) && !is_monitoring(name, None) => {
+                    names::service(name)
+                }
+                _ => continue,
+            };
+        hosts.push((name.clone(), service));
+    }
+    files.hosts.extend(hosts);
+}
+
+impl Files {
+    /// Records the names under which an Ingress or a route is reached.
+    pub(crate) fn add_public_hosts(&mut self, object: &Node) {
+        if matches!(
+            object.get("kind").peek(),
+            "Ingress" | "HTTPRoute" | "GRPCRoute"
+        ) {
+            let rules = object.at("spec.rules").items().iter();
+            let hosts = rules
+                .map(|rule| rule.get("host"))
+                .chain(object.at("spec.hostnames").items());
+            self.public_hosts
+                .extend(hosts.map(|host| host.peek().to_owned()));
+        }
+    }
+}
