@@ -4,6 +4,7 @@
 
 mod backlog;
 mod batch_means;
+mod counts;
 mod gauge;
 mod histogram;
 mod interval;
@@ -16,6 +17,7 @@ mod warmup;
 
 pub use backlog::Backlog;
 pub use batch_means::{BATCHES, FINER, WithinRun, batch_means, sections};
+pub use counts::{share_interval, tail_interval};
 pub use gauge::Gauge;
 pub use histogram::Histogram;
 pub use interval::{Interval, Summary};

@@ -100,7 +100,7 @@ fn density(t: f64, df: f64) -> f64 {
 }
 
 /// The regularised incomplete beta function I_x(a, b); `y` is 1 - x without its rounding.
-fn incomplete_beta(a: f64, b: f64, x: f64, y: f64) -> f64 {
+pub(crate) fn incomplete_beta(a: f64, b: f64, x: f64, y: f64) -> f64 {
     if x <= 0.0 {
         return 0.0;
     }

@@ -5,7 +5,7 @@
 
 use crate::figures::{Aggregation, ComponentKind, ModelParts, Row};
 use crate::observed::{Observed, Pooled};
-use crate::record::{Entry, Estimate, Value};
+use crate::record::{Entry, Estimate, MetricRecord, Value};
 use clock::Duration;
 use stats::Summary;
 use std::collections::BTreeMap;
@@ -26,12 +26,23 @@ impl Combined<'_> {
     pub(crate) fn entries(
         &self,
         kind: &'static ComponentKind,
+        metrics: &BTreeMap<String, MetricRecord>,
     ) -> impl Iterator<Item = (String, Entry)> {
-        let subjects = kind.subjects(self.parts);
-        subjects.map(move |(number, name)| (name, self.entry(kind, number)))
+        kind.subjects(self.parts).map(move |(number, name)| {
+            let metric = |row: &Row| metrics.get(&kind.metric(&name, row)).copied();
+            let entry = self.entry(kind, number, metric);
+            (name, entry)
+        })
     }
 
-    fn entry(&self, kind: &'static ComponentKind, number: usize) -> Entry {
+    fn entry(
+        &self,
+        kind: &'static ComponentKind,
+        number: usize,
+        metric: impl Fn(&Row) -> Option<MetricRecord>,
+    ) -> Entry {
+        // Their figures are more than means of replications. Only they are looked up, which takes time in a large model.
+        let has_objectives = matches!(kind.key, "workloads" | "queues");
         let rows = kind
             .rows
             .iter()
@@ -40,6 +51,9 @@ impl Combined<'_> {
             let value = match row.aggregation {
                 Aggregation::Setting(_, setting) => setting(self.parts, number),
                 Aggregation::Sum => self.sum(row, number).map(Value::Count),
+                Aggregation::Mean if has_objectives && row.divisor() == 1.0 => {
+                    metric(row).map(|metric| Value::Estimate(metric.estimate()))
+                }
                 Aggregation::Mean => Some(Value::Estimate(self.mean(row, number))),
                 Aggregation::Pooled => Some(Value::Number(row.value(&self.all, number))),
                 Aggregation::Kinds => Some(Value::Kinds(self.kinds(kind, row, number))),

@@ -9,10 +9,42 @@ const MOST_FAULT_SPANS: usize = 500;
 #[derive(Default)]
 pub(crate) struct FaultLog {
     spans: Vec<(usize, Instant, Instant)>,
+    /// By fault: its strikes so far, and since when it is active.
+    strikes: Vec<(Strikes, Option<Instant>)>,
+}
+
+/// How often a fault was active after the warm-up.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Strikes {
+    pub(crate) count: u64,
+    /// Nanoseconds.
+    pub(crate) active: u128,
+}
+
+impl Strikes {
+    pub(crate) fn add(&mut self, other: &Self) {
+        self.count += other.count;
+        self.active += other.active;
+    }
+
+    /// Adds a strike, unless it ended in the warm-up.
+    fn count(&mut self, from: Instant, to: Instant, warmup_end: Instant) {
+        if to >= warmup_end {
+            self.count += 1;
+            self.active += u128::from(to.since(from.max(warmup_end)).as_nanos());
+        }
+    }
 }
 
 impl FaultLog {
-    pub(crate) fn set(&mut self, now: Instant, fault: usize, active: bool) {
+    pub(crate) fn set(&mut self, now: Instant, warmup_end: Instant, fault: usize, active: bool) {
+        if self.strikes.len() <= fault {
+            self.strikes.resize(fault + 1, Default::default());
+        }
+        let (strikes, since) = &mut self.strikes[fault];
+        if let Some(from) = std::mem::replace(since, active.then_some(now)) {
+            strikes.count(from, now, warmup_end);
+        }
         if !active {
             let open = self
                 .spans
@@ -25,6 +57,17 @@ impl FaultLog {
         } else if self.spans.len() < MOST_FAULT_SPANS {
             self.spans.push((fault, now, Instant::NEVER));
         }
+    }
+
+    /// By fault, up to the last one that struck.
+    pub(crate) fn strikes(&self, warmup_end: Instant, end: Instant) -> Vec<Strikes> {
+        let all = self.strikes.iter().map(|&(mut strikes, since)| {
+            if let Some(from) = since {
+                strikes.count(from, end, warmup_end);
+            }
+            strikes
+        });
+        all.collect()
     }
 
     pub(crate) fn finish(mut self, end: Instant) -> Vec<(usize, Instant, Instant)> {

@@ -35,6 +35,7 @@ mod recorder;
 mod replay;
 mod replicator;
 mod run;
+mod sample;
 mod schedule;
 mod search;
 mod sections;

@@ -19,9 +19,32 @@ pub struct Metric {
     pub unit: Unit,
     /// Whether more of it is better, worse, or neither.
     pub better: Better,
+    /// The key of the kind of the measured component.
+    kind: &'static str,
     row: &'static Row,
     /// The position of the measured component among its kind.
     number: usize,
+}
+
+/// What a metric is computed from, which decides how it gets its interval.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Basis {
+    /// A share of counted cases; with their latency if they are the requests of a workload.
+    Share(Option<Timed>),
+    /// A figure of a distribution that is kept for all replications together.
+    Time(Timed, Statistic),
+    /// The throughput of a workload.
+    Throughput,
+    Other,
+}
+
+/// A distribution of times that an objective can be about.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Timed {
+    /// Of the workload at this position.
+    Latency(usize),
+    /// Of the message queue at this position.
+    Delay(usize),
 }
 
 keywords! {
@@ -80,6 +103,7 @@ impl Metric {
                     name: kind.metric(&name, row),
                     unit: row.unit,
                     better: row.better,
+                    kind: kind.key,
                     row,
                     number,
                 }));
@@ -91,6 +115,28 @@ impl Metric {
     /// The value in one replication; `None` if nothing was measured.
     pub(crate) fn value(&self, observed: &Observed) -> Option<f64> {
         self.row.metric(observed, self.number)
+    }
+
+    pub(crate) fn basis(&self) -> Basis {
+        let (key, latency) = (self.row.key.as_str(), Timed::Latency(self.number));
+        match (self.kind, self.row.statistic) {
+            ("workloads", Some(statistic)) => Basis::Time(latency, statistic),
+            ("workloads", _) if key == "throughput" => Basis::Throughput,
+            ("workloads", _) if self.unit == Unit::Ratio => Basis::Share(Some(latency)),
+            ("queues", Some(statistic)) if key.starts_with("delay") => {
+                Basis::Time(Timed::Delay(self.number), statistic)
+            }
+            _ if self.row.is_share() => Basis::Share(None),
+            _ => Basis::Other,
+        }
+    }
+
+    /// For a share: the cases of which it was counted in one replication. Otherwise 0.
+    pub(crate) fn trials(&self, observed: &Observed) -> u64 {
+        if self.kind == "workloads" && self.row.key == "availability" {
+            return observed.workloads[self.number].judged();
+        }
+        self.row.cases(observed, self.number).unwrap_or_default() as u64
     }
 
     /// The value in a part of a replication; `None` if nothing was measured, and always for figures that parts

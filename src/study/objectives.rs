@@ -4,19 +4,20 @@
 //! how much of the period's error budget the run used.
 
 mod compliance;
+mod doubt;
 mod judge;
 
 pub use compliance::{Compliance, ObjectiveVerdict};
+pub(crate) use doubt::seldom;
 pub use judge::Verdict;
 pub(crate) use judge::{Criterion, Judgement, Objectives};
 
-use crate::combine::Combined;
-use crate::metrics::Unit;
-use crate::record::{Budget, Estimate, MetricRecord, ObjectiveRecord};
+use crate::metrics::{Unit, find_metric};
+use crate::record::{Budget, ObjectiveRecord};
+use crate::sample::Sample;
 use model::{Model, QuantileLimits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// An objective of a workload or a message queue.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -115,96 +116,60 @@ fn quantiles<'a>(
     })
 }
 
-impl Combined<'_> {
-    pub(crate) fn objectives(
-        &self,
-        metrics: &BTreeMap<String, MetricRecord>,
-    ) -> Vec<ObjectiveRecord> {
-        let objectives = objectives_of(self.parts.model).into_iter();
-        objectives
-            .map(|objective| {
-                let measured = metrics
-                    .get(&objective.metric())
-                    .map_or_else(Estimate::default, MetricRecord::estimate);
-                let degraded = (objective.objective == "availability")
-                    .then(|| {
-                        metrics
-                            .get(&format!("{}.degraded", objective.workload))?
-                            .mean
-                    })
-                    .flatten();
-                ObjectiveRecord {
-                    degraded: degraded.filter(|share| *share > 0.0),
-                    ..judge(
-                        &objective,
-                        measured,
-                        self.seconds(),
-                        self.ended(&objective.workload),
-                    )
-                }
-            })
-            .collect()
-    }
-
-    /// The mean number of measured seconds of a replication.
-    fn seconds(&self) -> f64 {
-        let seconds = self.replications.iter().map(|r| r.seconds).sum::<f64>();
-        seconds / self.replications.len().max(1) as f64
-    }
-
-    /// The mean number of requests of a workload that ended in a replication.
-    fn ended(&self, workload: &str) -> f64 {
-        let mut workloads = self.parts.model.workloads.iter();
-        let Some(w) = workloads.position(|known| known.name == workload) else {
-            return 0.0;
-        };
-        let ended = self
-            .replications
-            .iter()
-            .map(|r| r.workloads[w].requests.all_ended());
-        ended.sum::<u64>() as f64 / self.replications.len().max(1) as f64
-    }
+/// The objectives of a run with their verdicts.
+pub(crate) fn records(
+    model: &Model,
+    sample: &Sample<'_>,
+    is_finished: bool,
+) -> Vec<ObjectiveRecord> {
+    let seconds = sample.tally.seconds();
+    let objectives = Objectives::in_run(model, sample.metrics, seconds);
+    let compliance = objectives.compliance(sample, is_finished);
+    let verdicts = compliance.into_iter().flat_map(|all| all.objectives);
+    let record = |(criterion, judged): (&Criterion, ObjectiveVerdict)| {
+        let (objective, value) = (judged.objective, judged.value.mean);
+        let degraded = find_metric(sample.metrics, &format!("{}.degraded", objective.workload));
+        let degraded = degraded.filter(|_| objective.is_least());
+        let degraded = degraded.and_then(|at| sample.record(at).mean);
+        let requests = sample.tally.trials(criterion.at) as f64;
+        let requests = requests / f64::from(sample.tally.replications);
+        let is_good = |value| criterion.is_met(value);
+        ObjectiveRecord {
+            target: objective.target,
+            value,
+            verdict: Some(judged.verdict),
+            doubt: judged.doubt,
+            met: is_finished && value.or(objective.unmeasured()).is_some_and(is_good),
+            confidence: match (judged.verdict, criterion.is_sure(sample)) {
+                (Verdict::Unclear, _) => "unclear",
+                (_, false) => "unknown",
+                (Verdict::Met, true) => "yes",
+                (Verdict::Missed, true) => "no",
+            }
+            .into(),
+            degraded: degraded.filter(|share| *share > 0.0),
+            budget: value.and_then(|value| budget(&objective, value, seconds, requests)),
+            objective: objective.objective,
+            workload: objective.workload,
+        }
+    };
+    objectives.judged().zip(verdicts).map(record).collect()
 }
 
-/// Judges what replications of this many seconds have measured, in which this many requests ended.
-fn judge(objective: &Objective, measured: Estimate, seconds: f64, ended: f64) -> ObjectiveRecord {
-    let period = objective.period_s.map(|period| period.max(seconds));
-    let allowed = objective.bad_share(objective.target);
-    let in_run = Objective {
-        target: objective.limit(seconds),
-        ..objective.clone()
-    };
-    let good = |value: f64| in_run.is_met_by(value);
-    let budget = |(period_s, value): (f64, f64)| {
-        let bad_share = objective.bad_share(value);
-        let allowed_s = allowed * period_s;
-        let used_s = bad_share * seconds;
-        Budget {
-            period_s,
-            allowed_s,
-            used_s,
-            allowed_requests: allowed_s * ended / seconds,
-            used_requests: bad_share * ended,
-            used: (allowed_s > 0.0).then(|| used_s / allowed_s),
-        }
-    };
-    let ends = measured.low.zip(measured.high);
-    ObjectiveRecord {
-        objective: objective.objective.clone(),
-        workload: objective.workload.clone(),
-        target: objective.target,
-        value: measured.mean,
-        met: (measured.mean.or(objective.unmeasured())).is_some_and(good),
-        confidence: match ends.map(|(low, high)| (good(low), good(high))) {
-            None => "unknown",
-            Some((true, true)) => "yes",
-            Some((false, false)) => "no",
-            Some(_) => "unclear",
-        }
-        .into(),
-        degraded: None,
-        budget: period.zip(measured.mean).map(budget),
-    }
+/// What a replication of this many seconds and requests has used; `None` without a period.
+fn budget(objective: &Objective, value: f64, seconds: f64, requests: f64) -> Option<Budget> {
+    let period_s = objective.period_s?.max(seconds);
+    let bad_share = objective.bad_share(value);
+    let allowed_s = objective.bad_share(objective.target) * period_s;
+    let used_s = bad_share * seconds;
+    Some(Budget {
+        period_s,
+        allowed_s,
+        used_s,
+        allowed_requests: allowed_s * requests / seconds,
+        used_requests: bad_share * requests,
+        used: (allowed_s > 0.0).then(|| used_s / allowed_s),
+    })
 }
 
 #[cfg(test)]
@@ -224,45 +189,14 @@ mod tests {
         }
     }
 
-    fn measured(mean: f64, low: f64, high: f64) -> Estimate {
-        Estimate {
-            mean: Some(mean),
-            low: Some(low),
-            high: Some(high),
-        }
-    }
-
-    #[test]
-    fn an_objective_is_met_by_its_mean_and_sure_by_its_interval() {
-        let confidence = |measured: Estimate| {
-            let found = judge(&availability(None), measured, 60.0, 600.0);
-            assert_eq!(found.budget, None);
-            (found.met, found.confidence.into_owned())
-        };
-        for (value, met, sure) in [
-            (measured(0.995, 0.991, 0.999), true, "yes"),
-            (measured(0.995, 0.98, 1.0), true, "unclear"),
-            (measured(0.985, 0.98, 0.991), false, "unclear"),
-            (measured(0.9, 0.89, 0.91), false, "no"),
-        ] {
-            assert_eq!(confidence(value), (met, sure.to_owned()));
-        }
-        let single = Estimate {
-            mean: Some(1.0),
-            ..Estimate::default()
-        };
-        assert_eq!(confidence(single), (true, "unknown".into()));
-        assert_eq!(confidence(Estimate::default()), (false, "unknown".into()));
-    }
-
     /// 99 % of a day allow 864 s of failure. Four minutes in which a tenth of the requests fails use 24 s of
     /// them.
     #[test]
     fn a_share_that_is_promised_over_a_period_has_a_budget() {
         let day = availability(Some(86_400.0));
-        let found = judge(&day, measured(0.9, 0.89, 0.91), 240.0, 48_000.0);
-        assert!(found.met && found.confidence == "yes");
-        let budget = found.budget.unwrap();
+        assert!(day.limit(240.0) < 0.9);
+        assert_eq!(budget(&availability(None), 0.9, 240.0, 48_000.0), None);
+        let budget = budget(&day, 0.9, 240.0, 48_000.0).unwrap();
         let near = |a: f64, b: f64| assert!((a / b - 1.0).abs() < 1e-9, "{a} for {b}");
         near(budget.allowed_s, 864.0);
         near(budget.used_s, 24.0);
@@ -271,9 +205,8 @@ mod tests {
         // 200 requests a second over a day, of which one in a hundred may fail.
         near(budget.allowed_requests, 172_800.0);
         // Four hours of the same use more than a day allows; and two days are judged as they are.
-        assert!(!judge(&day, measured(0.9, 0.9, 0.9), 14_400.0, 1e6).met);
-        assert!(!judge(&day, measured(0.98, 0.98, 0.98), 172_800.0, 1e6).met);
-        assert!(judge(&day, measured(0.991, 0.991, 0.991), 172_800.0, 1e6).met);
+        near(day.limit(14_400.0), 0.94);
+        near(day.limit(172_800.0), 0.99);
     }
 
     /// The database vanishes half-way, and no caller has a timeout: half of the requests wait for up to a

@@ -2,6 +2,7 @@
 
 use crate::causes::PooledCauses;
 use crate::exhausted::Exhaustion;
+use crate::fault_log::Strikes;
 use crate::figures::ModelParts;
 use crate::figures::bulkhead::{Bulkhead, Slots};
 use crate::figures::call::Call;
@@ -28,6 +29,8 @@ pub(crate) struct Pooled {
     pub(crate) windows: Windows,
     /// By workload.
     pub(crate) latencies: Vec<Histogram>,
+    /// By queue.
+    pub(crate) delays: Vec<Histogram>,
     /// In the order of the replicated services.
     pub(crate) groups: Vec<GroupTimes>,
     pub(crate) stores: Vec<StoreReads>,
@@ -44,6 +47,8 @@ impl Pooled {
         self.windows.merge(&other.windows);
         let latencies = self.latencies.iter_mut().zip(&other.latencies);
         latencies.for_each(|(mine, theirs)| mine.merge(theirs));
+        let delays = self.delays.iter_mut().zip(&other.delays);
+        delays.for_each(|(mine, theirs)| mine.merge(theirs));
         let groups = self.groups.iter_mut().zip(&other.groups);
         groups.for_each(|(mine, theirs)| mine.merge(theirs));
         let stores = self.stores.iter_mut().zip(&other.stores);
@@ -77,6 +82,8 @@ pub(crate) struct Observed {
     /// In the order in which the simulation numbers deployments and pushes.
     pub(crate) deployments: Vec<Deployment>,
     pub(crate) faults: Vec<(usize, Instant, Instant)>,
+    /// By fault.
+    pub(crate) strikes: Vec<Strikes>,
     /// Absent for a part of a replication, and if no time was measured.
     pub(crate) exhaustion: Option<Exhaustion>,
     /// Only for a single replication.
@@ -135,12 +142,14 @@ impl Observed {
             queues: measured.queues,
             deployments: measured.deployments,
             faults: measured.faults,
+            strikes: measured.strikes,
             exhaustion,
             sections: measured.sections,
         };
         let pooled = Pooled {
             windows: measured.windows,
             latencies: measured.latencies,
+            delays: measured.delays,
             groups: group_times,
             stores: measured.stores,
             causes: PooledCauses::default(),

@@ -20,7 +20,9 @@ pub use topology::{Link, LinkKind, Node, NodeKind, Topology};
 pub use usage::{Exhausted, Resource};
 
 use crate::figures::ComponentKind;
+use crate::keywords::keywords;
 use crate::metrics::Unit;
+use crate::objectives::Verdict;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::Summary;
@@ -71,6 +73,22 @@ pub struct MetricRecord {
     /// Its unit; absent in results of older versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<Unit>,
+    /// False if several replications give no interval that could be trusted; otherwise absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reliable: Option<bool>,
+    /// Why they do not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub withheld: Option<Withheld>,
+}
+
+keywords! {
+    /// Why a figure has no interval.
+    Withheld {
+        /// There are so few values that the percentile may be above all of them.
+        FewRequests = "few_requests",
+        /// A recurring fault that would change the figure struck too seldom.
+        RareFault = "rare_fault",
+    }
 }
 
 impl MetricRecord {
@@ -81,6 +99,8 @@ impl MetricRecord {
             low,
             high,
             unit: Some(unit),
+            reliable: None,
+            withheld: None,
         }
     }
 
@@ -135,7 +155,7 @@ pub struct RunRecord {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub transactions: BTreeMap<String, Entry>,
     /// All figures by the names that experiments and comparisons use, such as `shoppers.latency.p99`: the mean
-    /// over replications of the value in each.
+    /// over replications of the value in each. Percentiles of latency and delay are those of all replications together.
     pub metrics: BTreeMap<String, MetricRecord>,
     /// Exhausted resources, the longest exhausted first; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -177,6 +197,11 @@ pub struct RunRecord {
 }
 
 impl RunRecord {
+    /// The weakest verdict of its objectives; `None` without any.
+    pub fn verdict(&self) -> Option<Verdict> {
+        Verdict::weakest(self.slo.iter().map(ObjectiveRecord::verdict))
+    }
+
     /// The components of a kind by their names, and their figures.
     pub fn of(&self, kind: &ComponentKind) -> Vec<(String, &Entry)> {
         let by_name = match kind.key {

@@ -13,7 +13,7 @@ mod observer;
 
 use crate::causes::CauseRecorder;
 use crate::drain::at_once;
-use crate::fault_log::FaultLog;
+use crate::fault_log::{FaultLog, Strikes};
 use crate::figures::bulkhead::BulkheadCounts;
 use crate::figures::call::CallCounts;
 use crate::figures::deployment::{Deployment, changes};
@@ -97,6 +97,8 @@ pub(crate) struct Measured {
     pub(crate) discovery: Vec<Discovery>,
     /// By queue.
     pub(crate) queues: Vec<Queue>,
+    /// By queue.
+    pub(crate) delays: Vec<Histogram>,
     /// By store.
     pub(crate) stores: Vec<StoreReads>,
     /// By workload: the latencies of successful requests that were issued after the warm-up, and the ages of
@@ -113,6 +115,8 @@ pub(crate) struct Measured {
     pub(crate) sections: Option<Sectioned>,
     /// The fault, its start and its end, in the order of the starts.
     pub(crate) faults: Vec<(usize, Instant, Instant)>,
+    /// By fault.
+    pub(crate) strikes: Vec<Strikes>,
 }
 
 impl<'a> Recorder<'a> {
@@ -283,6 +287,7 @@ impl<'a> Recorder<'a> {
                 .collect(),
             discovery: discovery.collect(),
             queues: queues.collect(),
+            delays: self.queues.iter().map(QueueRecorder::delays).collect(),
             stores: self.stores,
             latencies: self.latencies,
             unanswered,
@@ -290,6 +295,7 @@ impl<'a> Recorder<'a> {
             causes: self.causes.map(CauseRecorder::finish),
             deployments: self.deployments,
             sections: self.sections.and_then(Sections::finish),
+            strikes: self.faults.strikes(self.schedule.warmup_end, end),
             faults: self.faults.finish(end),
         }
     }

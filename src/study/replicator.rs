@@ -7,6 +7,7 @@ use crate::metrics::Metric;
 use crate::progress::Progress;
 use crate::record::{Violation, WithinRunRecord};
 use crate::run::Options;
+use crate::sample::Tally;
 use crate::schedule::Schedule;
 use crate::simulator::Simulator;
 use crate::windows::Windows;
@@ -15,6 +16,7 @@ use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::Model;
 use stats::Summary;
+use std::sync::{Mutex, PoisonError};
 
 /// A model that is ready to run: its warm-up and the names of its metrics are known.
 pub struct Replicator<'a> {
@@ -22,6 +24,8 @@ pub struct Replicator<'a> {
     schedule: Schedule,
     metrics: Vec<Metric>,
     warnings: Vec<String>,
+    /// Of all replications that were run to their end, or into a limit.
+    tally: Mutex<Tally>,
 }
 
 /// The result of one replication.
@@ -62,6 +66,7 @@ impl<'a> Replicator<'a> {
             schedule: Schedule::of(model, warmup.length),
             metrics,
             warnings: warmup.warnings,
+            tally: Mutex::new(Tally::new(model)),
         })
     }
 
@@ -99,6 +104,12 @@ impl<'a> Replicator<'a> {
         &self.metrics
     }
 
+    /// What all replications that were run add up to.
+    pub(crate) fn tally(&self) -> Tally {
+        let tally = self.tally.lock();
+        tally.unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
     /// Warnings about the warm-up, and about those of these replications that a limit ended early.
     pub fn warnings(&self, runs: &[ReplicationResult]) -> Vec<String> {
         let cut = runs.iter().filter_map(|run| {
@@ -121,7 +132,7 @@ impl<'a> Replicator<'a> {
         &self,
         replication: u32,
     ) -> Result<(ReplicationResult, Windows), StudyError> {
-        let (simulated, pooled) = self
+        let (simulated, mut pooled) = self
             .simulator
             .measure(replication, &self.schedule)
             .ok_or(StudyError::Stopped)?;
@@ -130,6 +141,8 @@ impl<'a> Replicator<'a> {
             EndReason::Limit(what) => Some(what),
             EndReason::Finished => None,
         };
+        let observed = std::slice::from_ref(&simulated.observed);
+        let mut tally = Tally::of(self.simulator.model, &self.metrics, observed, &mut pooled);
         let values = self.metrics.iter().map(|m| m.value(&simulated.observed));
         let run = ReplicationResult {
             replication,
@@ -138,8 +151,10 @@ impl<'a> Replicator<'a> {
             fingerprint: simulated.ended.fingerprint,
             cut,
             violations: simulated.violations,
-            within: within_run(&self.metrics, &simulated.observed),
+            within: within_run(&self.metrics, &simulated.observed, &mut tally),
         };
+        let all = self.tally.lock();
+        all.unwrap_or_else(PoisonError::into_inner).add(tally);
         Ok((run, pooled.windows))
     }
 }

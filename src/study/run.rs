@@ -8,9 +8,11 @@ use crate::combine::Combined;
 use crate::exhausted::Exhaustion;
 use crate::figures::kind;
 use crate::metrics::Metric;
+use crate::objectives;
 use crate::observed::{Observed, Pooled};
 use crate::progress::Progress;
-use crate::record::{Estimate, MetricRecord, RunRecord};
+use crate::record::{MetricRecord, RunRecord};
+use crate::sample::{Sample, Tally};
 use crate::schedule::Schedule;
 use crate::simulator::{Simulated, Simulator};
 use crate::stopwatch::Stopwatch;
@@ -20,7 +22,6 @@ use clock::Instant;
 use cluster::{EndReason, Limits};
 use model::Model;
 use rayon::prelude::*;
-use stats::Summary;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
@@ -105,15 +106,14 @@ pub fn run(model: &Model, options: &Options, progress: &Progress) -> Result<RunR
     ))
 }
 
-fn estimates(metrics: Vec<Metric>, replications: &[Observed]) -> BTreeMap<String, MetricRecord> {
-    // One by one: `collect` would first put them all into a list, which takes tens of megabytes for a large model.
-    let mut estimates = BTreeMap::new();
-    for metric in metrics {
-        let observed = replications.iter().filter_map(|one| metric.value(one));
-        let estimate = Estimate::of(&Summary::from_iter(observed), metric.unit);
-        estimates.insert(metric.name, MetricRecord::new(estimate, metric.unit));
+/// By position; the names are moved, because they take tens of megabytes in a large model.
+fn by_name(metrics: Vec<Metric>, records: Vec<MetricRecord>) -> BTreeMap<String, MetricRecord> {
+    // One by one: `collect` would first put them all into another list.
+    let mut by_name = BTreeMap::new();
+    for (metric, record) in metrics.into_iter().zip(records) {
+        by_name.insert(metric.name, record);
     }
-    estimates
+    by_name
 }
 
 /// A simulated time for messages: `16 days`, `283 s`.
@@ -203,18 +203,38 @@ fn record(
     };
     let (series, causes) = (combined.series(), combined.causes());
     // With many services the windows are most of the memory, which the figures can use again.
+    let mut times = Pooled {
+        latencies: std::mem::take(&mut combined.pooled.latencies),
+        delays: std::mem::take(&mut combined.pooled.delays),
+        ..Pooled::default()
+    };
     combined.pooled = Pooled::default();
     let metrics = Metric::all(parts);
+    let mut tally = Tally::of(simulator.model, &metrics, &replications, &mut times);
     let within_run = match &*replications {
-        [simulated] if simulator.single => within_run(&metrics, simulated),
+        [simulated] if simulator.single => within_run(&metrics, simulated, &mut tally),
         _ => None,
     };
-    let metrics = estimates(metrics, &replications);
-    if simulator.single && stopped.is_none() {
-        warnings.extend(too_short(simulator.model, within_run.as_ref(), &metrics));
+    let sample = Sample::new(&metrics, &tally, |at| {
+        let values = replications.iter().map(|one| metrics[at].value(one));
+        values.flatten().collect()
+    });
+    let slo = objectives::records(simulator.model, &sample, stopped.is_none());
+    let records = (0..metrics.len()).map(|at| sample.record(at)).collect();
+    drop(sample);
+    let metrics = by_name(metrics, records);
+    if stopped.is_none() {
+        if let Some(fault) = tally.seldom().next() {
+            // An unclear objective says the same.
+            let is_said = slo.iter().any(|objective| objective.doubt.is_some());
+            warnings.extend((!is_said).then(|| objectives::seldom(fault, &tally)));
+        } else if simulator.single {
+            warnings.extend(too_short(simulator.model, within_run.as_ref(), &metrics));
+        }
     }
-    let by_name = |key| combined.entries(kind(key)).collect();
-    let in_order = |key| combined.entries(kind(key)).map(|(_, entry)| entry);
+    let entries = |key| combined.entries(kind(key), &metrics);
+    let by_name = |key| entries(key).collect();
+    let in_order = |key| entries(key).map(|(_, entry)| entry);
     RunRecord {
         model: simulator.model.name.clone(),
         seed: simulator.seed,
@@ -225,13 +245,12 @@ fn record(
         fingerprint,
         stopped,
         warnings,
-        slo: combined.objectives(&metrics),
+        slo,
         workloads: by_name("workloads"),
         services: by_name("services"),
         pools: by_name("pools"),
         calls: by_name("calls"),
         transactions: by_name("transactions"),
-        metrics,
         exhausted,
         within_run,
         groups: by_name("groups"),
@@ -240,6 +259,7 @@ fn record(
         stores: by_name("stores"),
         orders: in_order("orders").next(),
         queues: by_name("queues"),
+        metrics,
         violations,
         series,
         topology: topology(simulator.model),

@@ -1,33 +1,63 @@
 //! Intervals within the only replication of a run, by the means of its sections.
 
-use crate::metrics::Metric;
+use crate::metrics::{Basis, Metric};
 use crate::observed::Observed;
 use crate::record::{MetricRecord, WithinEstimate, WithinRunRecord};
+use crate::sample::{ERROR, Sample, Spread, Tally};
 use crate::schedule::Schedule;
 use crate::sections::Section;
 use model::{Fault, Model, Occurrence, Source, Workload};
+use stats::student_t_quantile;
 use std::collections::BTreeMap;
 
-/// For all metrics that sections have; `None` without sections.
-pub(crate) fn within_run(metrics: &[Metric], observed: &Observed) -> Option<WithinRunRecord> {
+/// A run whose latencies are worth fewer independent ones may pass the test of its sections only because it has missed
+/// the long waits.
+const FEWEST_INDEPENDENT: f64 = 120.0;
+
+/// For all metrics that sections have; `None` without sections. Their spreads are added to the replication's tally.
+pub(crate) fn within_run(
+    metrics: &[Metric],
+    observed: &Observed,
+    tally: &mut Tally,
+) -> Option<WithinRunRecord> {
     let sectioned = observed.sections.as_ref()?;
     let coarse = Values::of(metrics, observed, &sectioned.coarse);
     let finer = Values::of(metrics, observed, &sectioned.finer);
+    let spread = |(at, metric): (usize, &Metric)| {
+        let (in_coarse, in_finer) = (coarse.of_metric(at), finer.of_metric(at));
+        let within = stats::sections(metric.value(observed)?, &in_coarse, &in_finer, 0.95)?;
+        let parts = within.batches as u32;
+        Some(Spread {
+            error: within.half_width / student_t_quantile(1.0 - ERROR, f64::from(parts - 1)),
+            parts,
+            is_independent: within.reliable,
+        })
+    };
+    tally.sections = metrics.iter().enumerate().map(spread).collect();
+    let sample = Sample::new(metrics, tally, |at| {
+        metrics[at].value(observed).into_iter().collect()
+    });
     let mut estimates = BTreeMap::new();
-    for (number, metric) in metrics.iter().enumerate() {
-        let Some(value) = metric.value(observed) else {
+    for (at, metric) in metrics.iter().enumerate() {
+        let Some(spread) = tally.sections[at] else {
             continue;
         };
-        let (in_coarse, in_finer) = (coarse.of_metric(number), finer.of_metric(number));
-        let Some(within) = stats::sections(value, &in_coarse, &in_finer, 0.95) else {
+        let Some(bounds) = sample.bounds(at, ERROR) else {
             continue;
         };
-        let (least, most) = metric.unit.bounds();
+        let is_long = match metric.basis() {
+            Basis::Time(of, _) => sample.independent(of) >= FEWEST_INDEPENDENT,
+            _ => true,
+        };
         let estimate = WithinEstimate {
-            value,
-            low: (value - within.half_width).max(least),
-            high: (value + within.half_width).min(most),
-            reliable: within.reliable && finer.filled[number],
+            value: bounds.value,
+            low: bounds.low,
+            // JSON has no infinity.
+            high: bounds.high.min(f64::MAX),
+            reliable: spread.is_independent
+                && finer.filled[at]
+                && is_long
+                && bounds.withheld.is_none(),
         };
         estimates.insert(metric.name.clone(), estimate);
     }

@@ -103,16 +103,14 @@ impl Search<'_> {
             // A load that was stopped half-way was not tested as planned.
             point.searched = result.is_ok();
             let error = test_of(point.load).filter(|_| result.is_ok());
-            point.judgement =
-                objectives.judge(&point.runs, error.map_or(curve::POINTWISE, |t| t.error));
+            let error = error.map_or(curve::POINTWISE, |test| test.error);
+            point.judgement = self.runner.judge(point, error);
         }
         result?;
         let judged = tests.iter().filter_map(|test| {
             let point = tested.iter().find(|point| point.load == test.load)?;
-            Some((
-                point.judgement.verdict,
-                objectives.reading(point.load, &point.runs),
-            ))
+            let reading = objectives.reading(point.load, &point.runs);
+            Some((point.judgement.verdict, curve::pooled(reading, point)))
         });
         Ok(judged.collect())
     }
@@ -167,7 +165,10 @@ impl Search<'_> {
                     .map(|what| format!("at {}/s: {what}", point.load))
             })
             .collect();
-        warnings.extend(curve::non_monotonic(tested, runner.objectives));
+        warnings.extend(curve::non_monotonic(tested, runner));
+        if is_complete && !is_close(low, high) {
+            warnings.extend(curve::doubt(tested, low, high));
+        }
         let own = runner.load.own();
         let headroom = || {
             Some(Bounded {
@@ -203,6 +204,12 @@ impl Search<'_> {
             is_complete,
         }
     }
+}
+
+/// Whether the capacity is known well enough that nobody asks why it is not known better.
+fn is_close(low: Option<f64>, high: Option<f64>) -> bool {
+    low.zip(high)
+        .is_some_and(|(low, high)| high <= BEYOND * low)
 }
 
 /// The loads between which the capacity certainly lies.

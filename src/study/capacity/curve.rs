@@ -1,5 +1,6 @@
 //! Computes the curve of the tested loads, the point where the margin crosses zero, and the knee.
 
+use super::crossing::Reading;
 use super::record::{Bounded, Latencies, LoadRecord, ObjectiveAtLoad};
 use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
@@ -49,7 +50,7 @@ pub(super) fn draw(
         let mut open: Vec<(&mut MeasuredLoad, u32)> = open.map(|point| (point, count)).collect();
         result = result.and_then(|()| runner.run(&mut open));
         for (point, _) in open {
-            point.judgement = runner.objectives.judge(&point.runs, POINTWISE);
+            point.judgement = runner.judge(point, POINTWISE);
         }
     }
     result
@@ -69,11 +70,11 @@ fn is_known(point: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
 }
 
 /// A warning if a higher load meets what a lower one misses.
-pub(super) fn non_monotonic(tested: &[MeasuredLoad], objectives: &Objectives) -> Option<String> {
+pub(super) fn non_monotonic(tested: &[MeasuredLoad], runner: &LoadRunner<'_>) -> Option<String> {
     let of = |wanted: Verdict| {
         let sure = move |point: &&MeasuredLoad| match point.searched {
             true => point.judgement.verdict == wanted,
-            false => objectives.judge(&point.runs, CONTRADICTS).verdict == wanted,
+            false => runner.judge(point, CONTRADICTS).verdict == wanted,
         };
         tested.iter().filter(sure).map(|point| point.load)
     };
@@ -84,6 +85,40 @@ pub(super) fn non_monotonic(tested: &[MeasuredLoad], objectives: &Objectives) ->
             "{missed}/s misses the objectives and {met}/s meets them: the reported capacity is one of several boundaries"
         )
     })
+}
+
+/// Why the load with the most replications between these two could not be judged.
+pub(super) fn doubt(
+    tested: &[MeasuredLoad],
+    low: Option<f64>,
+    high: Option<f64>,
+) -> Option<String> {
+    let between = low.unwrap_or(0.0)..high.unwrap_or(f64::INFINITY);
+    let open = tested.iter().filter(|point| {
+        point.searched
+            && point.judgement.verdict == Verdict::Unclear
+            && between.contains(&point.load)
+    });
+    let point = open.min_by_key(|point| std::cmp::Reverse(point.runs.len()))?;
+    let mut each = point.judgement.each.iter();
+    let (metric, doubt) =
+        each.find_map(|one| Some((one.objective.metric(), one.doubt.as_ref()?)))?;
+    Some(format!(
+        "at {}/s, `{metric}` is unclear: {doubt}",
+        point.load
+    ))
+}
+
+/// The reading of a load with the margin by which it was judged, that of all replications together.
+pub(super) fn pooled(reading: Reading, point: &MeasuredLoad) -> Reading {
+    let margin = worst(&point.judgement);
+    if !margin.is_finite() || point.runs.iter().any(|run| run.cut.is_some()) {
+        return reading;
+    }
+    Reading {
+        balance: margin / (2.0 - margin),
+        ..reading
+    }
 }
 
 /// Where the margin of the worst objective crosses zero between two tested loads: on the straight line between
@@ -128,7 +163,7 @@ pub(super) fn missed_objectives(objectives: &Objectives, judgement: &Judgement) 
 
 /// The record of one load.
 pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRecord {
-    let (workload, metrics, objectives) = (runner.load.name(), runner.metrics, runner.objectives);
+    let (workload, metrics) = (runner.load.name(), runner.metrics);
     let throughputs = runner.throughputs();
     let throughput = (tested.runs.iter()).filter_map(|run| {
         throughputs
@@ -136,16 +171,15 @@ pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRe
             .map(|at| run.values[*at])
             .sum::<Option<f64>>()
     });
+    let sample = tested.sample(metrics);
     let of = |what: &str| match find_metric(metrics, &format!("{workload}.{what}")) {
-        Some(at) => Estimate::of(&summary(&tested.runs, at), metrics[at].unit),
+        Some(at) => sample.record(at).estimate(),
         None => Estimate::default(),
     };
-    let measured = (objectives.all().zip(objectives.values(&tested.runs)))
-        .zip(&tested.judgement.each)
-        .map(|((objective, values), verdict)| ObjectiveAtLoad {
-            value: Estimate::of(&values, objective.unit),
-            verdict: *verdict,
-        });
+    let measured = tested.judgement.each.iter().map(|judged| ObjectiveAtLoad {
+        value: judged.value,
+        verdict: judged.verdict,
+    });
     LoadRecord {
         load: tested.load,
         replications: tested.runs.len() as u32,

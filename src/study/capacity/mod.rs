@@ -88,6 +88,7 @@ pub fn capacity(
         let first = intact.as_ref().and_then(|case| case.capacity);
         // A system with a loss has its own figures.
         let metrics = Metric::of(model);
+        let objectives = Objectives::lasting(model, &metrics);
         let runner = LoadRunner {
             load: &load,
             objectives: &objectives,

@@ -15,6 +15,7 @@ use crate::objectives::{Judgement, Objectives};
 use crate::progress::Progress;
 use crate::replicator::{ReplicationResult, Replicator};
 use crate::run::Options;
+use crate::sample::{Sample, Tally};
 use crate::within_run::is_steady;
 use clock::Duration;
 use model::{Model, Warmup};
@@ -49,12 +50,18 @@ pub(super) struct MeasuredLoad {
     pub(super) warnings: Vec<String>,
     /// From replication 0 on.
     pub(super) runs: Vec<ReplicationResult>,
+    /// What they add up to.
+    tally: Tally,
     pub(super) judgement: Judgement,
     /// Whether it was tested in the search, with a certain verdict.
     pub(super) searched: bool,
 }
 
 impl MeasuredLoad {
+    pub(super) fn sample<'a>(&'a self, metrics: &'a [Metric]) -> Sample<'a> {
+        Sample::of(metrics, &self.tally, &self.runs)
+    }
+
     /// The service that was at its limit.
     pub(super) fn bottleneck(&self, metrics: &[Metric]) -> Option<Bottleneck> {
         bottleneck(&self.model, metrics, &self.runs)
@@ -68,6 +75,13 @@ impl LoadRunner<'_> {
         self.load.names().filter_map(position).collect()
     }
 
+    /// Judges a load, so that a wrong verdict has at most this probability.
+    pub(super) fn judge(&self, point: &MeasuredLoad, error: f64) -> Judgement {
+        let is_finished = point.runs.iter().all(|run| run.cut.is_none());
+        let sample = point.sample(self.metrics);
+        self.objectives.judge(&sample, is_finished, error)
+    }
+
     /// Prepares a load.
     pub(super) fn prepare(&self, model: &Model, load: f64) -> Result<MeasuredLoad, StudyError> {
         let mut model = self.load.at(model, load);
@@ -76,10 +90,11 @@ impl LoadRunner<'_> {
         model.run.warmup = Warmup::Fixed(warmup);
         Ok(MeasuredLoad {
             load,
+            tally: Tally::new(&model),
             model,
             warnings,
             runs: Vec::new(),
-            judgement: self.objectives.judge(&[], 1.0),
+            judgement: Judgement::NONE,
             searched: false,
         })
     }
@@ -104,7 +119,11 @@ impl LoadRunner<'_> {
         let results: Vec<Result<ReplicationResult, StudyError>> = (jobs.par_iter())
             .map(|(at, replication)| self.replicate(&replicators[*at], *replication))
             .collect();
+        let tallies: Vec<Tally> = replicators.iter().map(Replicator::tally).collect();
         drop(replicators);
+        for ((point, _), tally) in loads.iter_mut().zip(tallies) {
+            point.tally.add(tally);
+        }
         let mut stopped = None;
         for ((at, replication), result) in jobs.into_iter().zip(results) {
             let runs = &mut loads[at].0.runs;

@@ -165,17 +165,22 @@ impl QueueRecorder {
         }
     }
 
+    /// The times of acknowledged messages, and the ages of all others.
+    pub(crate) fn delays(&self) -> Histogram {
+        let mut delays = self.times.clone();
+        delays.merge(&self.ages);
+        delays.merge(&self.expired);
+        delays
+    }
+
     /// `seconds`: from the end of the warm-up to the end of the run.
     pub(crate) fn finish(&self, end: Instant, seconds: f64) -> Queue {
         let depth = self.depth.integral(end.as_nanos()) - self.depth_before;
         let measured = seconds > 0.0;
-        let mut delays = self.times.clone();
-        delays.merge(&self.ages);
-        delays.merge(&self.expired);
         Queue {
             counts: self.counts,
             time: Times::of(&self.times),
-            delay: Times::of(&delays),
+            delay: Times::of(&self.delays()),
             in_queue: self.ages.count(),
             expired: self.expired.count(),
             drain: self.draining.drain(end).filter(|_| measured),

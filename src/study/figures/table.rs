@@ -174,6 +174,11 @@ impl Row {
         }
     }
 
+    /// For a share: the count of which it is one.
+    pub(crate) fn cases(&self, observed: &Observed, number: usize) -> Option<f64> {
+        self.denominator.as_ref()?(observed, number)
+    }
+
     /// The divisor of its value in the JSON, which has seconds if the key says so.
     pub(crate) fn divisor(&self) -> f64 {
         if self.key.ends_with("_s") { 1e3 } else { 1.0 }

@@ -50,6 +50,14 @@ impl Statistic {
         }
     }
 
+    /// For a quantile: the share of the values above it. Otherwise 1.
+    pub(crate) fn tail(self) -> f64 {
+        match self {
+            Self::Quantile(quantile) => 1.0 - quantile.probability(),
+            _ => 1.0,
+        }
+    }
+
     /// Whether it has no meaning for a part of a replication.
     pub(super) const fn is_extreme(self) -> bool {
         matches!(self, Self::Min | Self::Max)

@@ -20,9 +20,13 @@ pub(crate) struct Workload {
 }
 
 impl Workload {
+    /// The requests that count for the availability.
+    pub(crate) fn judged(&self) -> u64 {
+        self.requests.all_ended() + self.unanswered
+    }
+
     fn availability(&self) -> Option<f64> {
-        let ended = self.requests.all_ended() + self.unanswered;
-        per(self.requests.succeeded() as f64, ended as f64)
+        per(self.requests.succeeded() as f64, self.judged() as f64)
     }
 }
 

@@ -1,25 +1,20 @@
 //! Whether settings meet the objectives of their models, for tables of several settings.
-//!
-//! With several replications, an objective is met, or missed, if the whole 95 % interval of its mean is on one
-//! side of the target.
 
 use crate::objectives::{Objective, Objectives, Verdict};
 use crate::record::Estimate;
 use crate::replicator::{ReplicationResult, Replicator};
+use crate::sample::Sample;
 use model::Model;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The error of an interval on each side.
-const ERROR: f64 = 0.025;
-
 /// Whether a setting meets the objectives of its model.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Compliance {
-    /// The verdict on all objectives together.
+    /// The weakest verdict of its objectives.
     pub verdict: Verdict,
-    /// Whether the confidence in it is 95 %. A single replication without an interval is judged only by its
-    /// values.
+    /// Whether the confidence in it is 95 %. A single replication without an interval is judged by how far
+    /// its values are from the targets.
     pub sure: bool,
     /// The single objectives.
     pub objectives: Vec<ObjectiveVerdict>,
@@ -35,64 +30,22 @@ pub struct ObjectiveVerdict {
     pub value: Estimate,
     /// Whether the value is good enough.
     pub verdict: Verdict,
+    /// Why the verdict is unclear, and what would settle it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<String>,
 }
 
 impl Compliance {
-    /// By the measurements of these replications; `None` for a model without objectives.
+    /// By all replications that the replicator has run; `None` for a model without objectives.
     pub(crate) fn of(
         model: &Model,
         replicator: &Replicator<'_>,
         runs: &[ReplicationResult],
     ) -> Option<Self> {
-        let objectives =
-            Objectives::in_run(model, replicator.metrics(), replicator.measured_seconds());
-        if objectives.is_empty() || runs.is_empty() {
-            return None;
-        }
-        let judgement = objectives.judge(runs, ERROR);
-        let values = objectives.values(runs);
-        let each = objectives.all().zip(values).zip(judgement.each);
-        let each = each.map(|((objective, values), verdict)| ObjectiveVerdict {
-            objective: objective.clone(),
-            value: Estimate::of(&values, objective.unit),
-            verdict,
-        });
-        let compliance = Self {
-            verdict: judgement.verdict,
-            sure: true,
-            objectives: each.collect(),
-        };
-        Some(match runs {
-            [only] => compliance.by_one(only, &objectives),
-            _ => compliance,
-        })
-    }
-
-    /// By the interval within the only replication, or by its value if there is no reliable interval.
-    fn by_one(mut self, run: &ReplicationResult, objectives: &Objectives) -> Self {
-        for (entry, judged) in self.objectives.iter_mut().zip(objectives.judged()) {
-            let name = entry.objective.metric();
-            let within = run.within.as_ref().and_then(|all| all.metrics.get(&name));
-            let ends = within.and_then(|within| within.interval());
-            self.sure &= ends.is_some();
-            if let Some([low, high]) = ends {
-                (entry.value.low, entry.value.high) = (Some(low), Some(high));
-            }
-            let Some(value) = entry.value.mean else {
-                continue;
-            };
-            let [low, high] = ends.unwrap_or([value; 2]);
-            entry.verdict = judged.verdict(low, high);
-        }
-        let is = |verdict: Verdict| move |entry: &ObjectiveVerdict| entry.verdict == verdict;
-        self.verdict = if run.cut.is_some() || self.objectives.iter().any(is(Verdict::Missed)) {
-            Verdict::Missed
-        } else if self.objectives.iter().all(is(Verdict::Met)) {
-            Verdict::Met
-        } else {
-            Verdict::Unclear
-        };
-        self
+        let (metrics, tally) = (replicator.metrics(), replicator.tally());
+        let objectives = Objectives::in_run(model, metrics, replicator.measured_seconds());
+        let is_finished = runs.iter().all(|run| run.cut.is_none());
+        objectives.compliance(&Sample::of(metrics, &tally, runs), is_finished)
     }
 
     /// The target of a metric, such as `shoppers.latency.p99`, if it has one.
@@ -138,9 +91,8 @@ mod tests {
         assert_eq!(of("{availability: 99.8%}", 4), (Verdict::Met, true));
         assert_eq!(of("{availability: 99.87%}", 4), (Verdict::Unclear, true));
         assert_eq!(of("{availability: 99.9%}", 1), (Verdict::Missed, true));
-        // Nothing takes any time, so no interval can be computed.
         let both = "{availability: 99.8%, latency: {p99: 1s}}";
-        assert_eq!(of(both, 1), (Verdict::Met, false));
+        assert_eq!(of(both, 1), (Verdict::Met, true));
         assert_eq!(compliance("{}", 4), None);
     }
 
@@ -178,10 +130,10 @@ mod tests {
         assert_eq!(compliance.verdict, Verdict::Missed);
     }
 
-    /// 5 of 60 seconds fail. 99.9 % of an hour allow 3.6 s of failure, of a day 86.4 s.
+    /// 5 of 60 seconds fail. 99.9 % of half an hour allow 1.8 s of failure, of a day 86.4 s.
     #[test]
     fn an_error_budget_counts_as_in_a_run() {
-        for (period, verdict) in [("1h", Verdict::Missed), ("1d", Verdict::Met)] {
+        for (period, verdict) in [("30m", Verdict::Missed), ("1d", Verdict::Met)] {
             let model = testing::model(&format!(
                 "run: {{duration: 60s}}\nslo: {{availability: 99.9%, period: {period}}}\n\
                  services: {{s: {{workers: 9, endpoints: {{e: []}}}}}}\n\
@@ -190,9 +142,10 @@ mod tests {
             ));
             let (options, progress) = (Options::default(), Progress::new());
             let replicator = Replicator::new(&model, &options, &progress).unwrap();
-            let done = [replicator.run(0).unwrap(), replicator.run(1).unwrap()];
-            for done in [&done[..1], &done[..]] {
-                let compliance = Compliance::of(&model, &replicator, done).unwrap();
+            let mut done = Vec::new();
+            for replication in 0..2 {
+                done.push(replicator.run(replication).unwrap());
+                let compliance = Compliance::of(&model, &replicator, &done).unwrap();
                 assert_eq!(compliance.verdict, verdict, "{period}");
                 assert!(compliance.objectives[0].objective.period_s.is_some());
             }

@@ -1,17 +1,19 @@
-//! Whether replications meet the objectives, and how certain that is.
+//! The one judge of objectives, for all commands: met, missed or unclear.
 //!
-//! An objective is judged by Student's interval of its mean over replications. It is met or missed if the whole
-//! interval lies on one side of the target, otherwise undecided. The objectives are met if each of them is
-//! met at the level of a single one (an intersection-union test: R. L. Berger, "Multiparameter hypothesis
-//! testing and acceptance sampling", Technometrics 24, 1982). They are missed if one is missed at the level that
-//! all share (Bonferroni).
+//! An objective is met or missed if the bounds of its metric are both on one side of the target. It is never met while a
+//! recurring fault has struck too seldom. The objectives together are as weak as the weakest of them. They are met if
+//! each is met at the level of a single one (an intersection-union test: R. L. Berger, "Multiparameter hypothesis
+//! testing and acceptance sampling", Technometrics 24, 1982).
 
+use super::compliance::{Compliance, ObjectiveVerdict};
+use super::doubt::{NO_REQUESTS, UNFINISHED, doubt};
 use crate::keywords::keywords;
 use crate::metrics::{Metric, find_metric};
 use crate::objectives::{Objective, objectives_of};
+use crate::record::Estimate;
 use crate::replicator::ReplicationResult;
+use crate::sample::{ERROR, Sample};
 use model::Model;
-use stats::{Interval, Summary};
 
 keywords! {
     /// Whether something is met.
@@ -20,8 +22,26 @@ keywords! {
         Met = "met",
         /// Missed, with certainty.
         Missed = "missed",
-        /// Too close to say.
+        /// What was measured does not tell.
         Unclear = "unclear",
+    }
+}
+
+impl Verdict {
+    /// Missed if any is, otherwise unclear if any is; `None` of none.
+    pub fn weakest(verdicts: impl IntoIterator<Item = Self>) -> Option<Self> {
+        verdicts
+            .into_iter()
+            .min_by_key(|verdict| verdict.strength())
+    }
+
+    /// The order from missed to met.
+    pub const fn strength(self) -> u8 {
+        match self {
+            Self::Missed => 0,
+            Self::Unclear => 1,
+            Self::Met => 2,
+        }
     }
 }
 
@@ -34,9 +54,9 @@ pub(crate) struct Objectives(Vec<Criterion>);
 pub(crate) struct Criterion {
     pub(crate) objective: Objective,
     /// The position of its metric in a replication.
-    at: usize,
+    pub(super) at: usize,
     /// The target, or what an error budget allows a single run.
-    limit: f64,
+    pub(super) limit: f64,
 }
 
 /// The judgement of one load.
@@ -44,10 +64,19 @@ pub(crate) struct Criterion {
 pub(crate) struct Judgement {
     pub(crate) verdict: Verdict,
     /// By objective.
-    pub(crate) each: Vec<Verdict>,
-    /// By objective: by how much the mean is better than the target, as a share of the best possible margin;
-    /// minus infinity if a replication measured nothing.
+    pub(crate) each: Vec<ObjectiveVerdict>,
+    /// By objective: by how much the estimate is better than the target, as a share of the best possible margin;
+    /// minus infinity if nothing was measured.
     pub(crate) margins: Vec<f64>,
+}
+
+impl Judgement {
+    /// Of a load that has not been run.
+    pub(crate) const NONE: Self = Self {
+        verdict: Verdict::Unclear,
+        each: Vec::new(),
+        margins: Vec::new(),
+    };
 }
 
 impl Objectives {
@@ -89,45 +118,44 @@ impl Objectives {
         self.0.iter()
     }
 
-    /// The measurements of each objective.
-    pub(crate) fn values<'t>(
-        &'t self,
-        runs: &'t [ReplicationResult],
-    ) -> impl Iterator<Item = Summary> + 't {
-        self.0.iter().map(move |criterion| {
-            let values = runs.iter().filter_map(|run| criterion.value(run));
-            values.collect()
+    /// By the 95 % intervals; all are unclear if a replication did not finish. `None` without objectives.
+    pub(crate) fn compliance(&self, sample: &Sample<'_>, is_finished: bool) -> Option<Compliance> {
+        let judge = |criterion: &Criterion| {
+            let judged = criterion.judge(sample, ERROR, ERROR);
+            if is_finished {
+                return judged;
+            }
+            ObjectiveVerdict {
+                verdict: Verdict::Unclear,
+                doubt: Some(UNFINISHED.to_owned()),
+                ..judged
+            }
+        };
+        let objectives: Vec<ObjectiveVerdict> = self.0.iter().map(judge).collect();
+        Some(Compliance {
+            verdict: Verdict::weakest(objectives.iter().map(|judged| judged.verdict))?,
+            sure: self.0.iter().all(|criterion| criterion.is_sure(sample)),
+            objectives,
         })
     }
 
-    /// Judges a load by its replications, so that a wrong verdict has at most this probability.
-    pub(crate) fn judge(&self, runs: &[ReplicationResult], error: f64) -> Judgement {
-        let cut = runs.iter().any(|run| run.cut.is_some());
-        let missing = |criterion: &Criterion| runs.iter().any(|run| criterion.value(run).is_none());
+    /// Judges a load of a search, so that a wrong verdict has at most this probability: the objectives share that of a
+    /// wrong miss (Bonferroni). A load that drives a replication into a limit of the simulator is too high.
+    pub(crate) fn judge(&self, sample: &Sample<'_>, is_finished: bool, error: f64) -> Judgement {
         let shared = error / self.0.len().max(1) as f64;
-        let (mut each, mut margins, mut missed) = (Vec::new(), Vec::new(), cut);
-        for (criterion, values) in self.0.iter().zip(self.values(runs)) {
-            if missing(criterion) {
-                each.push(Verdict::Missed);
-                margins.push(f64::NEG_INFINITY);
-                missed = true;
-                continue;
-            }
-            each.push(criterion.side(&values, error));
-            missed |= criterion.side(&values, shared) == Verdict::Missed;
-            margins.push(criterion.margin(values.mean().unwrap_or(f64::NAN)));
-        }
-        let verdict = if missed {
-            Verdict::Missed
-        } else if each.iter().all(|verdict| *verdict == Verdict::Met) {
-            Verdict::Met
-        } else {
-            Verdict::Unclear
-        };
+        let each: Vec<ObjectiveVerdict> = (self.0.iter())
+            .map(|criterion| criterion.judge(sample, error, shared))
+            .collect();
+        let margins = self.0.iter().zip(&each).map(|(criterion, judged)| {
+            let value = judged.value.mean.or(criterion.objective.unmeasured());
+            value.map_or(f64::NEG_INFINITY, |value| criterion.margin(value))
+        });
+        let cut = (!is_finished).then_some(Verdict::Missed);
+        let verdicts = each.iter().map(|judged| judged.verdict).chain(cut);
         Judgement {
-            verdict,
+            verdict: Verdict::weakest(verdicts).unwrap_or(Verdict::Met),
+            margins: margins.collect(),
             each,
-            margins,
         }
     }
 }
@@ -138,25 +166,50 @@ impl Criterion {
     }
 
     /// Whether a value is good enough.
-    fn is_met(&self, value: f64) -> bool {
+    pub(super) fn is_met(&self, value: f64) -> bool {
         self.margin(value) >= 0.0
     }
 
-    /// On which side of its limit a mean lies; wrong with at most this probability.
-    fn side(&self, values: &Summary, error: f64) -> Verdict {
-        let Some(Interval { low, high }) = values.interval(1.0 - 2.0 * error) else {
-            return Verdict::Unclear;
-        };
-        self.verdict(low, high)
+    /// Whether its verdict has a known probability of being wrong.
+    pub(super) fn is_sure(&self, sample: &Sample<'_>) -> bool {
+        let bounds = sample.bounds(self.at, ERROR);
+        bounds.map_or(sample.tally.replications > 1, |bounds| bounds.is_sure)
     }
 
-    /// The verdict on an interval with these ends.
-    pub(crate) fn verdict(&self, low: f64, high: f64) -> Verdict {
-        match (self.is_met(low), self.is_met(high)) {
-            (true, true) => Verdict::Met,
-            (false, false) => Verdict::Missed,
-            _ => Verdict::Unclear,
+    /// A wrong *met*, and a wrong *missed*, have at most these probabilities.
+    fn judge(&self, sample: &Sample<'_>, if_met: f64, if_missed: f64) -> ObjectiveVerdict {
+        let sides = |error| {
+            let bounds = sample.bounds(self.at, error)?;
+            Some((
+                bounds,
+                [bounds.low, bounds.high].map(|end| self.is_met(end)),
+            ))
+        };
+        let seldom = sample.tally.seldom().next();
+        let (verdict, doubt) = match (sides(if_met), sides(if_missed)) {
+            (_, Some((_, [false, false]))) => (Verdict::Missed, None),
+            (Some((_, [true, true])), _) if seldom.is_none() => (Verdict::Met, None),
+            (Some((bounds, _)), _) => (Verdict::Unclear, Some(doubt(self, sample, &bounds))),
+            (None, _) if self.objective.unmeasured().is_some() => match seldom {
+                None => (Verdict::Met, None),
+                Some(fault) => (Verdict::Unclear, Some(super::seldom(fault, sample.tally))),
+            },
+            (None, _) if self.is_idle(sample) => (Verdict::Unclear, Some(NO_REQUESTS.to_owned())),
+            // Requests were made, and none was answered.
+            (None, _) => (Verdict::Missed, None),
+        };
+        let shown = sample.bounds(self.at, ERROR);
+        ObjectiveVerdict {
+            objective: self.objective.clone(),
+            value: shown.map_or_else(Estimate::default, |bounds| bounds.estimate()),
+            verdict,
+            doubt,
         }
+    }
+
+    fn is_idle(&self, sample: &Sample<'_>) -> bool {
+        let issued = format!("{}.issued", self.objective.workload);
+        find_metric(sample.metrics, &issued).is_some_and(|at| sample.is_zero(at))
     }
 
     /// Above zero if a value is better than the limit: 1 for no latency at all, or no failure.
@@ -176,7 +229,7 @@ mod tests {
     use super::*;
     use crate::metrics::Unit;
 
-    fn objective(objective: &str, target: f64, unit: Unit, at: usize) -> Criterion {
+    fn criterion(objective: &str, target: f64, unit: Unit) -> Criterion {
         Criterion {
             objective: Objective {
                 objective: objective.into(),
@@ -185,88 +238,34 @@ mod tests {
                 unit,
                 period_s: None,
             },
-            at,
+            at: 0,
             limit: target,
         }
-    }
-
-    fn objectives() -> Objectives {
-        Objectives(vec![
-            objective("availability", 0.99, Unit::Ratio, 0),
-            objective("latency.p99", 50.0, Unit::Milliseconds, 1),
-        ])
-    }
-
-    fn runs(values: &[[Option<f64>; 2]]) -> Vec<ReplicationResult> {
-        let run = |(number, values): (usize, &[Option<f64>; 2])| ReplicationResult {
-            replication: number as u32,
-            values: values.to_vec(),
-            events: 1,
-            fingerprint: 0,
-            cut: None,
-            violations: Vec::new(),
-            within: None,
-        };
-        values.iter().enumerate().map(run).collect()
-    }
-
-    fn judged(values: &[(f64, f64)]) -> (Verdict, Vec<Verdict>) {
-        let values: Vec<_> = values.iter().map(|(a, l)| [Some(*a), Some(*l)]).collect();
-        let judgement = objectives().judge(&runs(&values), 0.025);
-        (judgement.verdict, judgement.each)
     }
 
     #[test]
     fn all_are_to_be_met_and_one_is_enough_to_miss() {
         use Verdict::{Met, Missed, Unclear};
-        assert_eq!(judged(&[(1.0, 30.0), (1.0, 31.0)]), (Met, vec![Met, Met]));
-        let late = judged(&[(1.0, 70.0), (1.0, 70.1)]);
-        assert_eq!(late, (Missed, vec![Met, Missed]));
-        // Mean 49, half-width 12.7 · 1: 36 … 62.
-        let close = judged(&[(1.0, 48.0), (1.0, 50.0)]);
-        assert_eq!(close, (Unclear, vec![Met, Unclear]));
-        assert_eq!(
-            judged(&[(1.0, 30.0)]).0,
-            Unclear,
-            "one says nothing of its spread"
-        );
-    }
-
-    /// One objective is missed at 5 %, but not at the half of it that two are to share.
-    #[test]
-    fn a_miss_must_be_sure_among_all() {
-        // Mean 50.5, s/√n = 0.1: t = 5, and one-sided 5 % and 2.5 % of one degree of freedom are
-        // 6.314 and 12.706.
-        let values = runs(&[[Some(1.0), Some(50.4)], [Some(1.0), Some(50.6)]]);
-        let at = |error| objectives().judge(&values, error).verdict;
-        assert_eq!(at(0.2), Verdict::Missed);
-        assert_eq!(at(0.1), Verdict::Unclear);
-        assert_eq!(objectives().judge(&values, 0.1).each[1], Verdict::Missed);
-    }
-
-    #[test]
-    fn an_empty_or_cut_off_replication_misses_the_objectives() {
-        let none = objectives().judge(&runs(&[[Some(1.0), None], [Some(1.0), Some(1.0)]]), 0.025);
-        assert_eq!(none.verdict, Verdict::Missed);
-        assert_eq!(none.margins[1], f64::NEG_INFINITY);
-        let mut cut = runs(&[[Some(1.0), Some(1.0)]; 2]);
-        cut[1].cut = Some("too many in flight".into());
-        assert_eq!(objectives().judge(&cut, 0.025).verdict, Verdict::Missed);
+        assert_eq!(Verdict::weakest([Met, Met]), Some(Met));
+        assert_eq!(Verdict::weakest([Met, Unclear]), Some(Unclear));
+        assert_eq!(Verdict::weakest([Unclear, Missed, Met]), Some(Missed));
+        assert_eq!(Verdict::weakest([]), None);
     }
 
     /// An upper limit of a ratio, such as that of `degraded`, is missed above it.
     #[test]
     fn a_ratio_has_an_upper_limit_unless_it_is_an_availability() {
-        let degraded = |target| objective("degraded", target, Unit::Ratio, 0);
+        let degraded = |target| criterion("degraded", target, Unit::Ratio);
         assert!(degraded(0.01).is_met(0.005) && !degraded(0.01).is_met(0.015));
         assert!(degraded(0.0).is_met(0.0) && !degraded(0.0).is_met(0.001));
-        assert!(objective("availability", 0.99, Unit::Ratio, 0).is_met(0.995));
+        assert!(criterion("availability", 0.99, Unit::Ratio).is_met(0.995));
     }
 
     #[test]
     fn margins_are_shares_of_what_the_target_leaves() {
-        let found = objectives().judge(&runs(&[[Some(0.995), Some(40.0)]; 2]), 0.025);
-        assert!((found.margins[0] - 0.5).abs() < 1e-9, "{found:?}");
-        assert!((found.margins[1] - 0.2).abs() < 1e-9, "{found:?}");
+        let availability = criterion("availability", 0.99, Unit::Ratio);
+        assert!((availability.margin(0.995) - 0.5).abs() < 1e-9);
+        let latency = criterion("latency.p99", 50.0, Unit::Milliseconds);
+        assert!((latency.margin(40.0) - 0.2).abs() < 1e-9);
     }
 }

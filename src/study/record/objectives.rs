@@ -2,6 +2,7 @@
 
 use super::Keyword;
 use crate::metrics::Unit;
+use crate::objectives::Verdict;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -16,10 +17,17 @@ pub struct ObjectiveRecord {
     pub target: f64,
     /// The measured value; `None` if nothing was measured.
     pub value: Option<f64>,
-    /// Whether the measured mean is good enough; with a `budget`, whether that is kept.
+    /// `met`, `missed` or `unclear`; absent in results of older versions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verdict: Option<Verdict>,
+    /// Why the verdict is unclear, and what would settle it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub doubt: Option<String>,
+    /// Whether the run finished and the measured value is good enough, which may be by chance; with a `budget`, whether
+    /// that is kept.
     pub met: bool,
-    /// `yes` or `no` if the whole interval is on one side of the target, otherwise `unclear`; with one
-    /// replication `unknown`.
+    /// `yes` if it is met and `no` if it is missed, each with 95 % confidence; `unknown` if such a verdict rests on one
+    /// replication without an interval; otherwise `unclear`.
     pub confidence: Keyword,
     /// For an availability: the share of all requests that was answered with a substitute or without an
     /// optional part. Absent if there were none.
@@ -48,6 +56,15 @@ pub struct Budget {
 }
 
 impl ObjectiveRecord {
+    /// The verdict, also for results of older versions.
+    pub fn verdict(&self) -> Verdict {
+        self.verdict.unwrap_or(match (&*self.confidence, self.met) {
+            ("unclear", _) => Verdict::Unclear,
+            (_, true) => Verdict::Met,
+            (_, false) => Verdict::Missed,
+        })
+    }
+
     /// The unit of target and value.
     pub fn unit(&self) -> Unit {
         match &*self.objective {

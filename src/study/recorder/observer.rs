@@ -102,6 +102,7 @@ impl Observer for Recorder<'_> {
     }
 
     fn fault(&mut self, now: Instant, fault: usize, active: bool) {
-        self.faults.set(now, fault, active);
+        self.faults
+            .set(now, self.schedule.warmup_end, fault, active);
     }
 }

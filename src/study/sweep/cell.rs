@@ -6,6 +6,7 @@ use crate::record::Estimate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::Summary;
+use std::collections::BTreeMap;
 
 /// The results of a cell: plain numbers, which a file stores without loss.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -30,6 +31,10 @@ pub struct CellResult {
     /// several replications, and if the model changes at a set time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within: Option<Vec<Option<[f64; 2]>>>,
+    /// By the position of the figure: the estimates that do not follow from `values` alone, such as percentiles of all
+    /// replications together, and shares that their counts bound.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub estimates: BTreeMap<usize, Estimate>,
     /// Whether it meets the objectives of its model; absent if there are none.
     #[serde(default, rename = "standing", skip_serializing_if = "Option::is_none")]
     pub compliance: Option<Compliance>,
@@ -102,6 +107,9 @@ impl CellResult {
     }
 
     fn over_replications(&self, figure: usize) -> Estimate {
+        if let Some(estimate) = self.estimates.get(&figure) {
+            return *estimate;
+        }
         let summary: Summary = self.observations(figure).collect();
         Estimate::of(&summary, self.figures[figure].unit)
     }

@@ -5,15 +5,17 @@ use super::outline::{Cell, Outline};
 use super::plan::SweepPlan;
 use super::store::CellStore;
 use crate::StudyError;
+use crate::metrics::Basis;
 use crate::metrics::{Metric, find_metric, require_metric};
 use crate::objectives::Compliance;
 use crate::progress::Progress;
+use crate::record::Estimate;
 use crate::record::WithinRunRecord;
-use crate::replicator::{ReplicationResult, Replicator, summary, violations};
+use crate::replicator::{ReplicationResult, Replicator, violations};
 use crate::run::{Options, fingerprint};
+use crate::sample::Sample;
 use model::{Replications, Until};
 use rayon::prelude::*;
-use stats::Summary;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The results of the requested cells.
@@ -180,7 +182,11 @@ fn run_cell(
         let Some((metric, until)) = until else {
             break None;
         };
-        match more(&summary(&done, metric), until, count) {
+        let tally = replicator.tally();
+        let observed = Sample::of(replicator.metrics(), &tally, &done).record(metric);
+        // An interval that is withheld is not narrow.
+        let unknown = observed.withheld.map(|_| count.saturating_mul(2));
+        match unknown.or_else(|| more(&observed.estimate(), until, count)) {
             None => break Some(true),
             Some(_) if count >= replications.max => break Some(false),
             Some(wanted) => {
@@ -199,6 +205,7 @@ fn run_cell(
     };
     let within = within.map(|within| intervals(replicator.metrics(), within));
     Ok(CellResult {
+        estimates: estimates(&replicator, &done),
         compliance: Compliance::of(model, &replicator, &done),
         key: cell.key.clone(),
         figures: replicator.metrics().iter().map(Figure::from).collect(),
@@ -210,6 +217,17 @@ fn run_cell(
         values: done.into_iter().map(|t| t.values).collect(),
         within,
     })
+}
+
+/// Those that do not follow from the values of the replications alone.
+fn estimates(replicator: &Replicator<'_>, done: &[ReplicationResult]) -> BTreeMap<usize, Estimate> {
+    let (metrics, tally) = (replicator.metrics(), replicator.tally());
+    let sample = Sample::of(metrics, &tally, done);
+    let special =
+        (0..metrics.len()).filter(|at| done.len() > 1 && metrics[*at].basis() != Basis::Other);
+    special
+        .map(|at| (at, sample.record(at).estimate()))
+        .collect()
 }
 
 /// By figure, the ends of the reliable intervals.
@@ -225,13 +243,13 @@ fn intervals(metrics: &[Metric], within: &WithinRunRecord) -> Vec<Option<[f64; 2
 ///
 /// Frequent checks make intervals too narrow. So a batch adds at least a quarter of the current number: as many
 /// as the variance so far requires, but at most twice as many in total.
-fn more(observed: &Summary, until: &Until, now: u32) -> Option<u32> {
-    let Some(half) = observed.half_width(0.95) else {
+fn more(observed: &Estimate, until: &Until, now: u32) -> Option<u32> {
+    let Some(half) = observed.half_width() else {
         // Nothing was measured, and more replications will not help.
         return None;
     };
     let scale = if until.relative {
-        observed.mean().unwrap_or_default().abs()
+        observed.mean.unwrap_or_default().abs()
     } else {
         1.0
     };
@@ -260,7 +278,11 @@ mod tests {
     #[test]
     fn a_batch_is_what_the_variance_asks_for_within_bounds() {
         // Mean 4, half-width 4.96828 (three observations).
-        let summary: Summary = [2.0, 4.0, 6.0].into_iter().collect();
+        let summary = Estimate {
+            mean: Some(4.0),
+            low: Some(4.0 - 4.96828),
+            high: Some(4.0 + 4.96828),
+        };
         assert_eq!(more(&summary, &until(5.0, false), 3), None);
         assert_eq!(more(&summary, &until(4.5, false), 100), Some(125));
         assert_eq!(more(&summary, &until(4.0, false), 100), Some(154));
@@ -270,6 +292,6 @@ mod tests {
 
     #[test]
     fn an_unmeasured_metric_gets_no_more_replications() {
-        assert_eq!(more(&Summary::new(), &until(1.0, false), 8), None);
+        assert_eq!(more(&Estimate::default(), &until(1.0, false), 8), None);
     }
 }

@@ -45,6 +45,7 @@ fn swept(axes: &[Axis<'_>], cells: &[Vec<usize>]) -> (Outline, SweepRecord) {
             vec![Some(availability), None, Some(latency)]
         };
         CellResult {
+            estimates: Default::default(),
             key: String::new(),
             figures: figures.clone(),
             values: vec![of(0.0), of(1.0), of(2.0)],
@@ -230,6 +231,7 @@ fn figures_with_an_objective_come_first() {
         verdict: Verdict::Met,
         sure: true,
         objectives: vec![ObjectiveVerdict {
+            doubt: None,
             objective,
             value: Estimate::default(),
             verdict: Verdict::Met,
