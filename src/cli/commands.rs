@@ -29,8 +29,8 @@ Examples:
   stormglass new shop
   stormglass run shop/model.yaml
 
-Exit codes: 0 success, 1 stormglass or the machine failed, 2 bad input, 3 an objective was missed \
-under `--fail-on slo`, 4 the requested precision was not reached, 130 interrupted, 143 terminated."
+Exit codes: 0 success, 1 stormglass or the machine failed, 2 bad input, 3 the objectives are not met \
+under `--fail-on`, 4 the requested precision was not reached, 130 interrupted, 143 terminated."
 )]
 pub(crate) struct Args {
     #[command(subcommand)]

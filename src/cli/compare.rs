@@ -46,7 +46,7 @@ pub(crate) struct CompareArgs {
     pub(crate) replications: Option<u32>,
 
     /// What to compare, such as `shoppers.latency.p99`; can be repeated [default: availability, p50,
-    /// p99 and throughput of every workload, and the p99 delay of every message queue].
+    /// p99 and throughput of every workload, attempts per call, and the p99 delay of every message queue].
     #[arg(long = "metric", value_name = "METRIC")]
     pub(crate) metrics: Vec<String>,
 

@@ -40,6 +40,8 @@ impl Input {
     /// What to print: all mistakes, with their places.
     pub(crate) fn model(&self, sets: &[Set]) -> Result<Loaded, String> {
         let loaded = self.template.loaded(sets).map_err(|report| draw(&report))?;
+        let fits = study::check_memory(&loaded.model);
+        fits.map_err(|error| format!("error: {}: {error}\n", self.file.display()))?;
         let unscaled = model::unscaled(&loaded);
         if !unscaled.is_empty() {
             self.unscaled.call_once(|| warn(&unscaled));

@@ -13,6 +13,7 @@ use model::{Loaded, Model, Set};
 use std::path::PathBuf;
 use std::sync::Arc;
 use study::folder::{RunFolder, RunManifest};
+use study::objectives::Verdict;
 use study::record::RunRecord;
 use study::{Options, Progress, ResultKind, run_command, shell_line};
 
@@ -65,7 +66,7 @@ pub(crate) struct RunArgs {
     #[arg(long, value_name = "N", requires = "until")]
     pub(crate) replication: Option<u32>,
 
-    /// Exit with code 3 when an objective is missed.
+    /// Exit with code 3 when the objectives are not met.
     #[arg(long, value_enum, value_name = "WHAT")]
     pub(crate) fail_on: Option<FailOn>,
 }
@@ -73,8 +74,10 @@ pub(crate) struct RunArgs {
 /// What gives a run an exit code of its own.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum FailOn {
-    /// A missed objective of `slo`.
+    /// A measured value misses its objective, or the run did not finish.
     Slo,
+    /// As `slo`, and also unless every objective is met with 95 % confidence.
+    Unclear,
 }
 
 impl RunArgs {
@@ -109,7 +112,10 @@ pub(crate) fn run(args: &RunArgs) -> Result<Exit, Exit> {
         },
     };
     let mut loaded = input.model(&sets).map_err(Exit::BadInput)?;
-    if let Some(parts) = args.split {
+    // The run as it was asked for, in case its parts do not stand for it.
+    let mut whole = None;
+    if let Some(parts) = args.split.filter(|parts| *parts > 1) {
+        whole = Some((sets.clone(), loaded.model.clone()));
         let parts = study::split(&loaded.model, parts);
         sets.extend(parts.map_err(|error| with_location(error, &args.file, &loaded))?);
         loaded = input.model(&sets).map_err(Exit::BadInput)?;
@@ -120,17 +126,22 @@ pub(crate) fn run(args: &RunArgs) -> Result<Exit, Exit> {
         return replay(&loaded.model, replication, event, &progress);
     }
     warn_of_effects(&loaded);
-    let Loaded { model, sources } = loaded;
+    let Loaded { mut model, sources } = loaded;
     let text = sources.text().to_owned();
     // The syntax tree is larger than the model.
     drop((input, sources));
     let (from, name) = (vec![&*args.file], model.name.clone());
     let out_dir = Sink::open(&args.output, ResultKind::Run, from, name, Some(&text))?.out_dir;
-    let simulate = || study::run(&model, &Options::default(), &progress);
-    let record = match model.run.replications {
-        1 => work::run_here(&progress, simulate),
-        _ => work::run(args.threads.threads, &progress, simulate),
-    }?;
+    let mut record = simulate(&model, args, &progress)?;
+    if let Some(whole) = whole.filter(|_| record.stopped.is_none())
+        && let Some(why) = study::unsettled(&record)
+    {
+        (sets, model) = whole;
+        record = simulate(&model, args, &progress)?;
+        let warning =
+            format!("the run was simulated in one piece, as its parts would mislead: {why}");
+        record.warnings.insert(0, warning);
+    }
     let folder = out_dir.as_ref().map(|out_dir| {
         let folder = out_dir.folder().display().to_string();
         shell_line([&*folder])
@@ -154,6 +165,14 @@ pub(crate) fn run(args: &RunArgs) -> Result<Exit, Exit> {
         save(out_dir, args.output.format, report::files(&run.record), own)?;
     }
     Ok(exit)
+}
+
+fn simulate(model: &Model, args: &RunArgs, progress: &Arc<Progress>) -> Result<RunRecord, Exit> {
+    let simulate = || study::run(model, &Options::default(), progress);
+    match model.run.replications {
+        1 => work::run_here(progress, simulate),
+        _ => work::run(args.threads.threads, progress, simulate),
+    }
 }
 
 /// Runs one replication up to an event, and prints what led there.
@@ -184,9 +203,19 @@ fn verdict(args: &RunArgs, sets: &[Set], record: &RunRecord, is_stopped: bool) -
             record.violations.len()
         ));
     }
-    let is_missed = record.slo.iter().any(|objective| !objective.met);
-    if !is_stopped && is_missed && args.fail_on == Some(FailOn::Slo) {
+    let Some(fail_on) = args.fail_on.filter(|_| !is_stopped) else {
+        return after_result(0, is_stopped, true);
+    };
+    if record.stopped.is_some() || record.slo.iter().any(|objective| !objective.met) {
         return Exit::ObjectiveMissed;
     }
-    after_result(0, is_stopped, true)
+    if fail_on == FailOn::Unclear && record.slo.iter().any(|o| o.confidence != "yes") {
+        if record.verdict() == Some(Verdict::Met) {
+            terminal::eprint(
+                "`--fail-on unclear` needs an interval, which this run has not: add `--replications 5`\n",
+            );
+        }
+        return Exit::ObjectiveMissed;
+    }
+    Exit::Done
 }

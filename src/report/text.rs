@@ -15,7 +15,7 @@ mod workloads;
 use crate::page::Page;
 use crate::style::{Style, Tone};
 use crate::units::{count, plural, seconds};
-use study::record::{RunRecord, Violation};
+use study::record::{RunRecord, Violation, Withheld};
 
 pub use explain::explanation;
 pub use replay::replay;
@@ -144,6 +144,26 @@ fn facts(record: &RunRecord, page: &mut Page) {
         None => return,
     };
     page.paragraph(Tone::Faint, 2, &text);
+    let is_withheld = |why| {
+        record
+            .metrics
+            .values()
+            .any(|metric| metric.withheld == Some(why))
+    };
+    if is_withheld(Withheld::FewRequests) {
+        page.paragraph(
+            Tone::Faint,
+            2,
+            "a percentile has no ± if too few requests are above it",
+        );
+    }
+    if is_withheld(Withheld::RareFault) {
+        page.paragraph(
+            Tone::Faint,
+            2,
+            "a figure has no ± if a fault that changes it struck too seldom",
+        );
+    }
 }
 
 #[cfg(test)]

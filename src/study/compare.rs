@@ -19,9 +19,10 @@ use crate::objectives::Compliance;
 use crate::progress::Progress;
 use crate::replicator::{ReplicationResult, Replicator, violations};
 use crate::run::{Options, fingerprint};
-use judge::judge;
+use crate::sample::Sample;
+use judge::{doubts, judge};
 use model::{Model, Warmup};
-use pairing::{pairings, to_refine, values};
+use pairing::{keep_repeated, pairings, to_refine, values};
 use rayon::prelude::*;
 use stats::next_check;
 
@@ -49,7 +50,8 @@ pub struct ComparePlan {
     pub precision: Option<Precision>,
     /// The maximum number of replications, if a precision is given.
     pub most: u32,
-    /// The metrics to compare; when empty, availability, throughput, median and 99 % quantile of every workload.
+    /// The metrics to compare; when empty, availability, throughput, median and 99 % quantile of every workload, and
+    /// the attempts per request.
     pub metrics: Vec<String>,
     /// The correction for comparing several metrics at once.
     pub correction: Correction,
@@ -73,8 +75,8 @@ pub fn compare(
     let options = Options::seeded(Some(seed));
     // Wrong names are reported before anything is simulated.
     let names: Vec<_> = settings.iter().map(|s| Metric::of(&s.model)).collect();
-    let (pairings, missing) = pairings(settings, &names, plan)?;
-    let to_refine = to_refine(&names[0], &pairings, plan.precision.as_ref())?;
+    let (mut pairings, missing) = pairings(settings, &names, plan)?;
+    to_refine(&names[0], &pairings, plan.precision.as_ref())?;
 
     let replicators = prepare(settings, &options, progress)?;
     let mut done: Vec<Vec<ReplicationResult>> = vec![Vec::new(); settings.len()];
@@ -90,7 +92,11 @@ pub fn compare(
     let mut stopped = None;
     let (differences, precise) = loop {
         let result = run_up_to(count, settings, &replicators, &mut done, progress);
-        let differences = judge(&pairings, &done, plan.correction);
+        keep_repeated(&mut pairings, &done);
+        let tallies: Vec<_> = replicators.iter().map(Replicator::tally).collect();
+        let samples = names.iter().zip(&tallies).zip(&done);
+        let samples = samples.map(|((names, tally), done)| Sample::of(names, tally, done));
+        let differences = judge(&pairings, &done, &Vec::from_iter(samples), plan.correction);
         match result {
             Err(StudyError::Stopped) if !done[0].is_empty() => {
                 let finished = done[0].len();
@@ -104,7 +110,7 @@ pub fn compare(
         let Some(precision) = &plan.precision else {
             break (differences, None);
         };
-        let next = to_refine
+        let next = to_refine(&names[0], &pairings, Some(precision))?
             .iter()
             .filter_map(|i| {
                 let found = &differences[*i];
@@ -121,8 +127,15 @@ pub fn compare(
     };
 
     let mut warnings = span_and_seed_warnings(settings, &replicators, plan.seed, seed);
-    for ((setting, replicator), done) in settings.iter().zip(&replicators).zip(&done) {
-        let own = replicator.warnings(done).into_iter();
+    for (of, (setting, replicator)) in settings.iter().zip(&replicators).enumerate() {
+        let tally = replicator.tally();
+        let doubts = doubts(
+            &pairings,
+            of,
+            &done[of],
+            &Sample::of(&names[of], &tally, &done[of]),
+        );
+        let own = replicator.warnings(&done[of]).into_iter().chain(doubts);
         warnings.extend(own.map(|what| format!("{}: {what}", setting.name)));
     }
     Ok(Comparison {

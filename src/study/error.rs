@@ -71,7 +71,27 @@ pub enum StudyError {
     #[error("the run cannot be split: {why}")]
     NoParts {
         /// Why not, and what to do.
-        why: &'static str,
+        why: String,
+    },
+    /// A model whose callers need more memory for what they know of instances than there is.
+    #[error(
+        "the model needs {gigabytes:.1} GB of memory, which this process cannot get: each of the {callers} instances \
+         of `{caller}` keeps a record of each of the {instances} instances of `{service}`, for its `{key}`; simulate \
+         fewer instances under less load, or remove `services.{service}.{key}`"
+    )]
+    TooLarge {
+        /// For all services.
+        gigabytes: f64,
+        /// The calling service that needs most.
+        caller: String,
+        /// Its instances.
+        callers: u32,
+        /// The service that it calls.
+        service: String,
+        /// The instances of that.
+        instances: u32,
+        /// The setting that needs most.
+        key: &'static str,
     },
     /// A file could not be written.
     #[error("cannot write `{}`: {source}; {}", path.display(), way_out(source))]

@@ -107,7 +107,7 @@ impl<'a> Simulator<'a> {
         if self.progress.is_stopped() {
             return None;
         }
-        let room = InFlightShare::default();
+        let room = InFlightShare::of(self.model);
         let mut world = World::new(self.model, self.seed, number);
         room.bound(&mut world, &self.options.limits);
         let parts = self

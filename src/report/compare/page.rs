@@ -100,16 +100,27 @@ fn objectives(record: &Comparison, page: &mut Page) {
         Table::of(&record.settings)
             .column("setting", |setting| setting.name.clone())
             .column("objectives", |setting| verdict_mark(verdict(setting)))
-            .notes(|setting| [open_objectives(setting)])
+            .notes(open_lines)
             .write(page);
     }
 }
 
-/// The objectives that a setting does not certainly meet, each with its value.
+/// The objectives that a setting misses, then those that are unclear.
 pub(crate) fn open_objectives(setting: &SettingRecord) -> String {
+    open_lines(setting).join(". ")
+}
+
+/// `missed: p99 450 ms, wanted ≤ 400 ms`; then a line for each unclear objective, with what would settle it.
+fn open_lines(setting: &SettingRecord) -> Vec<String> {
     let all = setting.objectives.iter().flat_map(|of| &of.objectives);
-    let open = all.filter(|judged| judged.verdict != objectives::Verdict::Met);
-    Vec::from_iter(open.map(wanted)).join(", ")
+    let with = |verdict| all.clone().filter(move |judged| judged.verdict == verdict);
+    let missed = Vec::from_iter(with(objectives::Verdict::Missed).map(wanted));
+    let missed = (!missed.is_empty()).then(|| format!("missed: {}", missed.join("; ")));
+    let unclear = with(objectives::Verdict::Unclear).map(|judged| match &judged.doubt {
+        Some(doubt) => format!("unclear: {} ({doubt})", wanted(judged)),
+        None => format!("unclear: {}", wanted(judged)),
+    });
+    missed.into_iter().chain(unclear).collect()
 }
 
 /// `p99 450 ms, wanted ≤ 400 ms`.

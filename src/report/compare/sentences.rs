@@ -2,7 +2,7 @@
 
 use crate::units::NOTHING;
 use study::compare::{Comparison, Difference, Verdict};
-use study::{Unit, is_of_workload};
+use study::{Better, Unit, is_of_workload};
 
 /// A difference as people write it: `0.31 ± 0.04` `points`.
 pub(crate) struct Amount {
@@ -90,6 +90,10 @@ fn decimals(half: f64, close: bool) -> usize {
 /// A metric in words: `availability`, `p99`, or `p99 of admins` if there are several workloads. Other metrics
 /// keep their names.
 pub(crate) fn metric(name: &str, several: bool) -> String {
+    let call = name.strip_prefix("calls.");
+    if let Some(call) = call.and_then(|name| name.strip_suffix(".amplification")) {
+        return format!("attempts per call {call}");
+    }
     if !is_of_workload(name) {
         return name.to_owned();
     }
@@ -137,34 +141,34 @@ pub(crate) fn several(record: &Comparison) -> bool {
     workloads.windows(2).any(|pair| pair[0] != pair[1])
 }
 
-/// Whether a verdict is not what it seems: an availability that only degraded answers change, or a latency that is
-/// better because fewer requests succeed.
+/// Whether a verdict is not what it seems: a gain in availability that only degraded answers make, or a latency that
+/// changes with the requests that succeed.
 pub(crate) fn is_doubtful(record: &Comparison, d: &Difference) -> bool {
-    is_only_degraded(d) || is_due_to_failures(record, d)
+    d.verdict == Verdict::Better && (is_only_degraded(d) || has_fewer_successes(record, d))
 }
 
-/// Whether a latency is better in a setting in which more requests fail: it may only lack the slow answers.
-fn is_due_to_failures(record: &Comparison, d: &Difference) -> bool {
+/// Whether a latency is that of a setting in which more requests fail.
+fn has_fewer_successes(record: &Comparison, d: &Difference) -> bool {
     let Some((workload, _)) = d.metric.rsplit_once(".latency.") else {
         return false;
     };
     let availability = format!("{workload}.availability");
-    let mut others = record.differences.iter();
-    d.verdict == Verdict::Better
-        && others.any(|other| {
-            other.setting == d.setting
-                && other.metric == availability
-                && other.verdict == Verdict::Worse
-        })
+    record.differences.iter().any(|other| {
+        other.setting == d.setting
+            && other.metric == availability
+            && other.verdict == Verdict::Worse
+    })
 }
 
 /// The verdict on one difference of a comparison, and what has to be known about it.
 pub(crate) fn verdict(record: &Comparison, d: &Difference, several: bool) -> String {
-    let fewer = match is_due_to_failures(record, d) {
-        true => ", but fewer requests succeed",
-        false => "",
+    let caveat = match d.verdict {
+        Verdict::More if d.better == Better::Less => ", but answers requests that failed before",
+        Verdict::Less if d.better == Better::Less => ", but fewer requests succeed",
+        Verdict::Better if has_fewer_successes(record, d) => ", but fewer requests succeed",
+        _ => "",
     };
-    sentence(d, several) + fewer
+    sentence(d, several) + caveat
 }
 
 /// The verdict on one difference alone, which follows the setting's name: `loses 0.31 ± 0.04 points of availability`.
@@ -181,6 +185,7 @@ pub(super) fn sentence(d: &Difference, several: bool) -> String {
         Verdict::More => format!("raises {what} by {size}"),
         Verdict::Less => format!("lowers {what} by {size}"),
         Verdict::Same => format!("{what} is the same in every replication"),
+        Verdict::Unknown if d.pairs > 1 => format!("{what} is not judged: a run did not finish"),
         Verdict::Unknown => format!("{what} was measured in fewer than two pairs"),
         Verdict::Indistinguishable => {
             let seen = Amount::of(d.unit, d.detectable.unwrap_or_default(), None);
@@ -213,15 +218,20 @@ pub(crate) fn p_value(p: f64) -> String {
 /// How much of a gain or a loss is degraded answers, in words.
 fn degraded_part(d: &Difference) -> String {
     let is_gain = d.verdict == Verdict::Better;
-    let (sign, by) = if is_gain { (1.0, "by ") } else { (-1.0, "") };
+    let sign = if is_gain { 1.0 } else { -1.0 };
     let part = d.mean.zip(d.full).map(|(all, of)| sign * (all - of.mean));
-    match part.filter(|part| *part > d.half_width.unwrap_or(0.0)) {
-        _ if is_only_degraded(d) => format!(", but only {by}degraded answers"),
-        Some(part) => {
-            let size = Amount::of(d.unit, part, None).size();
-            format!(", {size} of them {by}degraded answers")
+    let part = part.filter(|part| *part > d.half_width.unwrap_or(0.0));
+    let size = part.map(|part| Amount::of(d.unit, part, None).size());
+    match (is_gain, size) {
+        (true, _) if is_only_degraded(d) => ", but only by degraded answers".to_owned(),
+        (true, Some(size)) => format!(", {size} of them by degraded answers"),
+        (false, _) if is_only_degraded(d) => {
+            ": these requests now fail, where they got a degraded answer".to_owned()
         }
-        None => String::new(),
+        (false, Some(size)) => {
+            format!(": these requests now fail, and {size} of them got a degraded answer before")
+        }
+        (_, None) => String::new(),
     }
 }
 

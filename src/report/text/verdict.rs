@@ -10,14 +10,14 @@ use study::objectives::Verdict;
 use study::record::{Budget, ObjectiveRecord, RunRecord};
 use unicode_width::UnicodeWidthStr;
 
-/// If more objectives than this were met, the others are only counted.
-const MOST_MET: usize = 8;
+/// If more objectives than this are met, or unclear, the others are only counted.
+const MOST: usize = 8;
 
 pub(super) fn write(record: &RunRecord, page: &mut Page) {
     let (idle, judged): (Vec<&ObjectiveRecord>, Vec<&ObjectiveRecord>) =
         record.slo.iter().partition(|o| is_without_data(record, o));
-    let (met, missed): (Vec<&ObjectiveRecord>, Vec<&ObjectiveRecord>) =
-        judged.into_iter().partition(|o| o.met);
+    let with = |verdict| Vec::from_iter(judged.iter().copied().filter(|o| o.verdict() == verdict));
+    let [missed, unclear, met] = [Verdict::Missed, Verdict::Unclear, Verdict::Met].map(with);
     let (words, tone) = headline(record);
     let sign = match tone {
         Tone::Good => "✓",
@@ -27,11 +27,28 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
     let headline = format!("{sign} {}: {words}{}", record.model, caveat(record));
     page.paragraph(tone, 0, &headline);
 
-    let shown = [&missed, &met[..met.len().min(MOST_MET)]].concat();
+    let shown = [
+        &missed,
+        &unclear[..unclear.len().min(MOST)],
+        &met[..met.len().min(MOST)],
+    ]
+    .concat();
     let names: Vec<String> = shown.iter().map(|o| o.workload.clone()).collect();
     let names = distinct(&names, page.style.columns() / 2, &page.style);
-    for (objective, name) in shown.iter().zip(names) {
-        line(objective, &name, page);
+    let width = if unclear.is_empty() { 9 } else { 10 };
+    for (at, (objective, name)) in shown.iter().zip(names).enumerate() {
+        line(objective, &name, width, page);
+        // A doubt stands below the last of the lines that share it.
+        let is_last = shown
+            .get(at + 1)
+            .is_none_or(|next| next.doubt != objective.doubt);
+        if let Some(doubt) = objective
+            .doubt
+            .as_ref()
+            .filter(|_| is_last && record.stopped.is_none())
+        {
+            page.paragraph(Tone::Faint, 4, doubt);
+        }
     }
     if !idle.is_empty() {
         let mut names: Vec<&str> = idle.iter().map(|o| &*o.workload).collect();
@@ -43,35 +60,44 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
     if let Some(text) = record.orders.as_ref().and_then(orders::wrong) {
         page.item(Tone::Warning, 2, &format!("! {text}"));
     }
-    page.more(met.len(), MOST_MET, "met");
+    page.more(unclear.len(), MOST, "unclear");
+    page.more(met.len(), MOST, "met");
 }
 
-/// `2 of 3 objectives missed`.
+/// `2 of 3 objectives missed`: the weakest verdict, and how many have it.
 pub(crate) fn headline(record: &RunRecord) -> (String, Tone) {
-    let idle = record
-        .slo
-        .iter()
-        .filter(|o| is_without_data(record, o))
-        .count();
-    let missed = record.slo.iter().filter(|o| !o.met).count() - idle;
-    let (words, tone) = match (missed, record.slo.len()) {
-        (_, 0) => ("no objective was set".to_owned(), Tone::Heading),
-        (0, all) if all == idle => ("no objective could be judged".to_owned(), Tone::Heading),
-        (0, 1) => ("the objective is met".to_owned(), Tone::Good),
-        (0, all) if idle > 0 => (
-            format!("{} of {all} objectives are met", all - idle),
-            Tone::Good,
-        ),
-        (0, all) => (format!("all {all} objectives are met"), Tone::Good),
-        (1, 1) => ("the objective is missed".to_owned(), Tone::Bad),
-        (n, all) if n == all => (format!("all {all} objectives are missed"), Tone::Bad),
-        (n, all) => (format!("{n} of {all} objectives missed"), Tone::Bad),
+    let all = record.slo.len();
+    let judged = record.slo.iter().filter(|o| !is_without_data(record, o));
+    let count = |verdict| judged.clone().filter(|o| o.verdict() == verdict).count();
+    let [met, missed, unclear] = [Verdict::Met, Verdict::Missed, Verdict::Unclear].map(count);
+    let idle = all - met - missed - unclear;
+    let some = |n: usize, word: &str| match n {
+        _ if all == 1 => format!("the objective is {word}"),
+        _ if n == all => format!("all {all} objectives are {word}"),
+        _ => format!("{n} of {all} objectives {word}"),
     };
-    match idle {
-        0 => (words, tone),
-        n if n == record.slo.len() => (words, tone),
-        n => (format!("{words}, {n} without data"), tone),
+    let (mut words, tone) = match (missed, unclear, idle) {
+        _ if all == 0 => return ("no objective was set".to_owned(), Tone::Heading),
+        _ if record.stopped.is_some() => {
+            return (
+                "no verdict, as the run did not finish".to_owned(),
+                Tone::Warning,
+            );
+        }
+        _ if idle == all => return ("no objective could be judged".to_owned(), Tone::Heading),
+        (0, 0, 0) => (some(met, "met"), Tone::Good),
+        (0, 0, _) => (some(met, "are met"), Tone::Heading),
+        (0, ..) => (some(unclear, "unclear"), Tone::Warning),
+        (_, 0, _) => (some(missed, "missed"), Tone::Bad),
+        _ => (
+            format!("{}, {unclear} unclear", some(missed, "missed")),
+            Tone::Bad,
+        ),
+    };
+    if idle > 0 {
+        words += &format!(", {idle} without data");
     }
+    (words, tone)
 }
 
 /// Whether an objective is about a workload without requests.
@@ -80,15 +106,11 @@ pub(crate) fn is_without_data(record: &RunRecord, objective: &ObjectiveRecord) -
     objective.value.is_none() && workload.is_some_and(|workload| workload.count("issued") == 0)
 }
 
-fn line(objective: &ObjectiveRecord, workload: &str, page: &mut Page) {
+fn line(objective: &ObjectiveRecord, workload: &str, width: usize, page: &mut Page) {
     let (mark, tone) = mark(objective);
-    let doubt = match &*objective.confidence {
-        "unclear" => ", unclear",
-        _ => "",
-    };
     let [name, measured, target] = [name, measured, target].map(|words| words(objective));
-    let text = format!("{workload} {name} {measured} (target {target}{doubt})");
-    let mark = page.style.printable(&format!("{mark:9}"));
+    let text = format!("{workload} {name} {measured} (target {target})");
+    let mark = page.style.printable(&format!("{mark:width$}"));
     for (at, line) in page.wrapped(2 + mark.width(), &text).iter().enumerate() {
         match at {
             0 => page.line(Tone::Plain, 2, &(page.style.paint(tone, &mark) + line)),
@@ -101,16 +123,13 @@ fn line(objective: &ObjectiveRecord, workload: &str, page: &mut Page) {
 }
 
 pub(crate) fn mark(objective: &ObjectiveRecord) -> (&'static str, Tone) {
-    verdict_mark(Some(match objective.met {
-        true => Verdict::Met,
-        false => Verdict::Missed,
-    }))
+    verdict_mark(Some(objective.verdict()))
 }
 
 /// What follows the headline if the verdict rests on a single replication.
 pub(crate) fn caveat(record: &RunRecord) -> &'static str {
     match record.within_run {
-        _ if record.slo.is_empty() || record.replications != 1 => "",
+        _ if record.slo.is_empty() || record.replications != 1 || record.stopped.is_some() => "",
         Some(_) => " (one replication)",
         None => " (one replication: no interval)",
     }

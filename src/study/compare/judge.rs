@@ -2,17 +2,23 @@
 
 use super::pairing::Pairing;
 use super::record::{Difference, FullAnswers, Verdict};
-use crate::metrics::Better;
-use crate::replicator::ReplicationResult;
+use crate::figures::times::{Statistic, millis};
+use crate::metrics::{Basis, Better};
+use crate::objectives::seldom;
+use crate::replicator::{ReplicationResult, summary};
+use crate::sample::Sample;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use stats::{Paired, bonferroni, holm};
+use stats::{Paired, bonferroni, holm, share_interval};
 
 /// With this probability, no interval and no verdict of a comparison is wrong.
 pub(super) const CONFIDENCE: f64 = 0.95;
 
 /// The probability with which a difference as large as `detectable` is found.
 const POWER: f64 = 0.8;
+
+/// A mean of the percentiles of replications that is lower than that of all together by this share is too low.
+const TOO_LOW: f64 = 0.1;
 
 /// How the total error of many verdicts is kept at 5 %.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
@@ -40,6 +46,7 @@ impl Correction {
 pub(super) fn judge(
     pairings: &[Pairing],
     done: &[Vec<ReplicationResult>],
+    samples: &[Sample<'_>],
     correction: Correction,
 ) -> Vec<Difference> {
     let pairs: Vec<Paired> = pairings.iter().map(|p| paired(p, done)).collect();
@@ -56,12 +63,110 @@ pub(super) fn judge(
     (pairings.iter().zip(&pairs).enumerate())
         .map(|(i, (pairing, pairs))| {
             let adjusted = place(i).map(|at| adjusted[at]);
-            Difference {
+            let mut found = Difference {
                 full: full_answers(pairing, done, level),
                 ..difference(pairing, pairs, level, adjusted)
+            };
+            let sides = [0, pairing.of];
+            if sides
+                .iter()
+                .any(|of| done[*of].iter().any(|run| run.cut.is_some()))
+            {
+                found.verdict = Verdict::Unknown;
+            } else if is_due_to_failures(pairing, &found, done, samples) {
+                found.verdict = if found.verdict == Verdict::Worse {
+                    Verdict::More
+                } else {
+                    Verdict::Less
+                };
             }
+            let is_alike = done[0]
+                .iter()
+                .map(|run| run.fingerprint)
+                .eq(done[pairing.of].iter().map(|run| run.fingerprint));
+            if matches!(pairing.metric.basis(), Basis::Share(_)) && !is_alike {
+                widen(&mut found, samples[0].tally.trials(pairing.here), level);
+            }
+            found
         })
         .collect()
+}
+
+/// Shares that differ in none of these cases may still differ in a few of as many others.
+fn widen(found: &mut Difference, trials: u64, level: f64) {
+    let least = share_interval(0.0, trials.max(1) as f64, (1.0 - level) / 2.0).high;
+    if let (Some(mean), Some(half)) = (found.mean, found.half_width)
+        && half < least
+        && mean.abs() <= least
+    {
+        (found.low, found.high) = (Some(mean - least), Some(mean + least));
+        found.half_width = Some(least);
+        found.detectable = found.detectable.map(|size| size.max(least));
+    }
+}
+
+/// Whether one side may be faster only because it fails requests that the other answers slowly. The other side is then
+/// measured without as many of its slowest answers; the verdict stands if it is still slower.
+fn is_due_to_failures(
+    pairing: &Pairing,
+    found: &Difference,
+    done: &[Vec<ReplicationResult>],
+    samples: &[Sample<'_>],
+) -> bool {
+    let explained = || {
+        let (here, there) = pairing.availability?;
+        let (first, other) = ((0, pairing.here, here), (pairing.of, pairing.there, there));
+        let (fast, slow) = match found.verdict {
+            Verdict::Worse => (first, other),
+            Verdict::Better => (other, first),
+            _ => return None,
+        };
+        let answered = |(of, _, at): (usize, usize, usize)| summary(&done[of], at).mean();
+        let kept = Some(answered(fast)? / answered(slow)?).filter(|kept| *kept < 1.0)?;
+        let Basis::Time(of, statistic) = samples[slow.0].metrics[slow.1].basis() else {
+            return None;
+        };
+        let times = samples[slow.0].tally.times(of)?;
+        let at = |probability: f64| times.quantile(probability).map(millis);
+        let gain = match statistic {
+            Statistic::Quantile(q) => at(q.probability())? - at(q.probability() * kept)?,
+            Statistic::Max => at(1.0)? - at(kept)?,
+            Statistic::Min => 0.0,
+            // At most: as if all that are left out were as slow as the slowest.
+            Statistic::Mean => (1.0 - kept) * at(1.0)?,
+            Statistic::StandardDeviation => (1.0 - kept).sqrt() * at(1.0)?,
+        };
+        let size = found.mean?.abs();
+        Some(gain >= (size - found.half_width?).max(size / 2.0))
+    };
+    explained().unwrap_or(false)
+}
+
+/// What the differences of a setting may hide: a fault that hardly struck, and percentiles of runs that are too short.
+pub(super) fn doubts(
+    pairings: &[Pairing],
+    of: usize,
+    done: &[ReplicationResult],
+    sample: &Sample<'_>,
+) -> Vec<String> {
+    let fault = sample.tally.seldom().next();
+    let mut doubts = Vec::from_iter(fault.map(|fault| seldom(fault, sample.tally)));
+    let own = pairings.iter().filter(|pairing| pairing.of == of.max(1));
+    for at in own.map(|pairing| if of == 0 { pairing.here } else { pairing.there }) {
+        let metric = &sample.metrics[at];
+        if let Basis::Time(_, Statistic::Quantile(_)) = metric.basis()
+            && let (Some(mean), Some(all)) = (summary(done, at).mean(), sample.record(at).mean)
+            && mean < (1.0 - TOO_LOW) * all
+        {
+            doubts.push(format!(
+                "`{}` is compared by its mean over replications, which is {:.0} % below that of all together: \
+                 increase `run.duration`",
+                metric.name,
+                100.0 * (1.0 - mean / all)
+            ));
+        }
+    }
+    doubts
 }
 
 fn paired(pairing: &Pairing, done: &[Vec<ReplicationResult>]) -> Paired {

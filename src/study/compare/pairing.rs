@@ -2,8 +2,11 @@
 
 use super::{ComparePlan, Precision, Setting};
 use crate::StudyError;
-use crate::metrics::{Metric, is_of_workload, require_metric};
-use crate::replicator::ReplicationResult;
+use crate::metrics::{Metric, find_metric, is_of_workload, require_metric};
+use crate::replicator::{ReplicationResult, summary};
+
+/// The most calls between services whose attempts are compared by default.
+const MOST_CALLS: usize = 3;
 
 /// A metric in one setting and in the first one.
 pub(super) struct Pairing {
@@ -18,6 +21,10 @@ pub(super) struct Pairing {
     pub(super) there: usize,
     /// For an availability: the positions of the shares of degraded answers.
     pub(super) degraded: Option<(usize, usize)>,
+    /// For a latency: the positions of the availabilities.
+    pub(super) availability: Option<(usize, usize)>,
+    /// Whether it is only compared if it shows extra load.
+    is_optional: bool,
 }
 
 /// What to compare: each metric in each setting but the first; and what cannot be compared.
@@ -29,9 +36,13 @@ pub(super) fn pairings(
     let first = &names[0];
     let named = !plan.metrics.is_empty();
     let mut chosen = if named { Vec::new() } else { usual(first) };
+    // Which calls between services are repeated is only known from the runs.
+    let is_inner = |at: &usize| !named && is_inner_call(&settings[0], &first[*at].name);
+    let mut optional: Vec<usize> = chosen.iter().copied().filter(is_inner).collect();
     let sought = plan.precision.iter().map(|precision| &precision.metric);
     for word in plan.metrics.iter().chain(sought) {
         let at = require_metric(first, word)?;
+        optional.retain(|other| *other != at);
         if !chosen.contains(&at) {
             chosen.push(at);
         }
@@ -42,12 +53,16 @@ pub(super) fn pairings(
         let name = format!("{workload}.degraded");
         all.iter().position(|other| other.name == name)
     };
+    let availability = |all: &[Metric], metric: &Metric| {
+        let (workload, _) = metric.name.rsplit_once(".latency.")?;
+        find_metric(all, &format!("{workload}.availability"))
+    };
     let mut pairings = Vec::new();
     let mut missing = Vec::new();
     for (of, (setting, known)) in settings.iter().zip(names).enumerate().skip(1) {
         let before = pairings.len();
         for at in &chosen {
-            let metric = &first[*at];
+            let (metric, is_optional) = (&first[*at], optional.binary_search(at).is_ok());
             match known.iter().position(|other| other.name == metric.name) {
                 Some(there) => pairings.push(Pairing {
                     setting: setting.name.clone(),
@@ -56,7 +71,10 @@ pub(super) fn pairings(
                     here: *at,
                     there,
                     degraded: degraded(first, metric).zip(degraded(known, metric)),
+                    availability: availability(first, metric).zip(availability(known, metric)),
+                    is_optional,
                 }),
+                None if !named && metric.name.ends_with(ATTEMPTS) => {}
                 None => missing.push(format!("{} has no `{}`", setting.name, metric.name)),
             }
         }
@@ -76,6 +94,39 @@ pub(super) fn pairings(
     Ok((pairings, missing))
 }
 
+/// The end of the name of a metric of attempts per call.
+const ATTEMPTS: &str = ".amplification";
+
+/// Whether a metric counts the attempts of a service, not those of a workload.
+fn is_inner_call(setting: &Setting, name: &str) -> bool {
+    let call = name
+        .strip_prefix("calls.")
+        .filter(|_| name.ends_with(ATTEMPTS));
+    let mut workloads = setting.model.workloads.iter();
+    let caller = call.and_then(|call| call.split_once("->"));
+    caller.is_some_and(|(caller, _)| workloads.all(|workload| workload.name != caller))
+}
+
+/// Of the optional pairings, keeps those of the calls that either side repeats most, if it does at all.
+pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[Vec<ReplicationResult>]) {
+    let attempts = |pairing: &Pairing| {
+        let sides = [(0, pairing.here), (pairing.of, pairing.there)];
+        let means = sides.map(|(of, at)| summary(&done[of], at).mean().unwrap_or_default());
+        means[0].max(means[1])
+    };
+    let optional = pairings.iter().filter(|pairing| pairing.is_optional);
+    let mut repeated: Vec<(f64, usize)> = optional.map(|p| (attempts(p), p.here)).collect();
+    repeated.retain(|(attempts, _)| *attempts > 1.0);
+    repeated.sort_by(|a, b| b.0.total_cmp(&a.0));
+    let mut kept = Vec::new();
+    for (_, at) in repeated {
+        if kept.len() < MOST_CALLS && !kept.contains(&at) {
+            kept.push(at);
+        }
+    }
+    pairings.retain(|pairing| !pairing.is_optional || kept.contains(&pairing.here));
+}
+
 /// The metrics that are compared by default.
 fn usual(metrics: &[Metric]) -> Vec<usize> {
     const USUAL: [&str; 4] = [
@@ -86,6 +137,7 @@ fn usual(metrics: &[Metric]) -> Vec<usize> {
     ];
     let is_usual = |name: &str| match is_of_workload(name) {
         true => USUAL.iter().any(|end| name.ends_with(end)),
+        false if name.starts_with("calls.") => name.ends_with(ATTEMPTS),
         false => name.starts_with("queues.") && name.ends_with(".delay.p99"),
     };
     let all = metrics.iter().enumerate();

@@ -139,15 +139,15 @@ keywords! {
         Better = "better",
         /// It changed in the other direction.
         Worse = "worse",
-        /// It grew, which is neither good nor bad.
+        /// It grew, which is neither good nor bad. For a latency: it may only have answers that the first setting fails.
         More = "more",
-        /// It fell, which is neither good nor bad.
+        /// It fell, which is neither good nor bad. For a latency: it may only lack answers that now fail.
         Less = "less",
         /// The difference may be due to chance.
         Indistinguishable = "indistinguishable",
         /// It is the same in every replication.
         Same = "same",
-        /// There are fewer than two pairs.
+        /// There are fewer than two pairs, or a run did not finish.
         Unknown = "unknown",
     }
 }

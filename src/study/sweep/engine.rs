@@ -141,7 +141,9 @@ fn check_metrics(plan: &SweepPlan) -> Result<(), StudyError> {
         if seen.len() == looked_at {
             continue;
         }
-        let all = Metric::of(&plan.model(cell));
+        let model = plan.model(cell);
+        crate::check_memory(&model)?;
+        let all = Metric::of(&model);
         missing.retain(|word| find_metric(&all, word).is_none());
         if missing.is_empty() {
             return Ok(());
@@ -162,6 +164,7 @@ fn run_cell(
     progress: &Progress,
 ) -> Result<CellResult, StudyError> {
     let (model, replications) = (&plan.model(cell), &plan.replications);
+    crate::check_memory(model)?;
     let mut replicator = Replicator::new(model, options, progress)?;
     if replications.min == 1 && replications.until.is_none() {
         replicator = replicator.single();

@@ -38,5 +38,6 @@ mod sweep;
 mod trace;
 mod usage;
 mod validate;
+mod verdicts;
 #[cfg(unix)]
 mod width;

@@ -111,7 +111,9 @@ fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
             let objective =
                 objectives.find(|o| format!("{}.{}", o.workload, o.objective) == metric);
             let cell = Cell::estimate(format, estimate, objective.map(|o| o.target));
-            cell.bad_if(objective.is_some_and(|o| !o.met))
+            cell.bad_if(
+                objective.is_some_and(|o| o.verdict() == study::objectives::Verdict::Missed),
+            )
         }
         Some(Value::Count(n)) => {
             let is_alarming = *n > 0 && ALARMING.contains(&row.key.as_str());

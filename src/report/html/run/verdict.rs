@@ -16,7 +16,7 @@ use study::record::{Entry, ObjectiveRecord, RunRecord};
 pub(super) fn draw(record: &RunRecord) -> Markup {
     let (words, tone) = headline(record);
     let mut objectives: Vec<&ObjectiveRecord> = record.slo.iter().collect();
-    objectives.sort_by_key(|o| o.met);
+    objectives.sort_by_key(|o| o.verdict().strength());
     html! {
         div.verdict.(tone.class()) role="status" {
             strong { (capital(&words)) } (caveat(record))
@@ -37,7 +37,7 @@ fn line(objective: &ObjectiveRecord, is_without_data: bool) -> Markup {
             span.mark.(tone.class()) { (mark) }
             " " b { (objective.workload) } " " (name(objective)) " " b { (measured(objective)) }
             span.soft { " (objective " (target(objective)) ")" }
-            @if objective.confidence == "unclear" { span.soft { " · unclear: the interval spans the objective" } }
+            @if let Some(doubt) = &objective.doubt { span.soft { " · " (doubt) } }
             @if let Some(budget) = &objective.budget { span.soft { " · " (spent(budget)) } }
         }
     }
