@@ -235,6 +235,7 @@ fn record(
     let entries = |key| combined.entries(kind(key), &metrics);
     let by_name = |key| entries(key).collect();
     let in_order = |key| entries(key).map(|(_, entry)| entry);
+    let orders = in_order("orders").next();
     RunRecord {
         model: simulator.model.name.clone(),
         seed: simulator.seed,
@@ -257,7 +258,7 @@ fn record(
         deployments: in_order("deployments").collect(),
         discovery: by_name("discovery"),
         stores: by_name("stores"),
-        orders: in_order("orders").next(),
+        orders,
         queues: by_name("queues"),
         metrics,
         violations,

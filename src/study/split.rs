@@ -56,7 +56,7 @@ pub fn split(model: &Model, parts: u32) -> Result<[Set; 2], StudyError> {
         && parts > 1
         && (part.as_nanos() as f64) < CYCLES * length
     {
-        let remedy = match (measured.as_nanos() as f64 / (CYCLES * length)) as u32 {
+        let remedy = match (measured as f64 / (CYCLES * length)) as u32 {
             0 | 1 => "leave out `--split`".to_owned(),
             most => format!("use `--split {most}` at most"),
         };

@@ -8,8 +8,9 @@
 
 use model::{Files, Model};
 use rayon::prelude::*;
-use stats::{Paired, Summary, next_check};
+use stats::{Paired, next_check};
 use std::io;
+use stormglass_study::record::Estimate;
 use stormglass_study::{Options, Progress, Replicator, find_metric, run};
 
 const STUDIES: u64 = 400;
@@ -37,35 +38,33 @@ workloads: {{users: {{target: server.serve, arrivals: {{poisson: {{rate: {rate}/
     loaded.map(|loaded| loaded.model).expect("it is a model")
 }
 
-/// One observation of each metric for each replication of a study.
-struct Observed {
-    mean: Vec<f64>,
-    p99: Vec<f64>,
-}
-
-fn observe(model: &Model, seed: u64, replications: u32) -> Observed {
+/// The mean latency of each replication of a study.
+fn means(model: &Model, seed: u64) -> Vec<f64> {
     let options = Options {
         seed: Some(seed),
         ..Options::default()
     };
     let progress = Progress::new();
     let replicator = Replicator::new(model, &options, &progress).expect("it is not stopped");
-    let at = |name| find_metric(replicator.metrics(), name).expect("it is there");
-    let (mean, p99) = (at("users.latency.mean"), at("users.latency.p99"));
-    let all: Vec<_> = (0..replications)
-        .map(|r| replicator.run(r).expect("it is not stopped"))
-        .collect();
-    let values = |metric: usize| all.iter().filter_map(|t| t.values[metric]).collect();
-    Observed {
-        mean: values(mean),
-        p99: values(p99),
-    }
+    let at = find_metric(replicator.metrics(), "users.latency.mean").expect("it is there");
+    let all = (0..REPLICATIONS).map(|r| replicator.run(r).expect("it is not stopped"));
+    all.filter_map(|one| one.values[at]).collect()
 }
 
-fn holds(values: &[f64], truth: f64) -> bool {
-    let summary: Summary = values.iter().copied().collect();
-    let interval = summary.interval(0.95).expect("several replications");
-    (interval.low..=interval.high).contains(&truth)
+/// The mean latency and the p99 of a study.
+fn estimates(model: &Model, seed: u64, replications: u32) -> [Estimate; 2] {
+    let options = Options {
+        seed: Some(seed),
+        replications: Some(replications),
+        ..Options::default()
+    };
+    let record = run(model, &options, &Progress::new()).expect("it is not stopped");
+    ["users.latency.mean", "users.latency.p99"].map(|name| record.metrics[name].estimate())
+}
+
+fn holds(estimate: &Estimate, truth: f64) -> bool {
+    let ends = estimate.low.zip(estimate.high);
+    ends.is_some_and(|(low, high)| (low..=high).contains(&truth))
 }
 
 /// Prints the share, with its standard error for 400 studies.
@@ -82,8 +81,8 @@ fn across(load: f64, seconds: u32) {
     let found: Vec<[bool; 2]> = (0..STUDIES)
         .into_par_iter()
         .map(|seed| {
-            let seen = observe(&model, seed, REPLICATIONS);
-            [holds(&seen.mean, mean), holds(&seen.p99, p99)]
+            let seen = estimates(&model, seed, REPLICATIONS);
+            [holds(&seen[0], mean), holds(&seen[1], p99)]
         })
         .collect();
     for (i, what) in ["mean", "p99"].into_iter().enumerate() {
@@ -102,9 +101,7 @@ fn paired(load: f64, seconds: u32) {
     let found: Vec<(bool, f64)> = (0..STUDIES)
         .into_par_iter()
         .map(|seed| {
-            let [a, b] = models
-                .each_ref()
-                .map(|m| observe(m, seed, REPLICATIONS).mean);
+            let [a, b] = models.each_ref().map(|m| means(m, seed));
             let pairs: Paired = a.into_iter().zip(b).collect();
             let interval = pairs.difference().interval(0.95).expect("ten pairs");
             let ratio = pairs.variance_ratio().expect("they differ");
@@ -179,11 +176,11 @@ fn sequential(load: f64, seconds: u32, share: f64) {
         .map(|seed| {
             let mut objective = 8;
             loop {
-                let all: Summary = observe(&model, seed, objective).mean.into_iter().collect();
-                let (mean, half) = (all.mean().expect("8"), all.half_width(0.95).expect("8"));
+                let [seen, _] = estimates(&model, seed, objective);
+                let (mean, half) = seen.mean.zip(seen.half_width()).expect("8 replications");
                 match next_check(half, share * mean, objective) {
                     Some(next) => objective = next,
-                    None => break ((mean - truth).abs() <= half, objective),
+                    None => break (holds(&seen, truth), objective),
                 }
             }
         })
@@ -210,6 +207,7 @@ fn main() {
     println!("intervals of 95 % that held the truth, of {STUDIES} studies:");
     across(0.5, 70);
     across(0.8, 130);
+    across(0.9, 70);
     paired(0.5, 70);
     paired(0.8, 130);
     within(0.5, 410);

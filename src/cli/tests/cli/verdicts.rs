@@ -282,7 +282,7 @@ fn failing_slow_requests_does_not_make_a_setting_faster() {
 /// Half of the attempts fail, so a second one makes 1.5 a call. It takes time, which is no failure's doing.
 #[test]
 fn extra_load_is_compared_by_default() {
-    let retry = "[{retry: {attempts: 2, retry_on: [error], backoff: {constant: 100ms}}}]";
+    let retry = "[{retry: {attempts: 2, retry_on: [error], backoff: 100ms}}]";
     let page = compare_shop(["[{timeout: 1m}]", retry], ", {fail: 50%}");
     let (before, _) = page
         .split_once(" to attempts per call shop->bank.pay")
