@@ -259,10 +259,7 @@ impl Configuration {
             (self.callers.into_iter()).partition(|caller| caller.format.proxy.is_some());
         read_all(proxies, &self.files, system);
         self.compose.add_dependencies(&self.files, system);
-        for caller in &others {
-            self.files.add_name(caller.file, &caller.document);
-        }
-        let others = self.files.active(others, system);
+        let others = self.files.applications(others, system);
         servers::add(&others, &self.files, system);
         read_all(others, &self.files, system);
         self.compose.add_discovery(&self.files, system);
@@ -273,34 +270,6 @@ impl Configuration {
         for text in &self.foreign {
             system.original(&crate::names::service(text), text);
         }
-    }
-}
-
-impl Files {
-    /// Leaves out the settings of Spring for other profiles, and keeps the properties of the rest.
-    fn active(&mut self, callers: Vec<Caller>, system: &mut System) -> Vec<Caller> {
-        let mut active = Vec::new();
-        for caller in callers {
-            if !caller.format.has_profiles {
-                active.push(caller);
-                continue;
-            }
-            let place = caller.document.location();
-            if let Some(profile) = self.inactive_profile(&caller.document) {
-                let text =
-                    format!("is for the profile `{profile}`, which is not active: it is left out");
-                system.note(place, text);
-                continue;
-            }
-            self.add_properties("", &caller.document);
-            if self.is_for_all(caller.file) {
-                let text = "applies to the applications whose settings are in the same folder: only those are imported";
-                system.note(place, text);
-                continue;
-            }
-            active.push(caller);
-        }
-        active
     }
 }
 

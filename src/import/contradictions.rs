@@ -20,8 +20,9 @@ pub(crate) fn check(system: &mut System) {
             notes.extend(too_long(settings, slots));
         }
         let same = |other: &&CallSettings| {
-            (&other.from, &other.to, &other.endpoint)
-                == (&settings.from, &settings.to, &settings.endpoint)
+            !(other.is_exclusive && settings.is_exclusive)
+                && (&other.from, &other.to, &other.endpoint)
+                    == (&settings.from, &settings.to, &settings.endpoint)
         };
         for earlier in system.settings[..at].iter().filter(same) {
             for (place, layer) in &settings.layers {

@@ -156,7 +156,7 @@ impl<'a> Importer<'a> {
         let why =
             |error: io::Error| (error.kind() != io::ErrorKind::NotFound).then(|| error.to_string());
         let mut content = self.open.ok_or(None)?(path).map_err(why)?;
-        text(&mut content).map_err(Some)
+        text(path, &mut content).map_err(Some)
     }
 }
 
@@ -295,7 +295,7 @@ fn read(
     let streamed = is_traces(content.fill_buf().map_err(io)?);
     let text = match streamed {
         true => String::new(),
-        false => text(content).map_err(whole)?,
+        false => text(name, content).map_err(whole)?,
     };
     if streamed || is_traces(text.as_bytes()) {
         let before = spans.all.len();
@@ -378,7 +378,7 @@ fn is_traces(head: &[u8]) -> bool {
     head.trim_start().starts_with(['{', '[']) && KEYS.iter().any(|key| head.contains(key))
 }
 
-fn text(content: &mut dyn BufRead) -> Result<String, String> {
+fn text(name: &str, content: &mut dyn BufRead) -> Result<String, String> {
     let mut bytes = Vec::new();
     let read = content.take(MAX_BYTES + 1).read_to_end(&mut bytes);
     read.map_err(|error| error.to_string())?;
@@ -387,6 +387,10 @@ fn text(content: &mut dyn BufRead) -> Result<String, String> {
             "it is larger than {} MiB, and has no traces",
             MAX_BYTES >> 20
         ));
+    }
+    // Java reads these as Latin-1.
+    if name.ends_with(".properties") && !bytes.contains(&0) && str::from_utf8(&bytes).is_err() {
+        return Ok(bytes.into_iter().map(char::from).collect());
     }
     // The line that it quotes may have a secret.
     model::decode(bytes).map_err(|why| match why.split_once(": `") {

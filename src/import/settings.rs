@@ -7,10 +7,13 @@ use crate::system::{Origin, Sourced};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Slot {
     Fallback,
+    /// A limit on concurrent calls, each with all its attempts.
+    OuterBulkhead,
     /// For the call with all its attempts.
     Timeout,
     /// A breaker with its time limit around all attempts.
     OuterBreaker,
+    OuterRateLimit,
     OuterTimeLimit,
     Retry,
     Breaker,
@@ -30,6 +33,17 @@ pub(crate) enum Slot {
 
 impl Slot {
     pub(crate) const COUNT: usize = Self::CalleeLimit as usize + 1;
+
+    /// The position of the same layer if it is around the retry.
+    pub(crate) fn around_retries(self) -> Self {
+        match self {
+            Self::Breaker => Self::OuterBreaker,
+            Self::RateLimit => Self::OuterRateLimit,
+            Self::TimeLimit => Self::OuterTimeLimit,
+            Self::Bulkhead => Self::OuterBulkhead,
+            other => other,
+        }
+    }
 }
 
 /// The settings of calls to a service.
@@ -42,6 +56,8 @@ pub(crate) struct CallSettings {
     pub(crate) endpoint: Option<String>,
     /// Layers as the model language writes them, such as `timeout: 5s`.
     pub(crate) layers: Vec<(Slot, Sourced<String>)>,
+    /// Of such settings, only the most specific apply to a call: they do not add to each other.
+    pub(crate) is_exclusive: bool,
 }
 
 impl CallSettings {
@@ -52,6 +68,7 @@ impl CallSettings {
             to: to.to_owned(),
             endpoint: None,
             layers: Vec::new(),
+            is_exclusive: false,
         }
     }
 
@@ -84,6 +101,13 @@ impl CallSettings {
     pub(crate) fn assume(&mut self, slot: Slot, text: &str, why: &str) {
         if self.layer(slot).is_none() {
             self.add(slot, text, Origin::assumed(why));
+        }
+    }
+
+    /// Adds what this software does for a layer that its settings have not set.
+    pub(crate) fn or_default(&mut self, slot: Slot, text: &str, software: &str) {
+        if self.layer(slot).is_none() {
+            self.add(slot, text, Origin::Default(software.into()));
         }
     }
 

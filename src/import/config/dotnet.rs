@@ -185,6 +185,8 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
 /// that is this machine, after the setting.
 fn address(section: &str, key: &str, value: &Node, from: &str, files: &Files, system: &mut System) {
     let text = with_port(&files.expanded(value.str()));
+    let pool = super::servers::pool_in_address(&text, value.origin(), files);
+    system.service(from).runtime.pools.extend(pool);
     let hosts = addresses(&text);
     let local = |host: &str| {
         let host = host.split(':').next().unwrap_or_default();

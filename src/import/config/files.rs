@@ -38,8 +38,7 @@ pub(crate) struct Files {
     pub(super) variables: Vec<(String, Variables)>,
     /// The profiles of Spring that are active.
     pub(super) profiles: Vec<String>,
-    /// Spring's properties, by their paths.
-    pub(super) properties: SortedMap<String, String>,
+
     pub(super) proxies: Vec<Proxy>,
     pub(super) containers: Vec<Container>,
     /// What the main container of each service runs.

@@ -4,7 +4,7 @@ use super::files::Files;
 use super::proxies::Proxy;
 use super::tree::Node;
 use super::unread::harmless;
-use super::{dotnet, envoy, grpc, haproxy, nginx, prometheus, resilience4j, servers};
+use super::{dotnet, envoy, grpc, haproxy, nginx, prometheus, servers, spring};
 use crate::system::System;
 
 /// A format of settings of callers or proxies.
@@ -54,7 +54,7 @@ impl Format {
         Self {
             has_profiles: true,
             harmless: harmless::SPRING,
-            ..Self::caller(name, resilience4j::add)
+            ..Self::caller(name, spring::add)
         }
     }
 }
@@ -97,20 +97,23 @@ pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {
         return Some((nginx::parse(text), &NGINX));
     }
     let is_setting = |line: &str| {
-        line.split_once('=').is_some_and(|(key, _)| {
-            [
-                "resilience4j.",
-                "spring.",
-                "server.tomcat.",
-                "server.jetty.",
-                "server.undertow.",
-            ]
-            .iter()
-            .any(|start| key.starts_with(start))
-        })
+        const STARTS: [&str; 6] = [
+            "resilience4j.",
+            "spring.",
+            "feign.",
+            "server.tomcat.",
+            "server.jetty.",
+            "server.undertow.",
+        ];
+        let key = line
+            .split_once('=')
+            .or(line.split_once(" : "))
+            .map_or("", |(key, _)| key.trim_end());
+        // With a colon before it, the sign is in a value of YAML.
+        !key.contains(':') && STARTS.iter().any(|start| key.starts_with(start))
     };
     if has(is_setting) {
-        return Some((resilience4j::properties(text), &RESILIENCE4J));
+        return Some((spring::properties(text), &RESILIENCE4J));
     }
     servers::parse(text)
 }
@@ -126,15 +129,15 @@ pub(super) fn of_document(document: &Node) -> Option<(Node, &'static Format)> {
         let keys = document.entries().iter();
         let mut keys = keys.map(|(key, _)| key.split('.').next());
         if keys.any(|known| known == Some(key)) {
-            return Some((resilience4j::nested(document), format));
+            return Some((spring::nested(document), format));
         }
     }
-    let server = resilience4j::nested(document.get("server"));
+    let server = spring::nested(document.get("server"));
     if ["tomcat", "jetty", "undertow"]
         .iter()
         .any(|key| server.get(key).exists())
     {
-        return Some((resilience4j::nested(document), &SPRING));
+        return Some((spring::nested(document), &SPRING));
     }
     if prometheus::recognises(document) {
         return Some((document.clone(), &PROMETHEUS));

@@ -4,7 +4,7 @@ use super::files::Files;
 use super::notation::{self, FlowMap};
 use super::tree::Node;
 use crate::settings::{CallSettings, Slot};
-use crate::system::System;
+use crate::system::{Origin, System};
 
 /// gRPC treats more attempts as five.
 const MAX_ATTEMPTS: u32 = 5;
@@ -18,10 +18,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         let ratio = ratio.clamp(0.001, 1000.0);
         format!("{{grpc: {{max_tokens: {tokens}, token_ratio: {ratio}}}}}")
     });
-    let balancer = balancer(document);
-    let origin = document
-        .get("loadBalancingConfig")
-        .origin_or("gRPC's default");
+    let (balancer, origin) = balancer(document, system);
     let place = document.get("methodConfig").location();
     let text = "`timeout` applies to a call with all its attempts. Of the status codes, UNAVAILABLE is `unavailable`, \
          DEADLINE_EXCEEDED `timeout`, RESOURCE_EXHAUSTED `rejected`, ABORTED `conflict`, and the others `error`";
@@ -30,9 +27,19 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         let text = "the file names no callers: each method gets its own workload";
         system.note(&place, text);
     }
-    for methods in document.get("methodConfig").items() {
+    // An entry without a service is the least specific.
+    let mut entries: Vec<&Node> = document.get("methodConfig").items().iter().collect();
+    entries.sort_by_key(|entry| {
+        entry
+            .get("name")
+            .items()
+            .iter()
+            .any(|name| name.get("service").str().is_empty())
+    });
+    for methods in entries {
         let settings = method_settings(methods, budget.as_deref());
         for name in methods.get("name").items() {
+            name.mark_read();
             let full = name.get("service").str();
             let method = name.get("method").text();
             let method = method
@@ -59,7 +66,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
             }
             let service = system.service(&to);
             service.entry = true;
-            service.set("balancer", balancer, origin.clone());
+            service.set("balancer", &balancer, origin.clone());
             system.settings.push(CallSettings {
                 endpoint: method,
                 to,
@@ -83,26 +90,54 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     }
 }
 
-/// The first policy that gRPC knows.
-fn balancer(document: &Node) -> &'static str {
-    for policy in document.get("loadBalancingConfig").items() {
-        for (name, _) in policy.entries() {
-            match &**name {
-                "round_robin" | "weighted_round_robin" => return "round_robin",
-                "least_request_experimental" => {
-                    return "{least_requests: {choices: 2, with_replacement: true}}";
-                }
-                "ring_hash_experimental" => return "{consistent_hash: {}}",
-                _ => {}
+/// The first policy that gRPC knows; `loadBalancingPolicy` is the older way to name one.
+fn balancer(document: &Node, system: &mut System) -> (String, Origin) {
+    let (list, old) = (
+        document.get("loadBalancingConfig"),
+        document.get("loadBalancingPolicy"),
+    );
+    let policies = list.items().iter().flat_map(Node::entries);
+    let policies = policies.map(|(name, options)| (&**name, options));
+
+    for (name, node) in policies.chain(old.text().map(|name| (name, old))) {
+        let choices = node.get("choiceCount").count().unwrap_or(2).clamp(2, 10);
+        let balancer = match name.to_ascii_lowercase().trim_end_matches("_experimental") {
+            "pick_first" => "pick_first",
+            "round_robin" => "round_robin",
+            "weighted_round_robin" => {
+                system.note_at(
+                    node,
+                    "the weights that servers report are unknown: all get the same share",
+                );
+                "round_robin"
             }
-        }
+            "least_request" => {
+                &format!("{{least_requests: {{choices: {choices}, with_replacement: true}}}}")
+            }
+            "ring_hash" => "{consistent_hash: {}}",
+            _ => {
+                system.note_at(
+                    node,
+                    "this balancing policy is not supported: the next one applies",
+                );
+                continue;
+            }
+        };
+        node.mark_read();
+        // The others are for clients that lack this one.
+        let others = list.items().iter().flat_map(Node::children).chain([old]);
+        others
+            .filter(|other| !std::ptr::eq(*other, node))
+            .for_each(Node::dismiss_all);
+        return (balancer.to_owned(), node.origin());
     }
-    "pick_first"
+    ("pick_first".into(), Origin::Default("gRPC 1.83".into()))
 }
 
 /// The settings of a group of methods, without their service.
 fn method_settings(methods: &Node, budget: Option<&str>) -> CallSettings {
     let mut settings = CallSettings::to("");
+    settings.is_exclusive = true;
     let timeout = methods.get("timeout");
     settings.timeout(Slot::Timeout, timeout.duration(1e9), timeout.origin());
     let budget = budget.unwrap_or("none");

@@ -82,6 +82,15 @@ pub(super) fn exponential(first: &str, factor: Option<f64>, max: Option<&str>) -
     FlowMap::new("exponential", keys.with_some("max", max)).to_string()
 }
 
+/// A value that is a guess, with another one that it may have, and where an owner looks it up.
+pub(super) fn one_of(likely: impl Display, other: impl Display, see: &str) -> String {
+    let (likely, other) = (likely.to_string(), other.to_string());
+    if likely == other {
+        return likely;
+    }
+    format!("{{assumed: {likely}, or: [{other}], see: {see:?}}}")
+}
+
 /// A balancer that gives each instance its share.
 pub(super) fn weighted(weights: &[u32]) -> String {
     format!("{{weighted: {weights:?}}}")

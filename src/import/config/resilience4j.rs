@@ -1,351 +1,335 @@
-//! Resilience4j in Spring's settings (resilience4j-spring-boot3 2.3), as YAML or properties, and the routes of
-//! Spring Cloud Gateway (4.3) that use it.
+//! Resilience4j (2.4) in Spring's settings. Each layer is its preset, and what the settings change about it.
 
-mod gateway;
-mod properties;
+mod outcomes;
 
-pub(crate) use properties::{nested, properties};
+pub(super) use outcomes::Outcomes;
 
-use super::addresses::names_address;
-use super::files::Files;
 use super::notation::{self, FlowMap};
 use super::tree::Node;
 use crate::settings::{CallSettings, Slot};
-use crate::sorted_map::SortedMap;
-use crate::system::{Sourced, System};
+use crate::system::{Origin, System};
 
 /// Numbers without a unit are milliseconds.
-const MILLIS: f64 = 1e6;
+pub(super) const MILLIS: f64 = 1e6;
+const SOFTWARE: &str = "Resilience4j 2.4";
 
-pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
-    let reader = Reader { document, files };
-    let Some(from) = files.application(file, document, system) else {
-        let text = "no file says which service these settings belong to: they are left out";
-        system.note_at(document, text);
-        return;
-    };
-    // An application without calls still serves requests.
-    system.service(&from);
-    let used = reader.gateway(&from, system);
-    reader.clients(&from, system);
-    let resilience = document.get("resilience4j");
-    reader.note_ineffective(resilience, system);
-    let mut names: SortedMap<&str, ()> = SortedMap::default();
-    for (_, module) in resilience.entries() {
-        for (name, _) in instances(module).entries() {
-            names.entry(name);
-        }
+/// The modules in the order of their annotations, the outermost first.
+const MODULES: [(&str, Slot); 6] = [
+    ("retry", Slot::Retry),
+    ("circuitbreaker", Slot::Breaker),
+    ("ratelimiter", Slot::RateLimit),
+    ("timelimiter", Slot::TimeLimit),
+    ("bulkhead", Slot::Bulkhead),
+    ("thread-pool-bulkhead", Slot::Bulkhead),
+];
+
+/// Versions before 1.7 had other names for some settings.
+const OLD: [(&str, &str); 6] = [
+    ("maxAttempts", "maxRetryAttempts"),
+    ("slidingWindowSize", "ringBufferSizeInClosedState"),
+    ("minimumNumberOfCalls", "ringBufferSizeInClosedState"),
+    (
+        "permittedNumberOfCallsInHalfOpenState",
+        "ringBufferSizeInHalfOpenState",
+    ),
+    ("maxConcurrentCalls", "maxConcurrentCall"),
+    ("maxWaitDuration", "maxWaitTime"),
+];
+
+/// The section `resilience4j`.
+#[derive(Clone, Copy)]
+pub(super) struct Modules<'a>(pub(super) &'a Node);
+
+/// The settings of an instance, followed by those that it inherits.
+pub(super) struct Instance<'a>(Vec<&'a Node>);
+
+impl<'a> Modules<'a> {
+    /// The instances of a module, which were once called backends.
+    fn instances(self, module: &str) -> &'a Node {
+        let module = self.0.named(module);
+        module.get("backends").or(module.get("instances"))
     }
-    for (name, ()) in names.iter() {
-        let name = *name;
-        if name == "default" || used.has(name) {
-            continue;
+
+    pub(super) fn has_instance(self, module: &str, name: &str) -> bool {
+        self.instances(module).named(name).exists()
+    }
+
+    /// The names of all instances, each once.
+    pub(super) fn names(self) -> Vec<&'a str> {
+        let instances = MODULES
+            .iter()
+            .flat_map(|(module, _)| self.instances(module).entries());
+        let mut names: Vec<&str> = instances
+            .map(|(name, _)| &**name)
+            .filter(|name| *name != "default")
+            .collect();
+        names.sort_unstable();
+        names.dedup();
+        names
+    }
+
+    /// Base configurations form a chain, which ends in `default`.
+    pub(super) fn instance(self, module: &str, name: &str) -> Instance<'a> {
+        let configs = self.0.named(module).get("configs");
+        let own = self.instances(module).named(name);
+        let mut chain = vec![own];
+        let mut base = configs.named(own.named("baseConfig").text().unwrap_or(name));
+        while base.exists() && !chain.iter().any(|known| std::ptr::eq(*known, base)) {
+            chain.push(base);
+            base = configs.named(base.named("baseConfig").str());
         }
-        let routes = document.at("spring.cloud.gateway").exists();
-        if routes {
-            system.note_at(
-                resilience,
-                format!("no route uses the settings of `{name}`: they are left out"),
-            );
-            continue;
-        }
-        let to = match files.similar(name) {
-            Some(service) => service,
-            None => {
-                let text = format!(
-                    "the target of `{name}` is unknown: a service of this name is a placeholder"
-                );
-                system.note_at(resilience, text);
-                crate::names::service(name)
-            }
+        chain.push(configs.get("default"));
+        Instance(chain)
+    }
+
+    /// Adds the layers that annotations with this name would give. Which of them the code has is not known: a module
+    /// counts if it has an instance of the name, or only a default configuration.
+    pub(super) fn annotated(self, name: &str, settings: &mut CallSettings, system: &mut System) {
+        let only_default = |module: &str| {
+            !self.instances(module).exists() && self.0.named(module).at("configs.default").exists()
         };
-        let layers = reader.layers(name);
-        if layers.len() > 1 {
-            let text = format!(
-                "all modules that have an instance `{name}` are assumed to apply, in the order of Resilience4j's \
-                 annotations, with the plain bulkhead in place of one with a thread pool; check this against the code"
-            );
-            system.note_at(resilience, text);
+        let applies = |module: &str| self.has_instance(module, name) || only_default(module);
+        let is_limited = applies("timelimiter");
+        let mut layers: Vec<(f64, Slot, String, Origin)> = Vec::new();
+        for (at, (module, slot)) in (0..).zip(MODULES) {
+            // The plain bulkhead counts if there is one with a thread pool, too.
+            if !applies(module) || layers.iter().any(|(_, known, ..)| *known == slot) {
+                continue;
+            }
+            let instance = self.instance(module, name);
+            let text = match module {
+                "retry" => instance.retry(is_limited, system),
+                "circuitbreaker" => instance.breaker(Outcomes::ALL, is_limited, system),
+                "ratelimiter" => Some(instance.rate_limiter()),
+                "timelimiter" => Some(instance.time_limiter()),
+                "bulkhead" => Some(instance.bulkhead()),
+                _ => Some(instance.thread_pool()),
+            };
+            let mut origin = instance.origin(SOFTWARE);
+            if let (true, Origin::Declared(place)) = (only_default(module), &origin) {
+                origin = Origin::Assumed(format!(
+                    "the default configuration ({place}) holds if the code has this annotation"
+                ));
+            }
+            let order = self
+                .0
+                .named(module)
+                .named(&format!("{module}AspectOrder"))
+                .number();
+            let order = order.unwrap_or(f64::from(i32::MAX - 5 + at));
+            layers.extend(text.map(|text| (order, slot, text, origin)));
         }
-        system.add_call(&from, &to, resilience.origin());
-        system.settings.push(CallSettings {
-            from: Some(from.clone()),
-            layers,
-            ..CallSettings::to(&to)
-        });
+        // The lower order is outside.
+        layers.sort_by(|one, other| one.0.total_cmp(&other.0));
+        let retry = layers.iter().position(|(_, slot, ..)| *slot == Slot::Retry);
+        for (at, (_, slot, text, origin)) in layers.into_iter().enumerate() {
+            let is_outside = retry.is_some_and(|retry| at < retry);
+            settings.add(
+                if is_outside {
+                    slot.around_retries()
+                } else {
+                    slot
+                },
+                text,
+                origin,
+            );
+        }
+        if !settings.layers.is_sorted_by_key(|(slot, _)| *slot) {
+            let text = format!(
+                "the layers of `{name}` are on the right side of the retry, but not in the order of their aspects: reorder them in the model"
+            );
+            system.note_at(self.0, text);
+        }
+        if settings.layers.len() > 1 {
+            let text = format!(
+                "all modules that have an instance `{name}` are assumed to apply, with the plain bulkhead in place of \
+                 one with a thread pool; check this against the annotations in the code"
+            );
+            system.note_at(self.0, text);
+        }
     }
 }
 
-struct Reader<'a> {
-    document: &'a Node,
-    files: &'a Files,
-}
-
-impl Reader<'_> {
-    /// A setting of an instance of a module: its own, or that of its base configuration, or that of `default`.
-    fn setting(&self, module: &str, instance: &str, key: &str) -> &Node {
-        let module = get(self.document.get("resilience4j"), module);
-        let own = get(instances(module), instance);
-        let base = get(own, "baseConfig").text().unwrap_or("default");
-        let base = get(module.get("configs"), base);
-        // Versions before 1.7 had other names for some settings.
-        const OLD: [(&str, &str); 6] = [
-            ("maxAttempts", "maxRetryAttempts"),
-            ("slidingWindowSize", "ringBufferSizeInClosedState"),
-            ("minimumNumberOfCalls", "ringBufferSizeInClosedState"),
-            (
-                "permittedNumberOfCallsInHalfOpenState",
-                "ringBufferSizeInHalfOpenState",
-            ),
-            ("maxConcurrentCalls", "maxConcurrentCall"),
-            ("maxWaitDuration", "maxWaitTime"),
-        ];
+impl Instance<'_> {
+    /// The first value of a setting in the chain.
+    fn get(&self, key: &str) -> &Node {
         let old = OLD
             .iter()
             .find(|(known, _)| *known == key)
             .map_or(key, |(_, old)| old);
-        let places = [(own, key), (own, old), (base, key), (base, old)];
-        let mut found = places.into_iter().map(|(node, key)| get(node, key));
-        found.find(|node| node.exists()).unwrap_or(own.get(""))
+        let values = self
+            .0
+            .iter()
+            .flat_map(|level| [level.named(key), level.named(old)]);
+        // Those that it overrides have no effect.
+        let values: Vec<&Node> = values.filter(|value| value.exists()).collect();
+        values.first().copied().unwrap_or(self.0[0].get(""))
     }
 
-    /// All modules that have an instance of this name.
-    fn layers(&self, name: &str) -> Vec<(Slot, Sourced<String>)> {
-        let modules = self.document.get("resilience4j");
-        let mut layers = Vec::new();
-        for (module, place) in [
-            ("retry", Slot::Retry),
-            ("circuitbreaker", Slot::Breaker),
-            ("ratelimiter", Slot::RateLimit),
-            ("timelimiter", Slot::TimeLimit),
-            ("bulkhead", Slot::Bulkhead),
-            ("thread-pool-bulkhead", Slot::Bulkhead),
-        ] {
-            let instance = get(instances(get(modules, module)), name);
-            // The plain bulkhead counts if there is one with a thread pool, too.
-            let known = |(known, _): &(Slot, Sourced<String>)| *known == place;
-            if !instance.exists() || layers.iter().any(known) {
-                continue;
-            }
-            let text = match place {
-                Slot::Retry => self.retry(name),
-                Slot::Breaker => self.breaker(name),
-                Slot::RateLimit => self.rate_limiter(name),
-                Slot::TimeLimit => self.time_limiter(name),
-                _ if module == "thread-pool-bulkhead" => self.thread_pool(name),
-                _ => self.bulkhead(name),
-            };
-            layers.push((place, Sourced::new(text, instance.origin())));
+    /// Where it is configured; the default of this software if nowhere.
+    pub(super) fn origin(&self, software: &str) -> Origin {
+        let found = self.0.iter().find(|level| level.exists());
+        found.map_or_else(|| Origin::Default(software.into()), |level| level.origin())
+    }
+
+    /// Of the failures that a layer `sees`, those that the classes in a setting name and `ignoreExceptions` does not;
+    /// `None` if there are none, and `Some(None)` if they are all.
+    fn outcomes(
+        &self,
+        key: &str,
+        sees: Outcomes,
+        is_limited: bool,
+        system: &mut System,
+    ) -> Option<Option<String>> {
+        let (listed, ignored) = (self.get(key), self.get("ignoreExceptions"));
+        let (left_out, are_known) = Outcomes::of_classes(ignored, is_limited);
+        if !are_known {
+            let text = "`ignoreExceptions` has classes of the application: they are taken to be none of the failures in the model";
+            system.note_at(ignored, text);
         }
-        layers
+        let possible = sees.without(left_out);
+        let (named, are_known) = if listed.items().is_empty() {
+            (Outcomes::ALL, true)
+        } else {
+            Outcomes::of_classes(listed, is_limited)
+        };
+        let named = named.within(possible);
+        if !are_known && named != possible {
+            // A class of the application is most likely thrown for an answer with an error.
+            let likely = named.and(Outcomes::ERROR).within(possible);
+            let see = format!("the classes in {key}");
+            return Some(Some(notation::one_of(likely, possible, &see)));
+        }
+        if named == Outcomes::NONE {
+            system.note_at(
+                listed.or(ignored),
+                "leaves none of the failures in a model: its layer is left out",
+            );
+            return None;
+        }
+        Some((named != Outcomes::ALL).then(|| named.to_string()))
     }
 
-    fn rate_limiter(&self, name: &str) -> String {
-        let get = |key: &str| self.setting("ratelimiter", name, key);
-        let period = get("limitRefreshPeriod").positive(MILLIS);
-        let wait = get("timeoutDuration").duration(MILLIS);
-        format!(
-            "rate_limit: {{cycles: {{limit: {}, period: {}}}, max_wait: {}}}",
-            get("limitForPeriod").count().unwrap_or(50),
-            period.as_deref().unwrap_or("500ns"),
-            wait.as_deref().unwrap_or("5s"),
-        )
+    /// The back-off and the jitter, if they are set.
+    fn pauses(&self, system: &mut System) -> Option<(String, Option<String>)> {
+        // Pauses are built anew only where `waitDuration` stands, from that level and those below it.
+        let level = self
+            .0
+            .iter()
+            .position(|level| level.named("waitDuration").exists());
+        let (above, below) = self.0.split_at(level.unwrap_or(self.0.len()));
+        for level in above {
+            for on in
+                ["enableExponentialBackoff", "enableRandomizedWait"].map(|key| level.named(key))
+            {
+                if on.is_true() {
+                    system.note_at(on, "has no effect without a `waitDuration` beside it");
+                }
+            }
+        }
+        level?;
+        let own = Instance(below.to_vec());
+        let wait = own.get("waitDuration").duration(MILLIS)?;
+        let share = || notation::percent(own.get("randomizedWaitFactor").number().unwrap_or(0.5));
+        let jitter = own.get("enableRandomizedWait").is_true().then(share);
+        if !own.get("enableExponentialBackoff").is_true() {
+            return Some((wait, jitter));
+        }
+        let factor = own.get("exponentialBackoffMultiplier").number();
+        let max = factor.and_then(|_| own.get("exponentialMaxWaitDuration").positive(MILLIS));
+        let factor = Some(factor.unwrap_or(1.5).clamp(1.0, 1000.0));
+        Some((notation::exponential(&wait, factor, max.as_deref()), jitter))
     }
 
-    fn time_limiter(&self, name: &str) -> String {
-        let span = self
-            .setting("timelimiter", name, "timeoutDuration")
-            .duration(MILLIS);
+    fn retry(&self, is_limited: bool, system: &mut System) -> Option<String> {
+        let (backoff, jitter) = self.pauses(system).unzip();
+        let keys = FlowMap::new("preset", "resilience4j")
+            .with_some(
+                "attempts",
+                self.get("maxAttempts").count().map(|n| n.min(100)),
+            )
+            .with_some("backoff", backoff)
+            .with_some("jitter", jitter.flatten())
+            .with_some(
+                "retry_on",
+                self.outcomes("retryExceptions", Outcomes::ALL, is_limited, system)?,
+            );
+        Some(format!("retry: {keys}"))
+    }
+
+    pub(super) fn breaker(
+        &self,
+        sees: Outcomes,
+        is_limited: bool,
+        system: &mut System,
+    ) -> Option<String> {
+        let size = self.get("slidingWindowSize").count();
+        let window =
+            if super::units::is_same_name(self.get("slidingWindowType").str(), "TIME_BASED") {
+                let seconds = size.unwrap_or(100);
+                Some(format!(
+                    "{{time: {seconds}s, buckets: {}}}",
+                    seconds.min(1000)
+                ))
+            } else {
+                size.map(|size| format!("{{count: {size}}}"))
+            };
+        let slow = self.get("slowCallDurationThreshold").positive(MILLIS);
+        let rate = self.get("slowCallRateThreshold").percent();
+        let slow_call = (slow.is_some() || rate.is_some()).then(|| {
+            FlowMap::new("longer_than", slow.as_deref().unwrap_or("60s")).with_some("rate", rate)
+        });
+        let keys = FlowMap::new("preset", "resilience4j")
+            .with_some("window", window)
+            .with_some("minimum_calls", self.get("minimumNumberOfCalls").count())
+            .with_some(
+                "half_open_calls",
+                self.get("permittedNumberOfCallsInHalfOpenState").count(),
+            )
+            .with_some("failure_rate", self.get("failureRateThreshold").percent())
+            .with_some(
+                "open_for",
+                self.get("waitDurationInOpenState").positive(MILLIS),
+            )
+            .with_some("slow_call", slow_call)
+            .with_some(
+                "failure_on",
+                self.outcomes("recordExceptions", sees, is_limited, system)?,
+            );
+        Some(format!("circuit_breaker: {keys}"))
+    }
+
+    fn rate_limiter(&self) -> String {
+        let cycles = FlowMap::default()
+            .with_some("limit", self.get("limitForPeriod").count())
+            .with_some("period", self.get("limitRefreshPeriod").positive(MILLIS));
+        let wait = self.get("timeoutDuration").duration(MILLIS);
+        let keys = FlowMap::new("cycles", cycles).with("max_wait", wait.as_deref().unwrap_or("5s"));
+        format!("rate_limit: {keys}")
+    }
+
+    pub(super) fn time_limiter(&self) -> String {
+        let span = self.get("timeoutDuration").duration(MILLIS);
         format!("timeout: {}", span.as_deref().unwrap_or("1s"))
     }
 
-    fn thread_pool(&self, name: &str) -> String {
-        let get = |key: &str| self.setting("thread-pool-bulkhead", name, key);
-        let most = get("maxThreadPoolSize")
-            .count()
-            .or(get("coreThreadPoolSize").count());
-        let queue = get("queueCapacity").count().unwrap_or(100);
-        // By default, as many threads as the machine has cores.
-        format!(
-            "bulkhead: {{max_concurrent: {}, queue: {queue}}}",
-            most.unwrap_or(4)
-        )
-    }
-
-    fn bulkhead(&self, name: &str) -> String {
-        let most = self.setting("bulkhead", name, "maxConcurrentCalls").count();
-        let wait = self.setting("bulkhead", name, "maxWaitDuration");
-        let wait = wait.positive(MILLIS);
-        let keys = FlowMap::new("max_concurrent", most.unwrap_or(25))
-            .with_some("queue", wait.as_ref().map(|_| 10_000))
-            .with_some("max_wait", wait);
+    fn bulkhead(&self) -> String {
+        let keys = FlowMap::default()
+            .with_some("max_concurrent", self.get("maxConcurrentCalls").count())
+            .with_some("max_wait", self.get("maxWaitDuration").positive(MILLIS));
         format!("bulkhead: {keys}")
     }
 
-    fn retry(&self, name: &str) -> String {
-        let get = |key: &str| self.setting("retry", name, key);
-        let mut backoff = get("waitDuration")
-            .duration(MILLIS)
-            .unwrap_or("500ms".into());
-        if get("enableExponentialBackoff").is_true() {
-            let factor = get("exponentialBackoffMultiplier").number();
-            let factor = factor.unwrap_or(1.5).clamp(1.0, 1000.0);
-            let max = get("exponentialMaxWaitDuration").positive(MILLIS);
-            backoff = notation::exponential(&backoff, Some(factor), max.as_deref());
-        }
-        let jitter = || notation::percent(get("randomizedWaitFactor").number().unwrap_or(0.5));
-        let keys = FlowMap::new("preset", "resilience4j")
-            .with_some("attempts", get("maxAttempts").count().map(|n| n.min(100)))
-            .with("backoff", backoff)
-            .with_some("jitter", get("enableRandomizedWait").is_true().then(jitter));
-        format!("retry: {keys}")
+    fn thread_pool(&self) -> String {
+        // By default, as many threads as the machine has cores.
+        const CORES: &str = "{assumed: 4, between: [1, 64], see: the cores of the machine}";
+        let most = self.get("maxThreadPoolSize").count();
+        let most = most.map_or_else(|| CORES.into(), |most| most.to_string());
+        let queue = self
+            .get("queueCapacity")
+            .integer()
+            .unwrap_or(100)
+            .min(1_000_000);
+        format!("bulkhead: {{max_concurrent: {most}, queue: {queue}}}")
     }
-
-    fn breaker(&self, name: &str) -> String {
-        let get = |key: &str| self.setting("circuitbreaker", name, key);
-        let window = |size: u32| match get("slidingWindowType").text() {
-            Some("TIME_BASED") => format!("{{time: {size}s, buckets: {}}}", size.min(1000)),
-            _ => format!("{{count: {size}}}"),
-        };
-        let slow_call = |time| {
-            let rate = get("slowCallRateThreshold").percent();
-            FlowMap::new("longer_than", time).with("rate", rate.as_deref().unwrap_or("100%"))
-        };
-        let trial_calls = get("permittedNumberOfCallsInHalfOpenState").count();
-        let slow = get("slowCallDurationThreshold").positive(MILLIS);
-        let keys = FlowMap::new("preset", "resilience4j")
-            .with_some("window", get("slidingWindowSize").count().map(window))
-            .with_some("minimum_calls", get("minimumNumberOfCalls").count())
-            .with_some("half_open_calls", trial_calls)
-            .with_some("failure_rate", get("failureRateThreshold").percent())
-            .with_some("open_for", get("waitDurationInOpenState").positive(MILLIS))
-            .with_some("slow_call", slow.map(slow_call));
-        format!("circuit_breaker: {keys}")
-    }
-
-    /// Adds the calls of Feign clients, and the pool of a database.
-    fn clients(&self, from: &str, system: &mut System) {
-        let spring = self.document.get("spring");
-        let clients = spring
-            .at("cloud.openfeign.client.config")
-            .or(self.document.at("feign.client.config"));
-        for (name, settings) in clients.entries() {
-            if name == "default" {
-                continue;
-            }
-            let similar = self.files.similar(name);
-            let to = similar.unwrap_or_else(|| crate::names::service(name));
-            let time = get(settings, "readTimeout").or(get(clients.get("default"), "readTimeout"));
-            system.add_call(from, &to, settings.origin());
-            if let Some(span) = time.duration(MILLIS) {
-                let mut settings = CallSettings::between(from, &to);
-                let origin = time.origin();
-                settings.add(Slot::AttemptTimeout, format!("timeout: {span}"), origin);
-                system.settings.push(settings);
-            }
-        }
-        self.addresses("", self.document, from, system);
-        let source = spring.get("datasource");
-        let url = (self.files).expanded(source.get("url").str());
-        if !url.is_empty() {
-            let size = get(source.get("hikari"), "maximumPoolSize").integer();
-            // HikariCP has ten connections by default.
-            let url = format!("{url} maximum pool size={}", size.unwrap_or(10));
-            self.files.add_calls_in(from, "url", &url, source, system);
-        }
-    }
-
-    /// Adds the calls to hosts in other settings, such as `spring.data.mongodb.host` or an application's own.
-    fn addresses(&self, name: &str, section: &Node, from: &str, system: &mut System) {
-        // These are read elsewhere, asked when the application starts, or about itself.
-        const OTHERS: [&str; 15] = [
-            "resilience4j",
-            "datasource",
-            "gateway",
-            "openfeign",
-            "feign",
-            "eureka",
-            "config",
-            "discovery",
-            "consul",
-            "management",
-            "logging",
-            "server",
-            "security",
-            "zipkin",
-            "springdoc",
-        ];
-        if OTHERS.contains(&name) {
-            return;
-        }
-        for (key, value) in section.entries() {
-            self.addresses(key, value, from, system);
-        }
-        // A host may have its port beside it.
-        let port = section
-            .get("port")
-            .text()
-            .map_or(String::new(), |port| format!(":{port}"));
-        for (key, value) in section.entries() {
-            let Some(text) = names_address(key).then(|| value.text()).flatten() else {
-                continue;
-            };
-            let text = match key.as_str() {
-                "host" if !text.contains(':') => format!("{text}{port}"),
-                _ => text.to_owned(),
-            };
-            self.files
-                .add_calls_in(from, key, &self.files.expanded(&text), value, system);
-        }
-    }
-
-    /// Notes settings without an effect or a counterpart.
-    fn note_ineffective(&self, resilience: &Node, system: &mut System) {
-        let mut times = Vec::new();
-        resilience.bare_times(&mut times);
-        self.document.at("spring.cloud").bare_times(&mut times);
-        for time in times {
-            let text = "has no unit: such times are milliseconds";
-            system.note_at(time, text);
-        }
-        for (name, module) in resilience.entries() {
-            let place = module.location();
-            let configs = module.get("configs");
-            if configs.exists() && !instances(module).exists() {
-                let text = format!(
-                    "`{name}` has configurations and no instance that uses them: it does nothing"
-                );
-                system.note(&place, text);
-            }
-            for (_, instance) in instances(module).entries() {
-                let base = instance.get("baseConfig");
-                if base.text().is_some_and(|base| base != "default")
-                    && configs.get("default").exists()
-                {
-                    let text = "does not inherit from `default`: what it leaves out is the library's default";
-                    system.note_at(base, text);
-                }
-            }
-            let groups = [configs, instances(module)];
-            for (_, settings) in groups.into_iter().flat_map(Node::entries) {
-                let text = "`ignoreExceptions`: not supported; the model counts all failures";
-                system.note_if_set(get(settings, "ignoreExceptions"), text);
-            }
-        }
-    }
-}
-
-/// The instances of a module, which were once called backends.
-fn instances(module: &Node) -> &Node {
-    module.get("backends").or(module.get("instances"))
-}
-
-/// The value of a key in any of Spring's spellings: `maxAttempts`, `max-attempts`.
-fn get<'a>(node: &'a Node, key: &str) -> &'a Node {
-    let plain = |text: &str| text.replace(['-', '_'], "").to_ascii_lowercase();
-    let found = node
-        .entries()
-        .iter()
-        .find(|(known, _)| plain(known) == plain(key));
-    found.map_or(node.get(""), |(_, value)| value)
 }

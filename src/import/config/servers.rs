@@ -3,6 +3,7 @@
 
 mod command;
 mod conventions;
+mod overrides;
 mod pools;
 mod program;
 mod table;
@@ -10,6 +11,8 @@ mod table;
 mod tests;
 mod texts;
 
+pub(super) use overrides::Overrides;
+pub(super) use pools::in_address as pool_in_address;
 pub(super) use program::Program;
 pub(super) use texts::parse;
 
@@ -43,19 +46,35 @@ pub(super) fn add(callers: &[Caller], files: &Files, system: &mut System) {
             bare.push(Program::new(owner, ""));
         }
     }
+    let mut of_databases = Vec::new();
     for program in programs.into_iter().chain(&bare) {
         let own = owned.iter().filter(|(owner, _)| *owner == program.service);
         let own: Vec<&Caller> = own.map(|(_, caller)| *caller).collect();
         let built = program.with_dockerfile(&own);
         let settings = Settings::new(&built, own, files);
         let mut runtime = Runtime::default();
-        if let Some((server, sure)) = table::server(&settings) {
+        let server = table::server(&settings);
+        if let Some((server, sure)) = server.clone() {
             runtime = server.runtime(&settings, sure, system);
         }
         pools::add(&settings, &mut runtime, system);
+        of_databases.extend(pools::statement_timeouts(&settings));
         conventions::add(&settings, &mut runtime, system);
+        if server.is_some() {
+            settings.note_unread_options(system);
+        }
+        // Go computes on as many cores at a time.
+        let cores = settings
+            .variable("GOMAXPROCS")
+            .filter(|cores| cores.peek() == "1");
+        if let Some(cores) = cores {
+            cores.mark_read();
+            runtime.one_core = Some(Sourced::new(true, cores.origin()));
+        }
+        conventions::note_unknown(&settings, system);
         system.service(&program.service).runtime = runtime;
     }
+    system.settings.extend(of_databases);
 }
 
 /// The services that run with the settings in a file.
@@ -116,15 +135,12 @@ impl Server {
             None => Some(Sourced::new(count.default?, default.clone())),
         };
         let kind = chosen.map_or_else(|| default.clone(), Node::origin);
-        let language = match sure {
-            Origin::Assumed(_) => sure,
-            _ => Origin::Default(self.name.into()),
-        };
+
         Runtime {
             processes: count(&self.processes),
             threads: count(&mode.threads),
             blocks: Some(Sourced::new(mode.blocks, kind)),
-            one_core: Some(Sourced::new(self.one_core, language)),
+            one_core: Some(Sourced::new(self.one_core, sure)),
             see: Some(self.see),
             pools: Vec::new(),
         }

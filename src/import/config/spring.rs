@@ -1,112 +1,187 @@
-//! What holds for all settings of Spring: profiles, and properties to which others refer.
+//! The settings of a Spring application: whom it calls, and with which policies.
 
-use super::files::{Files, file_name};
-use super::tree::{Node, Value};
-use crate::system::System;
+mod environment;
+mod gateway;
+mod properties;
 
-/// The variable with the profiles of an application.
-const PROFILES: &str = "SPRING_PROFILES_ACTIVE";
+pub(crate) use properties::{nested, properties};
 
-impl Files {
-    /// Keeps the profiles that a container's variable turns on.
-    pub(super) fn add_profiles(&mut self, variable: &str, value: &str) {
-        if variable == PROFILES {
-            let profiles = value.split(',').map(|profile| profile.trim().to_owned());
-            self.profiles.extend(profiles);
+use super::addresses::names_address;
+use super::files::Files;
+use super::resilience4j::{MILLIS, Modules, Outcomes};
+use super::tree::Node;
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Origin, System};
+
+pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
+    let Some(from) = files.application(file, document, system) else {
+        let text = "no file says which service these settings belong to: they are left out";
+        system.note_at(document, text);
+        return document.dismiss_all();
+    };
+    // An application without calls still serves requests.
+    system.service(&from);
+    let modules = Modules(document.get("resilience4j"));
+    let application = Application {
+        name: &from,
+        document,
+        modules,
+        files,
+    };
+    let mut used = application.gateway(system);
+    used.extend(application.feign(system));
+    application.addresses("", document, system);
+    application.annotations(&used, system);
+    let mut times = Vec::new();
+    modules.0.bare_times(&mut times);
+    document.at("spring.cloud").bare_times(&mut times);
+    for time in times {
+        system.note_at(time, "has no unit: such times are milliseconds");
+    }
+}
+
+struct Application<'a> {
+    /// Its service.
+    name: &'a str,
+    document: &'a Node,
+    modules: Modules<'a>,
+    files: &'a Files,
+}
+
+impl Application<'_> {
+    /// Adds the instances of Resilience4j that no route or client has `used`: annotations in the code name them.
+    fn annotations(&self, used: &[String], system: &mut System) {
+        let section = self.modules.0;
+        for name in self.modules.names() {
+            if used.iter().any(|used| used == name) {
+                continue;
+            }
+            if self.document.at("spring.cloud.gateway").exists() {
+                let text = format!("no route uses the settings of `{name}`: they are left out");
+                system.note_at(section, text);
+                continue;
+            }
+            let to = self.files.similar(name).unwrap_or_else(|| {
+                let text = format!(
+                    "the target of `{name}` is unknown: a service of this name is a placeholder"
+                );
+                system.note_at(section, text);
+                crate::names::service(name)
+            });
+            let mut settings = CallSettings::between(self.name, &to);
+            self.modules.annotated(name, &mut settings, system);
+            system.add_call(self.name, &to, section.origin());
+            system.settings.push(settings);
         }
     }
 
-    /// Keeps the name under which an application is registered, if it is known in which service it runs.
-    pub(super) fn add_name(&mut self, file: usize, document: &Node) {
-        let names = ["spring.application.name", "Spring.Application.Name"];
-        let name = names.iter().find_map(|path| document.at(path).text());
-        let reader = self.reader(file).map(str::to_owned);
-        if let (Some(name), Some(reader)) = (name, reader)
-            && !name.contains('$')
-            && !self.hosts.has(name)
-        {
-            self.hosts.insert(name.to_owned(), reader);
-        }
-    }
-
-    /// The service whose settings a document has.
-    pub(super) fn application(
-        &self,
-        file: usize,
-        document: &Node,
-        system: &System,
-    ) -> Option<String> {
-        let name = document.at("spring.application.name").text();
-        match name.filter(|name| !name.contains('$')) {
-            Some(name) => Some(
-                self.service(name)
-                    .map_or_else(|| crate::names::service(name), str::to_owned),
-            ),
-            None => self.owner(file, document, system),
-        }
-    }
-
-    /// The same without its name. Those in a ConfigMap that no pod mounts may be for all; its routes are
-    /// those of the gateway.
-    fn owner(&self, file: usize, document: &Node, system: &System) -> Option<String> {
-        let stem = self.configured_service(file, system);
-        let is_known = system.services.iter().any(|service| service.name == stem);
-        if self.name_inside(file).is_none() || self.hosts.is_empty() || is_known {
-            return Some(stem);
-        }
-        let has_routes = document.at("spring.cloud.gateway").exists();
-        let mut gateways = self
-            .hosts
+    /// Adds the calls of OpenFeign's clients; returns the names of their breakers.
+    fn feign(&self, system: &mut System) -> Vec<String> {
+        let feign = self
+            .document
+            .at("spring.cloud.openfeign")
+            .or(self.document.get("feign"));
+        let clients = feign.at("client.config");
+        let mut used = Vec::new();
+        for (name, client) in clients
+            .entries()
             .iter()
-            .filter(|(host, _)| has_routes && host.contains("gateway"));
-        gateways.next().map(|(_, gateway)| gateway.clone())
-    }
-
-    /// The profile for which a document only holds, if it is not active.
-    pub(super) fn inactive_profile(&self, document: &Node) -> Option<String> {
-        let old = document.at("spring.profiles");
-        let named = document
-            .at("spring.config.activate.on-profile")
-            .text()
-            .or(old.text());
-        // `application-docker.yml` is for the profile `docker`.
-        let name = file_name(document.file());
-        let of_file = name.strip_prefix("application-");
-        let of_file = of_file.and_then(|rest| rest.split('.').next());
-        let profile = named.or(of_file)?;
-        const OF_DEVELOPERS: [&str; 5] = ["dev", "development", "local", "test", "integration"];
-        let mut any = profile.split([',', '|', ' ']).filter(|one| !one.is_empty());
-        let is_active = match self.profiles.is_empty() {
-            true => any.any(|one| !OF_DEVELOPERS.contains(&one)),
-            false => any.any(|one| self.profiles.iter().any(|active| active == one)),
-        };
-        (!is_active).then(|| profile.to_owned())
-    }
-
-    /// Keeps the properties of a document, by their paths.
-    pub(super) fn add_properties(&mut self, path: &str, node: &Node) {
-        if let Value::Text(text) = &node.value {
-            self.properties.insert(path.to_owned(), text.clone());
+            .filter(|(name, _)| name != "default")
+        {
+            client.mark_read();
+            let url = client.get("url").text().map(super::files::authority);
+            let known = url
+                .and_then(|url| self.files.service(url))
+                .map(str::to_owned);
+            let to = known.or_else(|| self.files.similar(name));
+            let to = to.unwrap_or_else(|| crate::names::service(name));
+            system.add_call(self.name, &to, client.origin());
+            let mut settings = CallSettings::between(self.name, &to);
+            let time = client
+                .named("readTimeout")
+                .or(clients.get("default").named("readTimeout"));
+            if time.exists() {
+                settings.timeout(Slot::AttemptTimeout, time.positive(MILLIS), time.origin());
+            } else {
+                settings.add(
+                    Slot::AttemptTimeout,
+                    "timeout: 60s",
+                    Origin::Default("Feign 13".into()),
+                );
+            }
+            if feign.named("circuitbreaker").get("enabled").is_true() {
+                self.cloud_breaker(name, Outcomes::ALL, &mut settings, system);
+                if !self.modules.has_instance("retry", name) {
+                    used.push(name.clone());
+                }
+            }
+            system.settings.push(settings);
         }
-        for (key, value) in node.entries() {
-            let joint = if path.is_empty() { "" } else { "." };
-            self.add_properties(&format!("{path}{joint}{key}"), value);
+        used
+    }
+
+    /// Adds a breaker of Spring Cloud CircuitBreaker (5.0), which comes with a time limit. It can only count the
+    /// failures that it `sees`.
+    fn cloud_breaker(
+        &self,
+        name: &str,
+        sees: Outcomes,
+        settings: &mut CallSettings,
+        system: &mut System,
+    ) {
+        const SOFTWARE: &str = "Spring Cloud CircuitBreaker 5.0";
+        settings
+            .layers
+            .retain(|(slot, _)| !matches!(slot, Slot::Breaker | Slot::TimeLimit));
+        let breaker = self.modules.instance("circuitbreaker", name);
+        if let Some(text) = breaker.breaker(sees, true, system) {
+            settings.add(Slot::Breaker, text, breaker.origin(SOFTWARE));
+        }
+        let options = self
+            .document
+            .at("spring.cloud")
+            .named("circuitbreaker")
+            .get("resilience4j");
+        let off = options.named("disableTimeLimiterMap").named(name);
+        if !off.or(options.named("disableTimeLimiter")).is_true() {
+            let limiter = self.modules.instance("timelimiter", name);
+            settings.add(
+                Slot::TimeLimit,
+                limiter.time_limiter(),
+                limiter.origin(SOFTWARE),
+            );
         }
     }
 
-    /// Whether a file has settings for all applications, whose own ones are beside it.
-    pub(super) fn is_for_all(&self, file: usize) -> bool {
-        let split = |path: &'_ str| {
-            let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
-            (
-                folder.to_owned(),
-                name.split('.').next().unwrap_or_default().to_owned(),
-            )
-        };
-        let (folder, name) = split(&self.names[file]);
-        let mut others = self.names.iter().map(|other| split(other));
-        name == "application"
-            && self.name_inside(file).is_none()
-            && others.any(|(other, name)| other == folder && self.hosts.has(&name))
+    /// Adds the calls to hosts in other settings, such as `spring.datasource.url` or an application's own.
+    fn addresses(&self, name: &str, section: &Node, system: &mut System) {
+        // These are read elsewhere, asked when the application starts, or about itself.
+        const OTHERS: &str = "resilience4j gateway openfeign feign eureka config discovery consul management logging \
+                              server security zipkin springdoc";
+        if OTHERS.split(' ').any(|other| other == name) {
+            return;
+        }
+        for (key, value) in section.entries() {
+            self.addresses(key, value, system);
+        }
+        for (key, value) in section
+            .entries()
+            .iter()
+            .filter(|(key, _)| names_address(key))
+        {
+            let Some(text) = value.text() else { continue };
+            // A host may have its port beside it.
+            let text = match (&**key, section.get("port").text()) {
+                ("host", Some(port)) if !text.contains(':') => format!("{text}:{port}"),
+                ("url", _) if name == "datasource" => {
+                    let size = section.get("hikari").named("maximumPoolSize").integer();
+                    format!("{text} maximum pool size={}", size.unwrap_or(10))
+                }
+                _ => text.to_owned(),
+            };
+            let text = self.files.expanded(&text);
+            self.files
+                .add_calls_in(self.name, key, &text, value, system);
+        }
     }
 }

@@ -154,8 +154,20 @@ impl Node {
         found.map_or(&NOTHING, |(_, value)| value)
     }
 
-    pub(crate) fn exists(&self) -> bool {
+    /// The value of a key in any spelling: `maxAttempts`, `max-attempts`.
+    pub(crate) fn named(&self, key: &str) -> &Self {
+        let mut entries = self.entries().iter();
+        let found = entries.find(|(known, _)| units::is_same_name(known, key));
+        found.map_or(&NOTHING, |(_, value)| value)
+    }
+
+    /// Says that its key was read. The keys in it are still to be read.
+    pub(crate) fn mark_read(&self) {
         self.used.0.fetch_or(ASKED, Ordering::Relaxed);
+    }
+
+    pub(crate) fn exists(&self) -> bool {
+        self.mark_read();
         self.value != Value::Null
     }
 
@@ -289,7 +301,10 @@ impl Node {
             let key = key.to_ascii_lowercase();
             let is_bare =
                 matches!(&value.value, Value::Text(text) if text.trim().parse::<f64>().is_ok());
-            if is_bare && TIMES.iter().any(|word| key.contains(word)) {
+            if is_bare
+                && !key.ends_with("multiplier")
+                && TIMES.iter().any(|word| key.contains(word))
+            {
                 found.push(value);
             }
             value.bare_times(found);

@@ -163,9 +163,7 @@ impl Files {
             } else {
                 default
             };
-            let property = || self.properties.get(name).cloned();
-            let value = self.variable(name).or_else(property);
-            value.unwrap_or_else(|| default.to_owned())
+            self.variable(name).unwrap_or_else(|| default.to_owned())
         })
     }
 
@@ -173,9 +171,8 @@ impl Files {
     /// their own: `FRONTEND_HOST` is `frontend`.
     pub(super) fn resolve(&self, node: &mut Node) {
         let value_of = |name: &str| {
-            let property = || self.properties.get(name).cloned();
             let host = || stem(name).map(|stem| stem.to_ascii_lowercase().replace('_', "-"));
-            let value = self.variable(name).or_else(property);
+            let value = self.variable(name);
             let value = value.or_else(|| self.host_in(name)).or_else(host);
             value.unwrap_or_else(|| format!("${{{name}}}"))
         };

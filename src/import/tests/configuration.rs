@@ -239,18 +239,9 @@ backend servers
 
 #[test]
 fn contradicting_settings_are_noted() {
-    let routes = "
-spring:
-  application: {name: gate}
-  cloud:
-    openfeign: {client: {config: {stock: {readTimeout: 700}}}}
-    gateway:
-      httpclient: {response-timeout: 1s}
-      default-filters: [{name: Retry, args: {retries: 2, backoff: {firstBackoff: 800ms, factor: 2}}}]
-      routes: [{id: a, uri: 'lb://ORDERS'}]
-";
-    let (model, notes) = imported(&[("application.yml", routes)]);
-    assert!(model.contains("timeout: 700ms"), "{model}");
+    let methods = r#"{"methodConfig": [{"name": [{"service": "Stock"}], "timeout": "1s",
+        "retryPolicy": {"maxAttempts": 3, "initialBackoff": "0.8s", "backoffMultiplier": 2}}]}"#;
+    let (_, notes) = imported(&[("stock.json", methods)]);
     // 800 ms and 1.6 s.
     assert!(
         notes.contains("3 attempts may last 2.4s with back-off, but the overall timeout is 1s"),
@@ -262,7 +253,7 @@ spring:
         "timeout: 5s",
         "retry: {preset: dotnet, attempts: 2}",
         "circuit_breaker: {preset: dotnet}",
-        "timeout: 10s  # assumed: the standard handler's default",
+        "timeout: 10s  # default: the standard handler",
     ] {
         assert!(model.contains(line), "{line} is missing:\n{model}");
     }

@@ -49,10 +49,16 @@ impl<'a> Policies<'a> {
     /// The most specific settings of each layer.
     fn layers(&self, caller: &str, service: &str, endpoint: &str) -> Vec<&'a Sourced<String>> {
         let mut closest: [Option<(u8, &Sourced<String>)>; Slot::COUNT] = [None; Slot::COUNT];
-        for settings in self.settings {
-            let Some(close) = settings.fits(caller, service, endpoint) else {
-                continue;
-            };
+        let fitting = self
+            .settings
+            .iter()
+            .filter_map(|one| Some((one.fits(caller, service, endpoint)?, one)));
+        let exclusive = fitting.clone().filter(|(_, one)| one.is_exclusive);
+        let exclusive = exclusive.min_by_key(|(close, _)| std::cmp::Reverse(*close));
+        for (close, settings) in fitting
+            .filter(|(_, one)| !one.is_exclusive)
+            .chain(exclusive)
+        {
             for (slot, layer) in &settings.layers {
                 let known = &mut closest[*slot as usize];
                 if known.is_none_or(|(known, _)| close > known) {

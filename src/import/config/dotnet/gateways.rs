@@ -1,10 +1,12 @@
-//! Gateways of .NET that are configured in JSON: YARP (2.3) and Ocelot (24).
+//! Gateways of .NET that are configured in JSON: YARP (2.3) and Ocelot (25).
 
 use super::super::files::{Files, authority};
 use super::super::notation::{self, FlowMap};
 use super::super::tree::{Node, Value};
 use crate::settings::{CallSettings, Slot};
-use crate::system::System;
+use crate::system::{Origin, System};
+
+const YARP: &str = "YARP 2.3";
 
 /// Numbers without a unit are milliseconds in Ocelot.
 const MILLIS: f64 = 1e6;
@@ -117,12 +119,26 @@ fn add_cluster(
         Some("FirstAlphabetical") => "pick_first",
         _ => "{least_requests: {choices: 2}}",
     };
-    let origin = policy.origin_or("YARP's default");
+    let origin = if policy.exists() {
+        policy.origin()
+    } else {
+        Origin::Default(YARP.into())
+    };
     service.set("balancer", picks, origin);
     let check = cluster.at("HealthCheck.Active");
     if check.get("Enabled").is_true() {
         let interval = check.get("Interval").positive(1e9);
-        let text = notation::health_check(interval.as_deref().unwrap_or("15s"), None, 2, 1);
+        let timeout = check.get("Timeout").positive(1e9);
+        let failures = cluster
+            .get("Metadata")
+            .named("ConsecutiveFailuresHealthPolicy.Threshold")
+            .count();
+        let text = notation::health_check(
+            interval.as_deref().unwrap_or("15s"),
+            timeout.as_deref().or(Some("10s")),
+            failures.unwrap_or(2),
+            1,
+        );
         service.set("discovery", text, check.origin());
     }
     let mut settings = CallSettings::between(from, &to);
@@ -136,7 +152,7 @@ fn add_cluster(
     }
     let idle = cluster.at("HttpRequest.ActivityTimeout");
     settings.timeout(Slot::AttemptTimeout, idle.positive(1e9), idle.origin());
-    settings.assume(Slot::AttemptTimeout, "timeout: 100s", "YARP's default");
+    settings.or_default(Slot::AttemptTimeout, "timeout: 100s", YARP);
     let most = cluster.at("HttpClient.MaxConnectionsPerServer");
     if let Some(count) = most.count() {
         let text = format!("bulkhead: {{max_concurrent: {count}, queue: 10000, scope: instance}}");
@@ -164,38 +180,89 @@ fn add_route(route: &Node, document: &Node, from: &str, files: &Files, system: &
         None => files.of_servers(&servers, group),
     };
     system.route(from, &to, route.origin());
-    let service = system.service(&to);
-    if servers.len() > 1 {
-        service.infer_instances(servers.len(), route.origin());
-    }
-    let balancer = route.at("LoadBalancerOptions.Type");
-    let picks = match balancer.text() {
-        Some("RoundRobin") => Some("round_robin"),
-        Some("LeastConnection") => Some("least_requests"),
+    // A route's options count before the global ones, which may be for some routes only.
+    let option = |section: &str, keys: &[&str]| -> &Node {
+        let global = document.get("GlobalConfiguration").named(section);
+        let group = global.named("RouteKeys");
+        let is_in =
+            group.items().is_empty() || group.texts().any(|key| key == route.named("Key").str());
+        let places = [Some(route.named(section)), is_in.then_some(global)];
+        let values = keys
+            .iter()
+            .flat_map(|key| places.into_iter().flatten().map(|place| place.named(key)));
+        let values: Vec<&Node> = values.filter(|value| value.exists()).collect();
+        values.first().copied().unwrap_or(route.get(""))
+    };
+    let balancer = option("LoadBalancerOptions", &["Type"]);
+    let picks = match balancer.str() {
+        "RoundRobin" | "CookieStickySessions" => Some("round_robin"),
+        "LeastConnection" => Some("least_requests"),
         _ => None,
     };
+    let service = system.service(&to);
     if let Some(picks) = picks {
         service.set("balancer", picks, balancer.origin());
     }
+    if servers.len() > 1 {
+        service.infer_instances(picks.map_or(1, |_| servers.len()), route.origin());
+        if picks.is_none() {
+            let text = format!(
+                "without `LoadBalancerOptions`, Ocelot sends all requests to the first host: {to} should have one instance"
+            );
+            system.note_at(route, text);
+        }
+    }
     let mut settings = CallSettings::between(from, &to);
-    let quality = route
-        .get("QoSOptions")
-        .or(document.at("GlobalConfiguration.QoSOptions"));
-    let timeout = quality.get("TimeoutValue");
-    settings.timeout(Slot::TimeLimit, timeout.positive(MILLIS), timeout.origin());
-    settings.assume(Slot::TimeLimit, "timeout: 90s", "Ocelot's default");
-    let row = quality.get("ExceptionsAllowedBeforeBreaking");
-    if let Some(count) = row.integer().filter(|count| *count > 0) {
-        let open = quality.get("DurationOfBreak").positive(MILLIS);
+    let quality = |keys: &[&str]| option("QoSOptions", keys);
+    let limit = quality(&["TimeoutValue", "Timeout"]);
+    let plain = route
+        .get("Timeout")
+        .or(document.at("GlobalConfiguration.Timeout"));
+    let (time, node) = match limit.number().filter(|time| *time > 0.0) {
+        Some(_) => (limit.positive(MILLIS), limit),
+        None => (plain.positive(1e9), plain),
+    };
+    settings.timeout(Slot::TimeLimit, time, node.origin());
+    settings.or_default(Slot::TimeLimit, "timeout: 90s", "Ocelot 25");
+    let least = quality(&["ExceptionsAllowedBeforeBreaking", "MinimumThroughput"]);
+    if let Some(calls) = least.number().filter(|calls| *calls > 0.0) {
+        // Values that are out of range count as not set.
+        let calls = if calls < 2.0 {
+            100
+        } else {
+            calls.min(1e6) as u32
+        };
+        let span = |keys| {
+            Some(quality(keys))
+                .filter(|time| time.number() > Some(500.0))?
+                .positive(MILLIS)
+        };
+        let ratio = quality(&["FailureRatio"])
+            .number()
+            .filter(|ratio| *ratio > 0.0 && *ratio <= 1.0);
+        let window = match (ratio, span(&["SamplingDuration"])) {
+            (Some(_), Some(time)) => format!("{{time: {time}}}"),
+            (_, time) => notation::one_of(
+                FlowMap::new("consecutive", calls),
+                FlowMap::new("time", time.as_deref().unwrap_or("30s")),
+                "AddQualityOfService() counts failures in a row, AddPolly() their share",
+            ),
+        };
         let keys = FlowMap::new("preset", "polly")
-            .with("window", FlowMap::new("consecutive", count))
-            .with_some("open_for", open);
-        let text = format!("circuit_breaker: {keys}");
-        settings.add(Slot::Breaker, text, row.origin());
+            .with("window", window)
+            .with("minimum_calls", calls)
+            .with_some("failure_rate", ratio.map(notation::percent))
+            .with_some("open_for", span(&["DurationOfBreak", "BreakDuration"]));
+        settings.add(
+            Slot::Breaker,
+            format!("circuit_breaker: {keys}"),
+            least.origin(),
+        );
     }
     if route.at("RateLimitOptions.EnableRateLimiting").is_true() {
         let text = "limits each client: the number of clients is unknown, so it is left out";
         system.note_at(route.get("RateLimitOptions"), text);
+        route.get("RateLimitOptions").dismiss_all();
     }
     system.settings.push(settings);
 }

@@ -36,7 +36,14 @@ struct Options<'a> {
 /// Whether a section has its own retry or breaker.
 pub(super) fn is_policy(section: &Node) -> bool {
     let found = |kind| options(section, kind).is_some_and(|options| options.is_set());
-    found("retry") || found("breaker")
+    found("retry") || found("breaker") || is_standard(section)
+}
+
+/// Whether a section has the options of the standard handler.
+fn is_standard(section: &Node) -> bool {
+    let keys = ["TotalRequestTimeout", "AttemptTimeout"];
+    keys.iter()
+        .any(|key| !section.named(key).entries().is_empty())
 }
 
 /// The kind of policy to which a setting with this name belongs.
@@ -61,9 +68,11 @@ fn options<'a>(section: &'a Node, kind: &str) -> Option<Options<'a>> {
         if value.entries().is_empty() {
             options.entries.push((key.to_ascii_lowercase(), value));
         }
-        for (key, value) in value.entries() {
-            options.entries.push((key.to_ascii_lowercase(), value));
-        }
+        value.walk_entries(&mut |key, value| {
+            if value.entries().is_empty() {
+                options.entries.push((key.to_ascii_lowercase(), value));
+            }
+        });
     }
     found
 }
@@ -71,9 +80,7 @@ fn options<'a>(section: &'a Node, kind: &str) -> Option<Options<'a>> {
 impl<'a> Options<'a> {
     fn is_set(&self) -> bool {
         let is_set = |(_, value): &(String, &Node)| {
-            value
-                .text()
-                .is_some_and(|text| units::nanos(text.trim_start_matches('-'), 1e9).is_some())
+            units::nanos(value.peek().trim_start_matches('-'), 1e9).is_some()
         };
         self.entries.iter().any(is_set)
     }
@@ -107,7 +114,7 @@ impl<'a> Options<'a> {
     }
 }
 
-/// Nanoseconds of a time whose unit may be in its name. A bare number is one of seconds or, from a thousand on, of
+/// Nanoseconds of a time whose unit may be in its name. A bare number is one of seconds or, from a hundred on, of
 /// milliseconds.
 fn time(key: &str, value: &Node) -> Option<f64> {
     const UNITS: [(&str, f64); 5] = [
@@ -118,9 +125,9 @@ fn time(key: &str, value: &Node) -> Option<f64> {
         ("seconds", 1e9),
     ];
     let unit = UNITS.iter().find(|(unit, _)| key.ends_with(unit));
-    let bare = match (unit, value.number()) {
+    let bare = match (unit, value.peek().parse::<f64>().ok()) {
         (Some((_, unit)), _) => *unit,
-        (None, Some(number)) if number >= 1000.0 => 1e6,
+        (None, Some(number)) if number >= 100.0 => 1e6,
         _ => 1e9,
     };
     value.parsed(|text| units::nanos(text, bare))
@@ -141,9 +148,7 @@ pub(super) fn span<'a>(section: &'a Node, words: &[&str]) -> Option<(String, &'a
 
 /// Adds the policies of a section.
 pub(super) fn add_layers(policy: &Node, settings: &mut CallSettings, system: &mut System) {
-    let is_standard = ["TotalRequestTimeout", "AttemptTimeout"]
-        .iter()
-        .any(|key| !policy.get(key).entries().is_empty());
+    let is_standard = is_standard(policy);
     if !is_standard {
         let text = "these keys are the application's own: they are read by their names, with durations as hh:mm:ss. The \
                     retry is assumed to wrap the breaker";
@@ -157,6 +162,7 @@ pub(super) fn add_layers(policy: &Node, settings: &mut CallSettings, system: &mu
         let layer = match kind {
             "retry" => (retry(&options, preset, system)).map(|text| (Slot::Retry, text)),
             "breaker" => breaker(&options, preset).map(|text| (Slot::Breaker, text)),
+            "bulkhead" if is_standard => bulkhead(&options).map(|text| (Slot::OuterBulkhead, text)),
             "bulkhead" => bulkhead(&options).map(|text| (Slot::Bulkhead, text)),
             kind => {
                 let span = options.span(&["timeout", "second"], &[]);
@@ -182,12 +188,13 @@ pub(super) fn add_layers(policy: &Node, settings: &mut CallSettings, system: &mu
 /// The layers of the standard handler that the settings do not mention.
 fn defaults(settings: &mut CallSettings) {
     for (slot, text) in [
+        (Slot::OuterBulkhead, "bulkhead: {max_concurrent: 1000}"),
         (Slot::Timeout, "timeout: 30s"),
         (Slot::Retry, "retry: {preset: dotnet}"),
         (Slot::Breaker, "circuit_breaker: {preset: dotnet}"),
         (Slot::AttemptTimeout, "timeout: 10s"),
     ] {
-        settings.assume(slot, text, "the standard handler's default");
+        settings.or_default(slot, text, "the standard handler of .NET 10");
     }
 }
 
@@ -210,16 +217,24 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
         &["delay", "sleep", "interval", "wait", "backoff"],
         &["max", "type", "power"],
     );
-    if attempts.is_none() && delay.is_none() {
+    if attempts.is_none() && delay.is_none() && preset != "dotnet" {
         return None;
     }
     let max = options.find(&["maxdelay", "maxbackoff"], &[]);
     let max = max.and_then(|(key, value)| time(key, value)).map(duration);
     let kind = options.find(&["backofftype", "backoff", "strategy"], &["power"]);
     let kind = kind.map_or("", |(_, value)| value.str());
-    let backoff = if kind.eq_ignore_ascii_case("exponential") || options.is_on("exponential") {
-        let first = delay.as_deref().unwrap_or("2s");
+    let is = |name: &str, number: &str| kind.eq_ignore_ascii_case(name) || kind == number;
+    let first = delay.as_deref().unwrap_or("2s");
+    // The standard handler's pauses grow unless it is told otherwise.
+    let grows = preset == "dotnet" && kind.is_empty() && (delay.is_some() || max.is_some());
+    let backoff = if grows || is("exponential", "2") || options.is_on("exponential") {
         Some(notation::exponential(first, None, max.as_deref()))
+    } else if is("linear", "1") {
+        let keys = FlowMap::new("initial", first).with_some("max", max);
+        Some(FlowMap::new("linear", keys).to_string())
+    } else if is("constant", "0") {
+        Some(first.to_owned())
     } else if let (None, Some((_, power))) = (&delay, options.find(&["backoffpower"], &[])) {
         let text = "the meaning of `BackoffPower` depends on the application: it is read as that many seconds to the \
                     power of the attempt";
@@ -229,17 +244,27 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
     } else {
         delay
     };
+    let jitter = options
+        .find(&["jitter"], &[])
+        .map(|(_, on)| if on.is_true() { "polly" } else { "none" });
+    let heeds = options
+        .find(&["retryafter"], &[])
+        .map(|(_, on)| if on.is_true() { "override" } else { "ignore" });
     let keys = FlowMap::new("preset", preset)
         .with_some("attempts", attempts.map(|n| n.clamp(1, 100)))
         .with_some("backoff", backoff)
-        .with_some("jitter", options.is_on("jitter").then_some("polly"));
+        .with_some("jitter", jitter)
+        .with_some("heed", heeds);
     Some(format!("retry: {keys}"))
 }
 
 fn breaker(options: &Options<'_>, preset: &str) -> Option<String> {
     let number = |words: &[&str]| options.find(words, &["duration", "second"])?.1.number();
 
-    let ratio = number(&["ratio", "threshold", "rate"]).filter(|ratio| ratio.fract() > 0.0);
+    // A threshold may also be a number of failures.
+    let share = |number: f64| if number > 1.0 { number / 100.0 } else { number };
+    let ratio = number(&["ratio", "rate", "percent"]).map(share);
+    let ratio = ratio.or(number(&["threshold"]).filter(|ratio| ratio.fract() > 0.0));
     let row = match ratio {
         Some(_) => None,
         None => options.count(&[

@@ -2,7 +2,7 @@
 //! `CATALOG_TIMEOUT_MS`, `WORKERS`.
 
 use super::super::addresses::addresses;
-use super::super::notation::{FlowMap, attempts};
+use super::super::notation::{FlowMap, attempts, one_of};
 use super::super::tree::Node;
 use super::super::units::nanos;
 use super::program::Settings;
@@ -14,6 +14,8 @@ use crate::system::{Origin, Sourced, System};
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
     PoolWait,
+    /// HikariCP and node-postgres have this name for the wait for a pool.
+    ConnectionWait,
     Overflow,
     PoolSize,
     RetryPause,
@@ -24,8 +26,17 @@ enum Kind {
     Threads,
 }
 
+impl Kind {
+    fn is_of_pool(self) -> bool {
+        matches!(
+            self,
+            Self::PoolSize | Self::PoolWait | Self::ConnectionWait | Self::Overflow
+        )
+    }
+}
+
 /// How the names of each kind end. The first that fits counts.
-const ENDINGS: [(Kind, &str); 9] = [
+const ENDINGS: [(Kind, &str); 10] = [
     (
         Kind::PoolWait,
         "POOL_TIMEOUT POOL_WAIT POOL_WAIT_TIMEOUT POOL_MAX_WAIT POOL_ACQUIRE_TIMEOUT ACQUIRE_TIMEOUT POOL_ACQUIRE POOL_CONNECTION_TIMEOUT CHECKOUT_TIMEOUT",
@@ -36,7 +47,7 @@ const ENDINGS: [(Kind, &str); 9] = [
     ),
     (
         Kind::PoolSize,
-        "MAXIMUM_POOL_SIZE MAX_POOL_SIZE POOL_MAX_SIZE POOL_SIZE_MAX POOL_SIZE POOLSIZE POOL_MAX_CONNECTIONS POOL_MAX_CONNS POOL_MAX MAX_POOL POOL MAX_OPEN_CONNS MAX_OPEN_CONNECTIONS MAX_CONNECTIONS MAX_CONNS MAX_CONN CONNECTION_LIMIT MAX_SOCKETS",
+        "MAXIMUM_POOL_SIZE MAX_POOL_SIZE POOL_MAX_SIZE POOL_SIZE_MAX POOL_SIZE POOLSIZE POOL_MAX_CONNECTIONS POOL_MAX_CONNS POOL_MAX MAX_POOL POOL MAX_OPEN_CONNS MAX_OPEN_CONNECTIONS MAX_CONNECTIONS MAX_CONNS MAX_CONN CONNECTION_LIMIT MAX_SOCKETS POOL_LIMIT",
     ),
     (
         Kind::RetryPause,
@@ -50,6 +61,7 @@ const ENDINGS: [(Kind, &str); 9] = [
         Kind::Retries,
         "MAX_RETRIES NUM_RETRIES RETRIES RETRY_COUNT RETRY_MAX RETRY_LIMIT MAX_RETRY RETRY",
     ),
+    (Kind::ConnectionWait, "CONNECTION_TIMEOUT CONN_TIMEOUT"),
     (Kind::Timeout, "TIMEOUT DEADLINE"),
     (
         Kind::Threads,
@@ -57,7 +69,7 @@ const ENDINGS: [(Kind, &str); 9] = [
     ),
     (
         Kind::Processes,
-        "WEB_CONCURRENCY WORKER_PROCESSES MAX_WORKERS NUM_WORKERS WORKER_COUNT WORKERS_COUNT WORKERS PROCESSES",
+        "WEB_CONCURRENCY WORKER_PROCESSES MAX_WORKERS NUM_WORKERS WORKER_COUNT WORKERS_COUNT CLUSTER_WORKERS CLUSTER_SIZE WORKERS PROCESSES",
     ),
 ];
 
@@ -73,7 +85,7 @@ const UNITS: [(&str, f64); 4] = [
 const CALLS: &str =
     "HTTP CLIENT REQUEST REQUESTS UPSTREAM DOWNSTREAM OUTBOUND CALL GRPC RPC API FETCH AXIOS HTTPX";
 /// Words that say nothing about the callee.
-const FILLERS: &str = "APP SERVICE SVC DEFAULT READ RESPONSE BASE WEB SERVER";
+const FILLERS: &str = "APP SERVICE SERVICES CLIENTS SVC DEFAULT READ RESPONSE BASE WEB SERVER";
 const DATABASE: &str = "DB DATABASE PG POSTGRES POSTGRESQL MYSQL MARIADB SQL SQLALCHEMY JDBC HIKARI DATASOURCE STATEMENT QUERY";
 const ADDRESS: &str = "URL URI HOST HOSTNAME ADDR ADDRESS ENDPOINT DSN TARGET URLS HOSTS";
 /// Words in the names and images of databases, and of other stores.
@@ -111,7 +123,7 @@ struct Reader<'a> {
 }
 
 pub(super) fn add(settings: &Settings, runtime: &mut Runtime, system: &mut System) {
-    let all = &settings.program.variables;
+    let all = &settings.named;
     let unread = all
         .iter()
         .filter(|(_, value)| !value.is_used() && !value.peek().is_empty());
@@ -123,7 +135,11 @@ pub(super) fn add(settings: &Settings, runtime: &mut Runtime, system: &mut Syste
     reader.workers(runtime);
     reader.pools(runtime);
     reader.calls(system);
-    for (name, value) in all {
+}
+
+/// Notes the variables that look like settings about load, and that nothing has read.
+pub(super) fn note_unknown(settings: &Settings, system: &mut System) {
+    for (name, value) in &settings.program.variables {
         let words = words(name);
         let is_about_load = words.iter().any(|word| is_in(BEHAVIOUR, word)) && words[0] != "OTEL";
         if is_about_load
@@ -150,6 +166,7 @@ fn words(name: &str) -> Vec<String> {
         is_lower = c.is_ascii_lowercase();
         spaced.push(c.to_ascii_uppercase());
     }
+    let spaced = spaced.replace("PGPOOL_", "PG_POOL_");
     let words = spaced
         .split(['_', '.', '-', ':'])
         .filter(|word| !word.is_empty());
@@ -199,7 +216,7 @@ fn target(kind: Kind, ending: &str, start: &[&str], settings: &Settings) -> Opti
     if matches!(kind, Kind::Processes | Kind::Threads) {
         return (name.is_empty() || own(&name)).then_some(Target::Itself);
     }
-    let is_pool = matches!(kind, Kind::PoolSize | Kind::PoolWait | Kind::Overflow);
+    let is_pool = kind.is_of_pool();
     if start.iter().any(|word| is_in(DATABASE, word))
         && start.iter().all(|word| {
             is_in(DATABASE, word)
@@ -212,7 +229,7 @@ fn target(kind: Kind, ending: &str, start: &[&str], settings: &Settings) -> Opti
         return (is_pool || kind == Kind::Timeout).then_some(Target::Database);
     }
     // `API_TIMEOUT` is about the host in `API_URL`, and `CATALOG_HTTP_TIMEOUT` about that in `CATALOG_BASE_URL`.
-    for (other, value) in &settings.program.variables {
+    for (other, value) in &settings.named {
         let other = words(other);
         let other: Vec<&str> = other.iter().map(|word| &**word).collect();
         if let Some((last, before)) = other.split_last()
@@ -298,6 +315,26 @@ impl Reader<'_> {
         (time > 0.0).then(|| Sourced::new(time, origin))
     }
 
+    /// A timeout as the model has it: with the other unit that it may be in, if that would be a usual time, too.
+    fn written(&self, variable: &Variable, time: f64) -> String {
+        let number = self.settings.text(variable.value).parse::<f64>().ok();
+        match number.filter(|number| variable.unit.is_none() && (20.0..=600.0).contains(number)) {
+            Some(number) => {
+                let other = if number * 1e6 < time {
+                    number * 1e6
+                } else {
+                    number * 1e9
+                };
+                one_of(
+                    duration(time),
+                    duration(other),
+                    &format!("the unit of {}", variable.name),
+                )
+            }
+            None => duration(time),
+        }
+    }
+
     /// The numbers of processes and threads, where the server's own settings do not give them.
     fn workers(&self, runtime: &mut Runtime) {
         let blocks = runtime.blocks.as_ref().is_none_or(|blocks| blocks.value);
@@ -321,11 +358,7 @@ impl Reader<'_> {
     fn pools(&self, runtime: &mut Runtime) {
         let mut targets: Vec<&Target> = Vec::new();
         for variable in &self.variables {
-            let is_pool = matches!(
-                variable.kind,
-                Kind::PoolSize | Kind::PoolWait | Kind::Overflow
-            );
-            if is_pool && !targets.contains(&&variable.target) {
+            if variable.kind.is_of_pool() && !targets.contains(&&variable.target) {
                 targets.push(&variable.target);
             }
         }
@@ -338,8 +371,14 @@ impl Reader<'_> {
                     .number(more)
                     .map(|more| Sourced::new(base.value + more.value, base.origin));
             }
+            let is_sized_database = size.is_some() && *target == Target::Database;
+            let connecting = || {
+                self.find(Kind::ConnectionWait, target)
+                    .filter(|_| is_sized_database)
+            };
             let max_wait = self
                 .find(Kind::PoolWait, target)
+                .or_else(connecting)
                 .and_then(|wait| self.time(wait));
             let to = match target {
                 Target::Callee(to) => Some(to.clone()),
@@ -365,6 +404,16 @@ impl Reader<'_> {
         let service = system.service(from);
         let mut callees: Vec<String> = service.callees.iter().map(|to| to.value.clone()).collect();
         callees.extend(service.calls().map(|(to, _)| to.to_owned()));
+        // The calls that Spring's properties name are not known yet.
+        for variable in self
+            .variables
+            .iter()
+            .filter(|variable| variable.name.contains('.'))
+        {
+            if let Target::Callee(to) = &variable.target {
+                callees.push(to.clone());
+            }
+        }
         callees.sort();
         callees.dedup();
         for to in callees {
@@ -405,7 +454,11 @@ impl Reader<'_> {
                 && let Some(time) = self.time(variable)
             {
                 let origin = origin(variable, time.origin);
-                settings.timeout(Slot::AttemptTimeout, Some(duration(time.value)), origin);
+                settings.timeout(
+                    Slot::AttemptTimeout,
+                    Some(self.written(variable, time.value)),
+                    origin,
+                );
             }
             if !settings.layers.is_empty() {
                 system.settings.push(settings);

@@ -1,10 +1,12 @@
 //! Pools of connections whose software is known: Spring's, PgBouncer's, and those set in connection strings.
 
 use super::super::addresses::addresses;
-use super::super::units::{letters, nanos};
+use super::super::tree::Node;
+use super::super::units::{letters, nanos, positive};
 use super::program::Settings;
 use super::texts;
 use crate::runtime::{Pool, Runtime};
+use crate::settings::{CallSettings, Slot};
 use crate::system::{Origin, Sourced, System};
 
 struct Library {
@@ -88,6 +90,38 @@ pub(super) fn add(settings: &Settings, runtime: &mut Runtime, system: &mut Syste
     }
 }
 
+/// PostgreSQL's `statement_timeout`, as the server or a connection string sets it.
+pub(super) fn statement_timeouts(settings: &Settings) -> Vec<CallSettings> {
+    let own = &settings.program.service;
+    let mut all = Vec::new();
+    let mut add = |mut calls: CallSettings, text: &str, value: &Node| {
+        calls.timeout(Slot::AttemptTimeout, positive(text, 1e6), value.origin());
+        all.push(calls);
+    };
+    if settings.has_format(texts::POSTGRESQL) || settings.is_image(&["postgres"]) {
+        let set = settings.find("POSTGRESQL_", &["statement_timeout"]);
+        set.inspect(|(_, value)| add(CallSettings::to(own), &settings.text(value), value));
+    }
+    for (_, value) in &settings.program.variables {
+        let text = value.peek().replace("%3D", "=");
+        let time = text
+            .split_once("statement_timeout=")
+            .and_then(|(_, rest)| rest.split(['&', ' ', '%', ';']).next());
+        if let (Some(time), Some(to)) = (time, callee(&text, settings.files)) {
+            add(CallSettings::between(own, &to), time, value);
+        }
+    }
+    all.retain(|calls| !calls.layers.is_empty());
+    all
+}
+
+fn callee(address: &str, files: &super::Files) -> Option<String> {
+    let mut hosts = addresses(address).into_iter();
+    hosts
+        .find_map(|(host, _)| files.service(host.as_ref()))
+        .map(str::to_owned)
+}
+
 /// The pool that the parameters of a connection string describe.
 pub(crate) fn in_address(text: &str, origin: Origin, files: &super::Files) -> Option<Pool> {
     let parameters = text
@@ -108,10 +142,8 @@ pub(crate) fn in_address(text: &str, origin: Origin, files: &super::Files) -> Op
         let (_, bare) = WAITS.iter().find(|(known, _)| known == name)?;
         nanos(value, *bare).filter(|wait| *wait > 0.0)
     });
-    let hosts = addresses(text);
-    let to = hosts.iter().find_map(|(address, _)| files.service(address));
     Some(Pool {
-        to: to.map(str::to_owned),
+        to: callee(text, files),
         size: Some(Sourced::new(size, origin.clone())),
         max_wait: wait.map(|wait| Sourced::new(wait, origin)),
     })

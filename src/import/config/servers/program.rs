@@ -4,6 +4,7 @@ use super::super::Caller;
 use super::super::files::{Files, file_name};
 use super::super::tree::{Node, Value};
 use super::super::units::{letters, nanos};
+use super::super::unread::{harmless, note_unread};
 use super::{command, table, texts};
 use crate::system::{Sourced, System};
 
@@ -17,6 +18,9 @@ const OPTIONS: [&str; 7] = [
     "POSTGRESQL_EXTRA_FLAGS",
     "MYSQL_EXTRA_FLAGS",
 ];
+
+/// The sections of Spring's settings that are not an application's own.
+const FRAMEWORK: &str = "spring server resilience4j feign management logging eureka";
 
 /// The main container of a service.
 #[derive(Clone)]
@@ -97,10 +101,12 @@ pub(super) struct Settings<'a> {
     pub(super) files: &'a Files,
     /// The words of the command that keeps running.
     words: Vec<String>,
-    options: Vec<(String, Node)>,
+    pub(super) options: Vec<(String, Node)>,
     own: Vec<&'a Caller>,
     /// The values in its files by their paths, without punctuation.
     keys: Vec<(String, &'a Node)>,
+    /// Its variables, and the properties that a Spring application has for itself: only their names tell what they are.
+    pub(super) named: Vec<(String, &'a Node)>,
 }
 
 impl<'a> Settings<'a> {
@@ -111,10 +117,23 @@ impl<'a> Settings<'a> {
             words: Vec::new(),
             options: Vec::new(),
             keys: Vec::new(),
+            named: program
+                .variables
+                .iter()
+                .map(|(name, value)| (name.clone(), value))
+                .collect(),
             own,
         };
         for file in &settings.own {
-            flatten(String::new(), &file.document, &mut settings.keys);
+            let mut keys = Vec::new();
+            flatten("", &file.document, &mut keys);
+            for (path, value) in keys {
+                settings.keys.push((letters(&path), value));
+                let section = path.split('.').next().unwrap_or_default();
+                if file.format.has_profiles && !FRAMEWORK.split(' ').any(|known| known == section) {
+                    settings.named.push((path, value));
+                }
+            }
         }
         let further = OPTIONS.iter().filter_map(|name| settings.variable(name));
         let further = settings.split(further);
@@ -239,6 +258,19 @@ impl<'a> Settings<'a> {
         found.first().copied()
     }
 
+    /// Lists the long options of a server that nothing has read.
+    pub(super) fn note_unread_options(&self, system: &mut System) {
+        let long = self
+            .options
+            .iter()
+            .filter(|(name, _)| name.starts_with("--") || !name.starts_with('-'));
+        let options =
+            long.map(|(name, value)| (name.trim_start_matches('-').to_owned(), value.clone()));
+        let options = Node::new(0, Value::Map(options.collect()));
+        options.dismiss(harmless::SERVERS);
+        note_unread(&options, system);
+    }
+
     /// A value with the variables in it replaced.
     pub(super) fn text(&self, value: &Node) -> String {
         let value_of = |name: &str| {
@@ -282,11 +314,11 @@ impl<'a> Settings<'a> {
     }
 }
 
-fn flatten<'a>(path: String, node: &'a Node, keys: &mut Vec<(String, &'a Node)>) {
+fn flatten<'a>(path: &str, node: &'a Node, keys: &mut Vec<(String, &'a Node)>) {
     for (key, value) in node.entries() {
-        flatten(path.clone() + &letters(key), value, keys);
+        flatten(format!("{path}.{key}").trim_start_matches('.'), value, keys);
     }
     if matches!(node.value, Value::Text(_)) {
-        keys.push((path, node));
+        keys.push((path.to_owned(), node));
     }
 }

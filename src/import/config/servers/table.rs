@@ -298,7 +298,7 @@ static SERVERS: [Server; 20] = [
             "deno",
         ],
         images: &["node"],
-        marks: &["NODE_ENV", "NODE_OPTIONS"],
+
         processes: count(
             &[
                 "$WEB_CONCURRENCY",
@@ -400,6 +400,13 @@ pub(super) fn server(settings: &Settings) -> Option<(&'static Server, Origin)> {
         .filter_map(|sign| SERVERS.iter().find(|server| sign(server)));
     if let Some(server) = found.next() {
         return Some((server, Origin::Default(server.name.into())));
+    }
+    // Services of other languages may share a file of variables with this one.
+    if settings.has_any("NODE_ENV") || settings.has_any("NODE_OPTIONS") {
+        let node = SERVERS
+            .iter()
+            .find(|server| server.programs.contains(&"node"))?;
+        return Some((node, Origin::assumed("its variables are those of Node.js")));
     }
     let is_spring = settings.has_any("spring.datasource") || settings.has_any("spring.jpa");
     let why = "Spring applications with JDBC mostly run in Tomcat";

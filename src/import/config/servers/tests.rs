@@ -247,3 +247,48 @@ fn variables_give_timeouts_and_retries_of_a_callee() {
         assert_eq!(layers(variables, to), right, "{variables}");
     }
 }
+
+#[test]
+fn other_places_have_timeouts_too() {
+    let spring =
+        "spring.application.name: web\napp.shelf: {url: 'http://stock', read-timeout: 2s}\n";
+    for (keys, files, right) in [
+        (
+            "image: a",
+            &[("application.yml", spring)][..],
+            "stock timeout: 2s",
+        ),
+        (
+            "image: a, environment: {A: 'postgres://db/x?options=-c%20statement_timeout%3D300'}",
+            &[],
+            "db timeout: 300ms",
+        ),
+        (
+            "image: postgres, command: -c statement_timeout=4s",
+            &[],
+            "web timeout: 4s",
+        ),
+        (
+            "image: a, environment: {STOCK_URL: 'http://stock', STOCK_TIMEOUT: 30}",
+            &[],
+            "stock timeout: {assumed: 30s, or: [30ms], see: \"the unit of STOCK_TIMEOUT\"}",
+        ),
+    ] {
+        let settings = of_container(keys, files).settings;
+        let found = settings
+            .iter()
+            .map(|one| format!("{} {}", one.to, one.layers[0].1.value));
+        assert_eq!(found.collect::<Vec<_>>(), [right], "{keys}");
+    }
+}
+
+#[test]
+fn options_that_nothing_reads_are_listed() {
+    let notes = of_container("command: gunicorn -w 4 --timeout 30 --bind :80 a", &[]).notes;
+    assert!(
+        notes
+            .iter()
+            .any(|note| note.text.ends_with("(line): `timeout` (2)")),
+        "{notes:?}"
+    );
+}

@@ -169,6 +169,14 @@ fn evaluated(expression: &str, earlier: &[(String, Node)]) -> String {
         ([word], false, false) => known(word),
         ([name], true, false) => format!("${{{name}}}"),
         ([name, default], true, false) => format!("${{{name}:-{}}}", known(default)),
+        // A default that is computed is unknown.
+        ([name, ..], true, _)
+            if !expression
+                .trim_end()
+                .ends_with(|c: char| c.is_ascii_digit()) =>
+        {
+            format!("${{{name}}}")
+        }
         _ => expression.trim_matches(['"', '\'']).to_owned(),
     }
 }

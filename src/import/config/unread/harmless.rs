@@ -36,7 +36,7 @@ pub(crate) const ENVOY: &str = "admin node access_log tracing stats_sinks stats_
     traffic_direction start_child_span use_remote_address transport_api_version track_remaining http_health_check tcp_health_check grpc_health_check";
 
 pub(crate) const SPRING: &str = "logging management info springdoc eureka.client eureka.instance server.port server.servlet \
-    server.error server.ssl spring.application spring.profiles spring.config spring.main.banner-mode \
+    server.error server.ssl spring.application.name spring.profiles spring.config spring.main.banner-mode \
     spring.main.allow* spring.output spring.jackson spring.messages spring.thymeleaf spring.security spring.flyway \
     spring.liquibase spring.sql spring.devtools spring.zipkin spring.sleuth spring.jpa.hibernate spring.jpa.show-sql \
     spring.jpa.database* spring.cloud.config username password driver-class-name pool-name routes.id globalcors \
@@ -47,7 +47,9 @@ pub(crate) const DOTNET: &str = "Logging Serilog NLog AllowedHosts ApplicationIn
     Swagger* OpenApi AzureAd ConnectionStrings Transforms UpstreamPathTemplate DownstreamScheme BaseUrl $schema";
 
 pub(crate) const SERVERS: &str = "bind listen* port socket http http-socket module callable chdir uid gid user group pidfile \
-    accesslog errorlog log* access* auth* admin_users";
+    host require import reload* preload* proxy-headers forwarded-allow-ips root-path app-dir factory name \
+    capture-output error-log* no-access-log worker-tmp-dir wsgi* master vacuum die-on-term enable-threads config* ini \
+    character-set* collation* default-authentication-plugin requirepass accesslog errorlog log* access* auth* admin_users";
 
 /// How directives of HAProxy and nginx begin.
 pub(super) const DIRECTIVES: [&str; 30] = [

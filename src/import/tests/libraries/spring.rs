@@ -1,15 +1,8 @@
 //! Settings of Spring applications as teams keep them: profiles, shared files, properties that refer to others. The files
 //! are invented.
 
-mod common;
-
-use common::imported;
-
-fn has(model: &str, lines: &[&str]) {
-    for line in lines {
-        assert!(model.contains(line), "{line} is missing:\n{model}");
-    }
-}
+use crate::common::{imported, imported_bytes};
+use crate::{has, layers, layers_of};
 
 #[test]
 fn only_active_profiles_count() {
@@ -107,4 +100,61 @@ fn an_application_without_calls_is_a_service() {
         "spring: {jpa: {open-in-view: false}}",
     )]);
     has(&model, &["target: shop.request"]);
+}
+
+#[test]
+fn properties_are_read_as_spring_reads_them() {
+    const KEY: &str = "resilience4j.retry.instances.stock.max-attempts";
+    for text in [
+        format!("{KEY}=5\n#---\nspring.config.activate.on-profile=test\n{KEY}=1\n"),
+        format!(
+            "{KEY}=1\nspring.profiles.active=eu\n#---\nspring.config.activate.on-profile=eu & !test\n{KEY}=5\n"
+        ),
+        format!("{KEY}=\\\n   5\n"),
+        format!("{KEY} : \\u0035\n"),
+        format!(
+            "{KEY}=${{TRIES:${{app.tries:1}}}}\napp.tries=5\napp.loop=${{app.loop}}${{app.other}}\napp.other=${{app.loop}}\n"
+        ),
+    ] {
+        assert_eq!(
+            layers("application.properties", &text),
+            ["retry: {preset: resilience4j, attempts: 5}"],
+            "{text}"
+        );
+    }
+    let latin = [b"# Gr\xf6\xdfe\n", KEY.as_bytes(), b"=5\n"].concat();
+    has(
+        &imported_bytes("application.properties", &latin),
+        &["attempts: 5"],
+    );
+    let routes = "spring.cloud.gateway.routes[0].uri=http://stock\nspring.cloud.gateway.routes[0].filters[0]=Retry=4\n";
+    assert!(layers("gate.properties", routes)[0].starts_with("retry: {attempts: 5"));
+}
+
+#[test]
+fn a_container_sets_profiles_and_values_over_the_files() {
+    let compose = "services:
+  shop: {build: shop, command: --spring.profiles.active=prod, environment: {WAIT: 70ms, RESILIENCE4J_BULKHEAD_INSTANCES_STOCK_MAXCONCURRENTCALLS: 3}}
+  stock: {image: stock}";
+    let base = "spring.application.name: shop\nresilience4j:\n  retry.instances.stock: {maxAttempts: 2, waitDuration: '${WAIT:1s}'}\n  \
+                bulkhead.instances.stock.max-concurrent-calls: 9";
+    let (model, _) = imported(&[
+        ("compose.yaml", compose),
+        (
+            "shop/application-prod.yml",
+            "resilience4j.retry.instances.stock.max-attempts: 4",
+        ),
+        (
+            "shop/application-staging.yml",
+            "resilience4j.retry.instances.stock.max-attempts: 7",
+        ),
+        ("shop/application.yml", base),
+    ]);
+    assert_eq!(
+        layers_of(&model),
+        [
+            "retry: {preset: resilience4j, attempts: 4, backoff: 70ms}",
+            "bulkhead: {max_concurrent: 3}"
+        ]
+    );
 }

@@ -1,14 +1,7 @@
 //! Settings of .NET applications, with nothing else or beside other files. The files are invented.
 
-mod common;
-
-use common::imported;
-
-fn has(model: &str, lines: &[&str]) {
-    for line in lines {
-        assert!(model.contains(line), "{line} is missing:\n{model}");
-    }
-}
+use crate::common::imported;
+use crate::{has, layers};
 
 #[test]
 fn settings_alone_give_the_services_at_their_addresses() {
@@ -110,7 +103,7 @@ fn gateways_in_json_have_routes_like_other_proxies() {
             "  stock:\n    instances: 2",
             "balancer: round_robin  # declared",
             "timeout: 20s",
-            "timeout: 100s  # assumed: YARP's default",
+            "timeout: 100s  # default: YARP 2.3",
             "bulkhead: {max_concurrent: 30",
             "{call: stock.request, policy: to-stock}",
         ],
@@ -124,9 +117,10 @@ fn gateways_in_json_have_routes_like_other_proxies() {
     has(
         &model,
         &[
-            "circuit_breaker: {preset: polly, window: {consecutive: 3}, open_for: 5s}",
+            "window: {assumed: {consecutive: 3}, or: [{time: 30s}]",
+            "minimum_calls: 3, open_for: 5s}",
             "timeout: 2s",
-            "timeout: 90s  # assumed: Ocelot's default",
+            "timeout: 90s  # default: Ocelot 25",
             "choose:",
             "call: users.request",
         ],
@@ -141,4 +135,49 @@ fn settings_without_calls_describe_a_service() {
     )];
     let (model, _) = imported(&files);
     has(&model, &["target: Shop-Api.request"]);
+}
+
+#[test]
+fn the_standard_handler_keeps_the_defaults_that_are_not_set() {
+    for (options, right) in [
+        (
+            r#""Retry": {"MaxRetryAttempts": 5, "Delay": "00:00:01"}"#,
+            "retry: {preset: dotnet, attempts: 6, backoff: {exponential: {initial: 1s}}}",
+        ),
+        (
+            r#""Retry": {"BackoffType": "Linear", "UseJitter": false}"#,
+            "retry: {preset: dotnet, backoff: {linear: {initial: 2s}}, jitter: none}",
+        ),
+        (
+            r#""CircuitBreaker": {"FailureRatio": 1.0}"#,
+            "circuit_breaker: {preset: dotnet, failure_rate: 100%}",
+        ),
+        (
+            r#""RateLimiter": {"DefaultRateLimiterOptions": {"PermitLimit": 10}}"#,
+            "bulkhead: {max_concurrent: 10, queue: 0}",
+        ),
+    ] {
+        let text = format!(
+            r#"{{"ApiClient": {{"AttemptTimeout": {{"Timeout": "00:00:02"}}, {options}}}}}"#
+        );
+        let layers = layers("appsettings.json", &text);
+        assert!(
+            layers.iter().any(|layer| layer == right) && layers[0].starts_with("bulkhead"),
+            "{layers:?}"
+        );
+    }
+}
+
+#[test]
+fn ocelot_has_new_names_and_no_balancer_by_default() {
+    let text = r#"{"Routes": [{"DownstreamPathTemplate": "/a", "QoSOptions": {"Timeout": 2000, "MinimumThroughput": 3},
+        "DownstreamHostAndPorts": [{"Host": "api1", "Port": 80}, {"Host": "api2", "Port": 80}]}],
+        "GlobalConfiguration": {"QoSOptions": {"Timeout": 9000, "BreakDuration": 10000, "FailureRatio": 0.5, "SamplingDuration": 4000}}}"#;
+    let (model, _) = imported(&[("ocelot.json", text)]);
+    let breaker =
+        "{preset: polly, window: {time: 4s}, minimum_calls: 3, failure_rate: 50%, open_for: 10s}";
+    has(
+        &model,
+        &["timeout: 2s", breaker, "  api:\n    instances: 1"],
+    );
 }

@@ -1,0 +1,52 @@
+//! What the container of a Spring application sets over its files.
+
+use super::super::files::Files;
+use super::super::tree::Node;
+use super::super::units::letters;
+use super::program::Settings;
+
+/// Options and variables, by their names without punctuation; the first of a name counts.
+pub(crate) struct Overrides<'a> {
+    options: Vec<(String, Node)>,
+    variables: Option<Vec<(String, &'a Node)>>,
+}
+
+impl<'a> Overrides<'a> {
+    pub(crate) fn of(service: &str, files: &'a Files) -> Self {
+        let program = files
+            .programs
+            .iter()
+            .find(|program| program.service == service);
+        let options = program.map(|program| Settings::new(program, Vec::new(), files).options);
+        let options = options.into_iter().flatten().rev();
+        let variables = program.map(|program| {
+            program
+                .variables
+                .iter()
+                .map(|(name, value)| (letters(name), value))
+        });
+        Self {
+            options: options
+                .map(|(name, value)| (letters(&name), value))
+                .collect(),
+            variables: variables.map(Iterator::collect),
+        }
+    }
+
+    pub(crate) fn has_container(&self) -> bool {
+        self.variables.is_some()
+    }
+
+    /// The value of a property in any spelling: `a.max-size` is also `A_MAXSIZE` and `-Da.maxSize`.
+    pub(crate) fn get(&self, path: &str) -> Option<&Node> {
+        let path = letters(path);
+        let options = self.options.iter().map(|(name, value)| (name, value));
+        let variables = self
+            .variables
+            .iter()
+            .flatten()
+            .map(|(name, value)| (name, *value));
+        let found = options.chain(variables).find(|(name, _)| **name == path);
+        found.map(|(_, value)| value)
+    }
+}

@@ -1,0 +1,31 @@
+//! The settings of applications and their libraries. The files are invented; what they should give is from the sources
+//! that docs/import/libraries.md names.
+
+#[path = "../common/mod.rs"]
+mod common;
+mod dotnet;
+mod grpc;
+mod resilience4j;
+mod spring;
+mod unread;
+
+fn has(model: &str, lines: &[&str]) {
+    for line in lines {
+        assert!(model.contains(line), "{line} is missing:\n{model}");
+    }
+}
+
+/// The layers of all policies that one file gives, without their comments.
+fn layers(name: &str, text: &str) -> Vec<String> {
+    layers_of(&common::imported(&[(name, text)]).0)
+}
+
+fn layers_of(model: &str) -> Vec<String> {
+    let section = model
+        .lines()
+        .skip_while(|line| *line != "policies:")
+        .skip(1);
+    let section = section.take_while(|line| line.starts_with(' '));
+    let layers = section.filter_map(|line| line.trim().strip_prefix("- ")?.split("  #").next());
+    layers.map(str::to_owned).collect()
+}
