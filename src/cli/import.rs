@@ -3,8 +3,8 @@
 use crate::exit::Exit;
 use crate::quantities::Rate;
 use crate::{input, terminal};
-use import::{Imported, Options, Source};
-use std::fs::{self, File, OpenOptions};
+use import::{Imported, Importer, Options, Source};
+use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use study::shell_line;
@@ -34,6 +34,10 @@ pub(crate) struct ImportArgs {
     /// Concurrent requests per instance, for services whose files do not say.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     workers: Option<u32>,
+
+    /// Read only this namespace of Kubernetes; may be repeated [default: all].
+    #[arg(long, value_name = "NAME", value_delimiter = ',')]
+    namespace: Vec<String>,
 }
 
 /// Files in folders are read if they end like one of these.
@@ -81,7 +85,12 @@ pub(crate) fn import(args: &ImportArgs) -> Result<Exit, Exit> {
     }
     let name = name(out.or(args.files.first().map(|file| &**file)));
     let rate = args.rate.map(|rate| rate.0);
-    let Imported { model, notes, .. } = read(&args.files, name, rate, args.workers)?;
+    let options = Options {
+        name,
+        rate,
+        workers: args.workers,
+    };
+    let Imported { model, notes, .. } = read(&args.files, &options, &args.namespace)?;
     for note in &notes {
         terminal::eprint(&format!("note: {}: {}\n", note.about, note.text));
     }
@@ -104,9 +113,8 @@ pub(crate) fn import(args: &ImportArgs) -> Result<Exit, Exit> {
 /// What these files and folders describe.
 pub(crate) fn read(
     named: &[PathBuf],
-    name: String,
-    rate: Option<f64>,
-    workers: Option<u32>,
+    options: &Options,
+    namespaces: &[String],
 ) -> Result<Imported, Exit> {
     let files = files(named)?;
     let mut contents = Vec::new();
@@ -128,12 +136,17 @@ pub(crate) fn read(
             content: &mut **content,
             found: *found,
         });
-    let options = Options {
-        name,
-        rate,
-        workers,
-    };
-    import::import(sources.collect(), &options).map_err(Exit::bad_input)
+    let importer = Importer::new(options).open_with(&open);
+    let importer = namespaces.iter().fold(importer, Importer::namespace);
+    importer.import(sources.collect()).map_err(Exit::bad_input)
+}
+
+/// Opens a file that another one refers to. A pipe or a device might never end.
+fn open(path: &str) -> io::Result<Box<dyn BufRead>> {
+    if !fs::metadata(path)?.is_file() {
+        return Err(io::Error::other("it is not a plain file"));
+    }
+    Ok(Box::new(BufReader::new(File::open(path)?)))
 }
 
 /// The files that were named, and those in folders that were named, by name; with whether it was found in a folder.
@@ -197,14 +210,26 @@ fn name(file: Option<&Path>) -> String {
     }
 }
 
+/// Writes the whole model or nothing, and replaces no file.
 fn write(out: &Path, model: &str) -> Result<(), Exit> {
-    let file = OpenOptions::new().write(true).create_new(true).open(out);
-    let written = file.and_then(|mut file| file.write_all(model.as_bytes()));
-    written.map_err(|error| Exit::Failed(format!("cannot write `{}`: {error}", out.display())))
+    let part = out.with_file_name(format!(".stormglass-{}.part", std::process::id()));
+    let written = File::create_new(&part).and_then(|mut file| {
+        file.write_all(model.as_bytes())?;
+        file.sync_all()
+    });
+    let placed = written.and_then(|()| match fs::hard_link(&part, out) {
+        // Some file systems have no links.
+        Err(error) if error.kind() != ErrorKind::AlreadyExists => fs::rename(&part, out),
+        linked => linked,
+    });
+    // An error while removing the rest would not help the user.
+    let _ = fs::remove_file(&part);
+    placed.map_err(|error| Exit::Failed(format!("cannot write `{}`: {error}", out.display())))
 }
 
 fn unreadable(path: &Path, error: &io::Error) -> Exit {
-    let message = format!("cannot read `{}`: {error}", path.display());
+    let path = path.to_string_lossy().replace(char::is_control, "\u{fffd}");
+    let message = format!("cannot read `{path}`: {error}");
     match error.kind() {
         ErrorKind::NotFound | ErrorKind::PermissionDenied => Exit::bad_input(message),
         _ => Exit::Failed(message),

@@ -24,7 +24,7 @@ pub(crate) struct Traced {
 
 /// Finds the workloads of the model `file` in traces.
 pub(crate) fn traced(model: &Model, file: &Path, traces: &[PathBuf]) -> Result<Vec<Traced>, Exit> {
-    let measured = import::read(traces, String::new(), None, None)?.measured;
+    let measured = import::read(traces, &Default::default(), &[])?.measured;
     let mut found = Vec::new();
     for workload in &model.workloads {
         let service = &model.services[workload.target.service];

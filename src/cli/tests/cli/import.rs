@@ -19,10 +19,7 @@ fn folders_are_read_recursively_and_unknown_files_reported() {
             "chart/templates/web.yaml",
             "replicas: {{ .Values.count }}".into(),
         ),
-        (
-            "postgres/postgresql.conf",
-            "max_connections = 100\nlisten = 'a: b: c'".into(),
-        ),
+        ("tools/editor.conf", "width = 100\nkeys = 'a: b: c'".into()),
         ("node_modules/other/deployment.yaml", deployment("other")),
         (".github/deployment.yaml", deployment("hidden")),
     ] {
@@ -42,11 +39,35 @@ fn folders_are_read_recursively_and_unknown_files_reported() {
     let (printed, _) = stormglass(dir.path(), "import . --out -", 0);
     assert_eq!(printed, model);
     assert!(!dir.path().join("-").exists());
-    let unknown = "note: ./k8s/kustomization.yaml, ./postgres/postgresql.conf: left out: ";
-    assert!(notes.contains(unknown), "{notes}");
+    assert!(notes.contains("`kubectl kustomize ./k8s | "), "{notes}");
+    assert!(notes.contains("./tools/editor.conf: left out: "), "{notes}");
     let template = "note: ./chart/templates/web.yaml:1: left out: this is a Helm template";
     assert!(notes.contains(template), "{notes}");
     // A file that is named must be known.
-    let (_, error) = stormglass(dir.path(), "import k8s/kustomization.yaml k8s", 2);
+    let (_, error) = stormglass(dir.path(), "import tools/editor.conf k8s", 2);
     assert!(error.contains("nothing in it is recognised"), "{error}");
+}
+
+#[test]
+fn files_beside_a_compose_file_are_read_and_only_the_model_is_written() {
+    let dir = folder(&[
+        ("compose.yaml", "services: {web: {image: a, scale: $N}}"),
+        (".env", "N=4"),
+    ]);
+    stormglass(dir.path(), "import compose.yaml --out shop.yaml", 0);
+    let model = fs::read_to_string(dir.path().join("shop.yaml")).unwrap();
+    assert!(model.contains("instances: 4 "), "{model}");
+    assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 3);
+}
+
+#[test]
+fn one_namespace_can_be_chosen() {
+    let web = |namespace: &str, replicas: u32| {
+        format!(
+            "---\n{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: web, namespace: {namespace}}}, spec: {{replicas: {replicas}}}}}\n"
+        )
+    };
+    let dir = folder(&[("k8s.yaml", &(web("prod", 10) + &web("staging", 1)))]);
+    let (model, _) = stormglass(dir.path(), "import k8s.yaml --namespace prod", 0);
+    assert!(model.contains("  web:\n    instances: 10 "), "{model}");
 }
