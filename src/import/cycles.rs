@@ -1,14 +1,14 @@
 //! Cycles of calls that would never end. Configuration has them where services know each other's addresses; traces
 //! only with parts of other traces, or repeated identifiers.
 
-use crate::sorted_map::SortedMap;
 use crate::system::{Step, System};
+use std::collections::{BTreeMap, BTreeSet};
 
 type EndpointName = (String, String);
 
 /// Leaves out the calls that close a cycle from which no request would come back.
 pub(crate) fn cut(system: &mut System) {
-    let mut positions: SortedMap<EndpointName, usize> = SortedMap::default();
+    let mut positions: BTreeMap<EndpointName, usize> = BTreeMap::new();
     let mut calls = Vec::new();
     for service in &system.services {
         for endpoint in &service.endpoints {
@@ -48,7 +48,7 @@ fn always_runs(step: &Step) -> bool {
 /// The calls that lead back to an endpoint on the way to them, found depth first.
 fn closing(
     calls: &[Vec<EndpointName>],
-    positions: &SortedMap<EndpointName, usize>,
+    positions: &BTreeMap<EndpointName, usize>,
 ) -> Vec<(usize, EndpointName)> {
     #[derive(Clone, Copy, PartialEq)]
     enum CycleSearch {
@@ -110,12 +110,13 @@ fn remove(steps: &mut Vec<Step>, to: &EndpointName) {
 
 /// The links of each service, without those that would send a request in a cycle.
 pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
-    let mut positions: SortedMap<String, usize> = SortedMap::default();
+    let mut positions: BTreeMap<String, usize> = BTreeMap::new();
     for (at, service) in system.services.iter().enumerate() {
         positions.insert(service.name.clone(), at);
     }
     let mut kept: Vec<Vec<usize>> = vec![Vec::new(); system.services.len()];
     let mut names: Vec<Vec<String>> = vec![Vec::new(); system.services.len()];
+    let mut is_called = vec![false; system.services.len()];
     // What a proxy passes on is certain; what others are told of may be for their start only.
     let mut links = Vec::new();
     for (from, service) in system.services.iter().enumerate() {
@@ -129,13 +130,15 @@ pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
         let Some(place) = positions.get(&to) else {
             continue;
         };
-        if leads_to(&kept, *place, from) {
+        // Only a service that is called can be reached again.
+        if (is_called[from] || from == *place) && leads_to(&kept, *place, from) {
             let text = format!(
                 "refers to {to}, which calls it back: this call would create a cycle, and is left out"
             );
             system.note(system.services[from].name.clone(), text);
         } else {
             kept[from].push(*place);
+            is_called[*place] = true;
             names[from].push(to);
         }
     }
@@ -143,13 +146,13 @@ pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
 }
 
 fn leads_to(links: &[Vec<usize>], from: usize, to: usize) -> bool {
-    let mut seen = vec![false; links.len()];
+    let mut seen = BTreeSet::new();
     let mut inside = vec![from];
     while let Some(at) = inside.pop() {
         if at == to {
             return true;
         }
-        if !std::mem::replace(&mut seen[at], true) {
+        if seen.insert(at) {
             inside.extend(&links[at]);
         }
     }

@@ -1,209 +1,217 @@
-//! Results of Prometheus' range queries (HTTP API v1): rates of requests over time.
+//! Answers of Prometheus' HTTP API v1: rates of requests over time, and the CPU that services use.
+
+mod profile;
+mod series;
 
 use super::files::Files;
 use super::tree::Node;
 use crate::system::{Origin, Rate, Recorded, Sourced, System};
-
-/// Labels that only metrics of requests have.
-const OF_REQUESTS: [&str; 12] = [
-    "method",
-    "handler",
-    "route",
-    "path",
-    "uri",
-    "endpoint",
-    "status",
-    "code",
-    "status_code",
-    "grpc_method",
-    "destination_service",
-    "destination_service_name",
-];
-/// Labels that name the service, the most specific first.
-const OF_SERVICE: [&str; 9] = [
-    "destination_service_name",
-    "destination_service",
-    "service_name",
-    "service",
-    "app",
-    "deployment",
-    "ingress",
-    "job",
-    "container",
-];
+use series::{Kind, Series};
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) fn recognises(document: &Node) -> bool {
-    document.at("data.resultType").exists()
+    document.at("data.resultType").exists() || document.get("errorType").exists()
 }
 
 pub(crate) fn add(_: usize, document: &Node, files: &Files, system: &mut System) {
     let result = document.at("data.result");
-    let is_moment = document.at("data.resultType").text() != Some("matrix");
-    if is_moment {
-        let text = "is an instant query: use `query_range` to get the load over time";
-        system.note_at(result.or(document), text);
+    if document.get("errorType").exists() {
+        let text = "is an error of Prometheus, and has no values: correct the query as it says";
+        return system.note_at(document, text);
     }
-    let query = document.get("query").str();
+    if result.items().is_empty() {
+        let text = "has no series: check the name of the metric and the range of time";
+        return system.note_at(document, text);
+    }
+    if document.at("data.resultType").text() != Some("matrix") {
+        let text = "is an instant query: use `query_range` to get the load over time";
+        system.note_at(result, text);
+    }
     let text = "`start` and `end` are not Prometheus keys: the timestamps of the values are used";
     system.note_if_set(document.get("start"), text);
-    let mut others = 0;
-    // Series that differ by method or status only are parts of one rate.
-    let mut sums: Vec<Sum<'_>> = Vec::new();
-    for series in result.items() {
-        let labels = series.get("metric");
-        let name = labels.get("__name__").text().unwrap_or(query);
-        let requests = OF_REQUESTS.iter().any(|label| labels.get(label).exists())
-            || ["request", "rps", "qps", "hits"]
-                .iter()
-                .any(|word| name.contains(word));
-        // A result without a name and without labels is the total of the query.
-        let all = labels.entries().is_empty() && query.is_empty();
-        if !(requests || all) {
-            others += 1;
-            continue;
+    for warning in document.get("warnings").items() {
+        system.note_at(warning, warning.str());
+    }
+    let (mut requests, mut cpu, mut others) = (Vec::new(), Vec::new(), 0);
+    for node in result.items() {
+        let series = Series::new(node, document.get("query").str(), system);
+        match series.kind {
+            _ if !files.is_chosen(series.label("namespace")) => {}
+            Kind::Requests => requests.push(series),
+            Kind::Cpu => cpu.push(series),
+            Kind::Other => others += 1,
         }
-        let mut points: Vec<(f64, f64)> = series
-            .get("values")
-            .items()
-            .iter()
-            .filter_map(point)
-            .collect();
-        points.extend(point(series.get("value")));
-        // Tables may begin with the newest row.
-        points.sort_by(|(a, _), (b, _)| a.total_cmp(b));
-        points.dedup_by(|(a, _), (b, _)| a == b);
-        let named = || {
-            OF_SERVICE
-                .iter()
-                .filter_map(|label| labels.get(label).text())
+    }
+    if others > 0 {
+        let text = format!(
+            "{others} series do not look like request rates or CPU usage, and are left out"
+        );
+        system.note_at(result, text);
+    }
+    add_requests(&counted_once(requests, system), files, system);
+    add_cpu(&counted_once(cpu, system), files, system);
+}
+
+/// Leaves out the series that count what others count, too, or what no user asked for.
+fn counted_once<'a>(mut all: Vec<Series<'a>>, system: &mut System) -> Vec<Series<'a>> {
+    let mut leave_out =
+        |all: &mut Vec<Series<'a>>, why: &str, is_meant: &dyn Fn(&Series<'_>) -> bool| {
+            if let Some(first) = all.iter().find(|series| is_meant(series)) {
+                system.note_at(first.node, format!("{why}: left out"));
+                all.retain(|series| !is_meant(series));
+            }
         };
-        let service = match files.hosts.is_empty() {
-            // Without other files, the services are those with rates.
-            true => named().next().map(crate::names::service),
-            false => (named().find_map(|name| files.service(name))).map(str::to_owned),
+    let why = "the buckets of a histogram below `+Inf` count a part of the same requests";
+    leave_out(&mut all, why, &|series| {
+        series.label("le").is_some_and(|le| le != "+Inf")
+    });
+    leave_out(&mut all, "probes and scrapes are not users", &|series| {
+        series.is_probe()
+    });
+    if all
+        .iter()
+        .any(|series| series.label("reporter") == Some("destination"))
+    {
+        let why = "Istio reports each request at both of its ends; the caller's";
+        leave_out(&mut all, why, &|series| {
+            series.label("reporter") == Some("source")
+        });
+    }
+    if all.iter().any(Series::is_of_container) {
+        let why = "the sums of pods and machines count their containers again";
+        leave_out(&mut all, why, &|series| {
+            series.label("id").or(series.label("pod")).is_some() && !series.is_of_container()
+        });
+    }
+    leave_out(
+        &mut all,
+        "the CPU of sidecars is not the service's",
+        &|series| series.is_of_sidecar(),
+    );
+    all
+}
+
+/// The series of each service; `None` for those that name no service. Of several metrics, the first counts.
+fn by_service<'s, 'a>(
+    all: &'s [Series<'a>],
+    files: &Files,
+    system: &mut System,
+) -> BTreeMap<Option<String>, Vec<&'s Series<'a>>> {
+    let mut services: BTreeMap<Option<String>, Vec<&Series<'_>>> = BTreeMap::new();
+    let names: BTreeSet<Option<&str>> = all.iter().map(Series::own_name).collect();
+    for series in all {
+        let service = match (series.service(files), series.own_name()) {
+            (Some(service), _) => Some(service),
+            (None, None) => None,
+            (None, Some(name)) if names.len() == 1 && series.kind == Kind::Requests => {
+                system.note(
+                    name,
+                    "is no service of the model: its rate is taken as that of the whole system",
+                );
+                None
+            }
+            (None, Some(name)) => {
+                system.note(name, "is no service of the model: its metrics are left out");
+                continue;
+            }
         };
-        if files.hosts.is_empty() {
+        let known = services.entry(service).or_default();
+        if known
+            .first()
+            .is_some_and(|first| first.label("__name__") != series.label("__name__"))
+        {
+            system.note_at(
+                series.node,
+                "another metric counts the same already: left out",
+            );
+        } else {
+            known.push(series);
+        }
+    }
+    services
+}
+
+/// Seconds, and the sum of the values at that time.
+fn sum(all: &[&Series<'_>]) -> Vec<(f64, f64)> {
+    let mut points: Vec<(f64, f64)> = all
+        .iter()
+        .flat_map(|series| series.points.clone())
+        .collect();
+    points.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+    let times = points.chunk_by(|(a, _), (b, _)| a == b);
+    times
+        .map(|same| (same[0].0, same.iter().map(|(_, value)| value).sum()))
+        .collect()
+}
+
+fn add_requests(all: &[Series<'_>], files: &Files, system: &mut System) {
+    let firsts = all.iter().filter_map(|series| series.points.first());
+    let start = firsts.map(|(at, _)| *at).fold(f64::INFINITY, f64::min);
+    let services = by_service(all, files, system);
+    let has_names = services.keys().any(Option::is_some);
+    for (service, parts) in services {
+        // Without other files, the services are those with rates.
+        if files.hosts.is_empty() && (service.is_some() || !has_names) {
             system
                 .service(service.as_deref().unwrap_or("service"))
                 .entry = true;
         }
-        if name.ends_with("_total") || name.ends_with("_count") {
-            let text = "is a counter: the model uses its increase per second";
-            system.note_at(series, text);
-            points = increases(&points);
-        }
-        match sums.iter_mut().find(|sum| sum.service == service) {
-            Some(sum) => sum.add(points),
-            None => sums.push(Sum {
-                service,
-                points,
-                first: series,
-            }),
-        }
-    }
-    let firsts = sums.iter().filter_map(|sum| sum.points.first());
-    let start = firsts.map(|(at, _)| *at).fold(f64::INFINITY, f64::min);
-    for sum in sums {
-        let rate = match *sum.points {
+        let rate = match &*sum(&parts) {
             [] => continue,
-            [(_, rate)] if is_moment => Rate::Constant(rate),
-            [_] => continue,
-            _ => profile(&sum.points, start),
+            [(_, rate)] => Rate::Constant(*rate),
+            points => profile::steps(points, start),
         };
-        system.recorded.push(Recorded {
-            service: sum.service,
-            rate: Sourced::new(rate, sum.first.origin()),
-        });
-    }
-    if others > 0 {
-        let text = format!(
-            "{others} series do not look like request rates by their labels, and are left out"
-        );
-        system.note_at(result, text);
+        let rate = Sourced::new(rate, parts[0].node.origin());
+        system.recorded.push(Recorded { service, rate });
     }
 }
 
-/// The time and the value in a pair.
-fn point(pair: &Node) -> Option<(f64, f64)> {
-    match pair.items() {
-        [at, value] => Some((at.number()?, value.number()?)),
-        _ => None,
-    }
-}
-
-/// The rate of a service, or of all if none is named: the sum of its series.
-struct Sum<'a> {
-    service: Option<String>,
-    /// Seconds, and requests per second.
-    points: Vec<(f64, f64)>,
-    first: &'a Node,
-}
-
-impl Sum<'_> {
-    /// Adds a series to the values of the same times.
-    fn add(&mut self, points: Vec<(f64, f64)>) {
-        for (at, value) in points {
-            match (self.points).binary_search_by(|(known, _)| known.total_cmp(&at)) {
-                Ok(place) => self.points[place].1 += value,
-                Err(place) => self.points.insert(place, (at, value)),
-            }
+fn add_cpu(all: &[Series<'_>], files: &Files, system: &mut System) {
+    for (service, parts) in by_service(all, files, system) {
+        let (points, first) = (sum(&parts), parts[0]);
+        let only = system
+            .services
+            .first()
+            .filter(|_| system.services.len() == 1);
+        let name = service.or(only.map(|service| service.name.clone()));
+        let Some(name) = name.filter(|_| !files.hosts.is_empty()) else {
+            let text = "is CPU usage of no known service: import it by service or pod, with traces or manifests";
+            system.note_at(first.node, text);
+            continue;
+        };
+        if points.is_empty() {
+            continue;
         }
-    }
-}
-
-/// The increase per second of a counter, which begins at zero again when its process does.
-fn increases(points: &[(f64, f64)]) -> Vec<(f64, f64)> {
-    let pairs = points.windows(2).filter(|pair| pair[1].0 > pair[0].0);
-    let rate = |pair: &[(f64, f64)]| {
-        let increase = if pair[1].1 < pair[0].1 {
-            pair[1].1
+        let mean = points.iter().map(|(_, cores)| cores).sum::<f64>() / points.len() as f64;
+        let origin = if first.is_guessed {
+            Origin::Assumed(format!("{} has CPU usage", first.node.location()))
         } else {
-            pair[1].1 - pair[0].1
+            first.node.origin()
         };
-        (pair[0].0, increase / (pair[1].0 - pair[0].0))
-    };
-    pairs.map(rate).collect()
-}
-
-/// A rate over time, with as few points as keep it within a twentieth. If it begins after the `start` of the file, its
-/// first value holds until then.
-fn profile(points: &[(f64, f64)], start: f64) -> Rate {
-    const MAX: usize = 60;
-    // If there are many points, means over equal times.
-    let each = points.len().div_ceil(MAX);
-    let means: Vec<(f64, f64)> = points
-        .chunks(each)
-        .map(|part| {
-            let mean = |value: fn(&(f64, f64)) -> f64| {
-                part.iter().map(value).sum::<f64>() / part.len() as f64
-            };
-            (part[0].0 - start, mean(|(_, rate)| *rate))
-        })
-        .collect();
-    let mut kept = vec![(0.0, means[0].1)];
-    for (at, next) in means.iter().enumerate().skip(1) {
-        let last = kept[kept.len() - 1];
-        let is_last = at + 1 == means.len();
-        if is_last || (next.1 - last.1).abs() > 0.05 * last.1.max(next.1) {
-            kept.push(*next);
-        }
+        system.service(&name).cpu_used = Some(Sourced::new(mean, origin));
     }
-    let length = points[points.len() - 1].0 - start;
-    Rate::Profile(kept, length)
 }
 
 /// Sets the rates of workloads to those recorded for their services, in proportion to the traces.
 pub(crate) fn apply(system: &mut System) {
-    for Recorded { service, rate } in std::mem::take(&mut system.recorded) {
+    let mut recorded = std::mem::take(&mut system.recorded);
+    // The rate of a service is more exact than its share of a total.
+    recorded.sort_by_key(|one| one.service.is_some());
+    let mut seen = BTreeSet::new();
+    for Recorded { service, rate } in recorded {
+        let about = service.clone().unwrap_or_else(|| "rates".into());
+        if !seen.insert(service.clone()) {
+            let text = format!(
+                "has a recorded rate already, so this one is left out ({})",
+                rate.origin.comment()
+            );
+            system.note(about, text);
+            continue;
+        }
         let of = |name: &str| service.as_deref().is_none_or(|service| service == name);
-        let all: f64 = system
-            .workloads
-            .iter()
-            .filter(|w| of(&w.service))
-            .map(|w| w.rate.value.mean())
-            .sum();
+        let own = system.workloads.iter().filter(|w| of(&w.service));
+        let all: f64 = own.map(|w| w.rate.value.mean()).sum();
         if all == 0.0 {
-            let about = service.unwrap_or_else(|| "rates".into());
             let text =
                 "has a recorded rate, and no workload: its callers decide how often it is called";
             system.note(about, text);
@@ -213,13 +221,48 @@ pub(crate) fn apply(system: &mut System) {
             if of(&workload.service) {
                 let share = workload.rate.value.mean() / all;
                 workload.rate = Sourced::new(rate.value.scaled(share), rate.origin.clone());
+                workload.users = None;
             }
         }
-        if let Rate::Profile(_, length) = rate.value {
-            let longest = system.length.get_or_insert((0.0, Origin::assumed("")));
-            if length > longest.0 {
-                *longest = (length, rate.origin);
-            }
+        if let Rate::Profile(_, length) = rate.value
+            && system
+                .length
+                .as_ref()
+                .is_none_or(|(longest, _)| length > *longest)
+        {
+            system.length = Some((length, rate.origin));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::config::Configuration;
+    use crate::system::System;
+
+    #[test]
+    fn the_cpu_of_a_service_is_the_sum_of_its_own_containers() {
+        let series = [
+            ("web-5d9c-a", "server", 0.25, 0.75),
+            ("web-5d9c-b", "server", 1.0, 1.0),
+            ("web-5d9c-b", "istio-proxy", 0.125, 0.125),
+            ("web-5d9c-b", "", 1.125, 1.125),
+            ("web-admin-7f-a", "server", 4.0, 4.0),
+        ];
+        let series = series.map(|(pod, container, first, second)| {
+            format!("{{metric: {{pod: {pod}, container: '{container}'}}, values: [[0, {first}], [60, {second}]]}}")
+        });
+        let answer = format!(
+            "data: {{resultType: matrix, result: [{}]}}",
+            series.join(", ")
+        );
+        let (mut configuration, mut system) = (Configuration::default(), System::default());
+        configuration.add("cpu.json", &answer).unwrap();
+        system.service("web");
+        system.service("web-admin");
+        configuration.finish(&mut system);
+        let used =
+            ["web", "web-admin"].map(|name| system.service(name).cpu_used.take().unwrap().value);
+        assert_eq!(used, [1.5, 4.0]);
     }
 }

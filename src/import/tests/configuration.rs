@@ -314,9 +314,9 @@ fn recorded_rates_are_the_load() {
     let answer = r#"{"status": "success", "data": {"resultType": "matrix", "result": [
       {"metric": {"service": "web", "method": "GET"}, "values": [[1000, "10"], [1060, "30"], [1120, "30.2"], [1180, "5"]]}]}}"#;
     let (model, _) = imported(&[("k8s.yaml", DEPLOYMENTS), ("rates.json", answer)]);
-    let rate = "[{at: 0s, rate: 10/s}, {at: 60s, rate: 30/s}, {at: 180s, rate: 5/s}]";
+    let rate = "[{at: 0s, rate: 10/s}, {at: 60s, rate: 30.1/s}, {at: 180s, rate: 5/s}]";
     assert!(model.contains(rate), "{model}");
-    assert!(model.contains("run: {duration: 180s}"), "{model}");
+    assert!(model.contains("run: {duration: 240s}"), "{model}");
 }
 
 #[test]
@@ -326,10 +326,7 @@ fn rates_are_sums_of_series_and_increases_of_counters() {
       {"metric": {"__name__": "http_requests_total", "service": "web", "method": "PUT"}, "values": [[0, "50"], [60, "110"], [120, "60"]]}]}}"#;
     let (model, notes) = imported(&[("k8s.yaml", DEPLOYMENTS), ("rates.json", answer)]);
     // 10/s and 1/s. The second counter began anew, and has counted 60 since.
-    assert!(
-        model.contains("rate: [{at: 0s, rate: 11/s}, {at: 60s, rate: 11/s}]"),
-        "{model}"
-    );
+    assert!(model.contains("rate: [{at: 0s, rate: 11/s}]"), "{model}");
     assert!(notes.contains("is a counter"), "{notes}");
 }
 
@@ -368,8 +365,8 @@ fn tables_of_grafana_are_the_load() {
 #[test]
 fn files_without_services_are_refused_with_the_reason() {
     assert!(refused(&[("notes.yaml", "a: 1\n")]).contains("nothing in it is recognised"));
-    let cpu = r#"{"data": {"resultType": "matrix", "result": [{"metric": {"pod": "a"}, "values": [[1, "0"], [2, "1"]]}]}}"#;
-    assert!(refused(&[("cpu.json", cpu)]).contains("do not look like request rates"));
+    let memory = r#"{"data": {"resultType": "matrix", "result": [{"metric": {"pod": "a"}, "values": [[1, "0"], [2, "1"]]}]}}"#;
+    assert!(refused(&[("memory.json", memory)]).contains("do not look like request rates"));
 }
 
 #[test]

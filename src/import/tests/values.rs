@@ -31,7 +31,7 @@ fn what_a_table_leaves_open_is_refused() {
         ("0,1,5\n", "load.csv:2: this row has more cells"),
         (
             "0,1\n60,many\n",
-            "load.csv:3: `many` of `web` is not a number",
+            "load.csv:3: the value of `web` is not a number",
         ),
         ("0,1\nTotal,1\n", "line 3 has no complete time: `Total`"),
         (

@@ -22,10 +22,15 @@ pub(super) fn find(line: &str) -> Vec<Address<'_>> {
     if !found.is_empty() {
         return found;
     }
-    let mut found: Vec<Address<'_>> = urls(line).into_iter().flat_map(of_url).collect();
     // Go's driver for MySQL: `user:password@tcp(db:3306)/shop`.
-    if let Some((_, rest)) = line.rsplit_once("@tcp(") {
-        found.extend(host(rest).map(|text| marked(text, true)));
+    let mut found: Vec<Address<'_>> = match line.rsplit_once("@tcp(") {
+        Some((_, rest)) => Vec::from_iter(host(rest).map(|text| marked(text, true))),
+        None => urls(line).into_iter().flat_map(of_url).collect(),
+    };
+    // Where a secret ends is not known, so all that follows its name may be a part of it.
+    let secret = start_of_secret(line).unwrap_or(line.len());
+    for address in &mut found {
+        address.is_safe &= address.text.as_ptr().addr() - line.as_ptr().addr() < secret;
     }
     let mut is_safe = !line.contains('@') && !line.contains("://");
     let parts = line
@@ -58,6 +63,20 @@ fn is_separator(c: char) -> bool {
 fn names_secret(word: &str) -> bool {
     let word = word.trim_end_matches(':').to_ascii_uppercase();
     SECRETS.iter().any(|secret| word.ends_with(secret))
+}
+
+/// The position behind the first key that names a secret: `password=`, `token: `, `--password `.
+fn start_of_secret(line: &str) -> Option<usize> {
+    let is_of_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
+    let mut end = 0;
+    line.split_inclusive(|c| !is_of_name(c)).find_map(|part| {
+        end += part.len();
+        let (name, rest) = (part.trim_end_matches(|c| !is_of_name(c)), &line[end..]);
+        let is_key = part.ends_with(['=', '"'])
+            || part.ends_with(':') && rest.starts_with(' ')
+            || part.ends_with(' ') && (name.starts_with('-') || rest.starts_with('='));
+        (is_key && names_secret(name)).then_some(end - 1)
+    })
 }
 
 /// The hosts of `Host=db;Password=x` (ADO.NET, ODBC) or `host=db password=x` (libpq).
@@ -103,9 +122,7 @@ fn urls(line: &str) -> Vec<&str> {
         let is_new = before.ends_with(|c: char| is_separator(c) || matches!(c, '=' | '(' | '['));
         if is_new || starts.is_empty() {
             let scheme = &line[before.len()..at];
-            let key = before.trim_end_matches(['=', ':', ' ', '"', '\'']);
-            let key = key.rsplit(|c: char| !c.is_ascii_alphabetic()).next();
-            let is_wanted = !NO_HOST.contains(&scheme) && !key.is_some_and(names_secret);
+            let is_wanted = !NO_HOST.contains(&scheme);
             // gRPC's `dns:///stock:50051`.
             let slash = usize::from(scheme == "dns" && line[at..].starts_with(":///"));
             starts.push((before.len(), at + 3 + slash, is_wanted));

@@ -97,10 +97,14 @@ impl Loader<'_> {
                         "is also in a later file: they are merged, as with `docker compose -f`";
                     self.system.note_at(&known.node, text);
                 }
+                let mut node = self.extended(node, &document, &mut project, 0);
+                if is_rendered(&document.node) {
+                    remove(&mut node, "profiles");
+                }
                 services.merge(Service {
                     file: document.file,
                     name: name.clone(),
-                    node: self.extended(node, &document, &mut project, 0),
+                    node,
                 });
             }
         }
@@ -293,6 +297,14 @@ impl Loader<'_> {
         self.documents.insert(full.clone(), Document { file, node });
         Some(full)
     }
+}
+
+/// Whether `docker compose config` wrote a file, which puts the name of the project before those of its networks. It
+/// has only the services that are active, but keeps their profiles.
+fn is_rendered(document: &Node) -> bool {
+    let project = document.get("name").peek();
+    let mut networks = document.get("networks").entries().iter();
+    networks.any(|(key, network)| network.get("name").peek() == format!("{project}_{key}"))
 }
 
 fn remove(map: &mut Node, key: &str) {

@@ -1,0 +1,134 @@
+//! No part of a secret is in a model, a note or an error, and users' text stays text.
+
+use crate::common::{imported, run};
+use crate::{has, lacks, object, single};
+
+/// All that an import shows, in small letters.
+fn shown(name: &str, content: &[u8]) -> String {
+    let text = match run(&[(name, content)]) {
+        Ok(imported) => format!("{}{:?}", imported.model, imported.notes),
+        Err(error) => error.to_string(),
+    };
+    text.to_lowercase()
+}
+
+/// Passwords with each pair of special characters between parts that contain `zq`.
+fn passwords() -> impl Iterator<Item = String> {
+    const SIGNS: [&str; 12] = [
+        "@", "/", "#", "?", ":", ",", ";", " ", "=", "$", ":1", "://",
+    ];
+    SIGNS
+        .iter()
+        .flat_map(|one| SIGNS.map(|other| format!("zq1{one}zq.zq{other}zq3")))
+}
+
+#[test]
+fn no_password_in_an_address_is_shown() {
+    let forms = [
+        ("DATABASE_URL", "postgres://app:PW@HOST:5432/shop"),
+        ("DATABASE_URL", "redis://:PW@HOST"),
+        (
+            "DATABASE_URL",
+            "jdbc:postgresql://HOST/shop?user=app&password=PW",
+        ),
+        ("DATABASE_URL", "jdbc:sqlserver://HOST:1433;password=PW"),
+        ("DATABASE_URL", "app:PW@tcp(HOST:3306)/shop"),
+        ("DATABASE_URL", "Password=\"PW\";Server=HOST"),
+        ("DATABASE_URL", "host=HOST password=PW"),
+        ("CACHE_ADDR", "HOST:6379,password=PW"),
+        ("SERVER_PASSWORD", "PW"),
+    ];
+    for (key, form) in forms {
+        let all = |host: &str| {
+            let values =
+                passwords().map(|password| form.replace("HOST", host).replace("PW", &password));
+            values
+                .zip(0..)
+                .map(|(value, at)| format!("N{at}_{key}: '{value}'"))
+                .collect::<Vec<_>>()
+                .join(", ")
+        };
+        for host in ["db", "pg.example.com", ""] {
+            let secret = object("Secret", "s", &format!("stringData: {{{}}}", all(host)));
+            let manifests = secret
+                + &single("web", 1, "envFrom: [{secretRef: {name: s}}]")
+                + &single("db", 1, "");
+            let compose = format!(
+                "services: {{db: {{image: b}}, web: {{image: a, environment: {{{}}}}}}}",
+                all(host)
+            );
+            for (name, text) in [("k8s.yaml", manifests), ("compose.yaml", compose)] {
+                let shown = shown(name, text.as_bytes());
+                assert!(
+                    shown.contains("services:") && !shown.contains("zq"),
+                    "{form}, {host}:\n{shown}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_known_host_is_found_behind_any_password() {
+    for password in passwords() {
+        let variable =
+            format!("env: [{{name: DB_URL, value: 'postgres://app:{password}@db:5432/shop'}}]");
+        let (model, _) = imported(&[(
+            "k8s.yaml",
+            &(single("web", 1, &variable) + &single("db", 1, "")),
+        )]);
+        assert!(model.contains("call: db."), "{password}:\n{model}");
+    }
+    let doubtful = single(
+        "web",
+        1,
+        "env: [{name: DB_URL, value: 'postgres://app:a@b#c@pg:5432/shop'}]",
+    );
+    has(
+        &imported(&[("k8s.yaml", &doubtful)]).1,
+        &["cannot be told apart from a secret"],
+    );
+}
+
+#[test]
+fn errors_quote_no_values() {
+    for value in [
+        "@zq",
+        "`zq",
+        "%zq",
+        "zq: zq",
+        "!zq!zq a",
+        "\"zq\\q\"",
+        "[zq",
+        "|zq",
+        "'zq",
+        "&zq &zq",
+    ] {
+        let text = object(
+            "Secret",
+            "s",
+            &format!("stringData:\n  password: {value}\n  user: a"),
+        );
+        let shown = shown("k8s.yaml", text.as_bytes());
+        has(&shown, &["k8s.yaml:"]);
+        lacks(&shown, &["zq"]);
+    }
+    let shown = shown("compose.yaml", b"services:\n  password: zq\xe9\n");
+    has(&shown, &["line 2", "utf-8"]);
+    lacks(&shown, &["zq"]);
+}
+
+#[test]
+fn names_in_notes_and_errors_stay_text() {
+    let name = r#""web\u001b[8m\nerror: forged\u202e""#;
+    let notes = run(&[("k8s.yaml", single(name, 1, "").as_bytes())])
+        .unwrap()
+        .notes;
+    let error = run(&[("a\n\u{1b}[31m", b"a: 1")]).unwrap_err().to_string();
+    let all: String = notes
+        .into_iter()
+        .map(|note| note.about + &note.text)
+        .collect();
+    has(&all, &["forged"]);
+    lacks(&(all + &error), &["\n", "\u{1b}", "\u{202e}"]);
+}
