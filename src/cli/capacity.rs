@@ -1,15 +1,17 @@
 //! `stormglass capacity`: the highest load at which a model meets its objectives.
 
 use crate::args::{Changes, Output, Threads, input_file};
+use crate::assumptions::Assumptions;
 use crate::exit::{Exit, after_result};
 use crate::files::Sink;
 use crate::input::{Input, with_location};
 use crate::quantities::Share;
 use crate::work;
-use model::Model;
+use model::Set;
 use report::{capacity_files, capacity_page};
 use std::path::PathBuf;
 use std::sync::Arc;
+use study::assumptions::Assumed;
 use study::capacity::CapacityPlan;
 use study::{Loss, Progress, ResultKind, to_json};
 
@@ -24,7 +26,7 @@ Examples:
   stormglass capacity shop.yaml --workload shoppers --without node:a-1 --without zone:a
   stormglass capacity shop.yaml --set policies.pay.retry.attempts=1 --within 1%")]
 pub(crate) struct CapacityArgs {
-    /// The model file, with objectives under `slo`; `-` is standard input.
+    /// The model file; without objectives under `slo`, its capacity is where it saturates. `-` is standard input.
     #[arg(value_parser = input_file())]
     file: PathBuf,
 
@@ -65,6 +67,9 @@ pub(crate) struct CapacityArgs {
     points: u32,
 
     #[command(flatten)]
+    assumptions: Assumptions,
+
+    #[command(flatten)]
     threads: Threads,
 
     #[command(flatten)]
@@ -74,13 +79,10 @@ pub(crate) struct CapacityArgs {
 /// Reads the model, searches, prints and saves the result.
 pub(crate) fn capacity(args: &CapacityArgs) -> Result<Exit, Exit> {
     let input = Input::read(&args.file).map_err(Exit::BadInput)?;
-    let loaded = input
-        .model(&args.changes.values.sets())
-        .map_err(Exit::BadInput)?;
-    let mut model: Model = loaded.model.clone();
-    if args.calm {
-        model.faults.clear();
-    }
+    let mut sets = args.changes.values.sets();
+    sets.extend(args.calm.then(|| Set::new("faults", "[]")));
+    let loaded = input.model(&sets).map_err(Exit::BadInput)?;
+    let model = &loaded.model;
     let name = format!("{}-capacity", model.name);
     let sink = Sink::open(
         &args.output,
@@ -100,10 +102,15 @@ pub(crate) fn capacity(args: &CapacityArgs) -> Result<Exit, Exit> {
     };
     let progress = Arc::new(Progress::new());
     let search = || {
-        let record = study::capacity::capacity(&model, &plan, &progress);
+        let record = study::capacity::capacity(model, &plan, &progress);
         record.map_err(|error| with_location(error, &args.file, &loaded))
     };
     let mut record = work::run(args.threads.threads, &progress, search)?;
+    let assumed = [Assumed::new(&input.template, &sets, &loaded)];
+    let search = || study::capacity::ranges(&assumed[0], &plan, &record, &progress);
+    record.assumptions = args
+        .assumptions
+        .search(&assumed, args.threads, &progress, search)?;
     if !model.faults.is_empty() {
         record.warnings.push(
             "the model's own faults are part of every run; `--calm` leaves them out".to_owned(),

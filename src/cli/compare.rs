@@ -1,6 +1,7 @@
 //! `stormglass compare`: several settings under the same random numbers, and what differs.
 
 use crate::args::{Changes, Output, Threads, input_file};
+use crate::assumptions::Assumptions;
 use crate::exit::{Exit, after_result};
 use crate::files::Sink;
 use crate::input::Input;
@@ -11,6 +12,7 @@ use model::Set;
 use report::{compare_files, compare_page};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use study::assumptions::Assumed;
 use study::compare::{ComparePlan, Correction, Precision, Setting};
 use study::{Progress, ResultKind, to_json};
 
@@ -65,6 +67,9 @@ pub(crate) struct CompareArgs {
     pub(crate) correction: CorrectionArg,
 
     #[command(flatten)]
+    pub(crate) assumptions: Assumptions,
+
+    #[command(flatten)]
     pub(crate) threads: Threads,
 
     #[command(flatten)]
@@ -108,14 +113,19 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<Exit, Exit> {
 
 /// [`compare`] of models that have been read.
 pub(crate) fn compare_inputs(inputs: &[Input], args: &CompareArgs) -> Result<Exit, Exit> {
-    let settings = settings(inputs, args)?;
+    let (settings, assumed) = settings(inputs, args)?;
     let plan = plan(args, &settings);
     let from = args.files.iter().map(PathBuf::as_path).collect();
     let name = folder_name(&settings);
     let sink = Sink::open(&args.output, ResultKind::Comparison, from, name, None)?;
     let progress = Arc::new(Progress::new());
     let compare = || study::compare::compare(&settings, &plan, &progress);
-    let record = work::run(args.threads.threads, &progress, compare)?;
+    let mut record = work::run(args.threads.threads, &progress, compare)?;
+    let search = || study::assumptions::of_comparison(&assumed, &record, &progress);
+    let ranges = args
+        .assumptions
+        .search(&assumed, args.threads, &progress, search)?;
+    record.set_assumptions(ranges);
     sink.deliver(&record, to_json, compare_page, compare_files)?;
     let is_precise = record.precise != Some(false);
     let is_stopped = progress.is_stopped();
@@ -123,16 +133,23 @@ pub(crate) fn compare_inputs(inputs: &[Input], args: &CompareArgs) -> Result<Exi
 }
 
 /// The first file, the other files, the variants of the first; all mistakes at once.
-fn settings(inputs: &[Input], args: &CompareArgs) -> Result<Vec<Setting>, Exit> {
+fn settings<'a>(
+    inputs: &'a [Input],
+    args: &CompareArgs,
+) -> Result<(Vec<Setting>, Vec<Assumed<'a>>), Exit> {
+    let mut assumed = Vec::new();
     let mut mistakes = String::new();
     let mut settings: Vec<Setting> = Vec::new();
-    let mut add = |name: String, input: &Input, sets: Vec<Set>| match input.model(&sets) {
-        Ok(loaded) => settings.push(Setting {
-            name,
-            file: input.file.display().to_string(),
-            sets: sets.iter().map(Set::to_string).collect(),
-            model: loaded.model,
-        }),
+    let mut add = |name: String, input: &'a Input, sets: Vec<Set>| match input.model(&sets) {
+        Ok(loaded) => {
+            assumed.push(Assumed::new(&input.template, &sets, &loaded));
+            settings.push(Setting {
+                name,
+                file: input.file.display().to_string(),
+                sets: sets.iter().map(Set::to_string).collect(),
+                model: loaded.model,
+            });
+        }
         Err(wrong) => mistakes.push_str(&wrong),
     };
     let stems: Vec<String> = inputs.iter().map(|input| stem(&input.file)).collect();
@@ -167,7 +184,7 @@ fn settings(inputs: &[Input], args: &CompareArgs) -> Result<Vec<Setting>, Exit> 
             )));
         }
     }
-    Ok(settings)
+    Ok((settings, assumed))
 }
 
 /// A letter, by the position among all settings.

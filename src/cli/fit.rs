@@ -1,20 +1,25 @@
 //! `stormglass fit`: finds unknown values of a model from measured figures.
 
+mod table;
+
 use crate::args::{Format, Threads, Values, input_file};
 use crate::exit::Exit;
 use crate::input::Input;
-use crate::measured::{Traced, table, traced, usual_unknowns};
-use crate::work;
+use crate::measured::{Traced, traced};
+use crate::{terminal, work};
 use model::{Model, Set};
 use std::path::PathBuf;
 use std::sync::Arc;
-use study::Progress;
-use study::fit::{FitPlan, FittedValue, MOST_UNKNOWN, Target, Unknown};
+use study::assumptions::{Assumed, ranked};
+use study::fit::{Fit, FitPlan, MOST_UNKNOWN, Target, Unknown};
+use study::{Progress, StudyError};
+use table::table;
 
 /// Options of `fit`.
 #[derive(clap::Args, Debug)]
 #[command(after_help = "\
 Examples:
+  stormglass fit shop.yaml --to traces.json
   stormglass fit shop.yaml --to traces.json --unknown services.db.workers=1..64
   stormglass fit shop.yaml --to outage.csv --unknown services.db.workers=1..64 \\
       --unknown network.within_zone.latency=100us..10ms
@@ -29,7 +34,7 @@ pub(crate) struct FitArgs {
     #[arg(long = "to", value_name = "FILE", num_args = 1.., required = true)]
     to: Vec<PathBuf>,
 
-    /// A value to find, and its possible range; can be repeated up to 6 times.
+    /// A value to find, and its possible range; can be repeated up to 6 times [default: the model's assumptions].
     #[arg(long = "unknown", value_name = "PATH=LOWEST..HIGHEST")]
     unknowns: Vec<Unknown>,
 
@@ -52,70 +57,120 @@ pub(crate) struct FitArgs {
 /// Finds the values, and prints them with the figures.
 pub(crate) fn fit(args: &FitArgs) -> Result<Exit, Exit> {
     let input = Input::read(&args.model).map_err(Exit::BadInput)?;
-    let with = |sets: &[Set]| {
-        let sets: Vec<Set> = [&args.values.sets(), sets].concat();
-        input.model(&sets).map(|loaded| loaded.model)
-    };
-    let model = with(&[]).map_err(Exit::BadInput)?;
-    check(&args.unknowns, &model, &with)?;
+    let own = args.values.sets();
+    let model = input.model(&own).map_err(Exit::BadInput)?.model;
+    let model_with = |sets: &[Set]| input.template.assuming(&[&own, sets].concat());
+    check(args, &input)?;
     let (fitted, held_back) = figures(args, &model)?;
+    let progress = Arc::new(Progress::new());
+    let assumed = input.assumed(&own);
+    let unknowns = match &assumed {
+        _ if !args.unknowns.is_empty() => args.unknowns.clone(),
+        Some(assumed) => from_assumptions(args, assumed, &model_with, &progress)?,
+        None => return Err(without_unknowns(&model)),
+    };
     let plan = FitPlan {
-        unknowns: args.unknowns.clone(),
+        unknowns,
         fitted,
         held_back,
         replications: args.replications,
     };
-    let progress = Arc::new(Progress::new());
-    let model_with = |sets: &[Set]| with(sets).ok();
     let search = || study::fit::fit(&plan, &model_with, &progress);
     let fit = work::run(args.threads.threads, &progress, search)?;
-    let next = next(args, &fit.found);
-    let page = |style: &_| format!("{}\n{next}\n", report::fit::page(&fit, style));
+    let next = next(args, &plan, &fit);
+    let page = |style: &_| format!("{}{next}", report::fit::page(&fit, style));
     args.format.print(page, || study::to_json(&fit));
-    Ok(match fit.stopped {
-        Some(_) => Exit::Interrupted(None),
-        None => Exit::Done,
-    })
+    if fit.stopped.is_some() {
+        return Ok(Exit::Interrupted(None));
+    }
+    if fit.fits {
+        return Ok(Exit::Done);
+    }
+    let advice = match assumed {
+        Some(_) if !args.unknowns.is_empty() => {
+            "leave out `--unknown` to fit what the model assumes"
+        }
+        _ => {
+            "widen the ranges, or check what else differs, such as `threading`, timeouts, the load and the faults"
+        }
+    };
+    Err(Exit::Failed(format!("no value fits the figures: {advice}")))
+}
+
+/// The assumptions of the model; if there are too many, those that change its figures most.
+fn from_assumptions(
+    args: &FitArgs,
+    assumed: &Assumed<'_>,
+    model_with: &dyn Fn(&[Set]) -> Option<Model>,
+    progress: &Arc<Progress>,
+) -> Result<Vec<Unknown>, Exit> {
+    let all = assumed.assumptions();
+    let unknown = |one| Unknown::assumed(one, &|sets| model_with(sets).is_some());
+    let mut unknowns: Vec<Unknown> = all.iter().filter_map(unknown).collect();
+    if unknowns.len() > MOST_UNKNOWN {
+        let rank = || ranked(assumed, 1.0, progress).ok_or(StudyError::Stopped);
+        let ranges = work::run(args.threads.threads, progress, rank)?;
+        let matter = ranges.values.iter().filter(|value| value.effect.is_some());
+        let found = matter.filter_map(|value| unknowns.iter().find(|one| one.path == value.path));
+        unknowns = found.take(MOST_UNKNOWN).cloned().collect();
+    }
+    if progress.is_stopped() {
+        return Err(StudyError::Stopped.into());
+    }
+    let (all, taken) = (all.len(), unknowns.len());
+    if taken == 0 {
+        return Err(Exit::bad_input(
+            "no assumed value changes the figures at this load: measure under more load, or name values with `--unknown`",
+        ));
+    }
+    if taken < all {
+        terminal::eprint(&format!(
+            "note: fitting {taken} of {all} assumed values, those that matter most; the others stay as assumed\n"
+        ));
+    }
+    Ok(unknowns)
+}
+
+fn without_unknowns(model: &Model) -> Exit {
+    let option = |name: &str| format!("\n  --unknown services.{name}.workers=1..100");
+    let services = model.services.iter().take(MOST_UNKNOWN);
+    let options: String = services.map(|service| option(&service.name)).collect();
+    Exit::bad_input(format!(
+        "the model assumes nothing; name the values to find with `--unknown`, such as{options}"
+    ))
 }
 
 /// The command that runs the model with the values that were found. Those of which the data tell nothing stay as they
 /// are.
-fn next(args: &FitArgs, found: &[FittedValue]) -> String {
-    let is_determined = |found: &&FittedValue| found.low.is_some() || found.high.is_some();
-    if !found.iter().any(|found| is_determined(&found)) {
-        return "the figures determine none of these values: leave them, or measure under more load"
-            .into();
+fn next(args: &FitArgs, plan: &FitPlan, fit: &Fit) -> String {
+    if !fit.fits {
+        return String::new();
     }
-    let found =
-        (found.iter().filter(is_determined)).map(|found| Set::new(&*found.path, &*found.best));
-    let sets: Vec<Set> = args.values.sets().into_iter().chain(found).collect();
-    let file = args.model.display().to_string();
-    format!("next: {}", study::run_command(&file, &sets, &[]))
+    let found = plan.unknowns.iter().zip(&fit.found);
+    let found = found.filter(|(_, found)| found.is_limited());
+    let sets = Vec::from_iter(found.flat_map(|(unknown, found)| unknown.sets(&found.best)));
+    if sets.is_empty() {
+        return "\nthe figures determine none of these values: leave them, or measure under more load\n".into();
+    }
+    let (file, sets) = (
+        args.model.display().to_string(),
+        [args.values.sets(), sets].concat(),
+    );
+    format!("\nnext: {}\n", study::run_command(&file, &sets, &[]))
 }
 
 /// Both ends of each range must be values that the model can have.
-fn check(
-    unknowns: &[Unknown],
-    model: &Model,
-    with: &dyn Fn(&[Set]) -> Result<Model, String>,
-) -> Result<(), Exit> {
-    if unknowns.is_empty() {
-        let options = usual_unknowns(model).into_iter().take(MOST_UNKNOWN);
-        let options: Vec<String> = options.map(|set| format!("  --unknown {set}\n")).collect();
-        return Err(Exit::bad_input(format!(
-            "name the values to find with `--unknown`, such as\n{}",
-            options.concat().trim_end()
-        )));
-    }
-    if unknowns.len() > MOST_UNKNOWN {
+fn check(args: &FitArgs, input: &Input) -> Result<(), Exit> {
+    if args.unknowns.len() > MOST_UNKNOWN {
         return Err(Exit::bad_input(format!(
             "too many unknown values: {}; the maximum is {MOST_UNKNOWN}",
-            unknowns.len()
+            args.unknowns.len()
         )));
     }
-    for unknown in unknowns {
+    for unknown in &args.unknowns {
         for end in [&unknown.range.0, &unknown.range.1] {
-            with(&[Set::new(&*unknown.path, &**end)]).map_err(Exit::BadInput)?;
+            let sets = [args.values.sets(), unknown.sets(end)].concat();
+            input.model(&sets).map_err(Exit::BadInput)?;
         }
     }
     Ok(())
@@ -126,8 +181,9 @@ fn check(
 fn figures(args: &FitArgs, model: &Model) -> Result<(Vec<Target>, Vec<Target>), Exit> {
     let (mut fitted, mut held_back) = (Vec::new(), Vec::new());
     let mut traces = Vec::new();
+    let units = study::fit::units(model);
     for file in &args.to {
-        let Some(targets) = table(file)? else {
+        let Some(targets) = table(file, &units)? else {
             traces.push(file.clone());
             continue;
         };

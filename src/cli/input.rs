@@ -9,11 +9,12 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 use study::StudyError;
+use study::assumptions::Assumed;
 
 /// A model file that was read.
 pub(crate) struct Input {
     pub(crate) file: PathBuf,
-    template: Template,
+    pub(crate) template: Template,
     /// Tells of workloads that are not scaled, however many models are made.
     unscaled: Once,
 }
@@ -47,6 +48,12 @@ impl Input {
             self.unscaled.call_once(|| warn(&unscaled));
         }
         Ok(loaded)
+    }
+
+    /// The model with these changes, for the search over its assumptions; `None` if it has none.
+    pub(crate) fn assumed(&self, sets: &[Set]) -> Option<Assumed<'_>> {
+        let assumed = Assumed::new(&self.template, sets, &self.template.loaded(sets).ok()?);
+        (!assumed.assumptions().is_empty()).then_some(assumed)
     }
 
     /// The scenarios of the model.

@@ -1,6 +1,7 @@
 //! The program `stormglass`: reads arguments, calls the other crates, prints, and ends with an exit code.
 
 mod args;
+mod assumptions;
 mod capacity;
 mod check;
 mod commands;

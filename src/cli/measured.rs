@@ -1,11 +1,9 @@
-//! Measured figures to compare a model with: from traces, or from a table.
+//! Measured figures to compare a model with, from traces.
 
 use crate::exit::Exit;
 use crate::import;
-use model::{Model, Set};
-use std::fs;
+use model::Model;
 use std::path::{Path, PathBuf};
-use study::fit::Target;
 use study::validation::KnownAnswer;
 
 /// How far a simulated figure may be off.
@@ -129,136 +127,9 @@ fn ranks(count: usize, share: f64) -> (Option<usize>, Option<usize>) {
     (low, high)
 }
 
-/// Reads a table of figures with the columns `metric` and `value`, and maybe `spread`, `from` and `to`. `None` if the
-/// file is something else.
-pub(crate) fn table(file: &Path) -> Result<Option<Vec<Target>>, Exit> {
-    let shown = file.display();
-    let refuse = |line: u64, why: String| Exit::bad_input(format!("{shown}:{line}: {why}"));
-    let is_csv = file
-        .extension()
-        .is_some_and(|extension| extension.eq_ignore_ascii_case("csv"));
-    if !is_csv {
-        return Ok(None);
-    }
-    let bytes = fs::read(file)
-        .map_err(|error| Exit::bad_input(format!("cannot read `{shown}`: {error}")))?;
-    let text = model::decode(bytes).map_err(|why| Exit::bad_input(format!("{shown}: {why}")))?;
-    let rows = model::csv_rows(&text).map_err(|why| Exit::bad_input(format!("{shown}: {why}")))?;
-    // Spreadsheets have titles above the header.
-    let header = rows.iter().enumerate().find_map(|(at, (_, cells))| {
-        let column = |name: &str| {
-            cells
-                .iter()
-                .position(|known| known.eq_ignore_ascii_case(name))
-        };
-        column("metric").zip(column("value"))?;
-        Some((at, ["metric", "value", "spread", "from", "to"].map(column)))
-    });
-    let Some((header, columns)) = header else {
-        let why = "no line names the columns `metric` and `value`";
-        return Err(refuse(1, why.to_owned()));
-    };
-    let mut targets = Vec::new();
-    for (line, cells) in &rows[header + 1..] {
-        let [metric, value, spread, from, to] = columns.map(|column| {
-            column
-                .and_then(|at| cells.get(at))
-                .map_or("", String::as_str)
-        });
-        let number = |text: &str| number(text).map_err(|why| refuse(*line, why));
-        if metric.is_empty() || value.is_empty() {
-            let missing = if metric.is_empty() { "metric" } else { "value" };
-            return Err(refuse(
-                *line,
-                format!("the column `{missing}` is empty here"),
-            ));
-        }
-        let during = match (from, to) {
-            ("", "") => None,
-            (from, to) => {
-                for time in [from, to] {
-                    model::parse_duration(time)
-                        .map_err(|why| refuse(*line, format!("`{time}` is not a time: {why}")))?;
-                }
-                Some((from.to_owned(), to.to_owned()))
-            }
-        };
-        targets.push(Target {
-            known: KnownAnswer {
-                group: "figures".into(),
-                what: match &during {
-                    Some((from, to)) => format!("{metric} from {from} to {to}"),
-                    None => metric.to_owned(),
-                },
-                metric: metric.to_owned(),
-                expected: number(value)?,
-                spread: match spread {
-                    "" => 0.0,
-                    spread => number(spread)?,
-                },
-                tolerance: TOLERANCE,
-                source: format!("{shown}:{line}"),
-            },
-            during,
-        });
-    }
-    if targets.is_empty() {
-        return Err(refuse(1, "it contains no figures".to_owned()));
-    }
-    Ok(Some(targets))
-}
-
-/// A number as programs write it, with or without a unit.
-fn number(text: &str) -> Result<f64, String> {
-    let plain = text.parse().ok().filter(|number: &f64| number.is_finite());
-    plain.or_else(|| study::sweep::number(text)).ok_or_else(|| {
-        let how = match text.contains(',') {
-            true => "fractions have a point, as in `1.5ms`",
-            false => "write `129ms`, `99.5%` or `40/s`",
-        };
-        format!("`{text}` is not a number, with or without a unit: {how}")
-    })
-}
-
-/// Values that traces and manifests do not tell, as options of `fit` to choose from.
-pub(crate) fn usual_unknowns(model: &Model) -> Vec<Set> {
-    let services = model
-        .services
-        .iter()
-        .filter(|service| !service.endpoints.is_empty());
-    let workers = services.map(|service| {
-        let name = &service.name;
-        Set::new(format!("services.{name}.workers"), "1..100")
-    });
-    workers.collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    /// The figures of a file with this content: metric, value, spread and the line.
-    fn read(content: &str) -> Result<Vec<(String, f64, f64, String)>, String> {
-        let folder = tempfile::tempdir().expect("a folder");
-        let file = folder.path().join("figures.csv");
-        fs::write(&file, content).expect("a file");
-        let targets = match table(&file) {
-            Ok(targets) => targets.expect("a table"),
-            Err(Exit::BadInput(why)) => return Err(why),
-            Err(_) => panic!("another ending"),
-        };
-        let figure = |target: Target| {
-            let line = target.known.source.rsplit(':').next().map(str::to_owned);
-            let KnownAnswer {
-                metric,
-                expected,
-                spread,
-                ..
-            } = target.known;
-            (metric, expected, spread, line.unwrap_or_default())
-        };
-        Ok(targets.into_iter().map(figure).collect())
-    }
 
     #[test]
     fn few_requests_do_not_bound_a_high_quantile() {
@@ -270,62 +141,5 @@ mod tests {
         let bounded = |count, share| ranks(count, share).1.is_some();
         assert_eq!([367, 368].map(|count| bounded(count, 0.99)), [false, true]);
         assert_eq!([71, 72].map(|count| bounded(count, 0.95)), [false, true]);
-    }
-
-    #[test]
-    fn figures_are_read_as_spreadsheets_save_them() {
-        let expected = |lines: [&str; 2]| {
-            let [one, two] = lines.map(str::to_owned);
-            let latency = ("u.latency.p50".to_owned(), 13.5, 0.4, one);
-            Ok(vec![
-                latency,
-                ("u.availability".to_owned(), 0.995, 0.0, two),
-            ])
-        };
-        for (text, lines) in [
-            (
-                "metric,value,spread\nu.latency.p50,13.5,0.4\nu.availability,99.5%,\n",
-                ["2", "3"],
-            ),
-            (
-                "metric;value;spread\r\nu.latency.p50;13.5ms;0.4\r\n\r\nu.availability;0.995;\r\n",
-                ["2", "4"],
-            ),
-            (
-                "sep=,\nMetric,Value,Spread\nu.latency.p50,1.35E+01,0.4\n,,\nu.availability,0.995,\n",
-                ["3", "5"],
-            ),
-            (
-                "Measured in May\n\nmetric,value,spread\nu.latency.p50,13.5,0.4\nu.availability,0.995,\n",
-                ["4", "5"],
-            ),
-        ] {
-            assert_eq!(read(text), expected(lines), "{text:?}");
-        }
-    }
-
-    #[test]
-    fn an_invalid_figure_is_reported_with_its_line() {
-        for (text, why) in [
-            (
-                "metric,value\nu.latency.p50,\n",
-                "2: the column `value` is empty here",
-            ),
-            (
-                "metric;value\r\nu.latency.p50;13,5\r\n",
-                "2: `13,5` is not a number",
-            ),
-            (
-                "metric,value\nu.latency.p50,NaN\n",
-                "2: `NaN` is not a number",
-            ),
-            (
-                "a,b\n1,2\n",
-                "no line names the columns `metric` and `value`",
-            ),
-        ] {
-            let found = read(text).expect_err(text);
-            assert!(found.contains(why), "{found}");
-        }
     }
 }

@@ -1,6 +1,7 @@
 //! `stormglass run`: simulates a model, prints a page or JSON, and writes the files of the result.
 
 use crate::args::{Changes, Format, Output, Threads, input_file};
+use crate::assumptions::Assumptions;
 use crate::check::warn_of_effects;
 use crate::exit::{Exit, after_result};
 use crate::files::{Sink, save};
@@ -51,6 +52,9 @@ pub(crate) struct RunArgs {
     /// Initial time that is not measured [default: the model's].
     #[arg(long, value_name = "D")]
     pub(crate) warmup: Option<String>,
+
+    #[command(flatten)]
+    pub(crate) assumptions: Assumptions,
 
     #[command(flatten)]
     pub(crate) threads: Threads,
@@ -129,7 +133,8 @@ pub(crate) fn run(args: &RunArgs) -> Result<Exit, Exit> {
     let Loaded { mut model, sources } = loaded;
     let text = sources.text().to_owned();
     // The syntax tree is larger than the model.
-    drop((input, sources));
+    let input = (!sources.assumptions().is_empty()).then_some(input);
+    drop(sources);
     let (from, name) = (vec![&*args.file], model.name.clone());
     let out_dir = Sink::open(&args.output, ResultKind::Run, from, name, Some(&text))?.out_dir;
     let mut record = simulate(&model, args, &progress)?;
@@ -141,6 +146,15 @@ pub(crate) fn run(args: &RunArgs) -> Result<Exit, Exit> {
         let warning =
             format!("the run was simulated in one piece, as its parts would mislead: {why}");
         record.warnings.insert(0, warning);
+    }
+    if let Some(assumed) = input.as_ref().and_then(|input| input.assumed(&sets)) {
+        let (models, is_cut) = (std::slice::from_ref(&assumed), record.stopped.is_some());
+        let search =
+            || (!is_cut).then(|| study::assumptions::of_run(&assumed, &record, &progress))?;
+        let ranges = args
+            .assumptions
+            .search(models, args.threads, &progress, search)?;
+        record.set_assumptions(ranges);
     }
     let folder = out_dir.as_ref().map(|out_dir| {
         let folder = out_dir.folder().display().to_string();
@@ -207,6 +221,12 @@ fn verdict(args: &RunArgs, sets: &[Set], record: &RunRecord, is_stopped: bool) -
         return after_result(0, is_stopped, true);
     };
     if record.stopped.is_some() || record.slo.iter().any(|objective| !objective.met) {
+        return Exit::ObjectiveMissed;
+    }
+    if record.slo.iter().any(|objective| objective.depends()) {
+        terminal::eprint(
+            "an objective depends on assumed values: look them up, or pass `--as-assumed`\n",
+        );
         return Exit::ObjectiveMissed;
     }
     if fail_on == FailOn::Unclear && record.slo.iter().any(|o| o.confidence != "yes") {

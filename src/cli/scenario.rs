@@ -73,6 +73,7 @@ fn compare_all(args: &RunArgs, scenarios: Vec<Scenario>) -> Result<CompareArgs, 
         precision: None,
         max_replications: MOST_PAIRS,
         correction: Default::default(),
+        assumptions: args.assumptions,
         threads: args.threads,
         output: args.output.clone(),
     })

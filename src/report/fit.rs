@@ -15,12 +15,17 @@ pub fn page(fit: &Fit, style: &Style) -> String {
     let mut text = format!("found {values} after trying {} models\n\n", fit.tried);
     if fit.stopped.is_some() {
         text = "stopped: these are the best values so far, without intervals\n\n".to_owned();
+    } else if !fit.fits {
+        text = format!(
+            "no value fits: these are the least wrong of {} models\n\n",
+            fit.tried
+        );
     }
     let table = Table::of(&fit.found)
         .column("value", |found| found.path.clone())
         .column("best", |found| found.best.clone())
         .column("95 % interval", |found| {
-            fit.stopped.is_none().then(|| interval(found))
+            (fit.stopped.is_none() && fit.fits).then(|| interval(found))
         });
     text += &Page::write(style, |page| table.write(page));
     text + "\n" + &validation::page(&fit.comparisons, style)
@@ -28,11 +33,17 @@ pub fn page(fit: &Fit, style: &Style) -> String {
 
 fn interval(found: &FittedValue) -> String {
     let [lowest, highest] = &found.range;
+    match &found.possible[..] {
+        [] => {}
+        [only] => return format!("only {only}"),
+        some if found.is_limited() => return some.join(" or "),
+        all => return format!("cannot tell: {}", all.join(" or ")),
+    }
     match (&found.low, &found.high) {
         (Some(low), Some(high)) if low == high => format!("only {low}"),
         (Some(low), Some(high)) => format!("{low} to {high}"),
         (Some(low), None) => format!("{low} or more"),
         (None, Some(high)) => format!("{high} or less"),
-        (None, None) => format!("unknown: {lowest} to {highest} all agree with the figures"),
+        (None, None) => format!("cannot tell: {lowest} to {highest} all agree"),
     }
 }

@@ -184,6 +184,7 @@ pub(crate) fn checkout() -> RunRecord {
             ..ObjectiveRecord::default()
         };
     let mut record = RunRecord {
+        assumptions: None,
         model: "checkout".into(),
         seed: 7,
         replications: 8,

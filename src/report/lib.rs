@@ -3,6 +3,7 @@
 //! Everything here turns a record of `study` into text or bytes. It neither reads nor writes files and does not
 //! print, and the same record gives the same bytes.
 
+pub mod assumptions;
 mod availability;
 mod capacity;
 pub mod chart;

@@ -34,6 +34,7 @@ pub fn page_in(record: &RunRecord, folder: Option<&str>, style: &Style) -> Strin
     Page::write(style, |page| {
         verdict::write(record, page);
         warnings(record, page);
+        crate::assumptions::write(record.assumptions.as_ref(), page);
         explain::write(record, folder, page);
         workloads::write(record, page);
         timeline::write(record, page);

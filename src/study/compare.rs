@@ -139,6 +139,7 @@ pub fn compare(
         warnings.extend(own.map(|what| format!("{}: {what}", setting.name)));
     }
     Ok(Comparison {
+        assumptions: None,
         stopped,
         seed,
         replications: done[0].len() as u32,

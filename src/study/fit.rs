@@ -65,6 +65,21 @@ pub struct FittedValue {
     pub high: Option<String>,
     /// The range in which it was searched.
     pub range: [String; 2],
+    /// For a value with alternatives instead of a range: all of them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub choices: Vec<String>,
+    /// Those of them that agree with the data.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub possible: Vec<String>,
+}
+
+impl FittedValue {
+    /// Whether the data exclude any of its values.
+    pub fn is_limited(&self) -> bool {
+        self.low.is_some()
+            || self.high.is_some()
+            || (1..self.choices.len()).contains(&self.possible.len())
+    }
 }
 
 /// The result.
@@ -77,6 +92,8 @@ pub struct Fit {
     pub model: String,
     /// The replications of each run.
     pub replications: u32,
+    /// Whether the best values explain the figures. If not, they are only the least wrong ones, and have no intervals.
+    pub fits: bool,
     /// The values, in the order of the plan.
     pub found: Vec<FittedValue>,
     /// The figures of the best model beside the measured ones: those that were fitted, then those held back.
@@ -111,7 +128,13 @@ pub fn fit(
         progress.foresee(model.run.duration.saturating_mul(runs));
     }
     search.spread()?;
-    let walked = search.walk().and_then(|()| search.intervals());
+    let mut fits = false;
+    let walked = search.walk().and_then(|()| {
+        let compared = comparisons(&plan.fitted, &search.result().1.figures);
+        let mut figures = compared.iter().zip(search.is_off());
+        fits = !compared.is_empty() && figures.all(|(figure, is_off)| figure.agrees() || !is_off);
+        if fits { search.intervals() } else { Ok(()) }
+    });
     let stopped = match walked {
         Err(StudyError::Stopped) => true,
         other => other.map(|()| false)?,
@@ -127,10 +150,17 @@ pub fn fit(
         stopped: stopped.then(|| "stopped by the user".to_owned()),
         model: name,
         replications: plan.replications,
+        fits,
         found,
         comparisons,
         tried: search.tried(),
     })
+}
+
+/// Looks up the units of the metrics of a model, by their names.
+pub fn units(model: &Model) -> impl Fn(&str) -> Result<Unit, StudyError> + use<> {
+    let metrics = Metric::of(model);
+    move |name| Ok(metrics[require_metric(&metrics, name)?].unit)
 }
 
 /// The simulated figures for these targets; `None` if there is no such model.

@@ -4,6 +4,7 @@
 //! into a [`record::RunRecord`]. [`figures`] declares what is measured. This crate is the only one that writes
 //! to `output/`.
 
+pub mod assumptions;
 pub mod capacity;
 mod causes;
 mod combine;

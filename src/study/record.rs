@@ -19,6 +19,7 @@ pub use series::{
 pub use topology::{Link, LinkKind, Node, NodeKind, Topology};
 pub use usage::{Exhausted, Resource};
 
+use crate::assumptions::Ranges;
 use crate::figures::ComponentKind;
 use crate::keywords::keywords;
 use crate::metrics::Unit;
@@ -139,6 +140,9 @@ pub struct RunRecord {
     /// Warnings about the figures, such as a warm-up that could not be found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+    /// What depends on the values that the model assumes; absent if it assumes none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assumptions: Option<Ranges>,
     /// One entry per objective and workload.
     pub slo: Vec<ObjectiveRecord>,
     /// The figures of workloads, by name.

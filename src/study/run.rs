@@ -237,6 +237,7 @@ fn record(
     let in_order = |key| entries(key).map(|(_, entry)| entry);
     let orders = in_order("orders").next();
     RunRecord {
+        assumptions: None,
         model: simulator.model.name.clone(),
         seed: simulator.seed,
         replications: replications.len() as u32,

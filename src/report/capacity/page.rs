@@ -47,6 +47,7 @@ pub fn capacity_page(record: &Capacity, style: &Style) -> String {
                 .iter()
                 .for_each(|text| page.item(Tone::Plain, 4, text));
         }
+        crate::assumptions::write(record.assumptions.as_ref(), page);
         let warnings = &record.warnings;
         page.warnings(&record.stopped);
         page.warnings(warnings.iter().take(MOST_WARNINGS));
@@ -103,7 +104,11 @@ fn headline(record: &Capacity, case: &Case) -> (Tone, String) {
     let lowest = case.loads.first();
     match (case.outcome, case.capacity, case.low, case.high) {
         (Outcome::Found, Some(capacity), Some(low), Some(high)) => {
-            (Tone::Good, load_between(capacity, low, high))
+            let found = load_between(capacity, low, high);
+            match crate::assumptions::of_capacity(record, case) {
+                Some(range) => (Tone::Warning, format!("{found} as assumed; {range}")),
+                None => (Tone::Good, found),
+            }
         }
         (Outcome::Unfinished, _, low, high) => (Tone::Warning, load_so_far(low, high)),
         (Outcome::Above, _, Some(low), _) => {

@@ -100,6 +100,7 @@ fn objective() -> Objective {
 
 pub(crate) fn record() -> Capacity {
     Capacity {
+        assumptions: None,
         stopped: None,
         model: "mm1".into(),
         workload: "users".into(),

@@ -27,6 +27,7 @@ pub fn compare_page(record: &Comparison, style: &Style) -> String {
                 page.item(tone, 2, &format!("{sign} {words}"));
             }
         }
+        crate::assumptions::write(record.assumptions.as_ref(), page);
         page.warnings(&record.stopped);
         page.warnings(&warnings(record));
         objectives(record, page);
@@ -76,6 +77,7 @@ pub(crate) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> V
 
 fn sign(record: &Comparison, d: &Difference) -> (&'static str, Tone) {
     match d.verdict {
+        _ if crate::assumptions::depends(record, d) => ("?", Tone::Warning),
         Verdict::Better | Verdict::Worse if is_doubtful(record, d) => ("!", Tone::Warning),
         Verdict::Better => ("✓", Tone::Good),
         Verdict::Worse => ("✗", Tone::Bad),

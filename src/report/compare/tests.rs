@@ -64,6 +64,7 @@ fn p99(mean: f64, half: f64) -> Difference {
 
 fn record(differences: Vec<Difference>) -> Comparison {
     Comparison {
+        assumptions: None,
         stopped: None,
         seed: 7,
         replications: 2,

@@ -23,6 +23,7 @@ pub(super) fn report(record: &Capacity, about: &About) -> String {
     let head = html! {
         (facts(record))
         @for case in &record.cases { (verdict(record, case)) }
+        (crate::assumptions::draw(record.assumptions.as_ref()))
         (notes(record.violations, record.stopped.iter().chain(&record.warnings).chain(&imprecision(record))))
     };
     let body = picture::draw(&chart::of_capacity(record), &mut plots);

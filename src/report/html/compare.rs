@@ -23,6 +23,7 @@ pub(super) fn report(record: &Comparison, about: &About) -> String {
     let head = html! {
         (facts(record))
         @for setting in rest { (verdict(record, setting)) }
+        (crate::assumptions::draw(record.assumptions.as_ref()))
         (notes(record.violations, record.stopped.iter().chain(&warnings(record))))
     };
     let mut plots = Plots::default();
@@ -73,6 +74,7 @@ fn verdict(record: &Comparison, setting: &SettingRecord) -> Markup {
 
 fn mark(record: &Comparison, d: &Difference) -> Markup {
     let (word, class) = match d.verdict {
+        _ if crate::assumptions::depends(record, d) => (crate::assumptions::DEPENDS.0, ""),
         Verdict::Better | Verdict::Worse if is_doubtful(record, d) => ("! in part", ""),
         Verdict::Better => ("✓ better", "good"),
         Verdict::Worse => ("✗ worse", "bad"),

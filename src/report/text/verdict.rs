@@ -1,6 +1,7 @@
 //! The first lines of the page: whether the objectives were met. The verdicts themselves come from the record.
 
 use super::orders;
+use crate::assumptions::DEPENDS;
 use crate::page::Page;
 use crate::shorten::distinct;
 use crate::style::{Tone, verdict_mark};
@@ -87,6 +88,9 @@ pub(crate) fn headline(record: &RunRecord) -> (String, Tone) {
         _ if idle == all => return ("no objective could be judged".to_owned(), Tone::Heading),
         (0, 0, 0) => (some(met, "met"), Tone::Good),
         (0, 0, _) => (some(met, "are met"), Tone::Heading),
+        (0, ..) if judged.clone().filter(|o| o.depends()).count() == unclear => {
+            (some(unclear, "decided by assumptions"), Tone::Warning)
+        }
         (0, ..) => (some(unclear, "unclear"), Tone::Warning),
         (_, 0, _) => (some(missed, "missed"), Tone::Bad),
         _ => (
@@ -123,6 +127,9 @@ fn line(objective: &ObjectiveRecord, workload: &str, width: usize, page: &mut Pa
 }
 
 pub(crate) fn mark(objective: &ObjectiveRecord) -> (&'static str, Tone) {
+    if objective.depends() {
+        return DEPENDS;
+    }
     verdict_mark(Some(objective.verdict()))
 }
 

@@ -153,8 +153,12 @@ impl Search<'_> {
         let recorded = |point: &MeasuredLoad| recorded(point, runner);
         let loads: Vec<LoadRecord> = tested.iter().map(recorded).collect();
         let limit = high.and_then(|high| tested.iter().find(|point| point.load == high));
-        // If nothing limits the load, the highest one shows what comes closest.
-        let fullest = limit.or_else(|| tested.last().filter(|_| outcome == Outcome::Above));
+        // Far beyond the capacity, everything is full. If nothing limits the load, the highest shows what comes closest.
+        let beyond =
+            capacity.and_then(|capacity| tested.iter().find(|point| point.load > capacity));
+        let fullest = beyond
+            .or(limit)
+            .or_else(|| tested.last().filter(|_| outcome == Outcome::Above));
         // If no load is low enough, the lowest one shows why.
         let shows = limit.or_else(|| tested.first().filter(|_| outcome == Outcome::Below));
         let mut warnings: Vec<String> = (tested.iter())

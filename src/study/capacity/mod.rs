@@ -13,9 +13,12 @@ mod curve;
 mod estimate;
 mod losses;
 mod period;
+mod ranges;
 mod record;
 mod runner;
+mod saturation;
 
+pub use ranges::ranges;
 pub use record::{
     Bottleneck, Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome, Resource,
 };
@@ -62,7 +65,7 @@ pub struct CapacityPlan {
 ///
 /// # Errors
 /// [`StudyError::Stopped`] when it was stopped before a load was tested; [`StudyError::NoObjective`] for a
-/// model without `slo`; those of [`Load::of`] and [`Loss::from`].
+/// model without `slo` that answers nothing; those of [`Load::of`] and [`Loss::from`].
 pub fn capacity(
     model: &Model,
     plan: &CapacityPlan,
@@ -70,8 +73,16 @@ pub fn capacity(
 ) -> Result<Capacity, StudyError> {
     let load = Load::of(model, plan.workload.as_deref())?;
     let losses = plan.without.iter().map(|loss| loss.from(model));
-    let losses: Vec<Model> = losses.collect::<Result<_, _>>()?;
+    let mut losses: Vec<Model> = losses.collect::<Result<_, _>>()?;
     let options = Options::seeded(plan.seed);
+    let derived = saturation::derived(model, &options, progress)?;
+    let mut model = model.clone();
+    if let Some(slo) = &derived {
+        for model in losses.iter_mut().chain([&mut model]) {
+            model.slo = slo.clone();
+        }
+    }
+    let model = &model;
     let metrics = Metric::of(model);
     let objectives = Objectives::lasting(model, &metrics);
     if objectives.is_empty() {
@@ -117,6 +128,7 @@ pub fn capacity(
         }
     }
     Ok(Capacity {
+        assumptions: None,
         stopped: progress.is_stopped().then(|| stopped(&found, wanted)),
         model: model.name.clone(),
         workload: load.name().to_owned(),
@@ -130,8 +142,8 @@ pub fn capacity(
             .all(|found| is_precise(&found.case, plan.within)),
         confidence: CONFIDENCE,
         objectives: objectives.all().cloned().collect(),
-        warnings: period_warning(model)
-            .into_iter()
+        warnings: (derived.map(|_| saturation::NOTE.to_owned()).into_iter())
+            .chain(period_warning(model))
             .chain(warnings(&found))
             .collect(),
         violations: found.iter().map(|found| found.violations).sum(),

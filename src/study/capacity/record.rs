@@ -2,6 +2,7 @@
 //!
 //! Loads are requests per second, shares 0..=1, times milliseconds, as in the results of a run.
 
+use crate::assumptions::Ranges;
 use crate::load::{Share, grown};
 use crate::objectives::{Objective, Verdict};
 use crate::record::Estimate;
@@ -38,6 +39,9 @@ pub struct Capacity {
     pub objectives: Vec<Objective>,
     /// The complete system first, then each loss.
     pub cases: Vec<Case>,
+    /// What depends on the values that the model assumes; absent if it assumes none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assumptions: Option<Ranges>,
     /// Warnings about the figures.
     pub warnings: Vec<String>,
     /// Violated invariants of stormglass itself; 0 in sound runs.
@@ -71,8 +75,8 @@ pub struct Case {
     pub headroom: Option<Bounded>,
     /// Capacity ÷ that of the complete system; null for the complete system.
     pub left: Option<Bounded>,
-    /// The service that is at its limit at the load that misses the objectives, or the busiest one at the highest
-    /// load if none misses them; null if that is not known.
+    /// The service that is at its limit just above the capacity, or the busiest one at the highest
+    /// load if none misses the objectives; null if that is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bottleneck: Option<Bottleneck>,
     /// Services that are called, but have no instance left.

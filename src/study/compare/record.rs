@@ -3,6 +3,7 @@
 //! Shares are 0..=1, times milliseconds, rates per second, as in the results of a run.
 
 use super::Correction;
+use crate::assumptions::Ranges;
 use crate::keywords::keywords;
 use crate::metrics::{Better, Unit};
 use crate::objectives::Compliance;
@@ -32,6 +33,9 @@ pub struct Comparison {
     pub settings: Vec<SettingRecord>,
     /// By setting, then metric.
     pub differences: Vec<Difference>,
+    /// What depends on the values that the model assumes; absent if it assumes none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assumptions: Option<Ranges>,
     /// Metrics that could not be compared, because a setting does not have them.
     pub missing: Vec<String>,
     /// Warnings about the figures.

@@ -2,7 +2,7 @@
 
 use super::{FittedValue, Target, Unknown, least_error};
 use crate::StudyError;
-use crate::metrics::Unit;
+use crate::metrics::{Unit, plain_name};
 use crate::progress::Progress;
 use model::Set;
 use rayon::prelude::*;
@@ -27,6 +27,8 @@ const ADJUST: [f64; 2] = [0.06, 0.015];
 const HALVINGS: usize = 8;
 /// The 95 % quantile of the chi-squared distribution with one degree of freedom.
 const CHANCE: f64 = 3.84;
+/// A figure that is off by more standard errors is not so by chance.
+const FAR: f64 = 3.0;
 /// The ratio of half of a 95 % interval to the standard error, for many observations.
 const HALF: f64 = 1.96;
 
@@ -53,6 +55,10 @@ pub(super) struct Search<'a> {
     best: Point,
     /// The lower and the upper end of each value, where the data limit it.
     ends: Vec<[Option<String>; 2]>,
+    /// Of each value with choices: those that the data allow.
+    possible: Vec<Vec<String>>,
+    /// The disagreement that chance explains, beyond that of the best point.
+    chance: f64,
 }
 
 impl<'a> Search<'a> {
@@ -71,6 +77,8 @@ impl<'a> Search<'a> {
             variances: Vec::new(),
             best: vec![0.5; unknowns.len()],
             ends: vec![[None, None]; unknowns.len()],
+            possible: vec![Vec::new(); unknowns.len()],
+            chance: CHANCE * together(targets) as f64,
         }
     }
 
@@ -108,6 +116,15 @@ impl<'a> Search<'a> {
     /// Finds out how far each value can be moved in both directions.
     pub(super) fn intervals(&mut self) -> Result<(), StudyError> {
         for number in 0..self.unknowns.len() {
+            let unknown = &self.unknowns[number];
+            for at in unknown.positions() {
+                if self.is_allowed(&mut self.best.clone(), number, at)? {
+                    self.possible[number].push(unknown.text(at));
+                }
+            }
+            if !unknown.choices.is_empty() {
+                continue;
+            }
             for (side, edge) in [0.0, 1.0].into_iter().enumerate() {
                 let end = self.furthest(number, edge)?;
                 self.ends[number][side] = end.map(|at| self.unknowns[number].text(at));
@@ -116,16 +133,26 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
+    /// Whether each figure of the best point is so far off that chance does not explain it.
+    pub(super) fn is_off(&self) -> Vec<bool> {
+        let squares = self.squares(&self.best).into_iter().flatten();
+        squares.map(|square| square > FAR * FAR).collect()
+    }
+
     pub(super) fn result(&self) -> (Vec<FittedValue>, Best) {
         let texts = self.texts(&self.best);
         let all = self.unknowns.iter().zip(&texts).zip(&self.ends);
-        let found = all.map(|((unknown, best), [low, high])| FittedValue {
-            path: unknown.path.clone(),
-            best: best.clone(),
-            low: low.clone(),
-            high: high.clone(),
-            range: unknown.range.clone().into(),
-        });
+        let found = all
+            .zip(&self.possible)
+            .map(|(((unknown, best), [low, high]), possible)| FittedValue {
+                path: unknown.path.clone(),
+                best: best.clone(),
+                low: low.clone(),
+                high: high.clone(),
+                range: unknown.range.clone().into(),
+                choices: unknown.choices.clone(),
+                possible: possible.clone(),
+            });
         let figures = self.tried.get(&texts).cloned().flatten();
         let best = Best {
             sets: self.sets(&texts),
@@ -161,7 +188,7 @@ impl<'a> Search<'a> {
         let mut point = good.clone();
         point[number] = at;
         let point = self.settled(point, &ADJUST, Some(number))?;
-        let allowed = self.loss(&point) <= self.loss(&self.best) + CHANCE;
+        let allowed = self.loss(&point) <= self.loss(&self.best) + self.chance;
         if allowed {
             *good = point;
         }
@@ -183,12 +210,10 @@ impl<'a> Search<'a> {
                     if held == Some(number) {
                         continue;
                     }
-                    for step in [-step, *step] {
-                        if let Some(at) = unknown.next(point[number], step) {
-                            let mut neighbour = point.clone();
-                            neighbour[number] = at;
-                            around.push(neighbour);
-                        }
+                    for at in unknown.around(point[number], *step) {
+                        let mut neighbour = point.clone();
+                        neighbour[number] = at;
+                        around.push(neighbour);
                     }
                 }
                 self.try_all(&around)?;
@@ -226,7 +251,7 @@ impl<'a> Search<'a> {
     fn sets(&self, texts: &[String]) -> Vec<Set> {
         let pairs = self.unknowns.iter().zip(texts);
         pairs
-            .map(|(unknown, text)| Set::new(unknown.path.clone(), text.clone()))
+            .flat_map(|(unknown, text)| unknown.sets(text))
             .collect()
     }
 
@@ -239,11 +264,14 @@ impl<'a> Search<'a> {
 
     /// The disagreement of a point that was tried: squared differences in standard errors.
     fn loss(&self, point: &Point) -> f64 {
+        self.squares(point).map_or(f64::INFINITY, Iterator::sum)
+    }
+
+    /// Its part of each figure; `None` if there is no such model.
+    fn squares(&self, point: &Point) -> Option<impl Iterator<Item = f64> + use<'_, 'a>> {
         /// For a figure that was not measured at all.
         const NOTHING: f64 = 1e6;
-        let Some(Some(figures)) = self.tried.get(&self.texts(point)) else {
-            return f64::INFINITY;
-        };
+        let figures = self.tried.get(&self.texts(point))?.as_ref()?;
         let all = figures.iter().zip(self.targets).enumerate();
         let squares = all.map(|(number, (figure, target))| {
             let expected = target.known.expected;
@@ -258,7 +286,7 @@ impl<'a> Search<'a> {
                 None => NOTHING,
             }
         });
-        squares.sum()
+        Some(squares)
     }
 
     /// The variances, with the noise of the simulation at the best point.
@@ -274,6 +302,18 @@ impl<'a> Search<'a> {
             })
             .collect()
     }
+}
+
+/// The most figures of the same requests, such as the mean, p50 and p95 of a workload. They err together, so that at
+/// worst they tell no more than one of them.
+fn together(targets: &[Target]) -> usize {
+    let mut counts = BTreeMap::new();
+    for target in targets {
+        let metric = plain_name(&target.known.metric);
+        let of = metric.split('.').next().map(str::to_owned);
+        *counts.entry((of, &target.during)).or_insert(0) += 1;
+    }
+    counts.into_values().max().unwrap_or(1)
 }
 
 fn measured_variance(target: &Target, unit: Unit) -> f64 {

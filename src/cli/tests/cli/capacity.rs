@@ -91,6 +91,7 @@ fn without_a_node() {
 fn bad_input_is_answered_with_what_is_allowed() {
     let dir = place();
     let no_slo = MODEL.replace("slo: {availability: 99%}\n", "");
+    let no_slo = no_slo.replace("{compute: 20ms}", "{fail: 100%}");
     fs::write(dir.path().join("no_slo.yaml"), no_slo).unwrap();
     for (args, says) in [
         (

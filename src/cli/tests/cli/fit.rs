@@ -1,6 +1,6 @@
 //! `fit`: unknown values from measured figures.
 
-use crate::support::stormglass;
+use crate::support::{folder, stormglass};
 use std::fs;
 
 /// Requests are far enough apart that none waits for another: the latency is the work.
@@ -83,14 +83,56 @@ fn bad_input_is_named() {
         "measured.csv:1: no line names the columns",
     );
     refused(
-        "metric,value\nusers.latency.p50,\"5,5ms\"\n",
+        "metric,value\nusers.latency.p50,\"5,500ms\"\n",
         &unknown,
-        "measured.csv:2: `5,5ms`",
+        "measured.csv:2: the comma in `5,500ms`",
     );
     let without_prefix = "metric,value\ndb.utilization,5%\n";
     refused(
         without_prefix,
         &unknown,
         "did you mean `services.db.utilization`",
+    );
+}
+
+#[test]
+fn figures_that_no_value_explains_fail() {
+    let table = "metric,value\nusers.latency.mean,5ms\nusers.latency.p50,50ms\n";
+    let dir = folder(&[("shop.yaml", MODEL), ("measured.csv", table)]);
+    let command = format!("fit shop.yaml --to measured.csv --unknown {WORK}");
+    let (page, error) = stormglass(dir.path(), &command, 1);
+    assert!(
+        page.starts_with("no value fits") && !page.contains("next:"),
+        "{page}"
+    );
+    assert!(error.contains("no value fits"), "{error}");
+}
+
+/// Twelve users who never think share the workers of `web`, each of which waits 100 ms: three that block serve 30/s,
+/// and an answer takes 400 ms. The other values change nothing.
+#[test]
+fn the_unknowns_are_the_assumptions_that_matter() {
+    let idle = |n| {
+        format!("  idle{n}: {{workers: {{assumed: 2, between: [1, 9]}}, endpoints: {{e: []}}}}\n")
+    };
+    let model = format!(
+        "run: {{duration: 10s, warmup: 2s}}
+workloads: {{users: {{target: web.page, closed: {{users: 12}}}}}}
+services:
+  web:
+    workers: {{assumed: 64, between: [1, 100]}}
+    threading: {{assumed: async, or: [blocking]}}
+    endpoints: {{page: [{{call: db.get}}]}}
+  db: {{workers: 99, endpoints: {{get: [{{compute: 100ms}}]}}}}
+{}",
+        String::from_iter((0..6).map(idle))
+    );
+    let table = "metric,value\nusers.latency.mean,400ms\nusers.throughput,30/s\n";
+    let dir = folder(&[("shop.yaml", &model), ("measured.csv", table)]);
+    let (page, note) = stormglass(dir.path(), "fit shop.yaml --to measured.csv", 0);
+    assert!(note.contains("fitting 2 of 8"), "{note}");
+    assert!(
+        page.contains("only 3") && page.contains("only blocking"),
+        "{page}"
     );
 }

@@ -3,6 +3,7 @@
 //! One binary, because each would be linked on its own. `cargo test --workspace --test cli folders` runs one
 //! module.
 
+mod assumptions;
 #[cfg(unix)]
 mod browser;
 mod capacity;

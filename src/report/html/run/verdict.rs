@@ -22,6 +22,7 @@ pub(super) fn draw(record: &RunRecord) -> Markup {
             strong { (capital(&words)) } (caveat(record))
             @if !objectives.is_empty() { ul { @for objective in objectives { (line(objective, is_without_data(record, objective))) } } }
         }
+        (crate::assumptions::draw(record.assumptions.as_ref()))
         (tiles(record))
         (notes(record))
     }

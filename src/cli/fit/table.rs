@@ -1,0 +1,262 @@
+//! Measured figures in a CSV file, checked against the units of their metrics.
+
+use crate::exit::Exit;
+use crate::measured::TOLERANCE;
+use model::{Dimension, parse_quantity};
+use std::fs;
+use std::path::Path;
+use study::fit::Target;
+use study::validation::KnownAnswer;
+use study::{StudyError, Unit};
+
+/// The unit of a metric of the model.
+type Units<'a> = &'a dyn Fn(&str) -> Result<Unit, StudyError>;
+
+/// Reads a table of figures with the columns `metric` and `value`, and maybe `spread`, `from` and `to`. `None` if the
+/// file is something else.
+pub(crate) fn table(file: &Path, units: Units<'_>) -> Result<Option<Vec<Target>>, Exit> {
+    let shown = file.display();
+    let refuse = |line: u64, why: String| Exit::bad_input(format!("{shown}:{line}: {why}"));
+    let is_csv = file
+        .extension()
+        .is_some_and(|extension| extension.eq_ignore_ascii_case("csv"));
+    if !is_csv {
+        return Ok(None);
+    }
+    let bytes = fs::read(file)
+        .map_err(|error| Exit::bad_input(format!("cannot read `{shown}`: {error}")))?;
+    let text = model::decode(bytes).map_err(|why| Exit::bad_input(format!("{shown}: {why}")))?;
+    let rows = model::csv_rows(&text).map_err(|why| Exit::bad_input(format!("{shown}: {why}")))?;
+    // Spreadsheets have titles above the header.
+    let header = rows.iter().enumerate().find_map(|(at, (_, cells))| {
+        let column = |name: &str| {
+            cells
+                .iter()
+                .position(|known| known.eq_ignore_ascii_case(name))
+        };
+        column("metric").zip(column("value"))?;
+        Some((at, ["metric", "value", "spread", "from", "to"].map(column)))
+    });
+    let Some((header, columns)) = header else {
+        let why = "no line names the columns `metric` and `value`";
+        return Err(refuse(1, why.to_owned()));
+    };
+    let mut targets = Vec::new();
+    for (line, cells) in &rows[header + 1..] {
+        let [metric, value, spread, from, to] = columns.map(|column| {
+            column
+                .and_then(|at| cells.get(at))
+                .map_or("", String::as_str)
+        });
+        let refuse = |why| refuse(*line, why);
+        if metric.is_empty() || value.is_empty() {
+            let missing = if metric.is_empty() { "metric" } else { "value" };
+            return Err(refuse(format!("the column `{missing}` is empty here")));
+        }
+        let unit = units(metric).map_err(|error| refuse(error.to_string()))?;
+        let expected = number(value, unit).map_err(refuse)?;
+        let during = during(from, to).map_err(refuse)?;
+        targets.push(Target {
+            known: KnownAnswer {
+                group: "figures".into(),
+                what: match &during {
+                    Some((from, to)) => format!("{metric} from {from} to {to}"),
+                    None => metric.to_owned(),
+                },
+                metric: metric.to_owned(),
+                expected,
+                spread: spread_of(spread, expected, unit).map_err(refuse)?,
+                tolerance: TOLERANCE,
+                source: format!("{shown}:{line}"),
+            },
+            during,
+        });
+    }
+    if targets.is_empty() {
+        return Err(refuse(1, "it contains no figures".to_owned()));
+    }
+    Ok(Some(targets))
+}
+
+/// A quantity as models write it, from one as spreadsheets do: `20,5 ms`.
+fn plain(text: &str) -> Result<String, String> {
+    let plain = text
+        .replace(char::is_whitespace, "")
+        .replace(['µ', 'μ'], "u");
+    let Some((whole, rest)) = plain.split_once(',') else {
+        return Ok(plain);
+    };
+    let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
+    if plain.contains('.') || rest.contains(',') || digits == 3 && whole != "0" {
+        return Err(format!(
+            "the comma in `{text}` may separate thousands: leave it out, or write a decimal point"
+        ));
+    }
+    Ok(format!("{whole}.{rest}"))
+}
+
+/// A value in the unit of a metric; a bare number has that unit.
+fn number(text: &str, unit: Unit) -> Result<f64, String> {
+    let (dimension, kind) = match unit {
+        Unit::Ratio => (Dimension::Number, "a share, such as `99.5%` or `0.995`"),
+        Unit::Milliseconds => (Dimension::Duration, "a time, such as `129ms`"),
+        Unit::PerSecond => (Dimension::Rate, "a rate, such as `40/s`"),
+        Unit::Count => (Dimension::Number, "a number, such as `12`"),
+    };
+    let plain = plain(text)?;
+    let (least, most) = unit.bounds();
+    let value = parse_quantity(&plain).filter(|(found, value)| {
+        let is_percent = plain.ends_with('%');
+        let has_unit =
+            [dimension, Dimension::Number].contains(found) && (unit == Unit::Ratio || !is_percent);
+        has_unit && (least..=most).contains(value)
+    });
+    let value = value.map(|(_, value)| value);
+    value.ok_or_else(|| format!("`{text}` is not a value of this metric, which is {kind}"))
+}
+
+/// The spread of a value. A percentage means points of a share, and a part of any other value.
+fn spread_of(text: &str, value: f64, unit: Unit) -> Result<f64, String> {
+    match text {
+        "" => Ok(0.0),
+        _ if text.ends_with('%') && unit != Unit::Ratio => Ok(value * number(text, Unit::Ratio)?),
+        _ => number(text, unit),
+    }
+}
+
+/// The part of the run from one time to another; `None` for the model's own.
+fn during(from: &str, to: &str) -> Result<Option<(String, String)>, String> {
+    if from.is_empty() && to.is_empty() {
+        return Ok(None);
+    }
+    let time = |text: &str| {
+        if text.is_empty() {
+            return Err("`from` and `to` go together: fill in both, or neither".to_owned());
+        }
+        let plain = plain(text)?;
+        let time = model::parse_duration(&plain)
+            .map_err(|why| format!("`{text}` is not a time: {why}"))?;
+        Ok((time, plain))
+    };
+    let (start, end) = (time(from)?, time(to)?);
+    if start.0 >= end.0 {
+        return Err(format!(
+            "`from` must be before `to`, but they are {from} and {to}"
+        ));
+    }
+    Ok(Some((start.1, end.1)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The figures of a file with this content: metric, value, spread and the line.
+    fn read(content: &str) -> Result<Vec<(String, f64, f64, String)>, String> {
+        let folder = tempfile::tempdir().expect("a folder");
+        let file = folder.path().join("figures.csv");
+        fs::write(&file, content).expect("a file");
+        let units = |metric: &str| {
+            Ok(if metric.contains("latency") {
+                Unit::Milliseconds
+            } else {
+                Unit::Ratio
+            })
+        };
+        let targets = match table(&file, &units) {
+            Ok(targets) => targets.expect("a table"),
+            Err(Exit::BadInput(why)) => return Err(why),
+            Err(_) => panic!("another ending"),
+        };
+        let figure = |target: Target| {
+            let line = target.known.source.rsplit(':').next().map(str::to_owned);
+            let KnownAnswer {
+                metric,
+                expected,
+                spread,
+                ..
+            } = target.known;
+            (metric, expected, spread, line.unwrap_or_default())
+        };
+        Ok(targets.into_iter().map(figure).collect())
+    }
+
+    #[test]
+    fn figures_are_read_as_spreadsheets_save_them() {
+        let expected = |lines: [&str; 2]| {
+            let [one, two] = lines.map(str::to_owned);
+            let latency = ("u.latency.p50".to_owned(), 13.5, 0.4, one);
+            Ok(vec![
+                latency,
+                ("u.availability".to_owned(), 0.995, 0.0, two),
+            ])
+        };
+        for (text, lines) in [
+            (
+                "metric,value,spread\nu.latency.p50,13.5,0.4\nu.availability,99.5%,\n",
+                ["2", "3"],
+            ),
+            (
+                "metric;value;spread\r\nu.latency.p50;13.5ms;0.4\r\n\r\nu.availability;0.995;\r\n",
+                ["2", "4"],
+            ),
+            (
+                "sep=,\nMetric,Value,Spread\nu.latency.p50,1.35E+01,0.4\n,,\nu.availability,0.995,\n",
+                ["3", "5"],
+            ),
+            (
+                "Measured in May\n\nmetric,value,spread\nu.latency.p50,13.5,0.4\nu.availability,0.995,\n",
+                ["4", "5"],
+            ),
+            (
+                "metric;value;spread\nu.latency.p50;13,5 ms;400 µs\nu.availability;99,5 %;\n",
+                ["2", "3"],
+            ),
+        ] {
+            assert_eq!(read(text), expected(lines), "{text:?}");
+        }
+    }
+
+    #[test]
+    fn a_spread_in_per_cent_is_a_part_of_a_time_and_points_of_a_share() {
+        let found =
+            read("metric,value,spread\nu.latency.p50,20ms,5%\nu.availability,80%,5%\n").unwrap();
+        assert_eq!((found[0].2, found[1].2), (1.0, 0.05));
+    }
+
+    #[test]
+    fn an_invalid_figure_is_reported_with_its_line() {
+        for (text, why) in [
+            (
+                "metric,value\nu.latency.p50,\n",
+                "2: the column `value` is empty here",
+            ),
+            (
+                "metric;value\r\nu.latency.p50;1,500\r\n",
+                "2: the comma in `1,500`",
+            ),
+            (
+                "metric,value\nu.availability,99.5\n",
+                "2: `99.5` is not a value of this metric, which is a share",
+            ),
+            ("metric,value\nu.latency.p50,40/s\n", "which is a time"),
+            ("metric,value\nu.latency.p50,5%\n", "which is a time"),
+            ("metric,value\nu.latency.p50,-3\n", "which is a time"),
+            (
+                "metric,value,from,to\nu.latency.p50,3ms,8s,2s\n",
+                "2: `from` must be before `to`",
+            ),
+            (
+                "metric,value\nu.latency.p50,NaN\n",
+                "2: `NaN` is not a value",
+            ),
+            (
+                "a,b\n1,2\n",
+                "no line names the columns `metric` and `value`",
+            ),
+        ] {
+            let found = read(text).expect_err(text);
+            assert!(found.contains(why), "{found}");
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! What `run`, `compare` and `capacity` say about assumed values.
+
+use crate::support::{assert_fits_80_columns, folder, stormglass};
+use serde_json::{Value, json};
+use std::fs;
+use tempfile::TempDir;
+
+/// Without randomness: 54 requests a second wait 200 ms each for the database, so 11 workers that block are enough.
+/// Neither few workers nor blocking does any harm alone.
+const MODEL: &str = "
+run: {duration: 20s, warmup: 2s}
+slo: {availability: 99%}
+policies: {patient: [{timeout: 1s}]}
+services:
+  web:
+    workers: {assumed: 64, between: [4, 1000], see: WEB_THREADS}
+    threading: {assumed: async, or: [blocking]}
+    endpoints: {page: [{call: db.get}]}
+  db:
+    workers: {assumed: 100, between: [50, 500]}
+    endpoints: {get: [{compute: 200ms}]}
+workloads: {users: {target: web.page, policy: patient, arrivals: {deterministic: {rate: 54/s}}}}
+";
+const BLOCKING: &str = "--set services.web.threading=blocking";
+const QUICK: &str = "--replications 4 --max-replications 8 --points 0";
+
+fn place() -> TempDir {
+    folder(&[("shop.yaml", MODEL)])
+}
+
+fn json(dir: &TempDir, command: &str) -> Value {
+    let (text, _) = stormglass(dir.path(), &format!("{command} --format json"), 0);
+    serde_json::from_str(&text).unwrap()
+}
+
+fn one_line(page: &str) -> String {
+    Vec::from_iter(page.split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_verdict_depends_on_values_that_only_matter_together() {
+    let dir = place();
+    let (page, errors) = stormglass(dir.path(), "run shop.yaml --fail-on slo", 3);
+    let said = "services.web.workers: missed below 11 if services.web.threading=blocking (see WEB_THREADS)";
+    assert!(one_line(&page).contains(said), "{page}");
+    assert!(
+        !page.contains('✓') && !page.contains("db.workers"),
+        "{page}"
+    );
+    assert!(errors.contains("depends on assumed values"), "{errors}");
+    assert_fits_80_columns(&page);
+    stormglass(dir.path(), "report output/shop", 0);
+    let html = fs::read_to_string(dir.path().join("output/shop/report.html")).unwrap();
+    assert!(html.contains(said));
+
+    let (page, _) = stormglass(dir.path(), "run shop.yaml --fail-on slo --as-assumed", 0);
+    assert!(page.contains("this rests on 3 assumed values"), "{page}");
+}
+
+#[test]
+fn a_verdict_that_holds_over_the_ranges_stands() {
+    let dir = place();
+    let (page, _) = stormglass(dir.path(), "run shop.yaml --load 10/s --fail-on slo", 0);
+    assert!(
+        page.contains("3 assumed values, whose ranges do not change"),
+        "{page}"
+    );
+    let hasty = "run shop.yaml --set policies.patient.timeout=100ms";
+    assert_eq!(json(&dir, hasty)["slo"][0]["verdict"], "missed");
+    let few = json(&dir, &format!("run shop.yaml {BLOCKING} --load 500/s"));
+    assert_eq!(few["assumptions"]["depends"][0]["otherwise"], "met");
+}
+
+/// The latency is the sum of all steps, so its range is that of the sums of their ends.
+#[test]
+fn figures_get_ranges_without_objectives_even_among_hundreds_of_values() {
+    let step = |_| "{compute: {assumed: 1us, between: [0s, 2us]}}, ";
+    let model = format!(
+        "run: {{duration: 1s}}
+workloads: {{users: {{target: s.e, batch: {{size: 1}}}}}}
+services: {{s: {{endpoints: {{e: [{}{{compute: {{assumed: 20ms, between: [10ms, 30ms]}}}},
+  {{compute: {{assumed: 20ms, between: [15ms, 90ms]}}}}]}}}}}}",
+        String::from_iter((0..200).map(step))
+    );
+    let dir = folder(&[("m.yaml", &model)]);
+    let result = json(&dir, "run m.yaml");
+    let (ranges, p50) = (&result["assumptions"], &result["assumptions"]["figures"][1]);
+    assert_eq!(p50["value"], result["metrics"]["users.latency.p50"]["mean"]);
+    for (end, sum) in [("low", 25.0), ("high", 120.4)] {
+        assert!(
+            (p50[end].as_f64().unwrap() / sum - 1.0).abs() < 0.02,
+            "{p50}"
+        );
+    }
+    let path = |rank: usize| ranges["values"][rank]["path"].as_str().unwrap();
+    assert!(path(0).contains(".201.") && path(1).contains(".200."));
+    assert_eq!(ranges["values"][2]["influence"], 0.0);
+}
+
+#[test]
+fn a_difference_depends_on_what_both_settings_assume() {
+    let command =
+        format!("compare shop.yaml {BLOCKING} --with services.web.instances=8 --replications 2");
+    let result = json(&place(), &format!("{command} --metric users.availability"));
+    assert_eq!(result["differences"][0]["verdict"], "same");
+    let depends = &result["assumptions"]["depends"][0];
+    assert_eq!(
+        (&depends["is_difference"], &depends["otherwise"]),
+        (&json!(true), &json!("different"))
+    );
+    assert_eq!(depends["depends_on"][0]["below"], "11");
+    assert_eq!(result["settings"][0]["objectives"]["verdict"], "unclear");
+}
+
+/// Each worker that blocks serves 5 requests a second.
+#[test]
+fn the_capacity_has_a_range() {
+    let sets = "--set services.db.workers=20 --set run.duration=60s";
+    let result = json(&place(), &format!("capacity shop.yaml {sets} {QUICK}"));
+    let range = &result["assumptions"]["figures"][0];
+    for (end, load) in [("low", 20.0), ("value", 100.0), ("high", 100.0)] {
+        assert!(
+            (range[end].as_f64().unwrap() / load - 1.0).abs() < 0.1,
+            "{range}"
+        );
+    }
+    assert_eq!(
+        result["assumptions"]["depends"][0]["otherwise"],
+        "not enough"
+    );
+}
+
+/// Each request needs 10 ms of the database, for which all other layers wait; the longest queue is at the gateway.
+#[test]
+fn a_mix_without_objectives_saturates_at_the_deepest_exhausted_resource() {
+    let model = "
+run: {duration: 20s}
+services:
+  gateway: {workers: 24, endpoints: {e: [{call: app.e}]}}
+  app: {workers: 12, pools: {db: {size: 6}}, endpoints: {e: [{hold: db, steps: [{call: db.e}]}]}}
+  db: {workers: 2, endpoints: {e: [{compute: 10ms}]}}
+workloads:
+  few: {target: gateway.e, arrivals: {poisson: {rate: 5/s}}}
+  many: {target: gateway.e, arrivals: {poisson: {rate: 45/s}}}
+";
+    let dir = folder(&[("m.yaml", model)]);
+    for (set, most, service, resource) in [
+        ("db.workers=2", 200.0, "db", "workers"),
+        ("db.workers=99", 600.0, "app", "connections"),
+        (
+            "db={workers: 99, cores: 1, endpoints: {e: [{compute: 10ms}]}}",
+            100.0,
+            "db",
+            "cores",
+        ),
+    ] {
+        let command = format!("capacity m.yaml {QUICK} --format json --set");
+        let mut arguments = Vec::from_iter(command.split(' '));
+        let set = format!("services.{set}");
+        arguments.push(&set);
+        let result: Value = serde_json::from_str(&stormglass(dir.path(), &arguments, 0).0).unwrap();
+        let case = &result["cases"][0];
+        assert!(
+            (case["capacity"].as_f64().unwrap() / most - 1.0).abs() < 0.1,
+            "{}",
+            case["capacity"]
+        );
+        let found = &case["bottleneck"];
+        assert_eq!(
+            (&found["service"], &found["resource"]),
+            (&json!(service), &json!(resource))
+        );
+        assert_eq!(result["mix"][0], json!({"workload": "many", "share": 0.9}));
+    }
+}

@@ -1,0 +1,258 @@
+//! What a result owes to the assumptions of its model, in words: for the terminal and for reports.
+
+use crate::compare::sentences::{Amount, metric};
+use crate::page::Page;
+use crate::style::{Style, Tone};
+use crate::units::{NOTHING, figure, load, plural};
+use maud::{Markup, html};
+use study::assumptions::{AssumedValue, Dependence, FigureRange, Ranges, Subject, Threshold};
+use study::capacity::{Capacity, Case};
+use study::compare::{Comparison, Difference};
+
+/// So many verdicts, figures and values are shown; the JSON has all.
+const MOST_VERDICTS: usize = 6;
+const MOST_FIGURES: usize = 8;
+const MOST_VALUES: usize = 4;
+
+/// The mark of a verdict that depends on assumptions.
+pub(crate) const DEPENDS: (&str, Tone) = ("? depends", Tone::Warning);
+
+/// A line: its tone, its depth, its text.
+type Line = (Tone, usize, String);
+
+/// Up to `most` assumptions that matter, each with its largest effect and where to look it up; one line if none does.
+pub fn ranking(ranges: &Ranges, most: usize, style: &Style) -> String {
+    let mut lines = values(ranges, most, &mut Vec::new());
+    if lines.is_empty() {
+        lines.push((Tone::Plain, 0, summary(ranges)));
+    }
+    Page::write(style, |page| items(&lines, page))
+}
+
+/// Whether the verdict on a difference depends on assumptions.
+pub(crate) fn depends(record: &Comparison, of: &Difference) -> bool {
+    let mut all = record.assumptions.iter().flat_map(|ranges| &ranges.depends);
+    all.any(|Dependence { subject, .. }| {
+        subject.is_difference
+            && subject.metric == of.metric
+            && subject.setting.as_ref() == Some(&of.setting)
+    })
+}
+
+/// The range of a capacity, if it matters.
+pub(crate) fn of_capacity(record: &Capacity, case: &Case) -> Option<String> {
+    let mut all = record.assumptions.iter().flat_map(|ranges| &ranges.figures);
+    let own = all
+        .find(|one| one.matters && one.subject.setting.as_deref().unwrap_or("") == case.without)?;
+    Some(format!(
+        "{} to {} over the assumptions",
+        load(own.low?),
+        load(own.high?)
+    ))
+}
+
+/// The section on assumptions; a single line if none matters.
+pub(crate) fn write(ranges: Option<&Ranges>, page: &mut Page) {
+    let Some(ranges) = ranges else { return };
+    let lines = lines(ranges);
+    if lines.is_empty() {
+        let tone = ranges
+            .incomplete
+            .as_ref()
+            .map_or(Tone::Faint, |_| Tone::Warning);
+        return page.item(tone, 2, &format!("· {}", summary(ranges)));
+    }
+    page.heading("Assumptions");
+    items(&lines, page);
+    page.item(Tone::Faint, 2, &summary(ranges));
+}
+
+/// The same for a report.
+pub(crate) fn draw(ranges: Option<&Ranges>) -> Markup {
+    let Some(ranges) = ranges else {
+        return html! {};
+    };
+    let lines = lines(ranges);
+    html! {
+        @if !lines.is_empty() {
+            div.verdict {
+                strong { "Assumptions" }
+                ul { @for block in lines.chunk_by(|_, next| next.1 > 0) {
+                    li { (block[0].2) ul { @for (.., text) in &block[1..] { li { (text) } } } }
+                } }
+            }
+        }
+        p.about { (summary(ranges)) }
+    }
+}
+
+fn items(lines: &[Line], page: &mut Page) {
+    for (tone, depth, text) in lines {
+        page.item(*tone, 2 + 2 * depth, text);
+    }
+}
+
+/// How many values are assumed, and how they were tried.
+fn summary(ranges: &Ranges) -> String {
+    let all = plural(ranges.values.len() as u64, "assumed value");
+    let matter = !ranges.depends.is_empty() || ranges.figures.iter().any(|one| one.matters);
+    let open = ranges.values.iter().filter(|value| !value.tried).count();
+    let tried = format!(
+        "{all}, tried in {} of {}",
+        plural(ranges.models.into(), "combination"),
+        plural(ranges.replications.into(), "replication")
+    );
+    let text = match &ranges.incomplete {
+        Some(why) if ranges.models == 0 => return format!("this rests on {all}: {why}"),
+        Some(why) => format!("{tried}, but {why}"),
+        None if matter || open > 0 => {
+            format!("{tried}; all other figures are those of the assumed values")
+        }
+        None => return format!("{all}, whose ranges do not change this answer"),
+    };
+    match open {
+        0 => text,
+        open => format!("{text}; {open} could not be tried alone"),
+    }
+}
+
+fn lines(ranges: &Ranges) -> Vec<Line> {
+    let mut lines = Vec::new();
+    // Where to look a value up is said once.
+    let mut told = Vec::new();
+    let more = |all: usize, most: usize, what: &str| {
+        (all > most).then(|| (Tone::Faint, 1, format!("… and {} more {what}", all - most)))
+    };
+    for one in ranges.depends.iter().take(MOST_VERDICTS) {
+        lines.push((Tone::Warning, 0, format!("? {}", verdict(one))));
+        for on in &one.depends_on {
+            let see = see(&on.path, on.see.as_deref(), &mut told);
+            lines.push((
+                Tone::Plain,
+                1,
+                format!("{}{see}", threshold(on, &one.otherwise)),
+            ));
+        }
+        lines.extend(more(one.more as usize, 0, "values"));
+    }
+    lines.extend(more(
+        ranges.depends.len(),
+        MOST_VERDICTS,
+        "verdicts that depend",
+    ));
+    let figures = Vec::from_iter(ranges.figures.iter().filter(|one| one.matters));
+    if !figures.is_empty() {
+        lines.push((Tone::Plain, 0, "over their ranges:".to_owned()));
+        let shown = figures.iter().take(MOST_FIGURES);
+        lines.extend(shown.map(|one| (Tone::Plain, 1, range(one))));
+        lines.extend(more(figures.len(), MOST_FIGURES, "figures"));
+    }
+    let values = values(ranges, MOST_VALUES, &mut told);
+    if !values.is_empty() {
+        lines.push((Tone::Plain, 0, "what matters most:".to_owned()));
+        lines.extend(values.into_iter().map(|(tone, _, text)| (tone, 1, text)));
+    }
+    lines
+}
+
+fn values<'r>(ranges: &'r Ranges, most: usize, told: &mut Vec<&'r str>) -> Vec<Line> {
+    let line = |value: &'r AssumedValue| {
+        let effect = value.effect.as_ref()?;
+        let [from, to] = [effect.from, effect.to].map(|one| amount(&effect.subject, one));
+        let to = effect
+            .to
+            .map_or("is not measured".to_owned(), |_| format!("is {to}"));
+        let (path, name) = (&value.path, name(&effect.subject));
+        let (at, assumed, with) = (&effect.at, &value.assumed, with(&effect.with));
+        Some((
+            value,
+            format!("{path}: at {at} instead of {assumed}{with}, {name} {to} instead of {from}"),
+        ))
+    };
+    let all: Vec<_> = ranges.values.iter().filter_map(line).collect();
+    let more = all.len().saturating_sub(most);
+    let shown = all.into_iter().take(most).map(|(value, text)| {
+        (
+            Tone::Plain,
+            0,
+            text + &see(&value.path, value.see.as_deref(), told),
+        )
+    });
+    let more = (more > 0).then(|| (Tone::Faint, 0, format!("… and {more} more values")));
+    shown.chain(more).collect()
+}
+
+/// `p99 of shoppers is met as assumed, but depends on`.
+fn verdict(one: &Dependence) -> String {
+    let (name, is) = (name(&one.subject), &one.as_assumed);
+    let what = if one.is_objective() {
+        "the objective for "
+    } else {
+        ""
+    };
+    let load = if one.subject.metric == "capacity" {
+        " for the model's own load"
+    } else {
+        ""
+    };
+    format!("{what}{name} is {is}{load} as assumed, but depends on")
+}
+
+/// `services.web.workers: missed below 12`.
+fn threshold(on: &Threshold, otherwise: &str) -> String {
+    let place = match (&on.below, &on.above) {
+        (Some(value), _) => format!("below {value}"),
+        (_, Some(value)) => format!("above {value}"),
+        _ => format!("with {}", on.turns_at),
+    };
+    format!("{}: {otherwise} {place}{}", on.path, with(&on.with))
+}
+
+fn with(others: &[String]) -> String {
+    const MOST: usize = 3;
+    let named = others[..others.len().min(MOST)].join(" and ");
+    match others.len() {
+        0 => String::new(),
+        1..=MOST => format!(" if {named}"),
+        all => format!(" if {named} and {} more", all - MOST),
+    }
+}
+
+fn see<'r>(path: &'r str, see: Option<&str>, told: &mut Vec<&'r str>) -> String {
+    let see = see.filter(|_| !told.contains(&path));
+    told.push(path);
+    see.map_or_else(String::new, |see| format!(" (see {see})"))
+}
+
+/// `p99 of shoppers: 210 ms to 2.1 s (230 ms as assumed)`.
+fn range(one: &FigureRange) -> String {
+    let [low, high, value] = [one.low, one.high, one.value].map(|end| amount(&one.subject, end));
+    let sign = match (one.low, one.high) {
+        _ if !one.subject.is_difference => "",
+        (Some(low), Some(high)) if low > 0.0 || high < 0.0 => "; its sign holds",
+        _ => "; its sign does not hold",
+    };
+    format!(
+        "{}: {low} to {high} ({value} as assumed){sign}",
+        name(&one.subject)
+    )
+}
+
+fn name(subject: &Subject) -> String {
+    let name = metric(&subject.metric, true);
+    match &subject.setting {
+        None => name,
+        Some(loss) if subject.metric == "capacity" => format!("capacity without {loss}"),
+        Some(setting) if subject.is_difference => format!("the change in {name} with {setting}"),
+        Some(setting) => format!("{name} in {setting}"),
+    }
+}
+
+fn amount(subject: &Subject, value: Option<f64>) -> String {
+    match value {
+        None => NOTHING.to_owned(),
+        Some(value) if subject.is_difference => Amount::of(subject.unit, value, None).signed(),
+        Some(value) if subject.metric == "capacity" => load(value),
+        Some(value) => figure(value, subject.unit, None),
+    }
+}

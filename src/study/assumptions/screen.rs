@@ -1,0 +1,196 @@
+//! Finds the ends of assumptions that matter, and runs the corners at which they add up.
+//!
+//! If the work allows it, each end is tried alone, because one value can hide the effect of another. Otherwise they are
+//! tried in groups, and those that matter are halved. What matters in neither way is tried all together: few workers are
+//! harmless until they block.
+
+use super::Question;
+use super::trials::{Point, Trials, joined, least};
+use model::{Alternatives, Assumption};
+use std::collections::BTreeSet;
+
+/// The share of the work for the first groups, and the share that halving them leaves for corners and thresholds.
+const FIRST: f64 = 0.45;
+const KEPT: f64 = 0.4;
+/// A larger set of values that only matter together is not reported as an effect of each.
+const MOST_TOGETHER: usize = 4;
+/// So many such sets are looked for in each corner.
+const MOST_SETS: usize = 3;
+/// The figures that get corners of their own: those that change most.
+const MOST_FIGURES: usize = 12;
+
+/// What the ends do.
+pub(super) struct Screened {
+    /// The smallest groups that were run.
+    parts: Vec<Point>,
+    /// Values that matter, alone or only together.
+    pub(super) effects: Vec<Point>,
+    /// The assumptions whose influence is known.
+    pub(super) settled: BTreeSet<usize>,
+}
+
+/// The low ends, the high ends, the first alternatives, the second ones, and so on.
+fn families(assumptions: &[Assumption]) -> Vec<Point> {
+    let mut families = vec![Point::new(); 3];
+    for (at, one) in assumptions.iter().enumerate() {
+        let (first, values) = match &one.range {
+            Alternatives::Between(low, high) => (0, vec![low, high]),
+            Alternatives::Or(others) => (2, others.iter().collect()),
+        };
+        families.resize(families.len().max(first + values.len()), Point::new());
+        for (family, value) in families[first..].iter_mut().zip(values) {
+            if *value != one.assumed {
+                family.push((at, value.clone()));
+            }
+        }
+    }
+    families
+}
+
+/// All low ends, and all high ends, with each family of alternatives and without.
+fn all_together(families: &[Point]) -> Vec<Point> {
+    let (ends, alternatives) = families.split_at(2);
+    let with = |end: &Point| Vec::from_iter(alternatives.iter().map(|one| joined(end, one)));
+    ends.iter().flat_map(with).chain(ends.to_vec()).collect()
+}
+
+pub(super) fn screen(question: &Question<'_>, trials: &mut Trials<'_>) -> Screened {
+    let families = families(question.assumptions);
+    let ends: usize = families.iter().map(Vec::len).sum();
+    let room = trials.room() as f64;
+    let size = ends.div_ceil(((FIRST * room) as usize).max(1)).max(1);
+    // Neighbours belong to one service, and are the likeliest to hide each other: they go to different groups.
+    let groups = families.iter().flat_map(|family| {
+        let count = family.len().div_ceil(size);
+        (0..count)
+            .map(move |first| Point::from_iter(family[first..].iter().step_by(count).cloned()))
+    });
+    let mut parts: Vec<Point> = groups.collect();
+    trials.run(&parts);
+    while let Some(at) = next_to_halve(&parts, trials) {
+        if trials.room() as f64 <= KEPT * room {
+            trials.leave_out();
+            break;
+        }
+        let mut first = parts.swap_remove(at);
+        let halves = [first.split_off(first.len() / 2), first];
+        trials.run(&halves);
+        parts.extend(halves);
+    }
+    let is_open =
+        |part: &&Point| !trials.has_figures(part) || part.len() > 1 && trials.matters(part);
+    let open: BTreeSet<usize> = parts
+        .iter()
+        .filter(is_open)
+        .flatten()
+        .map(|one| one.0)
+        .collect();
+    let (matter, harmless): (Vec<Point>, Vec<Point>) =
+        parts.iter().cloned().partition(|part| trials.matters(part));
+    let mut effects: Vec<Point> = matter.into_iter().filter(|part| part.len() == 1).collect();
+    let harmless: BTreeSet<_> = harmless.into_iter().flatten().collect();
+    for mut corner in all_together(&families) {
+        corner.retain(|one| harmless.contains(one));
+        for _ in 0..MOST_SETS {
+            if !(trials.try_one(&corner) && trials.matters(&corner)) {
+                break;
+            }
+            if trials.room() as f64 <= KEPT * room {
+                trials.leave_out();
+                parts.push(corner);
+                break;
+            }
+            let set = least(&corner, trials, &|trials, part| trials.matters(part));
+            corner.retain(|one| !set.contains(one));
+            effects.extend((set.len() <= MOST_TOGETHER).then(|| set.clone()));
+            parts.push(set);
+        }
+    }
+    Screened {
+        parts,
+        effects,
+        settled: (0..question.assumptions.len())
+            .filter(|at| !open.contains(at))
+            .collect(),
+    }
+}
+
+/// The group that matters most; before all, one whose values exclude each other.
+fn next_to_halve(parts: &[Point], trials: &Trials<'_>) -> Option<usize> {
+    let weight = |part: &Point| {
+        if trials.is_invalid(part) {
+            return Some(f64::INFINITY);
+        }
+        let size = trials.largest_change(part).map_or(0.0, |(_, size)| size);
+        trials.matters(part).then_some(size)
+    };
+    let groups = parts.iter().enumerate().filter(|(_, part)| part.len() > 1);
+    let weights = groups.filter_map(|(at, part)| Some((at, weight(part)?)));
+    weights.max_by(|a, b| a.1.total_cmp(&b.1)).map(|(at, _)| at)
+}
+
+/// Runs the corners at which verdicts come closest to turning, then those of the figures.
+pub(super) fn corners(question: &Question<'_>, screened: &Screened, trials: &mut Trials<'_>) {
+    let others = all_together(&families(question.assumptions));
+    for claim in question.claims {
+        let sides = [(claim.bounds.0, -1.0), (claim.bounds.1, 1.0)].into_iter();
+        for (_, direction) in sides.filter(|(bound, _)| bound.is_finite()) {
+            if !trials.points().any(|point| trials.turns(point, claim)) {
+                push(claim.figure, direction, screened, &others, trials);
+            }
+        }
+    }
+    let widths = (question.figures.iter().enumerate()).filter(|(_, figure)| figure.is_shown);
+    let widths = widths.filter_map(|(at, figure)| {
+        let range = trials.range(at);
+        let [down, up] = [range.low, range.high].map(|end| figure.change(range.value, end));
+        (range.low != range.high).then(|| (at, down.unwrap_or(0.0) + up.unwrap_or(0.0)))
+    });
+    let mut widths: Vec<(usize, f64)> = widths.collect();
+    widths.sort_by(|a, b| b.1.total_cmp(&a.1));
+    // Half of what is left is kept for thresholds.
+    let kept = if question.claims.is_empty() {
+        0
+    } else {
+        trials.room() / 2
+    };
+    for (rank, (figure, _)) in widths.into_iter().take(MOST_FIGURES).enumerate() {
+        if trials.room() <= kept {
+            return trials.leave_out();
+        }
+        for direction in [-1.0, 1.0] {
+            let others = if rank == 0 { &others[..] } else { &[] };
+            push(figure, direction, screened, others, trials);
+        }
+    }
+}
+
+/// Runs all values together that push a figure in one direction. Then adds each of `others` for the remaining
+/// assumptions, which may only matter there.
+fn push(
+    figure: usize,
+    direction: f64,
+    screened: &Screened,
+    others: &[Point],
+    trials: &mut Trials<'_>,
+) {
+    let Some(base) = trials.base(figure) else {
+        return;
+    };
+    let pushes = screened.parts.iter().filter_map(|part| {
+        let by = direction * (trials.value(part, figure)? - base);
+        (by > 0.0).then_some((by, part))
+    });
+    let mut pushes: Vec<(f64, &Point)> = pushes.collect();
+    pushes.sort_by(|a, b| b.0.total_cmp(&a.0));
+    let corner = loop {
+        let corner = (pushes.iter()).fold(Point::new(), |corner, (_, part)| joined(&corner, part));
+        // If values exclude each other, the weaker ones go.
+        if trials.try_one(&corner) || !trials.is_invalid(&corner) {
+            break corner;
+        }
+        pushes.truncate(pushes.len() / 2);
+    };
+    let further = others.iter().map(|other| joined(&corner, other));
+    trials.run(&Vec::from_iter(further));
+}
