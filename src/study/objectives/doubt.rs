@@ -9,7 +9,7 @@ use stats::student_t_quantile;
 /// Advice asks for this many times the least that could do, so that chance does not spoil it.
 const RESERVE: f64 = 1.5;
 /// More than this many times the effort is not advised.
-const HOPELESS: f64 = 1000.0;
+const HOPELESS: f64 = 100.0;
 /// The fewest replications that are advised.
 const FEWEST: f64 = 5.0;
 
@@ -63,7 +63,10 @@ pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds)
     };
     let times = (ratio * shrinks).powi(2);
     if times > HOPELESS {
-        return "it is too close to the target to tell".to_owned();
+        let remedy = remedy(tally, 9.0 / RESERVE);
+        return format!(
+            "the value is very close to the target; {remedy} for an interval a third as wide"
+        );
     }
     format!("the interval spans the target; {}", remedy(tally, times))
 }
