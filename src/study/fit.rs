@@ -132,7 +132,8 @@ pub fn fit(
     let walked = search.walk().and_then(|()| {
         let compared = comparisons(&plan.fitted, &search.result().1.figures);
         let mut figures = compared.iter().zip(search.is_off());
-        fits = !compared.is_empty() && figures.all(|(figure, is_off)| figure.agrees() || !is_off);
+        fits = compared.iter().any(CheckedFigure::agrees)
+            && figures.all(|(figure, is_off)| figure.agrees() || !is_off);
         if fits { search.intervals() } else { Ok(()) }
     });
     let stopped = match walked {

@@ -297,7 +297,13 @@ impl<'a> Search<'a> {
         let pairs = figures.iter().zip(self.targets);
         pairs
             .map(|(figure, target)| {
-                let noise = figure.half.unwrap_or(0.0) / HALF;
+                // Times and rates are compared by their ratio, so their noise is a share of them.
+                let mean = figure
+                    .mean
+                    .filter(|mean| figure.unit != Unit::Ratio && *mean > 0.0);
+                let scale = mean.map_or(1.0, |mean| target.known.expected / mean);
+                let scale = if scale > 0.0 { scale } else { 1.0 };
+                let noise = scale * figure.half.unwrap_or(0.0) / HALF;
                 measured_variance(target, figure.unit) + noise * noise
             })
             .collect()

@@ -136,3 +136,19 @@ services:
         "{page}"
     );
 }
+
+/// Near its limit a queue is noisy, which does not make a median of ten times the mean possible.
+#[test]
+fn noise_does_not_excuse_impossible_figures() {
+    let model = "run: {duration: 10s}
+services: {s: {endpoints: {e: [{compute: {exponential: {mean: 10ms}}}]}}}
+workloads: {u: {target: s.e, arrivals: {poisson: {rate: 50/s}}}}";
+    let table = "metric,value\nu.latency.mean,20ms\nu.latency.p50,200ms\n";
+    let dir = folder(&[("m.yaml", model), ("t.csv", table)]);
+    let unknown = "services.s.endpoints.e.0.compute.exponential.mean=2ms..18ms";
+    stormglass(
+        dir.path(),
+        &format!("fit m.yaml --to t.csv --unknown {unknown}"),
+        1,
+    );
+}
