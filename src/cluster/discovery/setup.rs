@@ -49,7 +49,8 @@ impl ServiceDiscovery {
                         vec![checker.assured(); core.services[service].instances as usize];
                     for caller in &callers {
                         let source = ViewSource::Checks(checkers.clone().into());
-                        discovery.add_view(core, service, *caller, source);
+                        let view = discovery.add_view(core, service, *caller, source);
+                        discovery.views[view as usize].panic_threshold = check.panic_threshold;
                     }
                 }
                 Discovery::Lease(lease) => discovery.add_leases(core, service, lease, &callers),
@@ -78,6 +79,7 @@ impl ServiceDiscovery {
             peers: caller.peers,
             source,
             known: vec![true; instances].into(),
+            panic_threshold: 0.0,
             undetected: vec![false; instances].into(),
         });
         self.views.len() as u32 - 1

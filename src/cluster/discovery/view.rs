@@ -16,6 +16,8 @@ pub(super) struct View {
     pub(super) source: ViewSource,
     /// By instance of the service: whether the caller considers it alive.
     pub(super) known: Box<[bool]>,
+    /// With a smaller share of them, it uses all instances.
+    pub(super) panic_threshold: f64,
     /// By instance: it went down while this caller knew it, and the caller has not noticed yet.
     pub(super) undetected: Box<[bool]>,
 }
@@ -83,7 +85,8 @@ impl ServiceDiscovery {
                 .filter(|(_, (_, s))| *s == EndpointState::Terminating);
             known.extend(leaving.map(|(local, _)| local));
         }
-        let all = known.len() == view.known.len();
+        let is_panic = (known.len() as f64) < view.panic_threshold * view.known.len() as f64;
+        let all = is_panic || known.len() == view.known.len();
         core.peers[view.peers].set_discovered(core.now, (!all).then_some(known));
     }
 

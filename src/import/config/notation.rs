@@ -96,13 +96,24 @@ pub(super) fn weighted(weights: &[u32]) -> String {
     format!("{{weighted: {weights:?}}}")
 }
 
-/// Active health checks. A probe takes no longer than the pause to the next one.
+/// Active health checks.
 pub(super) fn health_check(
     interval: &str,
     timeout: Option<&str>,
     unhealthy: u32,
     healthy: u32,
 ) -> String {
+    let keys = probes(interval, timeout, unhealthy, healthy);
+    FlowMap::new("health_check", keys).to_string()
+}
+
+/// Their keys. A probe takes no longer than the pause to the next one.
+pub(super) fn probes(
+    interval: &str,
+    timeout: Option<&str>,
+    unhealthy: u32,
+    healthy: u32,
+) -> FlowMap {
     let nanos = |time: &str| nanos(time, 1e9).unwrap_or(f64::MAX);
     let timeout = timeout.map(|time| {
         if nanos(time) > nanos(interval) {
@@ -111,11 +122,10 @@ pub(super) fn health_check(
             time
         }
     });
-    let keys = FlowMap::new("interval", interval)
+    FlowMap::new("interval", interval)
         .with_some("timeout", timeout)
         .with("unhealthy", unhealthy.max(1))
-        .with("healthy", healthy.max(1));
-    FlowMap::new("health_check", keys).to_string()
+        .with("healthy", healthy.max(1))
 }
 
 /// A fault that delays `share` per cent of the requests to a service; `None` if that is 0.

@@ -42,6 +42,8 @@ record! {
         default unhealthy: Count<1, 1_000_000> = "3",
         /// The number of successes in a row after which it is used again.
         default healthy: Count<1, 1_000_000> = "2",
+        /// With a smaller share of healthy instances, a caller uses all of them; Envoy has 50 %.
+        default panic_threshold: Ratio = "0%",
     }
 }
 
@@ -131,6 +133,7 @@ fn health_check(shape: &HealthCheckShape, cx: &mut Reader<'_>) -> HealthCheck {
         timeout: timeout.map_or(interval, |timeout| timeout.0),
         unhealthy: shape.unhealthy.0,
         healthy: shape.healthy.0,
+        panic_threshold: shape.panic_threshold.0,
     }
 }
 

@@ -31,7 +31,7 @@ pub struct Kubernetes {
 }
 
 /// Active health checks.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug)]
 pub struct HealthCheck {
     /// The time between two probes; above 0.
     pub interval: Duration,
@@ -41,6 +41,8 @@ pub struct HealthCheck {
     pub unhealthy: u32,
     /// The number of successes in a row after which it is used again, at least 1.
     pub healthy: u32,
+    /// With a smaller share of healthy instances, a caller uses all of them, 0..=1.
+    pub panic_threshold: f64,
 }
 
 /// Leases at a registry, after Eureka.

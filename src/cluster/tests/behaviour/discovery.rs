@@ -75,6 +75,18 @@ fn a_blackholed_instance_is_noticed_by_probe_timeouts() {
     assert!((later - 998.0).abs() < 1e-6, "{later}");
 }
 
+#[test]
+fn below_the_panic_threshold_callers_use_unhealthy_instances() {
+    let dead = |threshold: &str| {
+        let check = CHECK.replace("}}", &format!(", panic_threshold: {threshold}}}}}"));
+        let log = crash_for("50s", &check, "refuse");
+        log.sent_to_dead("web->s.e").len()
+    };
+    // Every second call for 30 s, or only for the 6 s that the probes need at most.
+    assert_eq!(dead("51%"), 150);
+    assert!(dead("50%") <= 30);
+}
+
 const LEASE: &str = "{lease: {registry: r, heartbeat: 2s, expiry: 5s, eviction: 3s, refresh: 1s, \
                      response_cache: 0s, self_preservation: 0}}";
 

@@ -149,18 +149,14 @@ impl<'a> Cluster<'a> {
                         `healthy_threshold`: it is left out";
             return system.note_at(check, text);
         };
-        let text =
-            notation::health_check(&interval.value, Some(&timeout.value), unhealthy, healthy);
+        let keys = notation::probes(&interval.value, Some(&timeout.value), unhealthy, healthy)
+            .with("panic_threshold", panic.as_deref().unwrap_or("50%"));
         let service = system.service(&self.service);
-        service.set("discovery", text, check.origin());
-        let panic = panic.unwrap_or("50%".into());
-        if panic != "0%" {
-            let text = format!(
-                "with less than {panic} of the instances healthy, Envoy panics and uses all of them; the model goes on \
-                 using the healthy ones, and then shows fewer failures"
-            );
-            system.note_at(check, text);
-        }
+        service.set(
+            "discovery",
+            FlowMap::new("health_check", keys),
+            check.origin(),
+        );
     }
 
     fn note_left_out(&self, system: &mut System) {

@@ -189,19 +189,15 @@ fn rules_of_ejection_count_if_they_are_enforced() {
 }
 
 #[test]
-fn the_panic_of_health_checks_is_noted() {
+fn health_checks_panic_below_half() {
     let checks = "health_checks: [{timeout: 1s, interval: 2s, unhealthy_threshold: 3, healthy_threshold: 1}]";
-    let (model, notes) = envoy("", "", checks);
-    has(
-        &model,
-        &["{health_check: {interval: 2s, timeout: 1s, unhealthy: 3, healthy: 1}}"],
-    );
-    has(
-        &notes,
-        &["with less than 50% of the instances healthy, Envoy panics"],
-    );
+    let right = "{health_check: {interval: 2s, timeout: 1s, unhealthy: 3, healthy: 1, panic_threshold: 50%}}";
+    has(&envoy("", "", checks).0, &[right]);
     let calm = format!("{checks}, common_lb_config: {{healthy_panic_threshold: {{}}}}");
-    lacks(&envoy("", "", &calm).1, "panics");
+    has(
+        &envoy("", "", &calm).0,
+        &["healthy: 1, panic_threshold: 0%"],
+    );
 }
 
 #[test]

@@ -272,6 +272,7 @@ fn all_discovery_modes() {
         timeout: s(2),
         unhealthy: 3,
         healthy: 2,
+        panic_threshold: 0.0,
     };
     assert_eq!(discovery("health_check"), Discovery::HealthCheck(check));
     let timeout = s(1);
