@@ -11,6 +11,7 @@ use super::proxies::Proxy;
 use super::tree::Node;
 use crate::distribution::duration;
 use crate::routes::Paths;
+use crate::settings::CallSettings;
 use crate::system::{Origin, Sourced, System};
 use clusters::{Cluster, socket_addresses};
 use policy::{Conditions, Policy, Retry};
@@ -155,6 +156,20 @@ impl<'a> Reader<'a> {
 
     /// Adds the calls on the routes, with their policies.
     fn add(&self, mut routes: Vec<Route<'_>>, system: &mut System) {
+        // The limits of a cluster also hold for filters, and for routes that are not in the file.
+        for Cluster {
+            service, limits, ..
+        } in &self.clusters
+        {
+            let mut settings = CallSettings::between(self.from, service);
+            settings.layers = Policy::default().layers(limits);
+            settings
+                .layers
+                .retain(|(_, layer)| layer.origin != default());
+            if !settings.layers.is_empty() && !routes::services(&routes).contains(&&**service) {
+                system.settings.push(settings);
+            }
+        }
         // A sidecar's policy for its own service is for all who call that.
         let mut inbound = Vec::new();
         for route in &mut routes {

@@ -2,7 +2,7 @@
 //! defaults are those of `controller/config/config.go`; the rest is nginx.
 
 use super::mesh::routes::{self, Route, Target};
-use super::mesh::services::{Cluster, namespace};
+use super::mesh::services::{Cluster, namespace, of_kind};
 use super::nginx;
 use super::notation::FlowMap;
 use super::tree::Node;
@@ -25,8 +25,7 @@ pub(super) fn add<'a>(
         let name = map.at("metadata.name").str();
         name.ends_with("ingress-nginx-controller") || name == "nginx-configuration"
     });
-    let objects = (objects.iter()).filter(|object| object.get("kind").str() == "Ingress");
-    let ingresses = objects.map(|object| Ingress { object, controller });
+    let ingresses = of_kind(objects, "Ingress").map(|object| Ingress { object, controller });
     let (canaries, ingresses): (Vec<_>, Vec<_>) =
         ingresses.partition(|ingress| ingress.annotation("canary").is_true());
     let mut routes = Vec::new();

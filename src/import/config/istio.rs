@@ -8,7 +8,7 @@ use super::envoy::policy::{Policy, Protocol};
 use super::envoy::time;
 use super::files::Files;
 use super::mesh::routes::{self, Route, Target, leave_out};
-use super::mesh::services::{Cluster, namespace};
+use super::mesh::services::{Cluster, namespace, of_kind};
 use super::mesh::{Routes, callers};
 use super::tree::Node;
 use super::yaml;
@@ -20,10 +20,6 @@ use failures::{Fault, retries};
 /// The origin of what no rule sets.
 fn default() -> Origin {
     Origin::Default("Istio 1.32".into())
-}
-
-fn of_kind<'a>(rules: &'a [Node], kind: &str) -> impl Iterator<Item = &'a Node> {
-    (rules.iter()).filter(move |rule| rule.get("kind").str() == kind)
 }
 
 /// Adds the hosts outside of the mesh.
@@ -48,6 +44,7 @@ pub(super) fn add_entries(rules: &[Node], files: &mut Files, system: &mut System
 
 /// The mesh, if there is one.
 pub(super) struct Istio<'a> {
+    rules: &'a [Node],
     cluster: &'a Cluster<'a>,
     destinations: Destinations<'a>,
     /// `defaultHttpRetryPolicy` of the mesh's settings.
@@ -58,8 +55,9 @@ pub(super) struct Istio<'a> {
 
 impl<'a> Istio<'a> {
     pub(super) fn new(rules: &'a [Node], cluster: &'a Cluster<'a>, system: &mut System) -> Self {
-        let is_for_sidecars = |rule: &Node| sides(rule.at("spec.gateways")).0;
+        let is_for_sidecars = |rule: &Node| sides(root(rule, rules).at("spec.gateways")).0;
         Self {
+            rules,
             cluster,
             destinations: Destinations::new(of_kind(rules, "DestinationRule"), cluster, system),
             retries: mesh_settings(rules, cluster)
@@ -82,6 +80,9 @@ impl<'a> Istio<'a> {
 
     /// Adds the route that sidecars have for each service without a VirtualService.
     pub(super) fn add_defaults(&self, routes: &mut Routes<'a>, system: &mut System) {
+        if !self.has_rules && !self.cluster.has_any_sidecar() {
+            return;
+        }
         let names = system.services.iter().map(|service| service.name.clone());
         let mut guessed = Vec::new();
         for to in names.collect::<Vec<String>>() {
@@ -143,15 +144,16 @@ impl<'a> Istio<'a> {
         all: &mut Routes<'a>,
         system: &mut System,
     ) {
-        let (for_sidecars, for_gateways) = sides(rule.at("spec.gateways"));
+        let root = root(rule, self.rules);
+        let (for_sidecars, for_gateways) = sides(root.at("spec.gateways"));
         if for_gateways {
             all.outside.extend(self.routes(rule, false, system));
         }
         if !for_sidecars {
             return;
         }
-        let hosts = rule.at("spec.hosts").texts();
-        let hosts = hosts.filter_map(|host| self.cluster.service(host, namespace(rule)));
+        let hosts = root.at("spec.hosts").texts();
+        let hosts = hosts.filter_map(|host| self.cluster.files.service_in(namespace(root), host));
         let mut hosts: Vec<String> = hosts.map(str::to_owned).collect();
         hosts.dedup();
         if hosts.is_empty() {
@@ -161,7 +163,11 @@ impl<'a> Istio<'a> {
             hosts.extend(first.map(|target| target.service.clone()));
         }
         for host in hosts {
-            if all.inside.iter().any(|(known, _)| *known == host) {
+            let is_delegated = |rule: &Node| !rule.find_all("delegate").is_empty();
+            let known = all.inside.iter_mut().find(|(known, _)| *known == host);
+            if let Some((_, routes)) = known.filter(|_| is_delegated(root)) {
+                routes.extend(self.routes(rule, true, system));
+            } else if all.inside.iter().any(|(known, _)| *known == host) {
                 let text = format!(
                     "another rule has routes for {host}; sidecars use one only, so this is left out"
                 );
@@ -246,6 +252,19 @@ impl<'a> Istio<'a> {
         }
         targets
     }
+}
+
+/// The VirtualService that delegates to this one, and so says for whom it is; or else itself.
+fn root<'a>(rule: &'a Node, rules: &'a [Node]) -> &'a Node {
+    if rule.at("spec.hosts").exists() {
+        return rule;
+    }
+    let name = rule.at("metadata.name").str();
+    let delegates = |other: &&Node| {
+        let mut routes = other.at("spec.http").items().iter();
+        routes.any(|route| route.at("delegate.name").text() == Some(name))
+    };
+    rules.iter().find(delegates).unwrap_or(rule)
 }
 
 /// Whether a list of gateways has the sidecars, and whether it has a real one.

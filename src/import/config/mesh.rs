@@ -73,10 +73,7 @@ impl Rules {
             system.note_at(rule, text);
         }
         super::istio::add_entries(&self.rules, files, system);
-        let cluster = Cluster {
-            files,
-            objects: &self.others,
-        };
+        let cluster = Cluster::new(&self.others, files);
         let istio = Istio::new(&self.rules, &cluster, system);
         let mut routes = Routes::default();
         for rule in &self.rules {
@@ -124,6 +121,18 @@ fn enter(routes: &[Route<'_>], files: &Files, system: &mut System) {
         if let Some(route) = routes::usual(routes, to) {
             add_effects(route, to, files, system);
             split::add(route, None, system);
+        }
+    }
+    for route in routes.iter().filter(|route| !route.faults.is_empty()) {
+        if !route
+            .faults
+            .iter()
+            .all(|fault| system.faults.contains(fault))
+        {
+            system.note_at(
+                route.node,
+                "applies to some paths only: its faults are left out",
+            );
         }
     }
     // A gateway that is traced is a service.

@@ -133,7 +133,7 @@ pub(in crate::config) fn is_only(route: &Route<'_>, routes: &[Route<'_>]) -> boo
 }
 
 /// The services to which routes lead, each once.
-pub(super) fn services<'a>(routes: &'a [Route<'_>]) -> Vec<&'a str> {
+pub(in crate::config) fn services<'a>(routes: &'a [Route<'_>]) -> Vec<&'a str> {
     let mut services = Vec::new();
     for target in routes.iter().flat_map(|route| &route.targets) {
         if !services.contains(&&*target.service) {

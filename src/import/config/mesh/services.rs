@@ -6,12 +6,16 @@ use super::super::kubernetes;
 use super::super::tree::Node;
 use super::routes::Labels;
 use crate::system::System;
+use std::collections::BTreeMap;
 
 /// The objects of a cluster, with the names of their services in the model.
 pub(in crate::config) struct Cluster<'a> {
     pub files: &'a Files,
-    /// Services, namespaces and workloads.
-    pub objects: &'a [Node],
+    objects: &'a [Node],
+    /// By the name in the model: its Services, the first of which stands for all.
+    services: BTreeMap<&'a str, Vec<&'a Node>>,
+    /// By the name in the model: whether it has Istio's sidecar, if its manifests say.
+    sidecars: BTreeMap<&'a str, bool>,
 }
 
 /// The namespace of an object, if its file says it.
@@ -19,15 +23,30 @@ pub(in crate::config) fn namespace(object: &Node) -> Option<&str> {
     object.at("metadata.namespace").text()
 }
 
-impl Cluster<'_> {
-    /// The service with this host name, which is in `namespace` unless it names another.
-    pub(in crate::config) fn service(&self, host: &str, namespace: Option<&str>) -> Option<&str> {
-        let namespace = namespace.filter(|_| !host.contains('.'));
-        let within = namespace.and_then(|own| self.files.service(&format!("{host}.{own}")));
-        within.or(self.files.service(host))
+impl<'a> Cluster<'a> {
+    pub(super) fn new(objects: &'a [Node], files: &'a Files) -> Self {
+        let (mut services, mut sidecars) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::new());
+        let spaces: Vec<&Node> = of_kind(objects, "Namespace").collect();
+        for object in objects {
+            let name = object.at("metadata.name").str();
+            let Some(service) = files.service_in(namespace(object), name) else {
+                continue;
+            };
+            if object.get("kind").str() == "Service" {
+                services.entry(service).or_default().push(object);
+            } else if object.at("spec.template").exists() {
+                sidecars.extend(injection(object, &spaces).map(|has| (service, has)));
+            }
+        }
+        Self {
+            files,
+            objects,
+            services,
+            sidecars,
+        }
     }
 
-    /// The same for a host in a rule. If no file describes any service, the rules do.
+    /// The service with a host name in a rule. If no file describes any service, the rules do.
     pub(in crate::config) fn named(
         &self,
         host: &Node,
@@ -35,7 +54,7 @@ impl Cluster<'_> {
         system: &mut System,
     ) -> Option<String> {
         let name = host.text().filter(|name| !name.is_empty())?;
-        if let Some(service) = self.service(name, namespace) {
+        if let Some(service) = self.files.service_in(namespace, name) {
             return Some(service.to_owned());
         }
         if !self.files.complete {
@@ -52,28 +71,21 @@ impl Cluster<'_> {
         None
     }
 
-    pub(in crate::config) fn of_kind(&self, kind: &str) -> impl Iterator<Item = &Node> {
-        (self.objects.iter()).filter(move |object| object.get("kind").str() == kind)
-    }
-
-    fn service_of(&self, object: &Node) -> Option<&str> {
-        self.service(object.at("metadata.name").str(), namespace(object))
+    pub(in crate::config) fn of_kind(&self, kind: &str) -> impl Iterator<Item = &'a Node> {
+        of_kind(self.objects, kind)
     }
 
     /// The Service through which a service of the model is reached.
-    pub(in crate::config) fn object(&self, service: &str) -> Option<&Node> {
-        (self.of_kind("Service")).find(|object| self.service_of(object) == Some(service))
+    pub(in crate::config) fn object(&self, service: &str) -> Option<&'a Node> {
+        self.services.get(service)?.first().copied()
     }
 
     /// The labels of the pods behind the Service with this name, which may be some of those of a service.
     pub(in crate::config) fn selector(&self, name: &str, service: &str) -> Labels {
-        let mut objects = self.of_kind("Service");
-        let found = objects.find(|object| {
-            object.at("metadata.name").str() == name && self.service_of(object) == Some(service)
-        });
-        found.map_or(Vec::new(), |object| {
-            kubernetes::labels(object.at("spec.selector"))
-        })
+        let mut objects = self.services.get(service).into_iter().flatten();
+        let found = objects.find(|object| object.at("metadata.name").str() == name);
+        let labels = found.map(|object| kubernetes::labels(object.at("spec.selector")));
+        labels.unwrap_or_default()
     }
 
     /// The first port of a service, which stands for all.
@@ -102,33 +114,44 @@ impl Cluster<'_> {
 
     /// Whether the manifests give a service's pods Istio's sidecar; `None` if they do not say.
     pub(in crate::config) fn has_sidecar(&self, service: &str) -> Option<bool> {
-        let mut workloads = self.objects.iter();
-        let workload = workloads.find(|object| {
-            object.at("spec.template").exists() && self.service_of(object) == Some(service)
-        })?;
-        let pod = workload.at("spec.template");
-        let mut containers = ["spec.containers", "spec.initContainers"]
-            .into_iter()
-            .flat_map(|path| pod.at(path).items());
-        if containers.any(|container| container.get("name").str() == "istio-proxy") {
-            return Some(true);
-        }
-        let mut spaces = self.of_kind("Namespace");
-        let space = spaces.find(|space| {
-            namespace(workload).is_none_or(|own| own == space.at("metadata.name").str())
-        });
-        let by_namespace = space.and_then(|space| {
-            let labels = space.at("metadata.labels");
-            let injection = labels.get("istio-injection").text();
-            let injection = injection.map(|value| value == "enabled");
-            injection.or(labels.get("istio.io/rev").exists().then_some(true))
-        });
-        let [label, annotation] = ["metadata.labels", "metadata.annotations"]
-            .map(|path| pod.at(path).get("sidecar.istio.io/inject"));
-        match (by_namespace, label.or(annotation)) {
-            (Some(false), _) => Some(false),
-            (_, own) if own.exists() => Some(own.is_true()),
-            (by_namespace, _) => by_namespace,
-        }
+        self.sidecars.get(service).copied()
+    }
+
+    pub(in crate::config) fn has_any_sidecar(&self) -> bool {
+        self.sidecars.values().any(|has| *has)
+    }
+}
+
+pub(in crate::config) fn of_kind<'a>(
+    objects: &'a [Node],
+    kind: &str,
+) -> impl Iterator<Item = &'a Node> {
+    (objects.iter()).filter(move |object| object.get("kind").str() == kind)
+}
+
+/// Whether a workload's pods get the sidecar, by their own settings and those of their Namespace.
+fn injection(workload: &Node, spaces: &[&Node]) -> Option<bool> {
+    let pod = workload.at("spec.template");
+    let mut containers = ["spec.containers", "spec.initContainers"]
+        .into_iter()
+        .flat_map(|path| pod.at(path).items());
+    if containers.any(|container| container.get("name").str() == "istio-proxy") {
+        return Some(true);
+    }
+    let space = spaces
+        .iter()
+        .find(|space| namespace(workload).is_none_or(|own| own == space.at("metadata.name").str()));
+    let by_namespace = space.and_then(|space| {
+        let labels = space.at("metadata.labels");
+        let injection = labels.get("istio-injection").text();
+        let injection = injection.map(|value| value == "enabled");
+        injection.or(labels.get("istio.io/rev").exists().then_some(true))
+    });
+    let [label, annotation] = ["metadata.labels", "metadata.annotations"]
+        .map(|path| pod.at(path).get("sidecar.istio.io/inject"));
+    match (by_namespace, label.or(annotation)) {
+        (Some(false), _) => Some(false),
+        (_, own) if own.exists() => Some(own.is_true()),
+        (by_namespace, _) => by_namespace,
     }
 }

@@ -347,3 +347,14 @@ static_resources:
     let (model, _) = imported(&[("envoy.yaml", envoy)]);
     assert_eq!(layers(&model, CALL), ["bulkhead: {max_concurrent: 1024}"]);
 }
+
+#[test]
+fn limits_hold_for_the_calls_of_filters() {
+    let filter = "{name: envoy.filters.http.ext_authz, typed_config: {grpc_service: {envoy_grpc: {cluster_name: api}}}}";
+    let limits = "circuit_breakers: {thresholds: [{max_requests: 9}]}";
+    let (model, _) = imported(&[("envoy.yaml", &configuration(filter, "", limits))]);
+    assert_eq!(
+        layers(&model, CALL),
+        ["timeout: 200ms", "bulkhead: {max_concurrent: 9}"]
+    );
+}

@@ -337,3 +337,38 @@ fn rules_hold_for_services_that_exist() {
         &["no service is called `shop-api` (did you mean `api`"],
     );
 }
+
+#[test]
+fn a_delegate_is_for_the_gateways_of_its_root() {
+    let root = rule(
+        "VirtualService",
+        "hosts: ['*'], gateways: [edge], http: [{delegate: {name: part}}]",
+    );
+    let part = rule(
+        "VirtualService",
+        "http: [{route: [{destination: {host: web}}], timeout: 3s}]",
+    );
+    let (model, _) = with(&shop(), &(root + &part.replace("name: api", "name: part")));
+    assert_eq!(
+        layers(&model, "target: web.request"),
+        ["timeout: 3s", RETRY]
+    );
+    assert!(layers(&model, CALL).is_empty());
+}
+
+#[test]
+fn a_short_host_is_in_the_namespace_of_its_rule() {
+    let within = |text: &str, space: &str| {
+        text.replace(
+            "metadata: {name:",
+            &format!("metadata: {{namespace: {space}, name:"),
+        )
+    };
+    let manifests = within(&shop(), "live") + &within(&shop(), "test");
+    let (model, _) = with(&manifests, &within(&route("timeout: 4s"), "test"));
+    assert_eq!(
+        layers(&model, "call: api-test.request"),
+        ["timeout: 4s", RETRY]
+    );
+    assert_eq!(layers(&model, "call: api-live.request"), [RETRY]);
+}
