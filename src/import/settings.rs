@@ -7,6 +7,8 @@ use crate::system::{Origin, Sourced};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Slot {
     Fallback,
+    /// What a proxy lets in, before any attempt.
+    Admission,
     /// A limit on concurrent calls, each with all its attempts.
     OuterBulkhead,
     /// For the call with all its attempts.

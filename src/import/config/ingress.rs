@@ -223,7 +223,7 @@ impl Ingress<'_, '_> {
         let text =
             format!("`{name}` is for each client address; the model assumes {CLIENTS} of them");
         system.note_at(self.setting(name), text);
-        Some((Slot::RateLimit, Sourced::new(layer, limit.origin)))
+        Some((Slot::Admission, Sourced::new(layer, limit.origin)))
     }
 
     fn add_balancer(&self, service: &str, system: &mut System) {

@@ -182,8 +182,9 @@ fn a_write_is_sent_again_only_if_no_server_got_it() {
 #[test]
 fn a_rate_limit_is_for_an_unknown_number_of_clients() {
     let (model, _) = with(&ingress("api", &["limit-rps: '50'"]));
+    // It is outside of the retries, which do not count.
     has(
-        &model,
+        layers(&model, USERS)[0],
         &[
             "rate: {assumed: 50000/s, between: [50/s, 50000/s]",
             "burst: 251",
