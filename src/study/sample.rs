@@ -124,11 +124,6 @@ impl<'a> Sample<'a> {
         })
     }
 
-    /// Whether the count at a position is zero in all replications.
-    pub(crate) fn is_zero(&self, at: usize) -> bool {
-        (self.values)(at).mean().is_none_or(|mean| mean == 0.0)
-    }
-
     fn spread(&self, at: usize, values: &Summary) -> Option<Spread> {
         let Some(variance) = values.variance() else {
             return *self.tally.sections.get(at)?;

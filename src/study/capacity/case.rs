@@ -170,6 +170,7 @@ impl Search<'_> {
             })
             .collect();
         warnings.extend(curve::non_monotonic(tested, runner));
+        warnings.extend(curve::left_out(tested, low));
         if is_complete && !is_close(low, high) {
             warnings.extend(curve::doubt(tested, low, high));
         }

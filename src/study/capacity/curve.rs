@@ -109,6 +109,15 @@ pub(super) fn doubt(
     ))
 }
 
+/// The objectives that the load which meets all others has too few requests to judge.
+pub(super) fn left_out(tested: &[MeasuredLoad], low: Option<f64>) -> Vec<String> {
+    let met = tested.iter().filter(|point| Some(point.load) == low);
+    let each = met.flat_map(|point| &point.judgement.each);
+    let unclear = each.filter(|one| one.verdict == Verdict::Unclear);
+    let warning = |metric| format!("`{metric}` has too few requests to be judged, and is left out");
+    unclear.map(|one| warning(one.objective.metric())).collect()
+}
+
 /// The reading of a load with the margin by which it was judged, that of all replications together.
 pub(super) fn pooled(reading: Reading, point: &MeasuredLoad) -> Reading {
     let margin = worst(&point.judgement);

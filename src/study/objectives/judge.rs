@@ -45,6 +45,9 @@ impl Verdict {
     }
 }
 
+/// A workload with fewer requests in a replication would keep every load of a search unclear.
+const SPARSE: f64 = 30.0;
+
 /// The objectives of a model.
 #[derive(Clone, Debug)]
 pub(crate) struct Objectives(Vec<Criterion>);
@@ -140,7 +143,8 @@ impl Objectives {
     }
 
     /// Judges a load of a search, so that a wrong verdict has at most this probability: the objectives share that of a
-    /// wrong miss (Bonferroni). A load that drives a replication into a limit of the simulator is too high.
+    /// wrong miss (Bonferroni). A load that drives a replication into a limit of the simulator is too high. An
+    /// objective of a sparse workload is left out while it is unclear and its value is good.
     pub(crate) fn judge(&self, sample: &Sample<'_>, is_finished: bool, error: f64) -> Judgement {
         let shared = error / self.0.len().max(1) as f64;
         let each: Vec<ObjectiveVerdict> = (self.0.iter())
@@ -151,9 +155,14 @@ impl Objectives {
             value.map_or(f64::NEG_INFINITY, |value| criterion.margin(value))
         });
         let cut = (!is_finished).then_some(Verdict::Missed);
-        let verdicts = each.iter().map(|judged| judged.verdict).chain(cut);
+        let counted = self.0.iter().zip(&each).filter(|(criterion, judged)| {
+            let is_good = judged.value.mean.is_some_and(|it| criterion.is_met(it));
+            let is_sparse = criterion.issued(sample).is_some_and(|n| n < SPARSE);
+            !(judged.verdict == Verdict::Unclear && is_good && is_sparse)
+        });
+        let verdicts = counted.map(|(_, judged)| judged.verdict).chain(cut);
         Judgement {
-            verdict: Verdict::weakest(verdicts).unwrap_or(Verdict::Met),
+            verdict: Verdict::weakest(verdicts).unwrap_or(Verdict::Unclear),
             margins: margins.collect(),
             each,
         }
@@ -194,7 +203,9 @@ impl Criterion {
                 None => (Verdict::Met, None),
                 Some(fault) => (Verdict::Unclear, Some(super::seldom(fault, sample.tally))),
             },
-            (None, _) if self.is_idle(sample) => (Verdict::Unclear, Some(NO_REQUESTS.to_owned())),
+            (None, _) if self.issued(sample) == Some(0.0) => {
+                (Verdict::Unclear, Some(NO_REQUESTS.to_owned()))
+            }
             // Requests were made, and none was answered.
             (None, _) => (Verdict::Missed, None),
         };
@@ -207,9 +218,10 @@ impl Criterion {
         }
     }
 
-    fn is_idle(&self, sample: &Sample<'_>) -> bool {
+    /// The mean number of requests of its workload in a replication.
+    fn issued(&self, sample: &Sample<'_>) -> Option<f64> {
         let issued = format!("{}.issued", self.objective.workload);
-        find_metric(sample.metrics, &issued).is_some_and(|at| sample.is_zero(at))
+        sample.record(find_metric(sample.metrics, &issued)?).mean
     }
 
     /// Above zero if a value is better than the limit: 1 for no latency at all, or no failure.

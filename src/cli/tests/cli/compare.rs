@@ -45,12 +45,12 @@ fn the_page_and_the_files() {
     let dir = place();
     let (page, _) = compare(dir.path(), &["a.yaml", "b.yaml", "--replications", "6"], 0);
     assert!(page.starts_with("b against a\n  b.yaml\n"), "{page}");
-    assert!(page.contains("4 differences were tested"), "{page}");
+    assert!(page.contains("5 differences were tested"), "{page}");
     assert_fits_80_columns(&page);
     let out = dir.path().join("output/b-against-a");
     let rows = |name: &str| fs::read_to_string(out.join(name)).unwrap().lines().count();
-    assert_eq!(rows("differences.csv"), 1 + 4);
-    assert_eq!(rows("replications.csv"), 1 + 2 * 6 * 4);
+    assert_eq!(rows("differences.csv"), 1 + 5);
+    assert_eq!(rows("replications.csv"), 1 + 2 * 6 * 5);
     for name in ["differences.svg", "differences.png", "comparison.json"] {
         assert!(out.join(name).exists(), "{name}");
     }
@@ -173,7 +173,8 @@ workloads: {users: {target: order.create, arrivals: {poisson: {rate: 20/s}}}}
             "users.availability",
             "users.throughput",
             "users.latency.p50",
-            "users.latency.p99"
+            "users.latency.p99",
+            "calls.users->order.create.amplification"
         ]
     );
     let named = "transactions.order.create.latency.p99";

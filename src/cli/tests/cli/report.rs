@@ -8,7 +8,7 @@ const TINY: &str = "
 # </script><b>
 name: tiny
 run: {duration: 3s}
-slo: {availability: 99%}
+slo: {availability: 95%}
 services: {s: {endpoints: {e: [{compute: 1ms}]}}}
 workloads: {users: {target: s.e, arrivals: {deterministic: {rate: 100/s}}}}
 ";

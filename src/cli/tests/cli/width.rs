@@ -60,7 +60,7 @@ fn the_page_of_a_run_fits_the_columns() {
 const TILL: &str = "
 name: till
 run: {duration: 20s, warmup: 1s}
-slo: {availability: 99%}
+slo: {availability: 90%}
 policies: {hasty: [{retry: {attempts: 2, backoff: 5ms}}, {timeout: 60ms}]}
 services:
   till: {instances: 2, queue: {capacity: 20}, endpoints: {pay: [{compute: 20ms}]}}
