@@ -84,6 +84,10 @@ pub trait Sink {
     /// The layer of this slot has refused the call. For tracing; requires no action.
     #[inline(always)]
     fn turned_back(&mut self, _layer: TimerId) {}
+    /// The call begins or ends a wait for its next attempt at this instance. A balancer that counts requests should
+    /// count it there meanwhile.
+    #[inline(always)]
+    fn waits_for(&mut self, _instance: u32, _begins: bool) {}
 }
 
 impl Sink for Actions {

@@ -58,7 +58,7 @@ impl RetryLayer {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) -> Descend {
-        if self.options.repicks > 0 {
+        if self.minds_instances() {
             // Records the target, so that a retry knows which instances the call has tried.
             root.target(env);
         }
@@ -69,6 +69,12 @@ impl RetryLayer {
         } else {
             Descend::Wait
         }
+    }
+
+    /// Whether the instance of an attempt depends on those before; only then calls have histories.
+    #[inline(always)]
+    fn minds_instances(&self) -> bool {
+        self.options.repicks > 0 || self.options.same_instance
     }
 
     #[inline(always)]
@@ -91,7 +97,7 @@ impl RetryLayer {
         let budget = self.config.budget;
         let is_ratio = matches!(budget, Some(crate::config::RetryBudget::Ratio { .. }));
         let successes = budget.is_some() && (!is_ratio || self.options.deposit_on_success);
-        let is_plain = self.limiter.is_none() && self.options.repicks == 0;
+        let is_plain = self.limiter.is_none() && !self.minds_instances();
         is_plain.then_some([budget.is_some(), successes])
     }
 
@@ -163,6 +169,11 @@ impl RetryLayer {
             self.budget_of(&mut call, RetryBudget::pause);
             if granted {
                 call.wait(Waiting::Backoff);
+                if self.options.same_instance {
+                    let instance = root.target(env);
+                    self.histories.of(call.word()).tried.push(instance);
+                    out.waits_for(instance, true);
+                }
             } else {
                 call.wait(Waiting::Failure(outcome));
             }
@@ -196,9 +207,10 @@ impl RetryLayer {
             _ => self.config.backoff,
         };
         let n = call.next_step();
-        let memory = match self.options.repicks {
-            0 => call.word(),
-            _ => &mut self.histories.of(call.word()).memory,
+        let memory = if self.minds_instances() {
+            &mut self.histories.of(call.word()).memory
+        } else {
+            call.word()
         };
         let delay = backoff::delay(backoff, self.config.jitter, n, memory, &mut || env.random());
         match (self.config.heed, pushback) {
@@ -222,9 +234,20 @@ impl RetryLayer {
         out: &mut impl Sink,
     ) -> bool {
         self.budget_of(call, RetryBudget::resume);
-        self.change_target(root, call, env);
+        if self.options.same_instance {
+            self.leave_instance(call, out);
+        } else {
+            self.change_target(root, call, env);
+        }
         call.begin_run(root.sent());
         self.take_token(id, now, call, out)
+    }
+
+    /// The call no longer waits for the instance of its last attempt, if it did.
+    fn leave_instance(&mut self, call: &mut CallMut<'_>, out: &mut impl Sink) {
+        if let Some(instance) = self.histories.of(call.word()).tried.pop() {
+            out.waits_for(instance, false);
+        }
     }
 
     /// The next run has its own target: an instance that the call has not tried, if the balancer picks one
@@ -289,7 +312,7 @@ impl RetryLayer {
     /// Drops the note of a call.
     #[inline]
     fn forget(&mut self, frame: &mut Frame) {
-        if self.options.repicks > 0 {
+        if self.minds_instances() {
             self.histories.drop(*CallMut(frame).word());
         }
     }
@@ -323,6 +346,9 @@ impl RetryLayer {
         }
         if call.stop_waiting().is_some() {
             out.push(Action::CancelTimer(id));
+        }
+        if self.options.same_instance {
+            self.leave_instance(&mut call, out);
         }
         if let Some(budget) = &mut self.budget {
             budget.call_given_up(call.drawn());

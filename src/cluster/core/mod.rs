@@ -131,6 +131,8 @@ pub(crate) struct Core {
     pushback: Pushback,
     /// The less frequent actions of a policy; empty between events.
     extra_actions: Vec<Action>,
+    /// The instances for which a policy has just begun or ended a wait.
+    waits_for: Vec<(u32, bool)>,
     /// The instances with attempts of a hedged call in flight, by their numbers in the service.
     attempted: Vec<u32>,
     call_graph: CallGraph,
@@ -261,6 +263,7 @@ impl Core {
             in_flight_alarm: None,
             causes: None,
             extra_actions: Vec::new(),
+            waits_for: Vec::new(),
             attempted: Vec::new(),
             siblings: OrderedMap::new(),
             detached_branches: BTreeSet::new(),

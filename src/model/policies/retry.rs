@@ -45,6 +45,8 @@ record! {
         optional repicks: Count<0, 100> = "0",
         /// Whether there are at most as many attempts as instances.
         optional once_per_instance: bool = "false",
+        /// Whether all attempts go to the instance of the first.
+        optional same_instance: bool = "false",
         /// Limits the rate of attempts, and adapts the limit to throttling.
         optional adaptive: Nullable<AdaptiveShape> = "none",
         /// The name of a retry from another crate.
@@ -214,6 +216,18 @@ pub(super) fn resolve_retry(
             .help("keep `repicks` to limit how often the balancer picks, else `another`")
             .note(repicks.span, "`repicks` is here");
     }
+    let another = shape.another.iter().filter(|flag| flag.value);
+    let repicks = shape.repicks.iter().filter(|repicks| repicks.0 > 0);
+    let mut others = (another.map(|flag| flag.span)).chain(repicks.map(|repicks| repicks.span));
+    let same = shape.same_instance.as_ref().filter(|flag| flag.value);
+    if let (Some(same), Some(other)) = (same, others.next()) {
+        cx.problem(
+            other,
+            "a retry cannot go to another instance and to the same",
+        )
+        .help("remove this or `same_instance`")
+        .note(same.span, "`same_instance` is here");
+    }
     let preset = shape.preset.as_deref().cloned().unwrap_or_default();
     let (defaults, options) = (preset.config, set_options(preset.options, &shape));
     let Some(name) = &shape.implementation else {
@@ -264,6 +278,7 @@ pub(super) fn resolve_retry(
 fn key_about_instances(shape: &RetryShape) -> Option<Span> {
     let repicks = shape.repicks.iter().filter(|repicks| repicks.0 > 0);
     let flags = shape.another.iter().chain(&shape.once_per_instance);
+    let flags = flags.chain(&shape.same_instance);
     let flags = flags.filter(|flag| flag.value).map(|flag| flag.span);
     repicks.map(|repicks| repicks.span).chain(flags).next()
 }
@@ -303,7 +318,7 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
 
 /// The options of a retry with what the model sets.
 fn set_options(mut options: LayerOptions, shape: &RetryShape) -> LayerOptions {
-    apply_keys!(shape => options: repicks, once_per_instance);
+    apply_keys!(shape => options: repicks, once_per_instance, same_instance);
     if let Some(budget) = &shape.budget {
         options.deposit_on_success = is_earned_by_successes(budget.0.as_ref());
     }

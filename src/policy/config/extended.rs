@@ -32,6 +32,9 @@ pub struct LayerOptions {
     pub repicks: u32,
     /// Retry: also limits the attempts to the number of instances (nginx, which passes a request to each server once).
     pub once_per_instance: bool,
+    /// Retry: all attempts go to the instance of the first, at which the call keeps its place between them (HAProxy
+    /// without `option redispatch`). Takes precedence over `repicks`.
+    pub same_instance: bool,
     /// Circuit breaker: whether exactly the `failure_rate` opens it, or only a greater one.
     pub opens: Opens,
     /// Circuit breaker: which calls a window of time counts.

@@ -58,6 +58,8 @@ pub(crate) struct Peers {
     slow_start: Option<Box<SlowStart>>,
     /// Passes over instances that have enough of its requests.
     max_per_instance: Option<Box<MaxPerInstance>>,
+    /// For each call between two attempts at the same instance: that instance.
+    waiting: Vec<u32>,
     /// Differs between callers.
     pub(crate) salt: u64,
 }
@@ -91,6 +93,15 @@ impl BalancingConfig {
     }
 }
 
+/// Whether some weights are so small that a retry would not find their instances by asking again.
+fn has_spares(balancer: &BalancerConfig) -> bool {
+    let BalancerConfig::Weighted { weights } = balancer else {
+        return false;
+    };
+    let sum: u64 = weights.iter().copied().map(u64::from).sum();
+    (weights.iter()).any(|weight| *weight > 0 && u64::from(*weight) * 100 < sum)
+}
+
 impl Peers {
     /// Not yet configured by the service's [`BalancingConfig`]: see [`Self::reset`].
     pub(crate) fn new(service: u32, instances: u32, caller: InstanceId) -> Self {
@@ -112,6 +123,7 @@ impl Peers {
             slow_start: None,
             repeats: false,
             max_per_instance: None,
+            waiting: Vec::new(),
             salt: 0,
             leader: NONE,
         }
@@ -120,6 +132,7 @@ impl Peers {
     /// Resets them to their initial state; returns how many instances were excluded before.
     pub(crate) fn reset(&mut self, choice: &BalancingConfig, all_instances: &[Instance]) -> u32 {
         self.leader = NONE;
+        self.waiting.clear();
         self.hash_keys = choice.hash_keys;
         let (config, instances, salt) = (&choice.balancer, self.instances, self.salt);
         self.balancer = match (&choice.priority, config) {
@@ -150,7 +163,7 @@ impl Peers {
             choices: None,
             with_replacement: false,
         };
-        self.repeats = choice.balancer == all;
+        self.repeats = choice.balancer == all || has_spares(&choice.balancer);
         let max = choice.max_per_instance;
         self.max_per_instance = max.map(|max| Box::new(MaxPerInstance::new(max, instances)));
         self.tracks_outcomes = self.detector.is_some()
@@ -263,6 +276,29 @@ impl Peers {
             }
             if let Some(detector) = &mut self.detector {
                 detector.sent(now, instance);
+            }
+        }
+    }
+
+    /// A call begins or ends a wait for its next attempt at an instance, and counts as a request there meanwhile.
+    #[cold]
+    pub(crate) fn count_waiting(&mut self, now: Instant, instance: u32, begins: bool) {
+        let counts = matches!(self.balancer, Balancer::LeastRequests(_));
+        if begins && instance < self.instances {
+            self.waiting.push(instance);
+            if counts {
+                self.balancer.sent(now, instance);
+            }
+            if let Some(max_per_instance) = &mut self.max_per_instance {
+                max_per_instance.sent(instance);
+            }
+        } else if let Some(at) = self.waiting.iter().position(|known| *known == instance) {
+            self.waiting.swap_remove(at);
+            if counts {
+                (self.balancer).ended(now, instance, Duration::ZERO, Outcome::Unavailable);
+            }
+            if let Some(max_per_instance) = &mut self.max_per_instance {
+                max_per_instance.ended(instance);
             }
         }
     }

@@ -126,6 +126,8 @@ struct ActionSink<'a> {
     finish: Option<Outcome>,
     /// The less frequent actions.
     extra_actions: &'a mut Vec<Action>,
+    /// The instances for which the call begins or ends a wait.
+    waits_for: &'a mut Vec<(u32, bool)>,
     /// The layer that has refused the call last, and the one in which it waits.
     refused_by: Option<TimerId>,
     waits_in: Option<TimerId>,
@@ -158,6 +160,11 @@ impl Sink for ActionSink<'_> {
     #[inline(always)]
     fn turned_back(&mut self, layer: TimerId) {
         self.refused_by = Some(layer);
+    }
+
+    #[cold]
+    fn waits_for(&mut self, instance: u32, begins: bool) {
+        self.waits_for.push((instance, begins));
     }
 }
 
@@ -258,6 +265,7 @@ impl Core {
             classes: &channel.timers,
             first: first as u32,
             extra_actions: &mut self.extra_actions,
+            waits_for: &mut self.waits_for,
             send: None,
             finish: None,
             refused_by: None,
@@ -288,6 +296,9 @@ impl Core {
                 channel,
                 [refused_by, sink.waits_in],
             );
+        }
+        while let Some((instance, begins)) = self.waits_for.pop() {
+            self.peers[channel.peers].count_waiting(self.now, instance, begins);
         }
         let picked = send.and_then(|attempt| channel.pipeline.target(frames, attempt));
         if channel.has_breakers {

@@ -217,3 +217,34 @@ fn a_kafka_consumer_that_polls_too_rarely_makes_no_progress() {
     );
     assert_eq!(done[999], 1_001_000.0);
 }
+
+#[test]
+fn haproxy_without_redispatch_stays_at_a_dead_server() {
+    let policy = "{retry: {preset: haproxy, same_instance: true, backoff: 1s}}";
+    let dead = "{at: 0s, crash: {instance: api-1}}";
+    let log = users(policy, "instances: 3, balancer: round_robin", "30/s", dead);
+    assert!((share(&log, Success) - 2.0 / 3.0).abs() < 0.02);
+    // A call waits there for 3 s, and no other follows it while a live server is idle: 20 of 1800 fail.
+    let log = users(
+        policy,
+        "instances: 3, balancer: least_requests",
+        "30/s",
+        dead,
+    );
+    assert!((0.98..0.995).contains(&share(&log, Success)));
+}
+
+#[test]
+fn nginx_finds_a_backup_with_a_tiny_weight() {
+    let api = "instances: 2, balancer: {weighted: [1000000, 1]}";
+    let log = users(
+        "{preset: nginx}",
+        api,
+        "30/s",
+        "{at: 0s, crash: {instance: api-1}}",
+    );
+    assert_eq!(
+        log.count("users->api.get", Success),
+        log.calls("users->api.get").len()
+    );
+}

@@ -156,7 +156,7 @@ impl RetryConfig {
     /// HAProxy with `option redispatch`: three retries, at once and on another server, only after failed
     /// connections (`retries`, `retry-on conn-failure`; `back_handle_st_cer` in `backend.c`). HAProxy avoids
     /// only the server that failed last, this preset all that have failed. Without the option, HAProxy tries
-    /// the same server every second.
+    /// the same server every second: `same_instance`.
     pub fn haproxy() -> Extended<Self> {
         let config = Self {
             attempts: 4,
