@@ -257,7 +257,7 @@ impl Configuration {
         // What a proxy calls is in its own configuration; what others call may be known from Compose only.
         let (proxies, others): (Vec<Caller>, Vec<Caller>) =
             (self.callers.into_iter()).partition(|caller| caller.format.proxy.is_some());
-        read_all(proxies, &self.files, system);
+        read_all(nginx::join(proxies, &self.files), &self.files, system);
         self.compose.add_dependencies(&self.files, system);
         let others = self.files.applications(others, system);
         servers::add(&others, &self.files, system);

@@ -98,6 +98,23 @@ pub(crate) fn widest<'a>(routes: &[&'a Route]) -> Option<&'a Route> {
 impl System {
     /// Adds a route of a proxy. Of the routes that fit a request, the one that was added first takes it.
     pub(crate) fn add_route(&mut self, proxy: &str, route: Route, origin: Origin) {
+        if route.settings.to == proxy {
+            // It runs beside its server, so that all calls of the service pass it.
+            if route.paths == Paths::all() {
+                let from = None;
+                self.settings.push(CallSettings {
+                    from,
+                    ..route.settings
+                });
+            } else {
+                let text = format!(
+                    "the settings of its own proxy for `{}` are left out",
+                    route.paths.text()
+                );
+                self.note(proxy, text);
+            }
+            return;
+        }
         self.route(proxy, &route.settings.to, origin);
         self.service(proxy).paths.push(route);
     }

@@ -99,13 +99,6 @@ impl CallSettings {
         }
     }
 
-    /// Adds a tool's default for a layer that the file has not set.
-    pub(crate) fn assume(&mut self, slot: Slot, text: &str, why: &str) {
-        if self.layer(slot).is_none() {
-            self.add(slot, text, Origin::assumed(why));
-        }
-    }
-
     /// Adds what this software does for a layer that its settings have not set.
     pub(crate) fn or_default(&mut self, slot: Slot, text: &str, software: &str) {
         if self.layer(slot).is_none() {

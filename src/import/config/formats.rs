@@ -93,7 +93,7 @@ pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {
     {
         return Some((haproxy::parse(text), &HAPROXY));
     }
-    if has(nginx::begins_block) {
+    if has(nginx::is_typical) {
         return Some((nginx::parse(text), &NGINX));
     }
     let is_setting = |line: &str| {

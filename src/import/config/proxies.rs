@@ -1,5 +1,8 @@
 //! Finds the container in which a proxy runs whose configuration is here.
 
+pub(super) mod directives;
+pub(super) mod group;
+
 use super::files::Files;
 
 /// What the configuration of a proxy tells before any service is known.
@@ -44,7 +47,17 @@ impl Files {
     pub(super) fn find_readers(&mut self) {
         for at in 0..self.proxies.len() {
             let proxy = &self.proxies[at];
-            if self.reader(proxy.file).is_some() {
+            // Servers may mount the file of their proxy with their own.
+            let is_server = |reader: &str| {
+                let mut addresses = proxy.pools.iter().flat_map(|(_, addresses)| addresses);
+                let mut own = self.containers.iter().filter(|one| one.service == reader);
+                addresses.any(|address| self.service(address) == Some(reader))
+                    && !own.any(|container| container.runs(proxy.program))
+            };
+            if self
+                .reader(proxy.file)
+                .is_some_and(|reader| !is_server(reader))
+            {
                 continue;
             }
             let is_free = |container: &&Container| {
@@ -70,6 +83,25 @@ impl Files {
                 self.readers.insert(file, service);
             }
         }
+    }
+
+    /// The major and minor version in the tag of the image of a program.
+    pub(super) fn version(&self, service: &str, program: &str) -> Option<(u32, u32)> {
+        let mut containers = self.containers.iter();
+        let container =
+            containers.find(|one| one.service == service && one.image.contains(program))?;
+        let (_, tag) = container.image.split('@').next()?.rsplit_once(':')?;
+        let mut numbers = tag.split(['.', '-']).map(|number| number.parse().ok());
+        // A tag without a minor version is the latest of them.
+        Some((numbers.next()??, numbers.next().flatten().unwrap_or(9)))
+    }
+
+    /// The number of containers of a service in Compose files.
+    pub(super) fn replicas(&self, service: &str) -> u32 {
+        let of_compose = self
+            .versions_of(service)
+            .filter(|one| one.labels.is_empty());
+        of_compose.fold(0, |sum, version| sum.saturating_add(version.instances))
     }
 
     /// The service behind a group of servers that another file of the same proxy has.

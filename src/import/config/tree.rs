@@ -95,14 +95,6 @@ impl Node {
         Origin::Declared(self.location())
     }
 
-    /// Its origin or, if it is missing, this assumption.
-    pub(crate) fn origin_or(&self, assumption: &str) -> Origin {
-        match self.exists() {
-            true => self.origin(),
-            false => Origin::assumed(assumption),
-        }
-    }
-
     /// The items of a list, or the values of a map.
     pub(crate) fn children(&self) -> impl Iterator<Item = &Self> {
         let items = match &self.value {

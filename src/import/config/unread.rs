@@ -4,7 +4,6 @@
 pub(super) mod harmless;
 
 use super::tree::{Node, Value};
-use super::units;
 use crate::sorted_map::SortedMap;
 use crate::system::System;
 
@@ -43,36 +42,7 @@ fn is_set(node: &Node) -> bool {
     }
 }
 
-/// The same for a format of directives: all that are neither `read` nor harmless.
-pub(super) fn note_unread_directives(directives: &[&Node], read: &[&str], system: &mut System) {
-    for directive in directives {
-        let text = directive.str();
-        let known = |read: &&str| {
-            text.strip_prefix(read)
-                .is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', '\t', ';']))
-        };
-        let mut words = text.split_whitespace();
-        let mut key = words.next().unwrap_or_default().to_owned();
-        // HAProxy has such words behind others: `timeout connect`.
-        if matches!(&*key, "timeout" | "option" | "stick-table" | "http-request") {
-            key += &format!(" {}", words.next().unwrap_or_default());
-        }
-        let is_number = ["timeout", "tries"].iter().any(|word| key.contains(word));
-        let value = words
-            .next()
-            .unwrap_or_default()
-            .trim_matches([';', '"', '\'']);
-        if read.iter().any(known) {
-            if is_number && !value.is_empty() && units::nanos(value, 1.0).is_none() {
-                system.note_at(directive, malformed(&key, value));
-            }
-        } else if !key.is_empty() && !harmless::DIRECTIVES.iter().any(known) {
-            add_unread(&key, directive, system);
-        }
-    }
-}
-
-fn add_unread(key: &str, node: &Node, system: &mut System) {
+pub(super) fn add_unread(key: &str, node: &Node, system: &mut System) {
     let setting = (node.file().to_owned(), shown(key).to_owned());
     system.unread.entry(setting).push(node.line);
 }
@@ -88,7 +58,7 @@ fn shown(key: &str) -> &str {
     }
 }
 
-fn malformed(key: &str, value: &str) -> String {
+pub(super) fn malformed(key: &str, value: &str) -> String {
     const SECRETS: [&str; 5] = ["pass", "pwd", "secret", "key", "credential"];
     let name = key.to_ascii_lowercase();
     let is_safe = value.len() <= 16 && !SECRETS.iter().any(|word| name.contains(word));

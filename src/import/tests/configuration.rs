@@ -171,44 +171,6 @@ services:
 }
 
 #[test]
-fn proxies_have_the_defaults_of_their_makers() {
-    let haproxy = "
-defaults
-  timeout server 3s
-  timeout queue 500
-backend stock
-  balance leastconn
-  server a 10.0.0.1:80 check inter 1s fall 2 maxconn 50
-  server b 10.0.0.2:80 check
-";
-    let (model, _) = imported(&[("haproxy.cfg", haproxy)]);
-    for line in [
-        "timeout: 3s",
-        "retry: {attempts: 4, retry_on: [unavailable]}  # assumed: HAProxy's default",
-        "{max_concurrent: 50, queue: 10000, max_wait: 500ms, scope: instance}",
-        "{health_check: {interval: 1s, unhealthy: 2, healthy: 2}}",
-        "balancer: least_requests",
-    ] {
-        assert!(model.contains(line), "{line} is missing:\n{model}");
-    }
-    let nginx = "
-upstream stock { server a:80 weight=3; server b:80 weight=1 max_fails=2; }
-server {
-  listen 80;
-  location / { proxy_pass http://stock; proxy_read_timeout 5s; }
-}
-";
-    let (model, _) = imported(&[("nginx.conf", nginx)]);
-    for line in [
-        "balancer: {weighted: [3, 1]}",
-        "timeout: 5s",
-        "retry: {attempts: 2, retry_on: [unavailable, timeout], another: true}",
-    ] {
-        assert!(model.contains(line), "{line} is missing:\n{model}");
-    }
-}
-
-#[test]
 fn proxies_name_their_servers_in_many_ways() {
     let nginx = "
 http {
@@ -222,7 +184,7 @@ http {
     assert!(model.contains("call: orders.request"), "{model}");
     let haproxy = "
 defaults
-  mode tcp
+  balance roundrobin
 backend servers
   server-template app 4 stock.local:80
   server spare 10.0.0.9:80 backup
@@ -230,11 +192,11 @@ backend servers
     let (model, notes) = imported(&[("haproxy.cfg", haproxy)]);
     for line in [
         "  stock:\n    instances: 4",
-        "balancer: {per_connection: {balancer: round_robin}}",
+        "balancer: {per_connection: {balancer: round_robin, ",
     ] {
         assert!(model.contains(line), "{line} is missing:\n{model}");
     }
-    assert!(notes.contains("only when all others are down"), "{notes}");
+    assert!(notes.contains("this backup gets no requests"), "{notes}");
 }
 
 #[test]

@@ -52,7 +52,7 @@ pub(crate) const SERVERS: &str = "bind listen* port socket http http-socket modu
     character-set* collation* default-authentication-plugin requirepass accesslog errorlog log* access* auth* admin_users";
 
 /// How directives of HAProxy and nginx begin.
-pub(super) const DIRECTIVES: [&str; 30] = [
+pub(crate) const DIRECTIVES: [&str; 29] = [
     "log",
     "option httplog",
     "option tcplog",
@@ -80,7 +80,6 @@ pub(super) const DIRECTIVES: [&str; 30] = [
     "proxy_redirect",
     "root",
     "index",
-    "error_page",
     "ssl_certificate",
     "ssl_certificate_key",
 ];

@@ -3,6 +3,8 @@
 #[path = "../common/mod.rs"]
 mod common;
 mod containers;
+mod haproxy;
+mod nginx;
 mod traced;
 
 fn has(model: &str, lines: &[&str]) {

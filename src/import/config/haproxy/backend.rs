@@ -1,0 +1,244 @@
+//! A backend of HAProxy: its balancer and health checks, its queue, retries and timeout.
+
+use super::servers::{self, Line};
+use super::{MILLIS, SOFTWARE, Section};
+use crate::config::files::Files;
+use crate::config::notation::{self, FlowMap};
+use crate::config::proxies::directives::{Directive, Scope, unread};
+use crate::config::proxies::group::{self, Group, MOST, Method};
+use crate::distribution::duration;
+use crate::routes::{Paths, Route};
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Origin, Sourced, System};
+
+/// Adds the service behind a backend, and returns how requests are passed on to it; `None` without servers.
+pub(super) fn add(
+    section: &Section<'_>,
+    scope: &Scope<'_>,
+    proxy: &str,
+    files: &Files,
+    system: &mut System,
+) -> Option<Route> {
+    let mut lines = servers::read(scope, system);
+    keep_usable_backups(&mut lines, scope, system);
+    let active = lines.iter().filter(|line| !line.server.is_backup);
+    let addresses: Vec<&str> = active.map(|line| line.address).collect();
+    let service = files.of_servers(&addresses, section.name());
+    let first = lines.first()?.clone();
+    if first.address.starts_with('/') {
+        let text = format!("its servers are sockets, whose names point to {service}");
+        system.note_at(first.node, text);
+    }
+    let is_http = scope.get("mode").is_some_and(|mode| mode.word(1) == "http");
+    let method = method(scope, files.version(proxy, "haproxy"), &lines, system);
+    let is_guessed = matches!(method.origin, Origin::Assumed(_));
+    let mut group = Group {
+        service,
+        servers: lines.iter().map(|line| line.server).collect(),
+        method,
+        other_method: is_guessed.then_some((Method::InTurn, "haproxy -v: round robin before 3.3")),
+        by_connection: !is_http,
+        node: first.node,
+    };
+    group.add(system);
+    health_checks(&lines, scope, &group.service, system);
+    let mut route = Route::new(Paths::all(), CallSettings::between(proxy, &group.service));
+    queue(&group, scope, &mut route.settings, system);
+    retries(&group, scope, &mut route, system);
+    if let Some((time, directive)) = scope.time("timeout server", MILLIS, system) {
+        let time = Some(duration(time));
+        (route.settings).timeout(Slot::AttemptTimeout, time, directive.origin());
+        let text = "`timeout server` limits silence; in the model it limits the whole answer";
+        system.note_at(directive.node, text);
+    }
+    Some(route)
+}
+
+/// Leaves the backups, as the last servers, that take over when all others are down.
+fn keep_usable_backups(lines: &mut Vec<Line<'_>>, scope: &Scope<'_>, system: &mut System) {
+    lines.sort_by_key(|line| line.server.is_backup);
+    let active = lines.iter().filter(|line| !line.server.is_backup).count();
+    let (usable, why) = if active > 0 && lines[0].checks().is_none() {
+        (
+            0,
+            "without `check` no server is ever down, so this backup gets no requests",
+        )
+    } else if option(scope, "allbackups").is_none() {
+        (
+            1,
+            "without `option allbackups` this one takes over only from the first backup",
+        )
+    } else {
+        return;
+    };
+    for line in lines.drain((active + usable).min(lines.len())..) {
+        system.note_at(line.node, format!("{why}: it is left out"));
+    }
+}
+
+/// The directive that turns an option on, unless a later one turns it off.
+fn option<'a>(scope: &Scope<'a>, name: &str) -> Option<&'a Directive<'a>> {
+    let mut both = scope.all(&format!("option {name}"));
+    both.extend(scope.all(&format!("no option {name}")));
+    let is_one = |one: &&&Directive<'_>| both.iter().any(|known| std::ptr::eq(*known, **one));
+    scope
+        .0
+        .iter()
+        .find(is_one)
+        .copied()
+        .filter(|one| one.word(0) == "option")
+}
+
+fn method(
+    scope: &Scope<'_>,
+    version: Option<(u32, u32)>,
+    lines: &[Line<'_>],
+    system: &mut System,
+) -> Sourced<Method> {
+    let parse = |text: &str| {
+        let (name, argument) = text.split_once('(').unwrap_or((text, "2"));
+        Some(match name {
+            "roundrobin" | "static-rr" => Method::InTurn,
+            "leastconn" => Method::LeastLoaded,
+            "first" | "sticky" => Method::First,
+            "random" => Method::Random(argument.trim_end_matches(')').parse().ok()?),
+            "source" | "uri" | "hdr" | "url_param" | "hash" | "rdp-cookie" => Method::Hash,
+            _ => return None,
+        })
+    };
+    if let Some((method, directive)) = scope.value("balance", parse, system) {
+        return Sourced::new(method, directive.origin());
+    }
+    let Some(version @ (major, minor)) = version else {
+        if lines.len() > 1 {
+            let text = "without `balance`, HAProxy picks the less loaded of two random servers, as the model does; \
+                        before 3.3 it took them in turn (`balancer: round_robin`), and no image names the version";
+            system.note_at(lines[0].node, text);
+        }
+        return Sourced::new(
+            Method::Random(2),
+            Origin::assumed("HAProxy is 3.3 or later"),
+        );
+    };
+    let method = if version < (3, 3) {
+        Method::InTurn
+    } else {
+        Method::Random(2)
+    };
+    Sourced::new(method, Origin::Default(format!("HAProxy {major}.{minor}")))
+}
+
+fn health_checks(lines: &[Line<'_>], scope: &Scope<'_>, service: &str, system: &mut System) {
+    let all: Vec<_> = lines.iter().map(Line::checks).collect();
+    let node = lines[0].node;
+    group::note_differences(&all, "their health checks", node, system);
+    let Some(checks) = all[0] else { return };
+    let timeout = scope.time("timeout check", MILLIS, system);
+    let timeout = timeout.map(|(time, _)| duration(time));
+    let text = notation::health_check(
+        &checks.interval,
+        timeout.as_deref(),
+        checks.fall,
+        checks.rise,
+    );
+    system
+        .service(service)
+        .set("discovery", text, node.origin());
+    let text = if option(scope, "httpchk").is_some() {
+        "in the model, health checks need no worker: a slow, overloaded or failing server passes them"
+    } else {
+        "a check that only connects passes a frozen process; in the model, a paused instance fails it"
+    };
+    system.note_at(node, text);
+}
+
+/// Requests beyond `maxconn` of all servers wait, before their first attempt and its timeout begin.
+fn queue(group: &Group<'_>, scope: &Scope<'_>, settings: &mut CallSettings, system: &mut System) {
+    let Some(most) = group::limit(group.active()) else {
+        if group.active().any(|server| server.limit.is_some()) {
+            unread("server maxconn", group.node, system);
+        }
+        return;
+    };
+    let wait = scope.time("timeout queue", MILLIS, system);
+    let keys = FlowMap::new("max_concurrent", most);
+    let keys = match wait.or_else(|| scope.time("timeout connect", MILLIS, system)) {
+        Some((time, _)) => keys.with("max_wait", duration(time)),
+        None => keys.with("queue", MOST),
+    };
+    settings.add(
+        Slot::OuterBulkhead,
+        format!("bulkhead: {keys}"),
+        group.node.origin(),
+    );
+}
+
+fn retries(group: &Group<'_>, scope: &Scope<'_>, route: &mut Route, system: &mut System) {
+    let retries = scope.number("retries", system);
+    let conditions = scope.get("retry-on").filter(|_| !group.by_connection);
+    let redispatch = option(scope, "redispatch").filter(|option| option.word(2) != "0");
+    let on = conditions.map_or(vec!["unavailable"], |directive| outcomes(directive, system));
+    let count = retries.map(|(count, _)| count);
+    if count == Some(0) || on.is_empty() {
+        return;
+    }
+    let mut keys = FlowMap::new("preset", "haproxy");
+    keys = keys.with_some(
+        "attempts",
+        count.filter(|count| *count != 3).map(notation::attempts),
+    );
+    // Hashing by a map gives the same server again.
+    let is_fixed = group.method.value == Method::Hash
+        && scope
+            .get("hash-type")
+            .is_none_or(|kind| kind.word(1) != "consistent");
+    let stays = redispatch.is_none() || is_fixed;
+    if stays || group.active().count() == 1 {
+        keys = if stays {
+            keys.with("same_instance", true)
+        } else {
+            keys.with("another", false)
+        };
+        // Only a failed connection is followed by a pause.
+        if on.contains(&"unavailable") {
+            let connect = scope.time("timeout connect", MILLIS, system);
+            let pause = connect.map_or(1e9, |(time, _)| time.min(1e9));
+            keys = keys.with("backoff", duration(pause));
+        }
+    }
+    let declared = retries
+        .map(|(_, directive)| directive)
+        .or(conditions)
+        .or(redispatch);
+    let origin = declared.map_or(Origin::Default(SOFTWARE.into()), Directive::origin);
+    let spares_posts = scope.0.iter().find(|directive| {
+        directive.words == ["http-request", "disable-l7-retry", "if", "METH_POST"]
+    });
+    if let Some(directive) = spares_posts.filter(|_| on.contains(&"unavailable")) {
+        directive.take();
+        route.retry_of_writes = Some(Sourced::new(format!("retry: {keys}"), directive.origin()));
+    }
+    let on = notation::outcome_list(on.into_iter()).filter(|on| on != "[unavailable]");
+    let text = format!("retry: {}", keys.with_some("retry_on", on));
+    route.settings.add(Slot::Retry, text, origin);
+}
+
+/// The failures of a model that `retry-on` names. A handler that fails answers 500, one that sheds load 503 or 429.
+fn outcomes(conditions: &Directive<'_>, system: &mut System) -> Vec<&'static str> {
+    let mut outcomes = Vec::new();
+    for condition in &conditions.words[1..] {
+        outcomes.extend_from_slice(match *condition {
+            "none" => &[],
+            "conn-failure" => &["unavailable"],
+            "response-timeout" => &["timeout"],
+            "500" => &["error"],
+            "503" | "429" => &["rejected_by_callee"],
+            "all-retryable-errors" => &["unavailable", "timeout", "error", "rejected_by_callee"],
+            other => {
+                unread(&format!("retry-on {other}"), conditions.node, system);
+                &[]
+            }
+        });
+    }
+    outcomes
+}

@@ -1,0 +1,227 @@
+//! A place at which nginx passes requests on: for which paths, to whom, with which timeout and retries.
+
+use super::upstream::Upstream;
+use super::{Block, SECONDS, by_default, limits};
+use crate::config::files::{Files, authority, is_socket};
+use crate::config::notation::{FlowMap, outcome_list};
+use crate::config::proxies::directives::{Directive, Scope, unread};
+use crate::distribution::duration;
+use crate::routes::{Paths, Route};
+use crate::settings::{CallSettings, Slot};
+use crate::system::{Sourced, System};
+
+/// What the preset `nginx` retries, and counts against a server.
+const USUAL: &str = "[unavailable, timeout]";
+
+/// A `proxy_pass`, or that of another protocol.
+pub(super) struct Pass<'a> {
+    /// The start of the names of its settings: `proxy`, `grpc`, …
+    pub(super) kind: &'a str,
+    pub(super) directive: &'a Directive<'a>,
+    pub(super) scope: Scope<'a>,
+    /// The words behind `location`.
+    pub(super) location: &'a [&'a str],
+    /// Whether it passes on connections, and not requests.
+    pub(super) is_stream: bool,
+    pub(super) is_rewritten: bool,
+}
+
+impl<'a> Pass<'a> {
+    /// Adds the service that it leads to; `None` if that depends on the request.
+    pub(super) fn route(
+        &self,
+        proxy: &str,
+        blocks: &[&'a Block<'a>],
+        files: &Files,
+        system: &mut System,
+    ) -> Option<Route> {
+        let address = self.address();
+        let host = authority(&address);
+        // A variable directly behind the host has the path.
+        let host = host.split("$request_uri").next()?.split("$uri").next()?;
+        if host.is_empty() || host.contains('$') {
+            return None;
+        }
+        self.directive.take();
+        let block = blocks
+            .iter()
+            .find(|one| one.header.words == ["upstream", host]);
+        let upstream = match block {
+            Some(block) => Upstream::read(block, self.is_stream, files, system),
+            None => {
+                let service = service(&address, host, files);
+                Upstream::at(service, self.directive.node, self.is_stream, files, system)
+            }
+        };
+        let mut settings = CallSettings::between(proxy, &upstream.group.service);
+        limits::add(&self.scope, &upstream.group, &mut settings, system);
+        let (name, default) = if self.is_stream {
+            ("timeout", 600e9)
+        } else {
+            ("read_timeout", 60e9)
+        };
+        let timeout = self.scope.time(&self.name(name), SECONDS, system);
+        let origin = timeout.map_or(by_default(), |(_, directive)| directive.origin());
+        let timeout = timeout.map_or(default, |(time, _)| time);
+        settings.timeout(Slot::AttemptTimeout, Some(duration(timeout)), origin);
+        let mut route = Route::new(self.paths(&address), settings);
+        let retried = self.retries(&upstream, timeout, &mut route, system);
+        // A name in a variable is looked up for each request, which forgets the failures before it.
+        if block.is_some() || !self.directive.word(1).contains('$') {
+            // An answer counts against a server only where it is retried.
+            let kinds = outcome_list(["unavailable", "timeout"].into_iter().chain(retried));
+            upstream.eject(kinds.filter(|kinds| kinds != USUAL), system);
+        }
+        Some(route)
+    }
+
+    fn name(&self, setting: &str) -> String {
+        format!("{}_{setting}", self.kind)
+    }
+
+    /// With the values of variables that `set` gives.
+    fn address(&self) -> String {
+        let mut address = self.directive.word(1).replace("${", "$").replace('}', "");
+        let mut variables = self.scope.0.clone();
+        variables.retain(|one| one.word(0) == "set" && one.word(1).starts_with('$'));
+        // `$app_port` before `$app`.
+        variables.sort_by_key(|one| std::cmp::Reverse(one.word(1).len()));
+        for variable in variables {
+            if address.contains(variable.word(1)) {
+                variable.take();
+                address = address.replacen(variable.word(1), variable.word(2), 1);
+            }
+        }
+        address
+    }
+
+    /// The paths as the server gets them: one behind the address replaces that of the location.
+    fn paths(&self, address: &str) -> Paths {
+        let rest = address.split_once("://").map_or("", |(_, rest)| rest);
+        let sent = rest.find('/').map(|start| &rest[start..]);
+        let sent = sent.filter(|path| !path.contains('$') && !is_socket(address));
+        match *self.location {
+            _ if self.is_rewritten => Paths::all(),
+            ["=", path] => Paths::Exact(sent.unwrap_or(path).into()),
+            ["~", pattern] => Paths::Pattern(pattern.into()),
+            ["~*", pattern] => Paths::Pattern(format!("(?i){pattern}")),
+            [.., prefix] if prefix.starts_with('/') => Paths::Prefix(sent.unwrap_or(prefix).into()),
+            _ => Paths::all(),
+        }
+    }
+
+    /// Adds the retries on the next servers, and returns the failures that are retried.
+    fn retries(
+        &self,
+        upstream: &Upstream<'_>,
+        timeout: f64,
+        route: &mut Route,
+        system: &mut System,
+    ) -> Vec<&'static str> {
+        let conditions = self.scope.get(&self.name("next_upstream"));
+        let tries = self.scope.number(&self.name("next_upstream_tries"), system);
+        let tries = tries.filter(|(tries, _)| *tries > 0);
+        let window = self
+            .scope
+            .time(&self.name("next_upstream_timeout"), SECONDS, system);
+        let mut on = match conditions {
+            Some(conditions) => retried(conditions, system),
+            None if self.is_stream => vec!["unavailable"],
+            None => vec!["unavailable", "timeout"],
+        };
+        let mut attempts = tries.map(|(tries, _)| tries.min(100));
+        let servers = upstream.group.servers.len() as u32;
+        if servers < 2 || attempts == Some(1) {
+            return Vec::new();
+        }
+        // It cuts no attempt off; after it, no further one begins.
+        if let Some((window, directive)) = window {
+            let timeouts = (window / timeout).ceil() as u32;
+            if timeouts < 2 {
+                on.retain(|kind| *kind != "timeout");
+            } else if on.contains(&"timeout") && timeouts < attempts.unwrap_or(servers) {
+                attempts = Some(timeouts.min(100));
+            }
+            let text = format!(
+                "`{}` only keeps further attempts from starting: the model counts the timeouts that fit into it, \
+                 and takes other failures to come sooner",
+                directive.word(0)
+            );
+            system.note_at(directive.node, text);
+        }
+        let declared = conditions
+            .or(tries.map(|(_, one)| one))
+            .or(window.map(|(_, one)| one));
+        let origin = declared.map_or(by_default(), Directive::origin);
+        let layer = |on: &[&str]| {
+            let on = outcome_list(on.iter().copied())?;
+            let keys = FlowMap::new("preset", "nginx").with_some("attempts", attempts);
+            let keys = keys.with_some("retry_on", Some(on).filter(|on| on != USUAL));
+            Some(Sourced::new(format!("retry: {keys}"), origin.clone()))
+        };
+        route
+            .settings
+            .layers
+            .extend(layer(&on).map(|layer| (Slot::Retry, layer)));
+        // A POST goes to the next server only if the one before never got it.
+        if !conditions.is_some_and(|one| one.words.contains(&"non_idempotent")) {
+            let once = Sourced::new("retry: {attempts: 1}".to_owned(), origin.clone());
+            let unsent = on.iter().find(|kind| **kind == "unavailable");
+            route.retry_of_writes = unsent.map_or(Some(once), |kind| layer(&[kind]));
+        }
+        on
+    }
+}
+
+/// The service at an address.
+fn service(address: &str, host: &str, files: &Files) -> String {
+    let name = host.split(':').next().unwrap_or(host);
+    if is_socket(address) {
+        return files.of_servers(&[address], "app");
+    }
+    let known = files.service(host).map(str::to_owned);
+    known.or_else(|| files.of_pool(host)).unwrap_or_else(|| {
+        // Servers without a name differ by their ports.
+        if name == "localhost" || !name.contains(char::is_alphabetic) {
+            files.of_servers(&[host], host)
+        } else {
+            crate::names::service(name)
+        }
+    })
+}
+
+/// The failure of a model that a condition of `proxy_next_upstream` names. A handler that fails answers 500, one that
+/// sheds load 503 or 429.
+fn outcome(condition: &str) -> Option<&'static str> {
+    match condition {
+        "error" | "on" => Some("unavailable"),
+        "timeout" => Some("timeout"),
+        "http_500" => Some("error"),
+        "http_503" | "http_429" => Some("rejected_by_callee"),
+        _ => None,
+    }
+}
+
+/// The list of those of all conditions; `None` without any.
+pub(crate) fn outcomes(conditions: &str) -> Option<String> {
+    outcome_list(conditions.split_whitespace().filter_map(outcome))
+}
+
+/// The failures that a `proxy_next_upstream` retries.
+fn retried(conditions: &Directive<'_>, system: &mut System) -> Vec<&'static str> {
+    let words = &conditions.words[1..];
+    if words.contains(&"off") {
+        return Vec::new();
+    }
+    for word in words
+        .iter()
+        .filter(|word| outcome(word).is_none() && **word != "non_idempotent")
+    {
+        unread(
+            &format!("{} {word}", conditions.word(0)),
+            conditions.node,
+            system,
+        );
+    }
+    words.iter().copied().filter_map(outcome).collect()
+}

@@ -1,0 +1,155 @@
+//! The servers to which nginx passes requests: how it picks one, and when it leaves one out.
+
+use super::{Block, SECONDS, by_default};
+use crate::config::files::Files;
+use crate::config::notation::FlowMap;
+use crate::config::proxies::directives::{Directive, unread, valid};
+use crate::config::proxies::group::{self, Group, MOST, Method, Server};
+use crate::config::tree::Node;
+use crate::config::units;
+use crate::system::{Sourced, System};
+
+const PLAIN: Server = Server {
+    weight: 1,
+    is_backup: false,
+    limit: None,
+};
+
+/// `max_fails` and `fail_timeout`, where they are set.
+#[derive(Clone, PartialEq, Default)]
+struct Failures(Option<u32>, Option<String>);
+
+pub(super) struct Upstream<'a> {
+    pub(super) group: Group<'a>,
+    failures: Failures,
+}
+
+impl<'a> Upstream<'a> {
+    /// Adds the service behind an `upstream` block.
+    pub(super) fn read(
+        block: &'a Block<'a>,
+        by_connection: bool,
+        files: &Files,
+        system: &mut System,
+    ) -> Self {
+        let mut lines = Vec::new();
+        for directive in block.own().all("server") {
+            lines.extend(server(directive, system).map(|line| (directive, line)));
+        }
+        lines.sort_by_key(|(_, (server, _))| server.is_backup);
+        let addresses: Vec<&str> = lines.iter().map(|(one, _)| one.word(1)).collect();
+        let node = lines.first().map_or(block.header.node, |(one, _)| one.node);
+        let service = files.of_servers(&addresses, block.header.word(1));
+        let (servers, failures): (Vec<Server>, Vec<Failures>) =
+            lines.into_iter().map(|(_, line)| line).unzip();
+        group::note_differences(&failures, "`max_fails` or `fail_timeout`", node, system);
+        let group = Group {
+            service,
+            servers,
+            method: method(block),
+            other_method: None,
+            by_connection,
+            node,
+        };
+        let failures = failures.into_iter().next().unwrap_or_default();
+        Self::add(group, failures, files, system)
+    }
+
+    /// Adds the service behind an address that no `upstream` has.
+    pub(super) fn at(
+        service: String,
+        node: &'a Node,
+        by_connection: bool,
+        files: &Files,
+        system: &mut System,
+    ) -> Self {
+        let group = Group {
+            service,
+            servers: Vec::new(),
+            method: Sourced::new(Method::InTurn, by_default()),
+            other_method: None,
+            by_connection,
+            node,
+        };
+        Self::add(group, Failures::default(), files, system)
+    }
+
+    fn add(mut group: Group<'a>, failures: Failures, files: &Files, system: &mut System) -> Self {
+        // Docker's DNS gives the addresses of all replicas, and each is a server. Kubernetes' gives one.
+        if group.servers.len() < 2 {
+            let server = group.servers.pop().unwrap_or(PLAIN);
+            group.servers = vec![server; files.replicas(&group.service).clamp(1, 10_000) as usize];
+        }
+        group.add(system);
+        Self { group, failures }
+    }
+
+    /// Sets when a server is left out: after failures of these kinds, if they are more than usual. The only server
+    /// never is.
+    pub(super) fn eject(&self, kinds: Option<String>, system: &mut System) {
+        let Failures(fails, time) = self.failures.clone();
+        if self.group.servers.len() < 2 || fails == Some(0) || time.as_deref() == Some("0s") {
+            return;
+        }
+        let is_usual = self.failures == Failures::default() && kinds.is_none();
+        let origin = if is_usual {
+            by_default()
+        } else {
+            self.group.node.origin()
+        };
+        let service = system.service(&self.group.service);
+        // The routes to an upstream share its failures.
+        if kinds.is_some()
+            || service
+                .keys
+                .iter()
+                .all(|(key, _)| *key != "outlier_ejection")
+        {
+            let keys = FlowMap::new("preset", "nginx").with_some("consecutive", fails);
+            let keys = keys
+                .with_ejection_times(time, None)
+                .with_some("failure_on", kinds);
+            service.set("outlier_ejection", keys, origin);
+        }
+    }
+}
+
+/// A `server` with its options; `None` if it is `down`.
+fn server(directive: &Directive<'_>, system: &mut System) -> Option<(Server, Failures)> {
+    let (mut server, mut failures, node) = (PLAIN, Failures::default(), directive.node);
+    for option in directive.words.iter().skip(2) {
+        let (name, text) = option.split_once('=').unwrap_or((option, ""));
+        let mut number =
+            || valid(text.parse::<u32>().ok(), [name, text], node, system).map(|one| one.min(MOST));
+        match name {
+            "weight" => server.weight = number().unwrap_or(1).max(1),
+            "max_conns" => server.limit = number().filter(|most| *most > 0),
+            "max_fails" => failures.0 = number(),
+            "fail_timeout" => {
+                failures.1 = valid(units::duration(text, SECONDS), [name, text], node, system)
+            }
+            "backup" => server.is_backup = true,
+            "down" => {
+                system.note_at(node, "this server gets no requests: it is left out");
+                return None;
+            }
+            _ => unread(&format!("server {name}"), node, system),
+        }
+    }
+    Some((server, failures))
+}
+
+fn method(block: &Block<'_>) -> Sourced<Method> {
+    let declared = block.directives.iter().rev().find_map(|directive| {
+        let method = match *directive.words {
+            ["least_conn"] => Method::LeastLoaded,
+            ["random"] => Method::Random(1),
+            ["random", "two"] | ["random", "two", "least_conn"] => Method::TwoRandom,
+            ["ip_hash" | "hash", ..] => Method::Hash,
+            _ => return None,
+        };
+        directive.take();
+        Some(Sourced::new(method, directive.origin()))
+    });
+    declared.unwrap_or(Sourced::new(Method::InTurn, by_default()))
+}
