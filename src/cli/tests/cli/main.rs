@@ -23,6 +23,7 @@ mod packages;
 mod policies;
 #[cfg(unix)]
 mod printed;
+mod proxies;
 mod replay;
 mod report;
 #[cfg(unix)]
