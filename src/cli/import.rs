@@ -41,7 +41,10 @@ pub(crate) struct ImportArgs {
 }
 
 /// Files in folders are read if they end like one of these.
-const ENDINGS: [&str; 13] = [
+const ENDINGS: [&str; 16] = [
+    "gz",
+    "pb",
+    "binpb",
     "ini",
     "cnf",
     "csv",

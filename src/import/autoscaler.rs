@@ -14,13 +14,11 @@ pub(crate) struct Autoscaler {
 }
 
 impl Autoscaler {
-    /// The value of `autoscale`. Its target is a share of `capacity`: the `cores` of an instance or, without them, its
-    /// `workers`, each of which uses a core while it computes.
-    pub(crate) fn written(&self, capacity: f64) -> FlowMap {
-        let utilization = digits((self.cpu / capacity * 100.0).clamp(0.001, 100.0));
+    /// The value of `autoscale`.
+    pub(crate) fn written(&self) -> FlowMap {
         FlowMap::new("min", self.min)
             .with("max", self.max)
-            .with("utilization", format!("{utilization}%"))
+            .with("cpu", digits(self.cpu.max(0.001)))
             .with_some("behavior", self.behavior.as_ref())
     }
 }

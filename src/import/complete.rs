@@ -2,12 +2,12 @@
 //! workloads. Every guess is marked as one.
 
 use crate::config::is_called_at_startup;
-use crate::cycles;
-use crate::distribution::{Distribution, digits};
+use crate::distribution::Distribution;
 use crate::names::{self, UsedNames};
 use crate::proxied;
 use crate::sorted_map::SortedMap;
 use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
+use crate::{Options, brokers, concurrency, cycles, pools};
 
 /// The work of a request if nothing is known about it, at an instance with a whole core. One with less is taken to
 /// have less to do.
@@ -16,7 +16,7 @@ const WORK_NS: f64 = 10e6;
 const RATE: f64 = 10.0;
 
 /// Completes a system so that it can run.
-pub(crate) fn complete(system: &mut System) {
+pub(crate) fn complete(options: &Options, system: &mut System) {
     proxied::insert(system);
     for at in 0..system.settings.len() {
         // A time of zero is none, for all of them.
@@ -42,13 +42,16 @@ pub(crate) fn complete(system: &mut System) {
         let text = "no file configures failure handling: the model has no timeouts or retries";
         system.note("policies", text);
     }
+    let producers = brokers::add_queues(system);
     configured_services(system);
+    brokers::publish(producers, system);
     cycles::cut(system);
     consumers(system);
-    workloads(system);
+    workloads(options.rate, system);
     crate::splits::apply(system);
-    limits(system);
     crate::config::apply_rates(system);
+    pools::add(system);
+    concurrency::add(options.workers, system);
 }
 
 /// Adds an endpoint to services that no trace shows, with the calls that their configuration implies.
@@ -149,8 +152,8 @@ fn consumers(system: &mut System) {
     }
 }
 
-/// Without traces, adds workloads for services that nothing calls.
-fn workloads(system: &mut System) {
+/// Without traces, adds workloads for services that nothing calls. They share `rate`, if the user has said it.
+fn workloads(rate: Option<f64>, system: &mut System) {
     if !system.workloads.is_empty() {
         return;
     }
@@ -168,7 +171,7 @@ fn workloads(system: &mut System) {
     // never called works by itself.
     let (mut asked, mut idle) = (Vec::new(), Vec::new());
     for service in &system.services {
-        if !called.has(&service.name) && !service.endpoints.is_empty() {
+        if !called.has(&service.name) && !service.endpoints.is_empty() && !service.is_broker {
             match service.entry || !service.callees.is_empty() {
                 true => asked.push(service),
                 false => idle.push(service),
@@ -189,6 +192,20 @@ fn workloads(system: &mut System) {
     let mut workloads = Vec::new();
     let mut taken = UsedNames::default();
     let nothing_calls = called.is_empty() && asked.len() > 1;
+    let count: usize = asked.iter().map(|service| service.endpoints.len()).sum();
+    let each = match rate {
+        Some(rate) if count == 1 => {
+            Sourced::new(Rate::Constant(rate), Origin::Declared("--rate".into()))
+        }
+        Some(rate) => Sourced::new(
+            Rate::Constant(rate / count as f64),
+            Origin::assumed("an equal share of --rate"),
+        ),
+        None => Sourced::new(
+            Rate::Constant(RATE),
+            Origin::assumed("no file gives the request rate: see --rate"),
+        ),
+    };
     for service in asked {
         for endpoint in &service.endpoints {
             let name = match service.endpoints.len() {
@@ -199,14 +216,11 @@ fn workloads(system: &mut System) {
                 name: names::unused(&name, &mut taken),
                 users: users
                     .iter()
-                    .find(|(asked, _)| *asked == service.name)
+                    .find(|(asked, _)| *asked == service.name && rate.is_none())
                     .map(|(_, users)| users.clone()),
                 service: service.name.clone(),
                 endpoint: endpoint.name.clone(),
-                rate: Sourced::new(
-                    Rate::Constant(RATE),
-                    Origin::assumed("no file gives the request rate: see --rate"),
-                ),
+                rate: each.clone(),
             });
         }
     }
@@ -219,48 +233,4 @@ fn workloads(system: &mut System) {
     system.note_list(&at_start, text);
     let text = "no file shows their callers: import traces to find them";
     system.note_list(&idle, text);
-}
-
-/// Leaves out CPU limits below a core where the times of requests were measured: they contain what the limit cost
-/// already. Autoscalers need the limit, as their target is a share of it.
-fn limits(system: &mut System) {
-    let (mut left_out, mut twice, mut plain) = (Vec::new(), Vec::new(), Vec::new());
-    for service in &mut system.services {
-        let Some(cores) = &service.cores else {
-            continue;
-        };
-        if cores.value >= 1.0 || !matches!(cores.origin, Origin::Declared(_)) {
-            continue;
-        }
-        let text = format!("{} ({})", service.name, digits(cores.value));
-        if !is_measured(service) {
-            plain.push(text);
-        } else if service.autoscaler.is_some() {
-            twice.push(text);
-        } else {
-            left_out.push(text);
-            service.cores = None;
-        }
-    }
-    let text = "their CPU limits are left out: the measured times include throttling. The model underestimates it \
-                    under much higher load";
-    system.note_list(&left_out, text);
-    let text = "CPU limits below one core throttle work in each period (`quota`). If you enter times that were \
-                measured under the limit, remove `cores` and `quota`: such times include the throttling";
-    system.note_list(&plain, text);
-    let text = "their CPU limits count twice, as the measured times include throttling, but autoscalers need the \
-                    limits. Without autoscaling, remove `cores` and `quota`";
-    system.note_list(&twice, text);
-}
-
-fn is_measured(service: &Service) -> bool {
-    let measured = |step: &Step| match step {
-        Step::Compute(compute) => matches!(compute.origin, Origin::Measured(_)),
-        Step::Choose(_) => true,
-        _ => false,
-    };
-    service
-        .endpoints
-        .iter()
-        .any(|endpoint| endpoint.steps.iter().any(measured))
 }

@@ -96,7 +96,7 @@ fn remove(steps: &mut Vec<Step>, to: &EndpointName) {
             branches.retain(|branch| !branch.is_empty());
             !branches.is_empty()
         }
-        Step::Repeat(_, body) => {
+        Step::Repeat(_, body) | Step::Hold(_, body) => {
             remove(body, to);
             !body.is_empty()
         }

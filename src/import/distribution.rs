@@ -23,48 +23,64 @@ pub(crate) struct Lognormal {
 
 /// 99 % of a normal distribution are below this many standard deviations.
 const Z_99: f64 = 2.326_347_874_040_841;
+/// Most formats have microseconds: shorter times are 0.
+const LEAST: u64 = 1_000;
 /// With fewer samples, no shape can be seen.
 const FEW: usize = 8;
 /// A distribution fits if its quantiles differ by less than this on average (as a logarithmic ratio).
-const CLOSE: f64 = 0.08;
+const CLOSE: f64 = 0.05;
 
 impl Distribution {
-    /// The simplest distribution with the quantiles of the samples, which are sorted.
+    /// The simplest distribution with the quantiles of the samples, which are sorted. It has their mean, on which
+    /// utilization depends, and no tail far beyond the longest.
     pub(crate) fn fit(samples: &mut [u64]) -> Self {
         samples.sort_unstable();
-        let median = match samples.len() {
-            0 => return Self::Constant(0.0),
-            n => samples[n / 2] as f64,
+        let count = samples.len();
+        let Some(longest) = samples
+            .last()
+            .map(|longest| *longest as f64 * (1.0 + 10.0 / count as f64))
+        else {
+            return Self::Constant(0.0);
         };
-        if samples.len() < FEW || median == 0.0 {
-            return Self::Constant(median);
+        if count < FEW {
+            return Self::Constant(samples[count / 2] as f64);
         }
+        let mean = samples.iter().map(|ns| *ns as f64).sum::<f64>() / count as f64;
         let logs = logarithms(samples);
         let lognormal = Lognormal::through(&logs);
-        if lognormal.sigma < 0.02 {
-            return Self::Constant(median);
+        if lognormal.sigma < 0.02 && mean < 1.05 * lognormal.mean() || mean < LEAST as f64 {
+            return Self::Constant(mean);
         }
-        let mean = samples.iter().map(|ns| *ns as f64).sum::<f64>() / samples.len() as f64;
-        let simple = [Self::Exponential { mean }, Self::Lognormal(lognormal)];
-        let errors = simple.each_ref().map(|simple| simple.error(&logs));
-        if errors[0].min(errors[1]) > CLOSE && samples.len() >= 4 * FEW {
-            // Two kinds of similar frequency, or a few slow requests among many.
-            let [even, tail] = [0.5, 0.95].map(|share| {
-                let mixture = mixture(&logs, share);
-                (mixture.error(&logs), mixture)
-            });
-            let (error, mixture) = if even.0 <= tail.0 { even } else { tail };
-            // Three more parameters are worth it if they halve the error.
-            if error * 2.0 < errors[0].min(errors[1]) {
-                return mixture;
-            }
+        let mut rivals = vec![Self::Lognormal(lognormal.within(mean, longest))];
+        rivals.extend((4.6 * mean <= longest).then_some(Self::Exponential { mean }));
+        let rated = |rival: Self| (rival.error(&logs), rival);
+        let best = |rivals: Vec<Self>| {
+            rivals
+                .into_iter()
+                .map(rated)
+                .min_by(|a, b| a.0.total_cmp(&b.0))
+        };
+        let (error, simple) = best(rivals).expect("there is a rival");
+        if error <= CLOSE || count < 2 * FEW {
+            return simple;
         }
-        let [exponential, lognormal] = simple;
-        if errors[0] <= errors[1] {
-            exponential
-        } else {
-            lognormal
+        // Two kinds of similar frequency, or a few slow requests among many.
+        let mixtures = [0.5, 0.95].map(|share| mixture(&logs, share, mean, longest));
+        // Three more parameters are worth it if they take a third off the error.
+        let better = best(mixtures.into()).filter(|(left, _)| left * 1.5 < error);
+        better.map_or(simple, |(_, mixture)| mixture)
+    }
+
+    /// For a part of something that usually takes `whole`. Its shape does not matter if even its long times are short
+    /// beside that.
+    pub(crate) fn of_part(samples: &mut [u64], whole: u64) -> Self {
+        samples.sort_unstable();
+        if samples.len() >= FEW && samples[samples.len() * 49 / 50] < whole / 10 {
+            return Self::Constant(
+                samples.iter().map(|ns| *ns as f64).sum::<f64>() / samples.len() as f64,
+            );
         }
+        Self::fit(samples)
     }
 
     /// The error: the mean difference between the logarithms of its quantiles and those of the samples. If
@@ -103,18 +119,6 @@ impl Distribution {
         }
     }
 
-    /// For samples that are the sum of two equal parts (one in each direction): the distribution of one part.
-    pub(crate) fn each_way(samples: &mut [u64]) -> Self {
-        match Self::fit(samples) {
-            Self::Constant(ns) => Self::Constant(ns / 2.0),
-            // A slow sample is slow in one of the two directions.
-            Self::Mixture(share, [usual, slow]) => {
-                Self::Mixture(1.0 - (1.0 - share) / 2.0, [usual.each_way(), slow])
-            }
-            _ => Self::Lognormal(Lognormal::through(&logarithms(samples)).each_way()),
-        }
-    }
-
     pub(crate) fn is_zero(&self) -> bool {
         *self == Self::Constant(0.0)
     }
@@ -122,9 +126,7 @@ impl Distribution {
 
 /// The logarithms of sorted samples; if there are very many, some thousand with the same quantiles.
 fn logarithms(samples: &[u64]) -> Vec<f64> {
-    const ENOUGH: usize = 5_000;
-    // Most formats have microseconds: shorter times are 0.
-    const LEAST: u64 = 1_000;
+    const ENOUGH: usize = 2_000;
     let count = samples.len().min(ENOUGH);
     let mut logs = Vec::with_capacity(count);
     for at in 0..count {
@@ -152,13 +154,19 @@ impl Lognormal {
         }
     }
 
-    /// Half the mean and half the variance: the sum of two has those of the samples.
-    fn each_way(self) -> Self {
-        let variance = libm::expm1(self.sigma * self.sigma);
-        let sigma = libm::log1p(2.0 * variance).sqrt();
-        let mean = self.mu + self.sigma * self.sigma / 2.0 - std::f64::consts::LN_2;
+    fn mean(&self) -> f64 {
+        libm::exp(self.mu + self.sigma * self.sigma / 2.0)
+    }
+
+    /// With this mean, and so little spread that its p99 is at most `longest`.
+    fn within(self, mean: f64, longest: f64) -> Self {
+        let room = libm::log(longest / mean).clamp(0.0, Z_99 * Z_99 / 2.0);
+        let sigma = self
+            .sigma
+            .min(Z_99 - (Z_99 * Z_99 - 2.0 * room).sqrt())
+            .max(0.01);
         Self {
-            mu: mean - sigma * sigma / 2.0,
+            mu: libm::log(mean) - sigma * sigma / 2.0,
             sigma,
         }
     }
@@ -175,8 +183,8 @@ impl Lognormal {
 }
 
 /// A mixture of two normal distributions for the logarithms, by the EM algorithm, which starts with this share
-/// of the first.
-fn mixture(logs: &[f64], mut share: f64) -> Distribution {
+/// of the first. It has this mean, and the p99 of each part is at most `longest`.
+fn mixture(logs: &[f64], mut share: f64, mean: f64, longest: f64) -> Distribution {
     let spread = (quantile(logs, 0.9) - quantile(logs, 0.1)).max(0.1);
     let part = |mu| Lognormal {
         mu,
@@ -186,26 +194,33 @@ fn mixture(logs: &[f64], mut share: f64) -> Distribution {
         part(quantile(logs, share / 2.0)),
         part(quantile(logs, (1.0 + share) / 2.0)),
     ];
-    for _ in 0..60 {
-        let mut sums = [[0.0; 3]; 2];
-        for log in logs {
+    let times: Vec<f64> = logs.iter().map(|log| libm::exp(*log)).collect();
+    let factor = mean * times.len() as f64 / times.iter().sum::<f64>();
+    let mut means = [mean; 2];
+    for _ in 0..40 {
+        let mut sums = [[0.0; 4]; 2];
+        for (log, time) in logs.iter().zip(&times) {
             let [a, b] = parts.each_ref().map(|part| part.density(*log));
             let first = share * a / (share * a + (1.0 - share) * b).max(f64::MIN_POSITIVE);
             for (sums, weight) in sums.iter_mut().zip([first, 1.0 - first]) {
                 sums[0] += weight;
                 sums[1] += weight * log;
                 sums[2] += weight * log * log;
+                sums[3] += weight * time;
             }
         }
         share = sums[0][0] / logs.len() as f64;
-        for (part, [weight, sum, squares]) in parts.iter_mut().zip(sums) {
+        for ((part, mean), [weight, sum, squares, time]) in
+            parts.iter_mut().zip(&mut means).zip(sums)
+        {
             if weight > 0.0 {
+                *mean = factor * time / weight;
                 part.mu = sum / weight;
                 part.sigma = (squares / weight - part.mu * part.mu).max(1e-4).sqrt();
             }
         }
     }
-    Distribution::Mixture(share, parts)
+    Distribution::Mixture(share, [0, 1].map(|at| parts[at].within(means[at], longest)))
 }
 
 /// A quantile of sorted values, interpolated between the closest ranks.
@@ -237,10 +252,10 @@ impl Display for Distribution {
             }
             Self::Lognormal(part) => part.fmt(f),
             Self::Mixture(share, [first, second]) => {
-                let whole = if (0.05..0.95).contains(share) {
+                let whole = if (0.1..0.9).contains(share) {
                     100
                 } else {
-                    1000
+                    10_000
                 };
                 let weight = ((share * f64::from(whole)).round() as u32).clamp(1, whole - 1);
                 write!(
@@ -330,6 +345,21 @@ mod tests {
             (medians[0] - 1.0).abs() < 0.02 && (medians[1] - 100.0).abs() < 2.0,
             "{medians:?}"
         );
+    }
+
+    #[test]
+    fn a_few_long_samples_keep_their_mean_and_make_no_longer_tail() {
+        let long = [
+            300, 500, 1_000, 2_000, 4_000, 9_000, 20_000, 60_000, 90_000, 130_000,
+        ];
+        let micros = (0..240).map(|at| 70 + at % 40).chain(long);
+        let mut samples: Vec<u64> = micros.map(|time| time * 1_000).collect();
+        let mean = samples.iter().sum::<u64>() as f64 / 250.0;
+        let Distribution::Mixture(share, [usual, slow]) = Distribution::fit(&mut samples) else {
+            panic!("two kinds of request");
+        };
+        assert!(((share * usual.mean() + (1.0 - share) * slow.mean()) / mean - 1.0).abs() < 1e-6);
+        assert!(libm::exp(slow.mu + Z_99 * slow.sigma) < 136e6, "{slow}");
     }
 
     #[test]

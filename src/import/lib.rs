@@ -5,12 +5,16 @@
 //! of the model. Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
 
 mod autoscaler;
+mod brokers;
 mod complete;
+mod concurrency;
 mod config;
 mod contradictions;
 mod cycles;
 mod distribution;
+mod guess;
 mod names;
+mod pools;
 mod proxied;
 mod routes;
 mod runtime;
@@ -24,10 +28,10 @@ mod write;
 pub use system::{Measured, Note};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
-use std::io::{self, BufRead, Read};
+use flate2::bufread::MultiGzDecoder;
+use std::io::{self, BufRead, BufReader, Read};
 use system::System;
-use traces::requests::Requests;
-use traces::span::Spans;
+use traces::{Spans, Traces};
 
 /// Settings that the files cannot provide.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -194,11 +198,7 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
     }
     let mut system = System::default();
     left_out.note(&mut system);
-    if !spans.all.is_empty() {
-        let requests = Requests::from_spans(&mut spans);
-
-        traces::system::add(&requests, &spans.names, options.rate, &mut system);
-    }
+    let traces = (!spans.all.is_empty()).then(|| Traces::add(spans, options.rate, &mut system));
     let opened = configuration.resolve(&|path| importer.text(path), &mut system)?;
     made_of.extend(
         opened
@@ -206,6 +206,9 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
             .map(|path| format!("{path}: a part of a Compose project")),
     );
     configuration.finish(&mut system);
+    if let Some(traces) = traces {
+        traces.measure(&mut system);
+    }
     if system.services.is_empty() && system.settings.is_empty() {
         let notes = system.joined_notes();
         let notes = notes
@@ -220,9 +223,9 @@ fn model_of(sources: Vec<Source<'_>>, importer: &Importer<'_>) -> Result<Importe
             message: format!("no service is described{}", notes.collect::<String>()),
         });
     }
-    complete::complete(&mut system);
+    complete::complete(options, &mut system);
     contradictions::check(&mut system);
-    let model = write::write(&options.name, &made_of, options.workers, &system);
+    let model = write::write(&options.name, &made_of, &system);
     if let Some(refusal) = out_of_range(&model) {
         return Err(refusal);
     }
@@ -290,6 +293,37 @@ fn read(
     let io = |error: std::io::Error| whole(error.to_string());
     if content.fill_buf().map_err(io)?.starts_with(BYTE_ORDER_MARK) {
         content.consume(BYTE_ORDER_MARK.len());
+    }
+    let head = content.fill_buf().map_err(io)?;
+    if head.starts_with(b"\x1f\x8b") {
+        let mut unpacked = BufReader::with_capacity(1 << 16, MultiGzDecoder::new(content));
+        // The decoder hands out little at a time; a format is recognised by a long start.
+        let mut start = Vec::new();
+        (&mut unpacked)
+            .take(1 << 16)
+            .read_to_end(&mut start)
+            .map_err(io)?;
+        if start.starts_with(b"\x1f\x8b") {
+            return Err(whole(
+                "it is compressed twice: unpack it with `gunzip`".into(),
+            ));
+        }
+        return read(
+            name.trim_end_matches(".gz"),
+            &mut start.chain(unpacked),
+            spans,
+            configuration,
+        );
+    }
+    if head.starts_with(b"\x28\xb5\x2f\xfd") {
+        return Err(whole(
+            "it is compressed with zstd: unpack it with `zstd -d`".into(),
+        ));
+    }
+    if traces::protobuf::is_protobuf(head) {
+        let before = spans.all.len();
+        traces::protobuf::read(content, spans).map_err(whole)?;
+        return Ok(format!("{} spans", spans.all.len() - before));
     }
     // Files that are not UTF-8 must be read as a whole.
     let streamed = is_traces(content.fill_buf().map_err(io)?);

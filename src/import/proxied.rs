@@ -5,7 +5,6 @@ mod unknown;
 
 pub(crate) use unknown::further_calls;
 
-use crate::distribution::Distribution;
 use crate::names::{self, UsedNames};
 use crate::routes::{self, Route};
 use crate::settings::CallSettings;
@@ -145,7 +144,7 @@ fn lead_calls(proxy: &str, untraced: &[String], system: &mut System) {
             (settings.to, settings.endpoint) = (proxy.to_owned(), Some(through.clone()));
             system.settings.push(settings);
         }
-        let links = system.network.links.iter_mut();
+        let links = system.links.iter_mut();
         for link in links.filter(|link| link.0 == from && link.1 == to) {
             link.1 = proxy.to_owned();
         }
@@ -221,13 +220,6 @@ fn passage(proxy: &str, service: &str, endpoint: &str, system: &mut System) -> S
         route,
         steps,
     });
-    let links = &mut system.network.links;
-    let is_known = (links.iter()).any(|link| link.0 == proxy && link.1 == service);
-    if system.network.latency.is_some() && !is_known {
-        let origin = Origin::assumed("the proxy adds nothing to the traced times");
-        let none = Sourced::new(Distribution::Constant(0.0), origin);
-        links.push((proxy.to_owned(), service.to_owned(), none));
-    }
     name
 }
 

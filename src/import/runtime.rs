@@ -28,3 +28,26 @@ pub(crate) struct Pool {
     /// How long a request waits for a connection before it fails, in nanoseconds.
     pub(crate) max_wait: Option<Sourced<f64>>,
 }
+
+impl Runtime {
+    /// Whether a handler is known to keep its thread while it waits.
+    pub(crate) fn has_threads(&self) -> bool {
+        self.blocks.as_ref().is_some_and(|blocks| blocks.value)
+    }
+
+    /// The cores that an instance can use, if each of its processes has one.
+    pub(crate) fn own_cores(&self) -> Option<u32> {
+        let processes = self
+            .processes
+            .as_ref()
+            .map_or(1, |processes| processes.value);
+        self.one_core
+            .as_ref()
+            .is_some_and(|one_core| one_core.value)
+            .then_some(processes)
+    }
+
+    pub(crate) fn is_event_loop(&self) -> bool {
+        self.blocks.as_ref().is_some_and(|blocks| !blocks.value) && self.own_cores().is_some()
+    }
+}

@@ -2,6 +2,7 @@
 //! model.
 
 use crate::autoscaler::Autoscaler;
+use crate::concurrency::{CpuShare, Load};
 use crate::distribution::Distribution;
 use crate::names::shown;
 use crate::routes::Route;
@@ -18,6 +19,8 @@ pub(crate) enum Origin {
     Measured(usize),
     /// Derived from the times of this many calls, some of which a CPU limit throttled.
     Throttled(usize),
+    /// Measured between the spans of requests that waited for each other.
+    Outside,
     /// Written in a file, at this place.
     Declared(String),
     /// What this software does where its settings, which were read, say nothing.
@@ -37,6 +40,7 @@ impl Origin {
             Self::Measured(1) => "measured: 1 request".into(),
             Self::Measured(requests) => format!("measured: {requests} requests"),
             Self::Throttled(calls) => format!("measured: throttling of {calls} calls"),
+            Self::Outside => "measured: a request keeps its worker outside of its span".into(),
             Self::Declared(place) => format!("declared: {place}"),
             Self::Default(software) => format!("default: {software}"),
             Self::Assumed(why) => format!("assumed: {why}"),
@@ -68,7 +72,8 @@ pub(crate) struct System {
     /// Measurements of some workloads in traces.
     pub(crate) measured: Vec<Measured>,
     pub(crate) queues: Vec<Queue>,
-    pub(crate) network: Network,
+    /// Caller, callee, and the time of both directions together.
+    pub(crate) links: Vec<(String, String, Sourced<Distribution>)>,
     /// Settings of callers for calls to a service.
     pub(crate) settings: Vec<CallSettings>,
     /// What spans say about calls: the caller, the service that answered, and the host that was asked.
@@ -125,6 +130,12 @@ pub(crate) struct Service {
     pub(crate) cpu_used: Option<Sourced<f64>>,
     pub(crate) autoscaler: Option<Sourced<Autoscaler>>,
     pub(crate) runtime: Runtime,
+    pub(crate) load: Load,
+    pub(crate) cpu: CpuShare,
+    /// Whether the spans of its callers say that it is a data store.
+    pub(crate) is_store: bool,
+    /// Whether its image is that of a message broker.
+    pub(crate) is_broker: bool,
     /// Settings that are copied to the model: the key, and its value in YAML.
     pub(crate) keys: Vec<(&'static str, Sourced<String>)>,
     pub(crate) endpoints: Vec<Endpoint>,
@@ -150,6 +161,11 @@ pub(crate) struct Endpoint {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum Step {
     Compute(Sourced<Distribution>),
+    Wait(Sourced<Distribution>),
+    /// A time that traces have recorded, by its number there, until it is measured.
+    Traced(usize),
+    /// Steps that hold a connection to this store.
+    Hold(String, Vec<Step>),
     Call {
         service: String,
         endpoint: String,
@@ -166,12 +182,12 @@ pub(crate) enum Step {
 
 impl Step {
     /// The lists of steps within this one.
-    fn inner(&self) -> Vec<&[Self]> {
+    pub(crate) fn inner(&self) -> Vec<&[Self]> {
         match self {
             Self::Parallel(branches) => branches.iter().map(Vec::as_slice).collect(),
             Self::Choose(ways) => ways.iter().map(|(_, steps)| &**steps).collect(),
-            Self::Repeat(_, steps) => vec![steps],
-            Self::Compute(_) | Self::Call { .. } | Self::Publish(_) | Self::Fail(_) => Vec::new(),
+            Self::Repeat(_, steps) | Self::Hold(_, steps) => vec![steps],
+            _ => Vec::new(),
         }
     }
 
@@ -179,8 +195,18 @@ impl Step {
         match self {
             Self::Parallel(branches) => branches.iter_mut().collect(),
             Self::Choose(ways) => ways.iter_mut().map(|(_, steps)| steps).collect(),
-            Self::Repeat(_, steps) => vec![steps],
-            Self::Compute(_) | Self::Call { .. } | Self::Publish(_) | Self::Fail(_) => Vec::new(),
+            Self::Repeat(_, steps) | Self::Hold(_, steps) => vec![steps],
+            _ => Vec::new(),
+        }
+    }
+
+    /// Visits these steps and all within them.
+    pub(crate) fn walk(steps: &mut [Self], visit: &mut dyn FnMut(&mut Self)) {
+        for step in steps {
+            visit(step);
+            step.inner_mut()
+                .into_iter()
+                .for_each(|inner| Self::walk(inner, visit));
         }
     }
 
@@ -260,14 +286,6 @@ pub(crate) struct Queue {
     pub(crate) consumers: Vec<(String, String)>,
 }
 
-#[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Network {
-    /// In one direction, between any two services.
-    pub(crate) latency: Option<Sourced<Distribution>>,
-    /// Exceptions: from, to, and the time of both directions together.
-    pub(crate) links: Vec<(String, String, Sourced<Distribution>)>,
-}
-
 impl Service {
     /// Sets the number of instances by a proxy's list of servers, unless another file gives it.
     pub(crate) fn infer_instances(&mut self, servers: usize, origin: Origin) {
@@ -285,6 +303,25 @@ impl Service {
     pub(crate) fn calls(&self) -> impl Iterator<Item = (&str, &str)> {
         let endpoints = self.endpoints.iter();
         endpoints.flat_map(|endpoint| Step::calls(&endpoint.steps, |_| true))
+    }
+
+    /// Whether it is a store to which applications keep a pool of connections, by its spans or its name.
+    pub(crate) fn is_database(&self) -> bool {
+        let has = |words: &[&str]| {
+            self.name
+                .split(['-', '_'])
+                .any(|word| words.iter().any(|known| word.ends_with(known)))
+        };
+        let is_named = has(&[
+            "db",
+            "database",
+            "sql",
+            "postgres",
+            "pg",
+            "pgbouncer",
+            "mongo",
+        ]);
+        (self.is_store || is_named) && !has(&["redis", "valkey", "memcached", "cache"])
     }
 
     /// Sets a key that is copied to the model.
@@ -315,6 +352,14 @@ impl System {
             self.services.len() - 1
         });
         &mut self.services[at]
+    }
+
+    pub(crate) fn find(&self, name: &str) -> Option<&Service> {
+        let known = self.places.get(name).and_then(|at| self.services.get(*at));
+        let is_it = |service: &&Service| service.name == name;
+        known
+            .filter(is_it)
+            .or_else(|| self.services.iter().find(is_it))
     }
 
     pub(crate) fn add_fault(&mut self, fault: Option<String>, origin: Origin) {

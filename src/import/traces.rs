@@ -1,19 +1,110 @@
 //! Reads traces in any of the common formats: what services did, and which services they called.
+//!
+//! Spans become requests with their calls, and those the [`Traces::add`]ed shape of the system. The times of its steps
+//! are [`Traces::measure`]d after the configuration has been read, which may state the limits that requests waited for.
 
-mod addresses;
+mod balancing;
+mod clean;
+mod contention;
+mod failures;
+mod fields;
 mod handler;
 mod irregular;
+mod naming;
+mod network;
 mod notes;
+mod occupancy;
 mod operation;
+mod outline;
+mod parts;
+mod pools;
+mod processes;
+pub(crate) mod protobuf;
 mod quota;
 mod read;
-pub(crate) mod requests;
+mod requests;
 mod scalar;
-pub(crate) mod span;
+mod span;
 mod statistics;
 mod steps;
-pub(crate) mod system;
+mod times;
 mod tree;
-pub(crate) mod workloads;
+mod variant;
+mod work;
+mod workloads;
 
 pub(crate) use read::read;
+pub(crate) use span::Spans;
+
+use crate::sorted_map::SortedMap;
+use crate::system::System;
+use handler::Retries;
+use naming::Naming;
+use parts::Part;
+use processes::Processes;
+use requests::{EndpointId, Requests, Target};
+use span::Name;
+use statistics::Statistics;
+
+/// What traces show.
+pub(crate) struct Traces {
+    /// The names and resources; the spans themselves have become the requests.
+    spans: Spans,
+    requests: Requests,
+    stats: Statistics,
+    naming: Naming,
+    processes: SortedMap<Name, Processes>,
+    /// The times of the steps that are `Step::Traced`.
+    parts: Vec<Part>,
+    /// For the calls of each endpoint.
+    retries: Vec<(EndpointId, Target, Retries)>,
+    /// That of all requests from outside.
+    weight: f64,
+}
+
+impl Traces {
+    /// Adds services, endpoints, queues and workloads. `rate` is that of all workloads, if the user has said it.
+    pub(crate) fn add(mut spans: Spans, rate: Option<f64>, system: &mut System) -> Self {
+        let requests = Requests::from_spans(&mut spans);
+        let stats = Statistics::new(&requests);
+        let mut traces = Self {
+            naming: Naming::new(&requests, &stats, &spans.names),
+            processes: Processes::of_all(&requests, &stats),
+            spans,
+            requests,
+            stats,
+            parts: Vec::new(),
+            retries: Vec::new(),
+            weight: 0.0,
+        };
+        let outside = traces.outline(system);
+        traces.weight = outside
+            .iter()
+            .map(|arrivals| arrivals.weight)
+            .sum::<f64>()
+            .max(1.0);
+        traces.add_workloads(outside, rate, system);
+        traces
+    }
+
+    /// Adds times, limits, timeouts and retries, as far as the configuration leaves them open.
+    pub(crate) fn measure(self, system: &mut System) {
+        let work = self.work(system);
+        let quotas = self.add_network(&work, system);
+        let waits = self.add_pools(system);
+        self.add_times(&work, &quotas, &waits, system);
+        self.add_failure_handling(system);
+        self.add_balancers(system);
+        self.add_notes(system);
+    }
+
+    /// The name in the spans of a service of the model.
+    fn traced(&self, service: &str) -> Option<Name> {
+        let found = self
+            .naming
+            .services
+            .iter()
+            .find(|(_, known)| known == service);
+        found.map(|(name, _)| *name)
+    }
+}

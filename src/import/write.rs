@@ -3,25 +3,16 @@
 mod policies;
 
 use crate::config::FlowMap;
-use crate::distribution::{digits, duration};
-use crate::system::{
-    Endpoint, Network, Origin, Queue, Rate, Service, Sourced, Step, System, Workload,
-};
+use crate::distribution::{Distribution, digits, duration};
+use crate::guess;
+use crate::system::{Endpoint, Origin, Queue, Rate, Service, Sourced, Step, System, Workload};
 use policies::Policies;
 
-/// A high number, so that only known limits apply.
-const WORKERS: u32 = 64;
-
-const ADVICE: &str = "# Comments say whether a value is measured, declared in a file, or assumed.\n\
-                      # Check the assumed values first: use `--set` to see how much they matter.";
+const ADVICE: &str = "# Comments say whether a value is measured, declared in a file, a default of the software, or assumed.\n\
+                      # Where you know an assumed value, write it in place of its braces.";
 
 /// Writes the model of a complete system. `made_of` is a short description of the files.
-pub(crate) fn write(
-    name: &str,
-    made_of: &[String],
-    workers: Option<u32>,
-    system: &System,
-) -> String {
+pub(crate) fn write(name: &str, made_of: &[String], system: &System) -> String {
     let policies = Policies::new(system);
     let mut out = Writer {
         text: String::new(),
@@ -33,7 +24,7 @@ pub(crate) fn write(
     out.policies();
     out.section("services:");
     for service in &system.services {
-        out.service(service, workers);
+        out.service(service);
     }
     out.queues();
     out.section("workloads:");
@@ -98,22 +89,19 @@ impl Writer<'_> {
     }
 
     fn network(&mut self) {
-        let Network { latency, links } = &self.system.network;
-        let latency = latency.as_ref().filter(|known| !known.value.is_zero());
-        if latency.is_none() && links.is_empty() {
+        let links = &self.system.links;
+        if links.iter().all(|(.., latency)| latency.value.is_zero()) {
             return;
         }
         self.section("network:");
-        let comment = "between services; traces do not show the latency to users";
+        let comment = "round trips between services; traces do not show the latency to users";
         self.commented(1, "links:".into(), comment);
-        if let Some(Sourced { value, origin }) = latency {
-            let link = format!("- {{from: default, to: default, latency: {value}}}");
-            self.known(2, link, origin);
-        }
         for (from, to, Sourced { value, origin }) in links {
-            let link = format!("- {{from: {from}, to: {to}, latency: {value}}}");
-            self.commented(2, link, &format!("{}; round trip", origin.comment()));
-            self.line(2, format!("- {{from: {to}, to: {from}}}"));
+            self.known(
+                2,
+                format!("- {{from: {from}, to: {to}, latency: {value}}}"),
+                origin,
+            );
         }
     }
 
@@ -161,31 +149,21 @@ impl Writer<'_> {
         }
     }
 
-    fn service(&mut self, service: &Service, workers: Option<u32>) {
+    fn service(&mut self, service: &Service) {
         let key = format!("{}:", service.name);
         match self.system.originals.get(&service.name) {
             Some(original) => self.commented(1, key, original),
             None => self.line(1, key),
         }
         if let Some(Sourced { value, origin }) = &service.instances {
-            self.known(2, format!("instances: {value}"), origin);
-        }
-        if let Some(Sourced { value, origin }) = &service.cores {
-            self.known(2, format!("cores: {}", digits(*value)), origin);
-            // The limit of a container is enforced by throttling.
-            if !matches!(origin, Origin::Assumed(_)) {
-                self.line(2, "quota: {period: 100ms}");
-            }
-        }
-        let (workers, why) = workers.map_or((WORKERS, "more than enough"), |n| (n, "--workers"));
-        self.known(2, format!("workers: {workers}"), &Origin::assumed(why));
-        self.line(2, "threading: async");
-        if let Some(Sourced { value, origin }) = &service.autoscaler {
-            let capacity = service
-                .cores
-                .as_ref()
-                .map_or(workers.into(), |cores| cores.value);
-            self.known(2, format!("autoscale: {}", value.written(capacity)), origin);
+            let is_scaled = service.autoscaler.is_some();
+            let text = match origin {
+                Origin::Assumed(_) if !is_scaled && *value <= 1_000 => {
+                    guess::between(value, 1, (2 * value).max(4), "its replicas")
+                }
+                _ => value.to_string(),
+            };
+            self.known(2, format!("instances: {text}"), origin);
         }
         for (key, Sourced { value, origin }) in &service.keys {
             self.known(2, format!("{key}: {value}"), origin);
@@ -201,8 +179,12 @@ impl Writer<'_> {
     fn steps(&mut self, caller: &str, steps: &[Step], depth: usize) {
         for step in steps {
             match step {
-                Step::Compute(Sourced { value, origin }) => {
-                    self.known(depth, format!("- compute: {value}"), origin);
+                Step::Compute(time) => self.time(depth, "compute", time),
+                Step::Wait(time) => self.time(depth, "wait", time),
+                Step::Traced(_) => unreachable!("traced times have been measured"),
+                Step::Hold(pool, steps) => {
+                    self.line(depth, format!("- hold: {pool}"));
+                    self.branch(caller, "steps:", steps, depth + 1);
                 }
                 Step::Call { .. } => {
                     let call = self.one_line(caller, step).unwrap_or_default();
@@ -232,6 +214,20 @@ impl Writer<'_> {
                 }
             }
         }
+    }
+
+    /// A time that is guessed may be a tenth of that, or ten times as long.
+    fn time(&mut self, depth: usize, key: &str, Sourced { value, origin }: &Sourced<Distribution>) {
+        let text = match (value, origin) {
+            (Distribution::Constant(time), Origin::Assumed(_)) => guess::between(
+                value,
+                duration(time / 10.0),
+                duration(time * 10.0),
+                "its traces, which import reads",
+            ),
+            _ => value.to_string(),
+        };
+        self.known(depth, format!("- {key}: {text}"), origin);
     }
 
     /// Steps behind a key or a dash, on the same line if they are short.

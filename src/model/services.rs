@@ -13,13 +13,15 @@ mod pools;
 mod replication;
 
 use crate::names::Names;
-use crate::quantity::{CoreCount, Count, PositiveDuration};
+use crate::quantity::{CoreCount, Count, PositiveDuration, PositiveRatio};
 use crate::reader::{List, NamedMap, Reader, Spanned};
 use crate::services::admission::{AdmissionShape, DegradeShape, resolve_admission};
 use crate::services::autoscale::{AutoscaleShape, resolve_autoscale};
 use crate::services::balancer::{BalancerKey, resolve_balancing};
 use crate::services::balancing::resolve_slow_start;
-use crate::services::cores::{ContentionShape, QuotaShape, SchedulingMode, resolve_scheduling};
+use crate::services::cores::{
+    ContentionShape, QuotaShape, SchedulingMode, most_cpu, resolve_scheduling,
+};
 use crate::services::discovery::{DiscoveryShape, check_shared_registries, resolve_discovery};
 use crate::services::lifecycle::{
     ProbeShape, ShutdownShape, StartupKey, WarmUpShape, resolve_probe, resolve_shutdown,
@@ -49,10 +51,13 @@ record! {
         default workers: Count<1, 1_000_000> = "1",
         /// Whether a request holds its worker while it waits for calls.
         default threading: Threading = "blocking",
-        /// How requests share the workers; when absent `processor_sharing` with `cores` or `quota`, else `fcfs`.
+        /// How requests share the workers; when absent `processor_sharing` with `cores`, `quota`, `cpu_share` or an
+        /// autoscaler by `cpu`, else `fcfs`.
         optional scheduling: SchedulingMode,
         /// The number of cores that `processor_sharing` divides, such as 0.5; 1 when absent.
         optional cores: CoreCount,
+        /// The share of `compute` time in which a request needs one of the `cores`; all of it when absent.
+        optional cpu_share: PositiveRatio,
         /// Limits the core time of each period, as for a container with a CPU limit; no limit when absent.
         optional quota: QuotaShape,
         /// The requests that wait for a worker.
@@ -176,6 +181,7 @@ fn resolve_service(
 ) -> Service {
     check_combinations(&shape, cx);
     let (scheduling, quota) = resolve_scheduling(&shape, cx);
+    let most_cpu = most_cpu(&shape, scheduling);
     let instances = shape.instances.0;
     let endpoints = resolve_endpoints(id, shape.endpoints, names, cx);
     let BalancerKey {
@@ -207,7 +213,7 @@ fn resolve_service(
     Service {
         autoscale: shape
             .autoscale
-            .map(|autoscale| resolve_autoscale(autoscale.value, instances, names, cx)),
+            .map(|autoscale| resolve_autoscale(autoscale.value, instances, most_cpu, names, cx)),
         placement: resolve_placement(
             shape.zone.as_ref(),
             shape.zones.as_ref(),

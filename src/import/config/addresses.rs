@@ -5,7 +5,6 @@ mod find;
 use super::files::Files;
 use super::roles;
 use super::tree::Node;
-use crate::settings::{CallSettings, Slot};
 use crate::system::{Sourced, System};
 use find::{Address, SECRETS, find};
 
@@ -38,7 +37,6 @@ impl Files {
                 "names a queue or a channel: import traces to find its producers and consumers";
             system.note_at(node, text);
         }
-        let mut called = None;
         for line in value.lines().filter(|line| !is_remark(line)) {
             let mut found = find(line);
             let is_list = names_host(key) && is_list_of_hosts(value);
@@ -63,7 +61,6 @@ impl Files {
                 is_clear = true;
                 if let Some(to) = to {
                     system.add_call(from, &to, node.origin());
-                    called = Some(to);
                 }
             }
             if !is_clear {
@@ -71,17 +68,6 @@ impl Files {
                             write `@`, `/`, `#` and `?` in passwords as `%40`, `%2F`, `%23` and `%3F`";
                 system.note_at(node, text);
             }
-        }
-        // Each instance has a pool of connections; calls wait for a free one.
-        if let (Some(to), Some(most)) = (called, pool_size(value)) {
-            let text = format!("bulkhead: {{max_concurrent: {most}, queue: 10000}}");
-            let note = format!(
-                "a connection pool limits concurrent calls to {to}: {most} from each instance"
-            );
-            system.note_at(node, note);
-            let mut settings = CallSettings::between(from, &to);
-            settings.add(Slot::Bulkhead, text, node.origin());
-            system.settings.push(settings);
         }
     }
 
@@ -248,21 +234,6 @@ fn has_word(key: &str, words: &[&str]) -> bool {
 
 pub(super) fn empty_address(key: &str) -> String {
     format!("`{key}` is empty: its address is not in these files")
-}
-
-/// The largest number of connections in a connection string.
-fn pool_size(value: &str) -> Option<u32> {
-    const KEYS: [&str; 5] = [
-        "maximum pool size=",
-        "max pool size=",
-        "maxpoolsize=",
-        "connection_limit=",
-        "pool_max_conns=",
-    ];
-    let lower = value.to_ascii_lowercase();
-    let rest = KEYS.iter().find_map(|key| lower.split_once(key))?.1;
-    let digits = rest.split(|c: char| !c.is_ascii_digit()).next()?;
-    digits.parse().ok().filter(|most| *most > 0)
 }
 
 /// Whether a host that no file describes is the name or the address of another machine.

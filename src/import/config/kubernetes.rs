@@ -11,7 +11,7 @@ mod variables;
 
 use super::files::{Files, Version};
 use super::proxies::Container;
-use super::roles::{is_load_generator, role};
+use super::roles::{add_role, is_load_generator};
 use super::servers::Program;
 use super::tree::Node;
 use crate::system::{Origin, Sourced, System};
@@ -406,8 +406,8 @@ impl<'a> Workload<'a> {
                 "`initialDelaySeconds` is the minimum time to readiness: a start may take longer";
             system.note_at(node, text);
         }
-        if let Some(role) = image(self).and_then(role) {
-            system.note(name, role);
+        if let Some(image) = image(self) {
+            add_role(name, image, system);
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Recognises containers that are not part of the system: monitoring and load generators.
 
+use crate::system::System;
+
 /// Words in names and images of monitoring tools.
 const MONITORING: [&str; 36] = [
     "tempo",
@@ -132,8 +134,8 @@ pub(crate) fn runs_once(name: &str) -> bool {
         .any(|word| WORDS.contains(&word))
 }
 
-/// A note about the role of a service with this image, if a plain service is not the best model of it.
-pub(crate) fn role(image: &str) -> Option<&'static str> {
+/// Adds what the image of a service says about its role.
+pub(crate) fn add_role(service: &str, image: &str, system: &mut System) {
     const BROKERS: [&str; 9] = [
         "rabbitmq",
         "kafka",
@@ -145,16 +147,21 @@ pub(crate) fn role(image: &str) -> Option<&'static str> {
         "mosquitto",
         "emqx",
     ];
-    let name = image.rsplit('/').next()?.split([':', '@']).next()?;
-    let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
-    if has(&BROKERS) {
-        return Some(
-            "is a message broker: calls to it are messages, for which a model has `queues`. Import traces to find \
-             producers and consumers",
+    // A project may keep all its images under one name, and tell them apart by the tag.
+    let name = image.rsplit('/').next().unwrap_or_default();
+    let (name, tag) = name.split_once(':').unwrap_or((name, ""));
+    let is = |word: &&str| {
+        name.ends_with(word)
+            || name.starts_with(&format!("{word}-")) && service.contains(word)
+            || tag.ends_with(word)
+    };
+    system.service(service).is_broker |= BROKERS.iter().any(is);
+    if ["redis", "valkey"].iter().any(|word| name.contains(word)) {
+        system.note(
+            service,
+            "may be a cache, a store or a queue: the model treats each use as a call",
         );
     }
-    has(&["redis", "valkey"])
-        .then_some("may be a cache, a store or a queue: the model treats each use as a call")
 }
 
 /// Whether a variable with this name tells where traces, metrics or logs go.

@@ -58,7 +58,7 @@ fn manifests_give_instances_cores_and_who_calls_whom() {
         "startup: 12s  # declared: k8s.yaml:18",
         "shutdown: {pre_stop: 10s, grace: 45s}",
         // 80 % of half a core is a fifth of two cores.
-        "autoscale: {min: 3, max: 9, utilization: 20%}",
+        "autoscale: {min: 3, max: 9, cpu: 0.4}",
         "discovery: {kubernetes: {readiness: {interval: 10s, timeout: 1s, failures: 3}}}",
         "{call: stock.request}",
         "target: web.request",
@@ -90,10 +90,10 @@ spec:
     scaleDown: {selectPolicy: Disabled}
 ";
     let (model, _) = imported(&[("k8s.yaml", manifests)]);
-    // Kubernetes raises one instance to the minimum of two. 60 % of a quarter of a core is 15 % of one core.
+    // Kubernetes raises one instance to the minimum of two. 60 % of a quarter of a core is 0.15 cores.
     for line in [
         "instances: 2",
-        "utilization: 15%",
+        "cpu: 0.15,",
         "behavior: {up: {stabilization: 30s, policies: [{instances: 1, period: 60s}]}, down: {select: disabled}}",
     ] {
         assert!(model.contains(line), "{line} is missing:\n{model}");
@@ -163,10 +163,7 @@ services:
         "{model}"
     );
     assert!(model.contains("target: proxy.request"), "{model}");
-    assert!(
-        model.contains("- bulkhead: {max_concurrent: 20, queue: 10000}"),
-        "{model}"
-    );
+    assert!(model.contains("pools: {db: {size: 20"), "{model}");
     assert_eq!(model.matches("{call: api.request}").count(), 2, "{model}");
 }
 
@@ -347,7 +344,7 @@ fn guesses_and_defaults_are_listed() {
     let (_, notes) = imported(&files);
     for note in [
         "no file describes `pay.example.com`: it is treated as a third-party service",
-        "a connection pool limits concurrent calls to db: 7 from each instance",
+        "app: no span shows how long it keeps a connection to db",
         "web: `replicas` is not set: the model uses one instance",
         "ConfigMap settings: `REDIS_ADDR` is empty",
         "application.yml:2: has no unit: such times are milliseconds",

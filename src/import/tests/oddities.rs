@@ -32,7 +32,7 @@ spec:
             // The kubelet grants 1 ms of each 100 ms.
             "cores: 0.01  # declared: pod.yaml:8",
             // Work that is only assumed must not overload the instance.
-            "compute: 100us",
+            "compute: {assumed: 100us,",
         ],
     );
     assert!(
@@ -157,8 +157,8 @@ fn settings_of_an_application_are_about_its_folder() {
     has(
         &model,
         &[
-            "{call: db.request, policy: to-db}",
-            "bulkhead: {max_concurrent: 10",
+            "- hold: db\n          steps: [{call: db.request}]",
+            "pools: {db: {size: 10, max_wait: 30s}}",
         ],
     );
     assert!(!model.contains("  application:"), "{model}");

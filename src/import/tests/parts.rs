@@ -130,7 +130,10 @@ fn a_repeated_call_in_a_loop_is_a_retry() {
         ),
     ];
     let (model, _) = imported(&[("traces.json", &zipkin(&[spans]))]);
-    assert!(model.contains("- retry: {attempts: 2}"), "{model}");
+    assert!(
+        model.contains("- retry: {attempts: {assumed: 2,"),
+        "{model}"
+    );
     // Three cars. The calls are recorded under the name of what they call.
     let handler = "
         - repeat:
@@ -221,7 +224,7 @@ fn times_too_short_to_measure_make_a_distribution() {
     let traces: Vec<&[Made]> = traces.iter().map(<[Made; 3]>::as_slice).collect();
     // `imported` fails if the model cannot be read.
     let (model, _) = imported(&[("traces.json", &zipkin(&traces))]);
-    assert!(model.contains("to: default, latency:"), "{model}");
+    assert!(model.contains("to: stock, latency: {mixture:"), "{model}");
 }
 
 #[test]

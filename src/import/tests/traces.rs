@@ -39,20 +39,24 @@ fn calls_at_the_same_time_are_parallel_and_those_in_a_row_a_loop() {
         (11, 10, "ads", "GET /ad", SERVER, 72, 78),
     ];
     let (model, notes) = imported(&[("spans.json", &otlp(1, &spans))]);
-    // 100 ms minus 30 and 30 ms in which calls were in flight.
     let handler = "
       GET_page:
-        - compute: 40ms  # measured: 1 request
+        - compute: 10ms  # measured: 1 request
         - parallel:
             - [{call: stock.GET_items}]
             - [{call: prices.GET_prices}]
+        - compute: 10ms  # measured: 1 request
         - repeat:
             times: 3
             steps: [{call: ads.GET_ad}]
+        - compute: 20ms  # measured: 1 request
 ";
     assert!(model.contains(handler), "{model}");
     // Each call took 4 ms longer than the work at the callee.
-    assert!(model.contains("to: default, latency: 2ms}"), "{model}");
+    assert!(
+        model.contains("{from: web, to: ads, latency: 4ms}"),
+        "{model}"
+    );
     assert!(
         notes.contains("treated as a loop, not as retries"),
         "{notes}"
@@ -77,7 +81,10 @@ fn a_call_again_after_a_failure_is_a_retry() {
         1,
     );
     let (model, _) = imported(&[("spans.json", &text)]);
-    assert!(model.contains("- retry: {attempts: 2}"), "{model}");
+    assert!(
+        model.contains("- retry: {attempts: {assumed: 2,"),
+        "{model}"
+    );
     assert_eq!(model.matches("call: pay.charge").count(), 1, "{model}");
 }
 
@@ -168,7 +175,7 @@ fn throttled_calls_reveal_the_cpu_limit() {
         assert!(model.contains(line), "{line} is missing:\n{model}");
     }
     assert!(notes.contains("rates: a CPU limit throttles it"), "{notes}");
-    // The same limit in a manifest changes nothing; the times of other services contain what theirs cost.
+    // The same limit in a manifest changes nothing; of another service's time, the share of CPU is unknown.
     let deployment = |name: &str| {
         format!(
             "---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}}}\nspec: {{template: {{spec: {{containers: \
@@ -176,12 +183,9 @@ fn throttled_calls_reveal_the_cpu_limit() {
         )
     };
     let manifests = deployment("web") + &deployment("rates");
-    let (both, notes) = imported(&[("spans.jsonl", &text), ("k8s.yaml", &manifests)]);
-    assert_eq!(both.matches("cores: 0.2").count(), 1, "{both}");
-    assert!(
-        notes.contains("web (0.2): their CPU limits are left out"),
-        "{notes}"
-    );
+    let (both, _) = imported(&[("spans.jsonl", &text), ("k8s.yaml", &manifests)]);
+    assert_eq!(both.matches("cores: 0.2  # declared").count(), 2, "{both}");
+    assert_eq!(both.matches("cpu_share: {assumed: ").count(), 1, "{both}");
 }
 
 #[test]
@@ -248,10 +252,9 @@ fn zipkin_and_jaeger_say_the_same() {
     assert_eq!(zipkin, jaeger);
     for line in [
         "get_orders:",
-        "compute: 5ms",
-        "{call: orders.find}",
+        "compute: 1ms  # measured: 1 request\n        - {call: orders.find}\n        - compute: 4ms",
         "compute: 2ms",
-        "latency: 1ms",
+        "latency: 2ms",
     ] {
         assert!(zipkin.contains(line), "{line} is missing:\n{zipkin}");
     }

@@ -2,36 +2,36 @@
 //! of its requests. Each request shows one path, and the handler is what they have in common.
 
 use super::requests::{Call, Requests, Target};
+use super::span::CLOCK;
+use super::variant::{Group, Variant};
 use crate::sorted_map::SortedMap;
 
-/// Calls, with how often each is made in one request: in parallel if they are in a group, otherwise one after
-/// the other.
-type Group = Vec<(Target, u32)>;
-
-/// A step of a handler.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Stage {
-    /// The calls that are made there in parallel.
-    pub(crate) group: Group,
-    /// For each number of repetitions, the number of requests that had it.
-    pub(crate) times: SortedMap<u32, u32>,
-}
-
-/// Requests of an endpoint that make the same calls in the same order, all of them or some.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Variant {
-    pub(crate) stages: Vec<Stage>,
-    /// By their positions in [`Requests::all`].
-    pub(crate) requests: Vec<u32>,
-}
-
 /// How often calls were repeated after a failure.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Retries {
     pub(crate) calls: u32,
-    pub(crate) retried: u32,
+    /// The calls whose first attempt failed.
+    pub(crate) failed: u32,
     /// The maximum number of attempts of one call, including the first.
     pub(crate) attempts: u32,
+    /// The most attempts of a call that failed in the end.
+    pub(crate) exhausted: u32,
+    /// The pauses before the first, the second … retry.
+    pub(crate) pauses: Vec<Vec<u64>>,
+}
+
+impl Retries {
+    pub(crate) fn add(&mut self, other: &Self) {
+        (self.calls, self.failed) = (self.calls + other.calls, self.failed + other.failed);
+        self.attempts = self.attempts.max(other.attempts);
+        self.exhausted = self.exhausted.max(other.exhausted);
+        self.pauses
+            .resize(self.pauses.len().max(other.pauses.len()), Vec::new());
+        self.pauses
+            .iter_mut()
+            .zip(&other.pauses)
+            .for_each(|(own, other)| own.extend(other));
+    }
 }
 
 /// What is known about the handler of an endpoint.
@@ -79,36 +79,62 @@ impl Handler {
             }
             seen.push(calls);
         }
-        let overlaps = Overlaps::new(&seen);
+        handler.add_variants(requests, places, &seen);
+        handler
+    }
+
+    /// Groups requests by the order of their calls.
+    fn add_variants(&mut self, requests: &Requests, places: &[u32], seen: &[Vec<Call>]) {
+        let request = |place: &u32| &requests.all[*place as usize];
+        let any_whole = places.iter().any(|place| !request(place).is_cut_short());
+        let overlaps = Overlaps::new(seen);
         let mut shapes: SortedMap<Vec<Group>, Variant> = SortedMap::default();
-        for (place, calls) in places.iter().zip(&seen) {
-            let steps = folded(&overlaps.groups(calls));
-            let (shape, times): (Vec<Group>, Vec<u32>) = steps.into_iter().unzip();
+        let mut cut_short = Vec::new();
+        for (place, calls) in places.iter().zip(seen) {
+            let groups = overlaps.groups(calls);
+            let targets: Vec<Group> = groups.iter().map(|calls| counted(calls)).collect();
+            if any_whole && request(place).is_cut_short() {
+                cut_short.push((*place, targets));
+                continue;
+            }
+            let (shape, stages) = folded(&targets);
             if !shapes.has(&shape) {
                 if shapes.len() == MAX_SHAPES {
-                    handler.left_out += 1;
+                    self.left_out += 1;
                     continue;
                 }
                 shapes.insert(shape.clone(), Variant::new(&shape));
             }
-            shapes.entry(shape).add(*place, &times);
+            shapes
+                .entry(shape)
+                .add(*place, request(place), &groups, &stages);
         }
         let shapes = shapes.values_mut().map(|(_, shape)| std::mem::take(shape));
         for mut shape in commonest_first(shapes.collect()) {
-            let mut variants = handler.variants.iter_mut();
-            if variants.any(|variant| variant.take_in(&mut shape)) {
+            if self
+                .variants
+                .iter_mut()
+                .any(|variant| variant.take_in(&mut shape))
+            {
                 continue;
             }
-            match handler.variants.len() < MAX_VARIANTS {
-                true => handler.variants.push(shape),
-                false => handler.left_out += shape.requests.len() as u32,
+            if self.variants.len() < MAX_VARIANTS {
+                self.variants.push(shape);
+            } else {
+                self.left_out += shape.after.len() as u32;
             }
         }
-        for variant in &mut handler.variants {
-            variant.requests.sort_unstable();
+        self.variants = commonest_first(std::mem::take(&mut self.variants));
+        for (place, groups) in cut_short {
+            let has = |variant: &Variant, group: &Group| {
+                variant.stages.iter().any(|stage| stage.group == *group)
+            };
+            let like = self
+                .variants
+                .iter()
+                .position(|variant| groups.iter().all(|group| has(variant, group)));
+            self.variants[like.unwrap_or(0)].cut_short.push(place);
         }
-        handler.variants = commonest_first(handler.variants);
-        handler
     }
 
     /// Whether most requests succeeded after this call had failed.
@@ -135,32 +161,42 @@ impl Handler {
     fn without_retries(&mut self, seen: &[Call], looped: &[Target]) -> Vec<Call> {
         let mut calls: Vec<Call> = Vec::new();
         let mut attempts: Vec<u32> = Vec::new();
+        // By target: its latest call, the arguments of its first, and whether others differ in theirs.
+        let mut known: SortedMap<Target, (Option<usize>, Option<u16>, bool)> = SortedMap::default();
         for call in seen {
-            let mut before = calls.iter().rposition(|known| known.target == call.target);
-            before = before.filter(|at| calls[*at].failed && calls[*at].end <= call.start);
-            if looped.contains(&call.target) {
-                let other =
-                    |known: &Call| known.target == call.target && known.subject != call.subject;
-                before = before.filter(|at| calls[*at].subject == call.subject);
-                before = before.filter(|_| seen.iter().any(other));
-            }
-            match before {
-                Some(at) => {
-                    calls[at].end = call.end;
-                    calls[at].failed = call.failed;
-                    attempts[at] += 1;
-                }
-                None => {
-                    calls.push(*call);
-                    attempts.push(1);
-                }
+            let (_, subject, varies) = known.entry(call.target);
+            *varies |= *subject.get_or_insert(call.subject) != call.subject;
+        }
+        for call in seen {
+            let (latest, _, varies) = known.entry(call.target);
+            let is_retry_of = |failed: &Call| {
+                failed.failed
+                    && failed.end <= call.start.saturating_add(CLOCK)
+                    && (!looped.contains(&call.target) || *varies && failed.subject == call.subject)
+            };
+            let retries = self.retries.entry(call.target);
+            if let Some(at) = latest.filter(|at| is_retry_of(&calls[*at])) {
+                let retry = attempts[at] as usize;
+                retries
+                    .pauses
+                    .resize(retries.pauses.len().max(retry), Vec::new());
+                retries.pauses[retry - 1].push(call.start.saturating_sub(calls[at].end));
+                (calls[at].end, calls[at].failed) = (call.end, call.failed);
+                attempts[at] += 1;
+            } else {
+                retries.calls += 1;
+                retries.failed += u32::from(call.failed);
+                *latest = Some(calls.len());
+                calls.push(*call);
+                attempts.push(1);
             }
         }
         for (call, attempts) in calls.iter().zip(attempts) {
             let retries = self.retries.entry(call.target);
-            retries.calls += 1;
-            retries.retried += u32::from(attempts > 1);
             retries.attempts = retries.attempts.max(attempts);
+            retries.exhausted = retries
+                .exhausted
+                .max(if call.failed { attempts } else { 0 });
         }
         calls
     }
@@ -185,65 +221,8 @@ fn looped(requests: &Requests, places: &[u32]) -> Vec<Target> {
 }
 
 fn commonest_first(mut variants: Vec<Variant>) -> Vec<Variant> {
-    variants.sort_by_key(|variant| std::cmp::Reverse(variant.requests.len()));
+    variants.sort_by_key(|variant| std::cmp::Reverse(variant.weight));
     variants
-}
-
-impl Variant {
-    fn new(shape: &[Group]) -> Self {
-        let places = shape.iter().map(|group| Stage {
-            group: group.clone(),
-            times: SortedMap::default(),
-        });
-        Self {
-            stages: places.collect(),
-            requests: Vec::new(),
-        }
-    }
-
-    fn add(&mut self, request: u32, times: &[u32]) {
-        self.requests.push(request);
-        for (place, times) in self.stages.iter_mut().zip(times) {
-            *place.times.entry(*times) += 1;
-        }
-    }
-
-    /// Merges two variants if one of them makes a good part of the other's calls and no others.
-    fn take_in(&mut self, other: &mut Self) -> bool {
-        let longer = self.stages.len() >= other.stages.len();
-        let (long, short) = if longer {
-            (&*self, &*other)
-        } else {
-            (&*other, &*self)
-        };
-        let few = short.stages.is_empty() || short.stages.len() * 2 < long.stages.len();
-        if few || !short.is_part_of(long) {
-            return false;
-        }
-        if !longer {
-            std::mem::swap(self, other);
-        }
-        let mut rest = other.stages.iter().peekable();
-        for place in &mut self.stages {
-            match rest.next_if(|next| next.group == place.group) {
-                Some(same) => {
-                    for (times, seen) in same.times.iter() {
-                        *place.times.entry(*times) += seen;
-                    }
-                }
-                None => *place.times.entry(0) += other.requests.len() as u32,
-            }
-        }
-        self.requests.append(&mut other.requests);
-        true
-    }
-
-    /// Whether all steps of this variant are in the other one, in the same order.
-    fn is_part_of(&self, other: &Self) -> bool {
-        let mut others = other.stages.iter();
-        let mut places = self.stages.iter();
-        places.all(|place| others.any(|other| other.group == place.group))
-    }
 }
 
 /// Which calls of an endpoint overlap, in any request: in a single request they can look as if they were made
@@ -279,17 +258,24 @@ impl Overlaps {
     }
 
     /// The calls of one request in order, with parallel ones grouped.
-    fn groups(&self, calls: &[Call]) -> Vec<Group> {
-        let mut groups: Vec<Vec<Target>> = Vec::new();
-        for call in calls {
-            match groups.last_mut() {
-                Some(group) if group.iter().all(|other| self.at_once(*other, call.target)) => {
-                    group.push(call.target);
-                }
-                _ => groups.push(vec![call.target]),
+    fn groups<'a>(&self, calls: &'a [Call]) -> Vec<&'a [Call]> {
+        let (mut groups, mut first) = (Vec::new(), 0);
+        let mut targets: Vec<Target> = Vec::new();
+        for (at, call) in calls.iter().enumerate() {
+            if !targets
+                .iter()
+                .all(|other| self.at_once(*other, call.target))
+            {
+                groups.push(&calls[first..at]);
+                first = at;
+                targets.clear();
+            }
+            if !targets.contains(&call.target) {
+                targets.push(call.target);
             }
         }
-        groups.into_iter().map(counted).collect()
+        groups.extend((first < calls.len()).then(|| &calls[first..]));
+        groups
     }
 }
 
@@ -297,39 +283,40 @@ fn pair(a: Target, b: Target) -> (Target, Target) {
     (a.min(b), a.max(b))
 }
 
-/// Whether two calls overlapped for more than a tenth of the shorter one.
+/// Whether two calls overlapped for more than a tenth of the shorter one, and more than a coarse clock explains.
 fn overlap(first: &Call, second: &Call) -> bool {
-    let both = first.end.min(second.end).saturating_sub(second.start);
-    let shorter = (first.end - first.start).min(second.end - second.start);
-    both > 0 && both * 10 > shorter
+    let both = first.end.min(second.end).saturating_sub(second.begin());
+    let shorter = (first.end - first.begin()).min(second.end - second.begin());
+    let is_coarse = second.begin() % CLOCK < CLOCK / 100;
+    both > shorter / 10 && !(is_coarse && first.end <= second.begin().saturating_add(CLOCK))
 }
 
-fn counted(mut targets: Vec<Target>) -> Group {
+fn counted(calls: &[Call]) -> Group {
+    let mut targets: Vec<Target> = calls.iter().map(|call| call.target).collect();
     targets.sort_unstable();
     let alike = targets.chunk_by(|a, b| a == b);
     alike.map(|same| (same[0], same.len() as u32)).collect()
 }
 
-/// A sequence with its loops folded: each step, and how often it is repeated. A loop begins as late as
+/// A sequence with its loops folded, and the position there of each of its steps. A loop begins as late as
 /// possible: `babab` is `b` and twice `ab`, as `b` is the sequence without any repetition.
-fn folded(steps: &[Group]) -> Vec<(Group, u32)> {
-    let mut all = Vec::new();
+fn folded(steps: &[Group]) -> (Vec<Group>, Vec<usize>) {
+    let (mut shape, mut positions) = (Vec::new(), Vec::with_capacity(steps.len()));
     let mut rest = steps;
     while let Some(first) = rest.first() {
-        let (body, times) = (1..=LONGEST_BODY.min(rest.len() / 2))
+        let (mut body, mut times) = (1..=LONGEST_BODY.min(rest.len() / 2))
             .map(|body| (body, rounds(rest, body)))
             .filter(|(_, times)| *times > 1)
             .max_by_key(|(body, times)| (body * times, std::cmp::Reverse(*body)))
             .unwrap_or((1, 1));
         if body > 1 && rest.get(body * times) == Some(first) {
-            all.push((first.clone(), 1));
-            rest = &rest[1..];
-            continue;
+            (body, times) = (1, 1);
         }
-        all.extend(rest[..body].iter().map(|step| (step.clone(), times as u32)));
+        positions.extend((0..body * times).map(|at| shape.len() + at % body));
+        shape.extend_from_slice(&rest[..body]);
         rest = &rest[body * times..];
     }
-    all
+    (shape, positions)
 }
 
 /// How often a sequence repeats its first `body` steps at its start.
@@ -350,12 +337,15 @@ mod tests {
         text.bytes().map(call).collect()
     }
 
-    fn shown(folded: &[(Group, u32)]) -> String {
-        let part = |(group, times): &(Group, u32)| match group[0].0 {
-            Target::Endpoint(letter) => format!("{}{times}", char::from(letter as u8)),
-            Target::Queue(_) => "?".into(),
+    fn shown((shape, positions): &(Vec<Group>, Vec<usize>)) -> String {
+        let part = |(at, group): (usize, &Group)| {
+            let Target::Endpoint(letter) = group[0].0 else {
+                panic!("a call")
+            };
+            let times = positions.iter().filter(|position| **position == at).count();
+            format!("{}{times}", char::from(letter as u8))
         };
-        folded.iter().map(part).collect()
+        shape.iter().enumerate().map(part).collect()
     }
 
     #[test]
@@ -370,11 +360,13 @@ mod tests {
     fn call(target: u32, start: u64, end: u64, failed: bool) -> Call {
         Call {
             target: Target::Endpoint(target),
-            start,
-            end,
+            start: start * CLOCK,
+            end: end * CLOCK,
             failed,
             subject: 0,
             transit: None,
+            callee: None,
+            connect: None,
         }
     }
 
@@ -391,24 +383,13 @@ mod tests {
             call(3, 12, 20, false),
         ];
         let overlaps = Overlaps::new(&[merged.clone(), split.clone()]);
-        assert_eq!(overlaps.groups(&merged), overlaps.groups(&split));
-        assert_eq!(overlaps.groups(&split).len(), 2);
-    }
-
-    #[test]
-    fn a_subset_of_the_calls_is_the_same_variant() {
-        let variant = |text: &str, requests: &[u32]| {
-            let mut variant = Variant::new(&steps(text));
-            for request in requests {
-                variant.add(*request, &vec![1; text.len()]);
-            }
-            variant
+        let sizes = |calls| {
+            overlaps
+                .groups(calls)
+                .iter()
+                .map(|group| group.len())
+                .collect::<Vec<_>>()
         };
-        let mut all = variant("abcd", &[0, 1]);
-        assert!(all.take_in(&mut variant("acd", &[2])));
-        assert_eq!(*all.stages[1].times, [(0, 1), (1, 2)]);
-        assert_eq!(all.requests, [0, 1, 2]);
-        assert!(!all.take_in(&mut variant("acb", &[3])));
-        assert!(!all.take_in(&mut variant("", &[4])));
+        assert_eq!([sizes(&merged), sizes(&split)], [[2, 1], [2, 1]]);
     }
 }

@@ -39,7 +39,7 @@ impl Irregularities {
         }
         let within = parent.start..=parent.end();
         self.early += u64::from(span.service != parent.service && !within.contains(&span.start));
-        self.late += u64::from(span.end() > parent.end());
+        self.late += u64::from(span.end() > parent.end().saturating_add(super::span::CLOCK));
     }
 }
 

@@ -1,34 +1,69 @@
 //! Notes for readers of the model about the traces behind it.
 
-use super::quota::THROTTLED;
+use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
 use super::span::{Name, Names};
 use super::statistics::Statistics;
-use super::steps::StepBuilder;
-use crate::distribution::duration;
 use crate::sorted_map::SortedMap;
 use crate::system::System;
 
 /// With fewer requests of an endpoint, its times are samples and not a distribution.
 const FEW: usize = 8;
 
-pub(super) fn add(steps: &StepBuilder<'_>, names: &Names, system: &mut System) {
-    let (requests, stats, services) = (steps.requests, steps.stats, steps.services);
+impl Traces {
+    pub(super) fn add_notes(&self, system: &mut System) {
+        add(
+            &self.requests,
+            &self.stats,
+            &self.naming.services,
+            &self.spans.names,
+            system,
+        );
+        left_out(&self.requests, &self.spans.names, system);
+    }
+}
+
+/// The traces that no user has caused.
+fn left_out(requests: &Requests, names: &Names, system: &mut System) {
+    for (traces, text) in [
+        (
+            &requests.left_out.probes,
+            "health checks and monitoring are not users: these traces are left out",
+        ),
+        (
+            &requests.left_out.unasked,
+            "these calls belong to no request, and are left out",
+        ),
+    ] {
+        for ((service, operation), count) in traces.iter() {
+            let service = crate::names::service(names.text(*service));
+            let operation = crate::names::endpoint(names.text(*operation));
+            system.note(format!("{service}.{operation} ({count})"), text);
+        }
+    }
+}
+
+fn add(
+    requests: &Requests,
+    stats: &Statistics,
+    services: &SortedMap<Name, String>,
+    names: &Names,
+    system: &mut System,
+) {
     if stats.roots < FEW {
         let text = "the traces contain only a few requests: too few for distributions, and calls that look \
                     sequential may be parallel";
         system.note("times", text);
     }
     let mut unrecorded: SortedMap<&str, ()> = SortedMap::default();
-    for endpoint in requests
-        .endpoints
-        .iter()
-        .filter(|endpoint| endpoint.unrecorded)
+    for (_, endpoint) in stats
+        .endpoints(requests)
+        .filter(|(_, endpoint)| endpoint.unrecorded)
     {
         unrecorded.entry(&services[&endpoint.service]);
     }
 
-    let text = "recorded by callers only: the time of a call, less the usual round trip, is treated as work";
+    let text = "recorded by callers only: the time of a call is treated as work";
     system.note_list(&unrecorded.keys(), text);
     if unrecorded.has("outside") {
         system.note("outside", "is a placeholder for callees that no span names");
@@ -49,21 +84,7 @@ pub(super) fn add(steps: &StepBuilder<'_>, names: &Names, system: &mut System) {
             system.note(service, text);
         }
     }
-    after_hosts(requests, services, names, system);
-    const LONG_NS: u64 = 20_000_000;
-    if stats.median_transit > LONG_NS {
-        let longest = stats
-            .transits
-            .iter()
-            .flat_map(|(_, transits)| transits)
-            .max();
-        let text = format!(
-            "callers waited {} longer than the callees worked, and up to {}: it is treated as the network round trip",
-            duration(stats.median_transit as f64),
-            duration(longest.copied().unwrap_or(0) as f64)
-        );
-        system.note("latency", text);
-    }
+    after_hosts(requests, stats, services, names, system);
     for service in &requests.clients {
         if services.get(service).is_none() && service.is_some() {
             let text = "only calls others: it is treated as the client side of the service that handled the request. \
@@ -78,7 +99,6 @@ pub(super) fn add(steps: &StepBuilder<'_>, names: &Names, system: &mut System) {
         system.note("queues", text);
     }
     loops(requests, services, system);
-    throttled(steps, system);
 }
 
 /// What is unusual about the spans themselves.
@@ -128,12 +148,13 @@ fn spans(requests: &Requests, system: &mut System) {
 /// Proxies name their spans after the host and the port of the callee.
 fn after_hosts(
     requests: &Requests,
+    stats: &Statistics,
     services: &SortedMap<Name, String>,
     names: &Names,
     system: &mut System,
 ) {
     let mut all: SortedMap<&str, ()> = SortedMap::default();
-    for endpoint in &requests.endpoints {
+    for (_, endpoint) in stats.endpoints(requests) {
         let operation = names.text(endpoint.operation);
         if operation.contains(':') && crate::names::endpoint(operation) == "request" {
             all.entry(&services[&endpoint.service]);
@@ -159,10 +180,12 @@ fn messages(
                 let text = "consumes its own messages: check that they do not loop forever";
                 system.note(&services[&service], text);
             }
-            let (failed, all) = (
-                stats.failed[*id as usize],
-                stats.requests_of[*id as usize].len(),
-            );
+            let own = &stats.requests_of[*id as usize];
+            let failed = own
+                .iter()
+                .filter(|at| requests.all[**at as usize].unsuccessful)
+                .count();
+            let all = own.len();
             if failed > 0 {
                 let text = format!(
                     "fails {failed} of {all} messages; the traces do not show redeliveries"
@@ -202,24 +225,5 @@ fn loops(requests: &Requests, services: &SortedMap<Name, String>, system: &mut S
             services[to]
         );
         system.note(&services[from], text);
-    }
-}
-
-/// Notes calls that look as if a CPU limit had stopped the callee, where no limit explains all of their times.
-fn throttled(steps: &StepBuilder<'_>, system: &mut System) {
-    for ((from, to), transits) in steps.stats.transits.iter() {
-        let calls = transits.len();
-        let long = transits
-            .iter()
-            .filter(|transit| THROTTLED.contains(transit))
-            .count();
-        if calls >= FEW && long * 20 > calls && !steps.quotas.has(to) {
-            let text = format!(
-                "{long} of {calls} calls to {} took 60 to 300 ms longer than the work there. Likely causes are CPU \
-                 throttling (100 ms periods) or retransmitted packets (200 ms); the model treats it as latency",
-                steps.services[to]
-            );
-            system.note(&steps.services[from], text);
-        }
     }
 }

@@ -1,7 +1,8 @@
 //! What the attributes of a span say about the operation and its other side, by OpenTelemetry's semantic
 //! conventions (1.x, and the older names), OpenTracing's tags, and those of Istio's proxies.
 
-use super::scalar::Attributes;
+use super::scalar::{Attributes, hashed};
+use super::span::{Role, SpanKind};
 use std::borrow::Cow;
 
 /// The name of the operation. If a span is only named after its HTTP method, the route identifies it.
@@ -15,17 +16,20 @@ pub(super) fn name<'a>(name: &'a str, tags: &Attributes) -> Cow<'a, str> {
         "url.path",
         "http.uri.client",
     ];
-    const METHODS: [&str; 8] = [
-        "get", "post", "put", "delete", "patch", "head", "options", "http",
-    ];
-    let bare = METHODS
-        .iter()
-        .any(|method| name.eq_ignore_ascii_case(method));
-    match tags.any(&ROUTE).filter(|_| bare) {
+    match tags.any(&ROUTE).filter(|_| is_method(name)) {
         Some(route) => Cow::Owned(format!("{name} {}", without_ids(route))),
         None if name.contains('/') => without_ids(name),
         None => Cow::Borrowed(name),
     }
+}
+
+pub(super) fn is_method(name: &str) -> bool {
+    const METHODS: [&str; 8] = [
+        "get", "post", "put", "delete", "patch", "head", "options", "http",
+    ];
+    METHODS
+        .iter()
+        .any(|method| name.eq_ignore_ascii_case(method))
 }
 
 /// A path whose parts that are numbers or identifiers are `*`, without its query.
@@ -52,9 +56,9 @@ fn is_id(part: &str) -> bool {
         || part.len() >= 20 && digits >= 3 && part.bytes().all(|b| b.is_ascii_alphanumeric())
 }
 
-/// The name of the other side: its service, or its host without port and domain.
+/// The name of the other side: its service, or its host without the port.
 pub(super) fn peer<'a>(remote: Option<&'a str>, tags: &'a Attributes) -> Cow<'a, str> {
-    const SERVICE: [&str; 2] = ["peer.service", "upstream_cluster.name"];
+    const SERVICE: [&str; 3] = ["service.peer.name", "peer.service", "upstream_cluster.name"];
     const HOST: [&str; 5] = [
         "server.address",
         "net.peer.name",
@@ -69,33 +73,121 @@ pub(super) fn peer<'a>(remote: Option<&'a str>, tags: &'a Attributes) -> Cow<'a,
         // Envoy's `outbound|9080||reviews.shop.svc.cluster.local`.
         return service.rsplit('|').next().unwrap_or(service).into();
     }
-    let host = tags.any(&HOST).unwrap_or_default();
+    let in_url = || tags.any(&["url.full", "http.url"]).and_then(authority);
+    let host = tags.any(&HOST).or_else(in_url).unwrap_or_default();
     let host = host.split(':').next().unwrap_or_default();
-    if let Some(store) = tags.any(&STORE) {
-        // A number in it is that of an instance, or of an address.
-        let is_name = !host.is_empty() && !host.contains(|c: char| c.is_ascii_digit());
-        return match is_name && host != "localhost" {
-            true => host.into(),
-            false => store.into(),
-        };
+    let is_address = host.bytes().all(|b| b.is_ascii_digit() || b == b'.');
+    let is_local = host == "localhost" || host.starts_with(['/', '[']) || host.starts_with("127.");
+    match tags.any(&STORE) {
+        Some(store) if is_local || host.is_empty() => store.into(),
+        Some(store) if is_address => qualified(store, host).into(),
+        None if is_local || is_address => "".into(),
+        _ => host.into(),
     }
-    let numeric = host.bytes().all(|b| b.is_ascii_digit() || b == b'.');
-    if numeric || host == "localhost" {
-        return "".into();
+}
+
+/// The host and port of a URL. With an `@` anywhere, a part of it could be taken from a password.
+fn authority(url: &str) -> Option<&str> {
+    let (_, rest) = url.split_once("://")?;
+    let authority = rest.split(['/', '?', '#']).next()?;
+    match authority.rsplit_once('@') {
+        Some((_, host)) if rest.matches('@').count() == 1 => Some(host),
+        _ => (!rest.contains('@')).then_some(authority),
     }
-    host.into()
+}
+
+/// Between a name and what tells it from others of the same name.
+pub(super) const QUALIFIER: char = '\u{1}';
+
+/// A name with its namespace or address, which is left out later if the name is enough.
+pub(super) fn qualified(name: &str, qualifier: &str) -> String {
+    format!("{name}{QUALIFIER}{qualifier}")
+}
+
+/// What a span stands for, and the kind that it has for us.
+pub(super) fn role(name: &str, kind: SpanKind, tags: &Attributes) -> (SpanKind, Role) {
+    const PROBERS: [&str; 8] = [
+        "kube-probe/",
+        "ELB-HealthChecker",
+        "GoogleHC",
+        "Consul Health Check",
+        "Envoy/HC",
+        "Amazon-Route53-Health-Check",
+        "Prometheus/",
+        "Blackbox Exporter",
+    ];
+    let agent = tags.any(&["user_agent.original", "http.user_agent", "user_agent"]);
+    if agent.is_some_and(|agent| PROBERS.iter().any(|prober| agent.starts_with(prober))) {
+        return (kind, Role::Probe);
+    }
+    // Semantic conventions 1.44, "Messaging spans": some of these are of the kind `client`.
+    match tags.any(&["messaging.operation.type", "messaging.operation"]) {
+        Some("create") => return (kind, Role::Create),
+        Some("send" | "publish") => return (SpanKind::Producer, Role::Plain),
+        Some("receive" | "settle") if kind != SpanKind::Consumer => {
+            return (SpanKind::Internal, Role::Receive);
+        }
+        _ => {}
+    }
+    if matches!(name, "dns.lookup" | "tcp.connect" | "tls.connect") {
+        return (SpanKind::Internal, Role::Plain);
+    }
+    // `connect` of SQLAlchemy, `pg-pool.connect`, `HikariDataSource.getConnection`, `pool.acquire` of pgx.
+    let last = name.rsplit(['.', ' ']).next().unwrap_or_default();
+    let connects =
+        matches!(last, "connect" | "acquire") && is_store(tags) || last == "getConnection";
+    let is_connect = connects && !kind.is_incoming() && tags.any(&QUERY).is_none();
+    (
+        kind,
+        if is_connect {
+            Role::Connect
+        } else {
+            Role::Plain
+        },
+    )
+}
+
+/// A number for the words of an SQL statement, without its values and comments; 0 for anything else.
+pub(super) fn statement(tags: &Attributes) -> u16 {
+    const VERBS: [&str; 7] = [
+        "select", "insert", "update", "delete", "with", "call", "merge",
+    ];
+    let text = tags.any(&QUERY).unwrap_or_default().trim_start();
+    let text = text.split("/*").next().unwrap_or_default();
+    let outside_quotes = text.split('\'').step_by(2);
+    let words =
+        outside_quotes.flat_map(|part| part.split(|c: char| !c.is_alphanumeric() && c != '_'));
+    let is_value = |word: &str| {
+        word.contains(|c: char| c.is_ascii_digit())
+            || ["true", "false", "null"]
+                .iter()
+                .any(|value| word.eq_ignore_ascii_case(value))
+    };
+    // Single letters are placeholders, such as `%s`, and lists of them have any length.
+    let mut words = words
+        .filter(|word| word.len() > 1 && !is_value(word))
+        .peekable();
+    if !words
+        .peek()
+        .is_some_and(|first| VERBS.iter().any(|verb| first.eq_ignore_ascii_case(verb)))
+    {
+        return 0;
+    }
+    let hash = words.fold(1, |hash, word| hashed(hash, word.as_bytes()));
+    ((hash ^ hash >> 16) as u16).max(1)
 }
 
 const STORE: [&str; 3] = ["db.system.name", "db.system", "db.type"];
 
+const QUERY: [&str; 5] = [
+    "db.query.text",
+    "db.statement",
+    "sql.query",
+    "sql",
+    "cassandra.query",
+];
+
 pub(super) fn is_store(tags: &Attributes) -> bool {
-    const QUERY: [&str; 5] = [
-        "db.query.text",
-        "db.statement",
-        "sql.query",
-        "sql",
-        "cassandra.query",
-    ];
     tags.any(&STORE).or(tags.any(&QUERY)).is_some()
 }
 
@@ -190,6 +282,30 @@ mod tests {
     }
 
     #[test]
+    fn a_url_names_the_other_side_but_never_a_password() {
+        let of = |url: &str| peer(None, &tags(&[("url.full", url)])).into_owned();
+        assert_eq!(of("https://pay.example.com:8443/v1?a=b"), "pay.example.com");
+        assert_eq!(of("https://user:secret@pay/v1"), "pay");
+        assert_eq!(of("https://user:se/cret@pay/v1"), "");
+        assert_eq!(of("https://user:s@e/cret@pay/v1"), "");
+    }
+
+    #[test]
+    fn statements_differ_by_their_words_and_not_by_their_values() {
+        let of = |text: &str| statement(&tags(&[("db.statement", text)]));
+        let one = of("SELECT name FROM items WHERE id IN (%s) AND tag = 'new'");
+        assert_eq!(
+            one,
+            of("SELECT name FROM items WHERE id IN (4, 17) AND tag = 'old' /* route='x' */")
+        );
+        assert_ne!(
+            one,
+            of("SELECT name FROM users WHERE id IN (%s) AND tag = 'new'")
+        );
+        assert_eq!(of("GET user:anna"), 0);
+    }
+
+    #[test]
     fn the_other_side_is_named_by_service_store_or_host() {
         assert_eq!(peer(Some("blt"), &tags(&[("peer.service", "x")])), "blt");
         let istio = tags(&[(
@@ -202,7 +318,7 @@ mod tests {
                 None,
                 &tags(&[("db.system", "redis"), ("net.peer.name", "cache-7")])
             ),
-            "redis"
+            "cache-7"
         );
         assert_eq!(
             peer(

@@ -6,9 +6,10 @@
 //! before as in the traces. The limit and the work with which they take as long as they did are taken for those of
 //! the service.
 
+use super::Traces;
 use super::requests::{self, EndpointId, Request, Requests, Target};
 use super::span::Name;
-use super::statistics::Statistics;
+use super::statistics::{Statistics, median};
 use crate::sorted_map::SortedMap;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -50,26 +51,25 @@ impl Quota {
     }
 }
 
-/// The limits of all services that are stopped often.
-pub(super) fn quotas(requests: &Requests, stats: &Statistics) -> SortedMap<Name, Quota> {
-    let mut all: SortedMap<Name, Vec<u64>> = SortedMap::default();
-    for ((_, callee), transits) in stats.transits.iter() {
-        all.entry(*callee).extend_from_slice(transits);
+/// The limit of a service that is stopped often. `transits` are the times that calls to it took beyond its spans, and
+/// beyond any wait for a worker; `declared` is the limit that a file states.
+pub(super) fn quota(
+    traces: &Traces,
+    service: Name,
+    mut transits: Vec<u64>,
+    declared: Option<f64>,
+) -> Option<Quota> {
+    let throttled = transits
+        .iter()
+        .filter(|transit| THROTTLED.contains(transit))
+        .count();
+    if transits.len() < FEW || throttled * 20 <= transits.len() {
+        return None;
     }
-    let mut quotas = SortedMap::default();
-    for (service, transits) in all.values_mut() {
-        let throttled = transits
-            .iter()
-            .filter(|transit| THROTTLED.contains(transit))
-            .count();
-        if transits.len() >= FEW && throttled * 20 > transits.len() {
-            transits.sort_unstable();
-            if let Some(quota) = Calls::to(*service, requests, stats).quota(transits) {
-                quotas.insert(*service, quota);
-            }
-        }
-    }
-    quotas
+    transits.sort_unstable();
+    let instances = traces.processes.get(&service)?.addresses().0 as usize;
+    let calls = Calls::to(service, instances, &traces.requests, &traces.stats);
+    calls.quota(&transits, declared)
 }
 
 /// A call within a handler.
@@ -94,10 +94,9 @@ struct Calls {
 }
 
 impl Calls {
-    fn to(service: Name, requests: &Requests, stats: &Statistics) -> Self {
-        let recorded = requests.instances.get(&service).map_or(1, Vec::len);
+    fn to(service: Name, instances: usize, requests: &Requests, stats: &Statistics) -> Self {
         let mut calls = Self {
-            instances: recorded.max(1),
+            instances,
             ..Self::default()
         };
         let calls_it = |call: &requests::Call| match call.target {
@@ -146,9 +145,9 @@ impl Calls {
         calls
     }
 
-    /// The limit with which the calls take as long as they did, if there is one. `ways` are the times that calls took
+    /// The limit with which the calls take as long as they did, if there is one. `transits` are the times that calls took
     /// beyond the work of the callee, sorted.
-    fn quota(&self, transits: &[u64]) -> Option<Quota> {
+    fn quota(&self, transits: &[u64], declared: Option<f64>) -> Option<Quota> {
         // Work that lasts for periods hides its stops, and calls that always wait as long have another cause.
         let calls = self.handlers.iter().flat_map(|(_, calls)| calls);
         let longest = calls.map(|call| call.work).max()?;
@@ -157,17 +156,21 @@ impl Calls {
         }
         // For each limit, the best error.
         let mut fits: Vec<(f64, Quota)> = Vec::new();
-        for limit in LIMITS {
+        let usual = LIMITS.map(|limit| limit as f64 / 1000.0);
+        for cores in declared.map_or(usual.to_vec(), |cores| vec![cores.max(0.001)]) {
             let mut best = (CLOSE, None);
             // A call that was not stopped takes the CPU time around the request, and the way.
             for undisturbed in [2, 3, 4].map(|tenth| transits[transits.len() * tenth / 10]) {
                 for around in (3..=12).map(|twelfth| undisturbed * twelfth / 12) {
                     let quota = Quota {
-                        cores: limit as f64 / 1000.0,
+                        cores,
                         around,
                         transit: undisturbed - around,
                         calls: self.measured.len(),
                     };
+                    if self.utilization(quota) >= 1.0 {
+                        continue;
+                    }
                     let error = difference(&self.simulated(quota), &self.measured);
                     if error < best.0 {
                         best = (error, Some(quota));
@@ -181,6 +184,14 @@ impl Calls {
         let least = fits.iter().map(|(error, _)| *error).fold(CLOSE, f64::min);
         let alike = fits.iter().rfind(|(error, _)| *error <= least * ALIKE);
         alike.map(|(_, quota)| *quota)
+    }
+
+    /// The share of this limit that the calls need. A service cannot have done more than its limit allows.
+    fn utilization(&self, quota: Quota) -> f64 {
+        let calls = self.handlers.iter().flat_map(|(_, calls)| calls);
+        let work: f64 = calls.map(|call| (call.work + quota.around) as f64).sum();
+        let time = self.handlers.last().map_or(0, |(start, _)| *start) + PERIOD;
+        work / (time as f64 * quota.cores * self.instances as f64)
     }
 
     /// How long the calls take with this limit, sorted.
@@ -247,15 +258,6 @@ fn work_and_waits(id: EndpointId, requests: &Requests, stats: &Statistics) -> [u
     [work, whole.saturating_sub(work)]
 }
 
-pub(super) fn median(times: impl Iterator<Item = u64>) -> u64 {
-    let mut times: Vec<u64> = times.collect();
-    let middle = times.len() / 2;
-    if times.is_empty() {
-        return 0;
-    }
-    *times.select_nth_unstable(middle).1
-}
-
 /// The mean difference between the quantiles of two sorted lists, as a logarithmic ratio.
 fn difference(simulated: &[u64], measured: &[u64]) -> f64 {
     const SHARES: [usize; 10] = [10, 20, 30, 40, 50, 60, 70, 80, 90, 95];
@@ -284,11 +286,11 @@ mod tests {
             measured: vec![1; ENOUGH],
             instances: 1,
         };
-        assert_eq!(calls.quota(&[80_000_000; 10]), None);
+        assert_eq!(calls.quota(&[80_000_000; 10], None), None);
         // The largest times that there can be.
         let short = Call { work: 1, ..call };
         let handlers = vec![(1000 * LONGEST, vec![short; ENOUGH])];
         let calls = Calls { handlers, ..calls };
-        assert_eq!(calls.quota(&[80_000_000; 10]), None);
+        assert_eq!(calls.quota(&[80_000_000; 10], None), None);
     }
 }

@@ -5,19 +5,14 @@
 //! (opentelemetry-proto `trace.proto`), Jaeger's HTTP API and UI download (`model/json`), Zipkin's
 //! `zipkin2-api.yaml`.
 
-use super::operation;
+use super::fields::{SpanFields, SpanOwner, process_key};
 use super::scalar::{Attributes, Id, Integer, Scalar};
-use super::span::{Name, Span, SpanKind, Spans};
+use super::span::{SpanKind, Spans};
 use serde::de::{
     Deserialize, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor,
 };
 use std::fmt::{Formatter, Result as Formatted};
 use std::io::{BufRead, BufReader};
-
-/// The maximum number of spans: each needs 56 bytes, and as much again when they are grouped.
-const MAX_SPANS: usize = 8_000_000;
-/// The maximum number of names. There can only be more if names contain identifiers.
-const MAX_NAMES: usize = 50_000;
 
 /// Adds all spans of one or more consecutive JSON documents, with or without line breaks between them.
 pub(crate) fn read(input: &mut dyn BufRead, spans: &mut Spans) -> Result<(), serde_json::Error> {
@@ -64,6 +59,10 @@ enum SpanField {
     /// OTLP.
     #[serde(rename = "resource")]
     Resource,
+    #[serde(rename = "scope", alias = "instrumentationLibrary")]
+    Scope,
+    #[serde(rename = "traceState", alias = "trace_state")]
+    TraceState,
     /// Jaeger: one for a span, or those of a trace by their keys.
     #[serde(rename = "process")]
     Process,
@@ -115,16 +114,6 @@ enum SpanField {
     Other,
 }
 
-/// The service of a span: OTLP's resource, Jaeger's process, Zipkin's endpoint.
-#[derive(serde::Deserialize, Default)]
-#[serde(expecting = "an object that describes a service")]
-struct SpanOwner {
-    #[serde(default, rename = "serviceName")]
-    service: Option<String>,
-    #[serde(default, alias = "tags")]
-    attributes: Attributes,
-}
-
 /// Jaeger's `references`, and `links` of OTLP.
 #[derive(serde::Deserialize)]
 #[serde(expecting = "an object that refers to a span")]
@@ -133,25 +122,6 @@ struct Reference {
     kind: Option<String>,
     #[serde(default, rename = "spanID", alias = "spanId")]
     span: Id,
-}
-
-/// The parts of an object that may turn out to be a span.
-#[derive(Default)]
-struct SpanFields {
-    trace: Option<Id>,
-    id: Option<Id>,
-    parent: Id,
-    linked: Id,
-    operation: Option<String>,
-    kind: SpanKind,
-    start: u64,
-    end: u64,
-    duration: Option<u64>,
-    attributes: Attributes,
-    failed: bool,
-    owner: SpanOwner,
-    remote: SpanOwner,
-    process: Option<String>,
 }
 
 impl<'de> Visitor<'de> for SpanSearch<'_> {
@@ -178,6 +148,11 @@ impl<'de> Visitor<'de> for SpanSearch<'_> {
                 SpanField::Resource | SpanField::Process | SpanField::Local => {
                     parts.owner = owner(&mut map)?
                 }
+                SpanField::Scope => {
+                    let scope: Attributes = map.next_value()?;
+                    parts.scope = scope.any(&["name"]).map(str::to_owned);
+                }
+                SpanField::TraceState => parts.state = map.next_value::<Scalar>()?.text(),
                 SpanField::Remote => parts.remote = owner(&mut map)?,
                 SpanField::Processes => processes = map.next_value::<ProcessMap>()?.0,
                 SpanField::ProcessId => parts.process = map.next_value::<Scalar>()?.text(),
@@ -220,25 +195,17 @@ impl<'de> Visitor<'de> for SpanSearch<'_> {
         }
         match (parts.trace, parts.id) {
             (Some(trace), Some(id)) => {
-                let span = parts.span(trace, id, spans);
-                spans.all.push(span);
-                within_limits(spans)?;
+                let added = parts.add_span(trace, id, spans);
+                added.map_err(serde::de::Error::custom)?;
             }
-            // Information about a list of spans applies to each of them.
-            _ => {
-                let (service, instance) = parts.owner.names(spans);
-                for span in &mut spans.all[first..] {
-                    span.service = span.service.or(service);
-                    span.instance = span.instance.or(instance);
-                }
-            }
+            _ => parts.apply_to_list(first, spans),
         }
         for (key, owner) in processes {
-            let (service, instance) = owner.names(spans);
+            let (service, place) = owner.names(spans);
             let key = spans.names.number(&process_key(&key));
             for span in &mut spans.all[first..] {
                 if span.service == key {
-                    (span.service, span.instance) = (service, instance);
+                    (span.service, span.place) = (service, place);
                 }
             }
         }
@@ -268,26 +235,6 @@ impl<'de> Visitor<'de> for SpanSearch<'_> {
     fn visit_unit<E>(self) -> Result<(), E> {
         Ok(())
     }
-}
-
-fn within_limits<E: serde::de::Error>(spans: &Spans) -> Result<(), E> {
-    if spans.all.len() > MAX_SPANS {
-        return Err(E::custom(format_args!(
-            "there are more than {MAX_SPANS} spans: export a shorter time, or a sample"
-        )));
-    }
-    if spans.names.len() > MAX_NAMES {
-        return Err(E::custom(format_args!(
-            "there are more than {MAX_NAMES} names of services, instances and operations: operation names seem to \
-             contain IDs, which belong in attributes"
-        )));
-    }
-    Ok(())
-}
-
-/// Stands for the service of a span until the process with this key has been read.
-fn process_key(key: &str) -> String {
-    format!("\0{key}")
 }
 
 /// Processes, each with its key.
@@ -325,77 +272,9 @@ fn micros<'de, A: MapAccess<'de>>(map: &mut A) -> Result<u64, A::Error> {
     Ok(micros.0.saturating_mul(1000))
 }
 
-impl SpanOwner {
-    /// The service, and its instance.
-    fn names(&self, spans: &mut Spans) -> (Name, Name) {
-        const INSTANCE: [&str; 6] = [
-            "service.instance.id",
-            "k8s.pod.name",
-            "host.name",
-            "container.id",
-            "hostname",
-            "ip",
-        ];
-        let service = self.service.as_deref();
-        let service = service.or_else(|| self.attributes.any(&["service.name"]));
-        let instance = self.attributes.any(&INSTANCE).unwrap_or_default();
-        // xk6-client-tracing marks its spans; the others have their own name as that of the service.
-        spans.invented |= self.attributes.any(&["k6"]).is_some()
-            || matches!(service, Some("telemetrygen" | "tracegen"));
-        (
-            spans.names.number(service.unwrap_or_default()),
-            spans.names.number(instance),
-        )
-    }
-}
-
-impl SpanFields {
-    fn span(&self, Id(trace): Id, Id(id): Id, spans: &mut Spans) -> Span {
-        let tags = &self.attributes;
-        let kind = match self.kind {
-            SpanKind::Unknown => SpanKind::parse(tags.any(&["span.kind"]).unwrap_or_default()),
-            kind => kind,
-        };
-        let (mut service, instance) = self.owner.names(spans);
-        if let (false, Some(process)) = (service.is_some(), &self.process) {
-            service = spans.names.number(&process_key(process));
-        }
-        let linked = if kind == SpanKind::Consumer {
-            self.linked
-        } else {
-            Id(0)
-        };
-        let duration = self.duration;
-        let peer = operation::peer(self.remote.service.as_deref(), tags);
-        Span {
-            trace,
-            id,
-            parent: if self.parent.0 == 0 {
-                linked.0
-            } else {
-                self.parent.0
-            },
-            start: self.start,
-            duration: duration.unwrap_or_else(|| self.end.saturating_sub(self.start)),
-            open: duration.is_none() && self.end == 0,
-            subject: (tags.subject ^ tags.subject >> 16) as u16,
-            service,
-            instance,
-            operation: spans.names.number(&operation::name(
-                self.operation.as_deref().unwrap_or_default(),
-                tags,
-            )),
-            peer: spans.names.number(&peer),
-            queue: spans.names.number(operation::queue(tags)),
-            kind,
-            failed: self.failed || operation::failed(tags),
-            store: operation::is_store(tags),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use super::super::fields::MAX_NAMES;
     use super::*;
 
     #[test]

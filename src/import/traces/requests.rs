@@ -2,8 +2,9 @@
 
 mod calls;
 
+use super::clean::{LeftOut, shorten_names, users_only};
 use super::irregular::{Irregularities, background, only_clients, without_fragments};
-use super::span::{Name, Names, Span, SpanKind, Spans};
+use super::span::{Name, Names, Place, Role, Span, SpanKind, Spans};
 use super::tree::Tree;
 use crate::sorted_map::SortedMap;
 
@@ -19,6 +20,8 @@ pub(crate) struct Endpoint {
     pub(crate) unrecorded: bool,
     /// Whether it is a data store.
     pub(crate) store: bool,
+    /// Without spans of its own: the endpoint that calls it, and its statement. `SELECT` or `GET` alone say too little.
+    pub(crate) asked: Option<(EndpointId, u16)>,
 }
 
 /// The target of a call or a message.
@@ -40,6 +43,18 @@ pub(crate) struct Call {
     pub(crate) subject: u16,
     /// How much longer the caller waited than the callee worked, if both were recorded.
     pub(crate) transit: Option<u64>,
+    /// The request that it caused, by its position in [`Requests::all`].
+    pub(crate) callee: Option<u32>,
+    /// When the handler asked for a connection for it, and when it got one.
+    pub(crate) connect: Option<[u64; 2]>,
+}
+
+impl Call {
+    /// When the handler began to wait for it.
+    pub(crate) fn begin(&self) -> u64 {
+        self.connect
+            .map_or(self.start, |[asked, _]| asked.min(self.start))
+    }
 }
 
 /// One request at one service.
@@ -57,12 +72,27 @@ pub(crate) struct Request {
     pub(crate) tolerated: bool,
     /// Whether it has no recorded caller.
     pub(crate) root: bool,
+    /// The number of its trace.
+    pub(crate) trace: u32,
+    /// How many requests it stands for, in units of [`Requests::scale`].
+    pub(crate) weight: u32,
+    pub(crate) place: Place,
+    pub(crate) port: u16,
     /// The position of its calls in [`Requests::calls`].
     first_call: u32,
     calls: u32,
 }
 
 impl Request {
+    pub(crate) fn end(&self) -> u64 {
+        self.start + self.duration
+    }
+
+    /// Whether a failed call has ended it before its time.
+    pub(crate) fn is_cut_short(&self) -> bool {
+        self.unsuccessful && !self.failed
+    }
+
     fn calls_at(&self) -> std::ops::Range<usize> {
         let first = self.first_call as usize;
         first..first + self.calls as usize
@@ -78,14 +108,25 @@ pub(crate) struct Requests {
     calls: Vec<Call>,
     /// The endpoints that consume the messages of a queue.
     pub(crate) consumers: SortedMap<Name, Vec<EndpointId>>,
-    /// The recorded instances of each service.
-    pub(crate) instances: SortedMap<Name, Vec<Name>>,
+    /// The libraries that recorded the requests of services: service and scope.
+    pub(crate) scopes: SortedMap<(Name, Name), ()>,
     /// Of calls that both sides recorded: the caller, the callee, and the host that was asked.
     pub(crate) hosts: SortedMap<[Name; 3], ()>,
     /// The number of traces.
-    pub(crate) traces: u64,
+    pub(crate) traces: u32,
+    /// How many requests one with a weight of 1 stands for, if a sampler has said so.
+    pub(crate) scale: Option<f64>,
+    /// The weight of the trace that is being added.
+    weight: u32,
+    /// By calling endpoint, name of the client's span and peer: the endpoints that such calls reached.
+    reached: SortedMap<(EndpointId, Name, Name), Vec<EndpointId>>,
+    /// Requests whose caller is not in the file, and with which their traces begin.
+    remote: Vec<u32>,
+    pub(crate) left_out: LeftOut,
     /// Messages that came from outside, by queue.
     pub(crate) delivered: SortedMap<Name, u64>,
+    /// Messages that a consumer has fetched itself, by queue: their producer may be in another trace.
+    fetched: SortedMap<Name, u64>,
     /// Services that only call others: second names, under which processes record their calls.
     pub(crate) clients: Vec<Name>,
     /// Inconsistencies of the spans.
@@ -100,16 +141,19 @@ const NOT_RECORDED: &str = "not recorded";
 impl Requests {
     /// Groups spans into requests, trace by trace. Empties `spans`.
     pub(crate) fn from_spans(spans: &mut Spans) -> Self {
+        shorten_names(spans);
         spans.all.sort_unstable();
         // Spans that were exported twice occur twice.
         spans
             .all
             .dedup_by_key(|span| (span.trace, span.start, span.id, span.service, span.kind));
         without_fragments(&mut spans.all);
+        let left_out = users_only(&mut spans.all, &spans.names);
         let all = std::mem::take(&mut spans.all);
         let clients = only_clients(&all, &spans.names);
         let mut requests = Self {
             background: background(&all, &spans.names),
+            left_out,
             ..Self::default()
         };
         requests.irregular.invented = spans.invented;
@@ -118,11 +162,53 @@ impl Requests {
                 requests.clients.push(service);
             }
         }
-        for trace in all.chunk_by(|a, b| a.trace == b.trace) {
+        let traces = || all.chunk_by(|a, b| a.trace == b.trace);
+        let weight = |trace: &[Span]| {
+            trace
+                .iter()
+                .map(|span| span.weight)
+                .find(|weight| *weight > 0)
+        };
+        let least = traces()
+            .map(|trace| weight(trace).unwrap_or(1_000))
+            .min()
+            .unwrap_or(1_000);
+        for trace in traces() {
+            let weight = weight(trace);
+            requests.scale = requests.scale.or(weight.map(|_| f64::from(least) / 1e3));
+            requests.weight =
+                (f64::from(weight.unwrap_or(1_000)) / f64::from(least)).round() as u32;
             requests.traces += 1;
             requests.add(&Tree::new(trace, &clients), &mut spans.names);
         }
+        requests.join_unanswered();
+        requests.adopt_remote();
+        for (queue, messages) in std::mem::take(&mut requests.fetched) {
+            if requests
+                .calls
+                .iter()
+                .all(|call| call.target != Target::Queue(queue))
+            {
+                *requests.delivered.entry(queue) += messages;
+            }
+        }
         requests
+    }
+
+    /// A request whose caller is not traced, such as a browser, comes from outside, unless traced services call its
+    /// endpoint, too: then the caller's span is just missing.
+    fn adopt_remote(&mut self) {
+        let mut called = vec![false; self.endpoints.len()];
+        for call in &self.calls {
+            if let Target::Endpoint(id) = call.target {
+                called[id as usize] = true;
+            }
+        }
+        for at in &self.remote {
+            let request = &mut self.all[*at as usize];
+            request.root = !called[request.endpoint as usize];
+            self.irregular.orphans -= u64::from(request.root);
+        }
     }
 
     pub(crate) fn calls(&self, request: &Request) -> &[Call] {
@@ -150,6 +236,7 @@ impl Requests {
             operation,
             unrecorded: false,
             store: false,
+            asked: None,
         })
     }
 
@@ -164,17 +251,13 @@ impl Requests {
     }
 
     fn add(&mut self, tree: &Tree<'_>, names: &mut Names) {
-        let first_request = self.all.len();
+        let (first_request, first_call) = (self.all.len(), self.calls.len());
+        let mut request_at = vec![None; tree.spans.len()];
+        let has_root = (0..tree.spans.len() as u32).any(|at| tree.is_first(at));
         // Parts of handlers whose own spans are missing, by service.
         let mut loose: SortedMap<Name, Vec<u32>> = SortedMap::default();
         for at in 0..tree.spans.len() as u32 {
             let span = tree.span(at);
-            if span.instance.is_some() {
-                let known = self.instances.entry(span.service);
-                if !known.contains(&span.instance) {
-                    known.push(span.instance);
-                }
-            }
             self.irregular.add(tree, at);
             if !tree.is_entry(at) {
                 continue;
@@ -182,20 +265,34 @@ impl Requests {
             let orphan = tree.parent(at).is_none() && !tree.is_first(at);
             self.irregular.later += u64::from(span.parent != 0 && tree.is_first(at));
             self.irregular.orphans += u64::from(orphan);
-            if orphan && !span.kind.is_incoming() {
+            if span.role == Role::Receive {
+                continue;
+            } else if orphan && !span.kind.is_incoming() {
                 loose.entry(span.service).push(at);
             } else if tree.only_delivers(at) {
                 let queue = queue_of(span, names);
                 let messages = tree.children(at).len() as u64;
                 if tree.parent(at).is_none() {
-                    *self.delivered.entry(queue) += messages;
+                    *self.delivered.entry(queue) += messages * u64::from(self.weight);
                 }
             } else {
+                request_at[at as usize] = Some(self.all.len() as u32);
+                if orphan
+                    && span.kind == SpanKind::Server
+                    && !has_root
+                    && self.all.len() == first_request
+                {
+                    self.remote.push(self.all.len() as u32);
+                }
                 self.add_request(tree, at, names);
             }
         }
         for (service, parts) in loose.iter() {
             self.add_loose(tree, *service, parts, first_request, names);
+        }
+        // Until now, calls have known the span of their callee.
+        for call in &mut self.calls[first_call..] {
+            call.callee = call.callee.and_then(|span| request_at[span as usize]);
         }
     }
 
@@ -211,14 +308,15 @@ impl Requests {
                 consumers.push(endpoint);
             }
             if parent.is_none() && tree.is_first(at) {
-                *self.delivered.entry(queue) += 1;
+                *self.delivered.entry(queue) += u64::from(self.weight);
+            } else if parent.is_some_and(|parent| parent.role == Role::Receive) {
+                *self.fetched.entry(queue) += u64::from(self.weight);
             }
         }
-        let first_call = self.calls.len();
-        self.add_calls(tree, tree.children(at), names);
+        self.scopes.entry((span.service, span.scope));
         let root = parent.is_none() && tree.is_first(at) && queue.is_none();
-        let times = [span.start, span.end()];
-        self.push_request(endpoint, times, span.failed, root, first_call);
+        self.push_request(tree, endpoint, span, tree.children(at), names)
+            .root = root;
     }
 
     /// Adds a handler of which only parts were recorded. The last call before it to an unknown target is
@@ -251,36 +349,45 @@ impl Requests {
             self.irregular.late += u64::from(self.calls[cause].end < end);
             self.calls[cause].target = Target::Endpoint(endpoint);
         }
-        let first_call = self.calls.len();
-        self.add_calls(tree, parts, names);
-        self.push_request(endpoint, [start, end], false, false, first_call);
+        let whole = Span {
+            start,
+            duration: end - start,
+            place: tree.span(parts[0]).place,
+            ..Span::default()
+        };
+        self.push_request(tree, endpoint, &whole, parts, names);
     }
 
-    /// Adds a request whose calls are the last ones that were added.
+    /// Adds the request of this span, with the calls in these parts of it.
     fn push_request(
         &mut self,
+        tree: &Tree<'_>,
         endpoint: EndpointId,
-        [start, end]: [u64; 2],
-        failed: bool,
-        root: bool,
-        first_call: usize,
-    ) {
-        let calls = &mut self.calls[first_call..];
-        calls.sort_unstable_by_key(|call| (call.start, call.end, call.target));
-        let out = time_out(start, end, calls);
-        let call_failed = calls.iter().any(|call| call.failed);
-        self.all.push(Request {
+        span: &Span,
+        parts: &[u32],
+        names: &mut Names,
+    ) -> &mut Request {
+        let first_call = self.calls.len();
+        let no_connection = self.add_calls(tree, endpoint, parts, names);
+        let calls = &self.calls[first_call..];
+        let (start, end) = (span.start, span.end());
+        let call_failed = no_connection || calls.iter().any(|call| call.failed);
+        self.all.push_mut(Request {
             endpoint,
             start,
             duration: end - start,
-            compute: end - start - out,
-            unsuccessful: failed,
-            failed: failed && !call_failed,
-            tolerated: !failed && call_failed,
-            root,
+            compute: end - start - time_out(start, end, calls),
+            unsuccessful: span.failed,
+            failed: span.failed && !call_failed,
+            tolerated: !span.failed && call_failed,
+            root: false,
+            trace: self.traces,
+            weight: self.weight,
+            place: span.place,
+            port: span.port,
             first_call: first_call as u32,
             calls: calls.len() as u32,
-        });
+        })
     }
 }
 
@@ -309,7 +416,7 @@ fn time_out(start: u64, end: u64, calls: &[Call]) -> u64 {
     let mut out = 0;
     let mut until = start;
     for call in calls {
-        let (start, end) = (call.start.max(until), call.end.min(end));
+        let (start, end) = (call.begin().max(until), call.end.min(end));
         if end > start {
             out += end - start;
             until = end;

@@ -152,7 +152,7 @@ impl<'de> Deserialize<'de> for Scalar {
 }
 
 /// The attributes that are read, in order. Most of a span has others, which are skipped.
-const KNOWN: [&str; 42] = [
+const KNOWN: &[&str] = &[
     "cassandra.query",
     "code",
     "container.id",
@@ -171,30 +171,52 @@ const KNOWN: [&str; 42] = [
     "http.status_code",
     "http.target",
     "http.uri.client",
+    "http.url",
+    "http.user_agent",
     "ip",
     "k6",
+    "k8s.daemonset.name",
+    "k8s.deployment.name",
+    "k8s.namespace.name",
     "k8s.pod.name",
+    "k8s.statefulset.name",
     "kafka.topic",
     "message_bus.destination",
     "messaging.destination",
     "messaging.destination.name",
+    "messaging.operation",
+    "messaging.operation.type",
     "messaging.rabbitmq.destination.routing_key",
     "messaging.rabbitmq.routing_key",
+    "messaging.system",
+    "name",
+    "net.host.port",
     "net.peer.name",
     "net.sock.peer.name",
+    "otel.library.name",
+    "otel.scope.name",
     "otel.status_code",
     "peer.hostname",
     "peer.service",
+    "process.pid",
     "rabbit.queue",
     "server.address",
+    "server.port",
     "service.instance.id",
     "service.name",
+    "service.namespace",
+    "service.peer.name",
     "span.kind",
     "sql",
     "sql.query",
+    "telemetry.sdk.language",
     "upstream_cluster.name",
+    "url.full",
     "url.path",
     "url.template",
+    "user_agent",
+    "user_agent.original",
+    "w3c.tracestate",
 ];
 
 /// The key of an attribute.
@@ -229,7 +251,7 @@ fn is_of_attempt(name: &str) -> bool {
 }
 
 /// Continues a hash (FNV-1a).
-fn hashed(hash: u32, bytes: &[u8]) -> u32 {
+pub(super) fn hashed(hash: u32, bytes: &[u8]) -> u32 {
     bytes.iter().fold(hash, |hash, byte| {
         (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193)
     })
@@ -245,10 +267,7 @@ impl Visitor<'_> for NameVisitor {
     }
 
     fn visit_str<E>(self, text: &str) -> Result<AttributeName, E> {
-        Ok(AttributeName {
-            known: KNOWN.binary_search(&text).ok().map(|at| KNOWN[at]),
-            subject: (!is_of_attempt(text)).then(|| hashed(0x811c_9dc5, text.as_bytes())),
-        })
+        Ok(AttributeName::new(text))
     }
 }
 
@@ -280,6 +299,10 @@ impl Attributes {
         None
     }
 
+    pub(super) fn insert(&mut self, key: &str, value: Scalar) {
+        self.add(&AttributeName::new(key), value);
+    }
+
     fn add(&mut self, key: &AttributeName, value: Scalar) {
         if let Some(name) = key.subject {
             let hash = match &value {
@@ -294,6 +317,13 @@ impl Attributes {
 }
 
 impl AttributeName {
+    fn new(text: &str) -> Self {
+        Self {
+            known: KNOWN.binary_search(&text).ok().map(|at| KNOWN[at]),
+            subject: (!is_of_attempt(text)).then(|| hashed(0x811c_9dc5, text.as_bytes())),
+        }
+    }
+
     fn is_read(&self) -> bool {
         self.known.is_some() || self.subject.is_some()
     }

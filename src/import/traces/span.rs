@@ -2,8 +2,11 @@
 
 use crate::sorted_map::SortedMap;
 
+/// Spans of one process may be this far off: those of Node begin at a whole millisecond.
+pub(super) const CLOCK: u64 = 1_000_000;
+
 /// A text that occurs often, by its number.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub(crate) struct Name(u16);
 
 impl Name {
@@ -109,8 +112,31 @@ impl SpanKind {
     }
 }
 
+/// What a span stands for, where that is not a request, a call or a part of a handler.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub(crate) enum Role {
+    #[default]
+    Plain,
+    /// A request of a health check or of monitoring.
+    Probe,
+    /// Getting a connection to a store, from a pool if there is one.
+    Connect,
+    /// Creating a message, which another span may send.
+    Create,
+    /// Asking a broker for messages, or acknowledging them.
+    Receive,
+}
+
+/// Where a span was recorded, within its service. What the span does not say is empty.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub(crate) struct Place {
+    /// The pod, container or machine.
+    pub(crate) host: Name,
+    pub(crate) process: Name,
+}
+
 /// One span. Times are nanoseconds.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub(crate) struct Span {
     /// The lower 64 bits: some services report no more of the 128.
     pub(crate) trace: u64,
@@ -125,8 +151,16 @@ pub(crate) struct Span {
     pub(crate) peer: Name,
     /// The queue or topic of a message.
     pub(crate) queue: Name,
-    /// The instance of the service.
-    pub(crate) instance: Name,
+    pub(crate) place: Place,
+    /// The port at which a server got the request; 0 if unknown.
+    pub(crate) port: u16,
+    /// The library that recorded it.
+    pub(crate) scope: Name,
+    /// A number for its SQL statement, whatever the values in it; 0 without one.
+    pub(crate) statement: u16,
+    /// How many spans it stands for, in thousandths, if a sampler has said so; otherwise 0.
+    pub(crate) weight: u32,
+    pub(crate) role: Role,
     /// A number for the values of its attributes: calls that ask for different things rarely share it.
     pub(crate) subject: u16,
     pub(crate) kind: SpanKind,
@@ -150,4 +184,8 @@ pub(crate) struct Spans {
     pub(crate) names: Names,
     /// Whether a program that tests collectors has invented them.
     pub(crate) invented: bool,
+    /// The programming language of services.
+    pub(crate) languages: SortedMap<Name, Name>,
+    /// Services, each with a name that it has in Kubernetes.
+    pub(crate) aliases: SortedMap<(Name, Name), ()>,
 }

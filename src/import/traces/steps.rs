@@ -1,37 +1,37 @@
 //! Derives the steps of endpoints from the recorded handlers.
 
-use super::handler::{Handler, Stage, Variant};
-use super::quota::Quota;
+use super::handler::Handler;
+use super::naming::Naming;
+use super::parts::{Part, Spent};
 use super::requests::{EndpointId, Requests, Target};
 use super::span::Name;
 use super::statistics::Statistics;
-use crate::distribution::Distribution;
+use super::variant::{Interval, Stage, Variant};
 use crate::names::{self, UsedNames};
+use crate::pools;
 use crate::sorted_map::SortedMap;
 use crate::system::{Endpoint, Origin, Sourced, Step};
 
-/// What the steps are derived from.
+/// Makes the steps of one endpoint.
 pub(super) struct StepBuilder<'a> {
     pub(super) requests: &'a Requests,
-    pub(super) stats: &'a Statistics,
-    /// The name of each service in the model.
-    pub(super) services: &'a SortedMap<Name, String>,
-    pub(super) queues: &'a SortedMap<Name, String>,
-    /// The name of each endpoint.
-    pub(super) endpoints: &'a [String],
-    /// The CPU limits that stop services.
-    pub(super) quotas: &'a SortedMap<Name, Quota>,
+    pub(super) naming: &'a Naming,
+    pub(super) id: EndpointId,
+    /// Its method and path.
+    pub(super) route: Option<&'a str>,
+    /// Whether each stretch of own time is a step, however short: in an event loop, each waits for its turn.
+    pub(super) takes_turns: bool,
+    /// Where the times of the steps go.
+    pub(super) parts: &'a mut Vec<Part>,
 }
 
 impl StepBuilder<'_> {
-    /// The names of an endpoint's service and of itself in the model.
-    pub(super) fn names_of(&self, id: EndpointId) -> (String, String) {
-        let service = &self.services[&self.requests.service_of(id)];
-        (service.clone(), self.endpoints[id as usize].clone())
+    fn name(&self) -> String {
+        self.naming.endpoints[self.id as usize].clone()
     }
 
     /// One endpoint for each kind of request with the same name.
-    pub(super) fn split(&self, id: EndpointId, handler: &Handler) -> Vec<Endpoint> {
+    pub(super) fn split(&mut self, handler: &Handler) -> Vec<Endpoint> {
         let mut all: Vec<Vec<Target>> = Vec::new();
         for variant in &handler.variants {
             let mut targets = Vec::new();
@@ -48,30 +48,27 @@ impl StepBuilder<'_> {
             // Named after the call that the fewest others make.
             let shared = |target: &Target| all.iter().filter(|all| all.contains(target)).count();
             let special = match own.iter().min_by_key(|target| (shared(target), **target)) {
-                Some(Target::Endpoint(id)) => &self.endpoints[*id as usize],
-                Some(Target::Queue(queue)) => &self.queues[queue],
+                Some(Target::Endpoint(id)) => &self.naming.endpoints[*id as usize],
+                Some(Target::Queue(queue)) => &self.naming.queues[queue],
                 None => "alone",
             };
-            let name = format!("{}_{special}", self.endpoints[id as usize]);
+            let name = format!("{}_{special}", self.name());
             endpoints.push(Endpoint {
                 name: names::unused(&name, &mut taken),
-                route: None,
-                steps: self.of_variant(id, variant, handler),
+                route: self.route.map(str::to_owned),
+                steps: self.of_variant(variant, handler),
             });
         }
         endpoints
     }
 
     /// One endpoint, whose requests may take different paths.
-    pub(super) fn merged(&self, id: EndpointId, handler: &Handler) -> Endpoint {
-        let mut ways: Vec<(u32, Vec<Step>)> = Vec::new();
-        for variant in &handler.variants {
-            let steps = self.of_variant(id, variant, handler);
-            ways.push((variant.requests.len() as u32, steps));
-        }
+    pub(super) fn merged(&mut self, handler: &Handler) -> Endpoint {
+        let way = |variant: &Variant| (variant.weight, self.of_variant(variant, handler));
+        let mut ways: Vec<(u32, Vec<Step>)> = handler.variants.iter().map(way).collect();
         Endpoint {
-            name: self.endpoints[id as usize].clone(),
-            route: None,
+            name: self.name(),
+            route: self.route.map(str::to_owned),
             steps: match ways.len() {
                 0 | 1 => ways.pop().unwrap_or_default().1,
                 _ => vec![Step::Choose(ways)],
@@ -79,122 +76,235 @@ impl StepBuilder<'_> {
         }
     }
 
-    /// A callee without its own spans: the time that its callers waited, minus the usual network time.
-    pub(super) fn unrecorded(&self, id: EndpointId) -> Endpoint {
-        let mut times = self.stats.waited[id as usize].clone();
-        for waited in &mut times {
-            *waited = waited
-                .saturating_sub(self.stats.median_transit)
-                .max(*waited / 2);
-        }
-        let compute = Distribution::fit(&mut times);
-        let measured = Origin::Measured(times.len());
-        let mut steps = vec![Step::Compute(Sourced::new(compute, measured.clone()))];
-        let failed = self.stats.refused[id as usize];
-        if failed > 0 {
-            let share = failed as f64 / times.len() as f64;
-            steps.push(Step::Fail(Sourced::new(share, measured)));
-        }
+    /// A callee without its own spans takes as long as its callers waited.
+    pub(super) fn unrecorded(&mut self, stats: &Statistics) -> Endpoint {
+        let calls = &stats.calls_to[self.id as usize];
+        let mut steps = vec![self.time(
+            Spent::Unrecorded,
+            calls.iter().map(|(interval, _)| *interval).collect(),
+        )];
+        steps.extend(
+            self.fail(
+                calls
+                    .iter()
+                    .map(|(interval, failed)| (interval.request, *failed)),
+            ),
+        );
         Endpoint {
-            name: self.endpoints[id as usize].clone(),
-            route: None,
+            name: self.name(),
+            route: self.route.map(str::to_owned),
             steps,
         }
     }
 
-    fn of_variant(&self, id: EndpointId, variant: &Variant, handler: &Handler) -> Vec<Step> {
-        let quota = self.quotas.get(&self.requests.service_of(id));
-        let longest = quota.map_or(u64::MAX, Quota::longest_work);
-        let mut computes = Vec::with_capacity(variant.requests.len());
-        let mut failed = 0;
-        for position in &variant.requests {
-            let request = &self.requests.all[*position as usize];
-            if request.compute < longest {
-                computes.push(request.compute);
-            }
-            failed += u32::from(request.failed);
-        }
-        let measured = Origin::Measured(computes.len());
-        let compute = Distribution::fit(&mut computes);
-        let mut steps = vec![Step::Compute(Sourced::new(compute, measured.clone()))];
-        if let Some(quota) = quota {
-            let around = Distribution::Constant(quota.around as f64);
-            let known = Sourced::new(around, Origin::Throttled(quota.calls));
-            steps.insert(0, Step::Compute(known));
-        }
+    fn of_variant(&mut self, variant: &Variant, handler: &Handler) -> Vec<Step> {
+        let first_part = self.parts.len();
+        let after = self.time(Spent::Own, variant.after.clone());
+        // The parts that each request has once.
+        let mut certain = vec![first_part];
+        let mut steps = Vec::new();
         let mut rest = &*variant.stages;
         while let Some(first) = rest.first() {
             // Steps with the same number of repetitions belong to one loop.
             let repeated = first.times.iter().any(|(times, _)| *times != 1);
             let alike = |stage: &&Stage| repeated && stage.times == first.times;
-            let alike = rest.iter().take_while(alike).count();
-            let (body, behind) = rest.split_at(alike.max(1));
-            let body = body
-                .iter()
-                .map(|stage| self.group(handler, stage))
-                .collect();
-            steps.extend(repeat(&first.times, body));
+            let (stages, behind) = rest.split_at(rest.iter().take_while(alike).count().max(1));
+            certain.extend((!first.times.has(&0)).then_some(self.parts.len()));
+            let mut once = vec![self.time(Spent::Own, first.before.clone())];
+            let mut body = Vec::new();
+            for (at, stage) in stages.iter().enumerate() {
+                self.stage(stage, at == 0, handler, [&mut once, &mut body]);
+            }
+            if first.between.is_empty() {
+                once.append(&mut body);
+            }
+            steps.extend(repeat(&first.times, once, pools::closed(body)));
             rest = behind;
         }
-        if failed > 0 {
-            let share = f64::from(failed) / variant.requests.len() as f64;
-            steps.push(Step::Fail(Sourced::new(share, measured)));
-        }
-        steps
+        steps.push(after);
+        self.join_short_parts(variant, first_part, &certain);
+        steps.extend(
+            self.fail(
+                variant
+                    .requests()
+                    .map(|at| (at, self.requests.all[at as usize].failed)),
+            ),
+        );
+        pools::closed(steps)
     }
 
-    /// A step with parallel calls.
-    fn group(&self, handler: &Handler, stage: &Stage) -> Step {
+    /// Adds the steps of a stage to those before its loop, and to those in it.
+    fn stage(
+        &mut self,
+        stage: &Stage,
+        is_first: bool,
+        handler: &Handler,
+        [once, body]: [&mut Vec<Step>; 2],
+    ) {
+        let rounds = stage.before.len() + stage.between.len();
+        if !is_first {
+            body.push(self.time(Spent::Own, [&*stage.before, &*stage.between].concat()));
+        } else if !stage.between.is_empty() {
+            // The time before the first round is outside of the loop.
+            body.push(self.time(Spent::Own, stage.between.clone()));
+            if let Some(part) = self.parts.last_mut() {
+                part.scale = stage.between.len() as f64 / rounds as f64;
+            }
+        }
+        let store_of = |target: &Target| match target {
+            Target::Endpoint(id) => {
+                Some(&self.requests.endpoints[*id as usize]).filter(|callee| callee.store)
+            }
+            Target::Queue(_) => None,
+        };
+        let store = stage
+            .group
+            .iter()
+            .find_map(|(target, _)| store_of(target))
+            .map(|store| store.service);
+        let store = store.filter(|_| 2 * stage.connects.len() > stage.before.len());
+        let connect = store.map(|store| {
+            (
+                store,
+                self.time(Spent::Connect(store), stage.connects.clone()),
+            )
+        });
         let mut branches: Vec<Vec<Step>> = Vec::new();
         for (target, times) in &stage.group {
             for calls in handler.branches(*target, *times) {
-                branches.push(rounds(calls, vec![self.call(handler, *target)]));
+                branches.push(rounds_of(calls, vec![self.call(handler, *target)]));
             }
         }
-        match branches.len() {
-            1 => branches.remove(0).remove(0),
-            _ => Step::Parallel(branches),
+        if branches.len() > 1 {
+            if let Some((store, wait)) = &connect {
+                branches
+                    .iter_mut()
+                    .for_each(|branch| self.hold_all(*store, wait, branch));
+            }
+            return body.push(Step::Parallel(branches));
         }
+        if let Some((store, wait)) = connect {
+            let in_each_round = stage.connects.len() > stage.before.len() + stage.between.len() / 2;
+            let steps = if in_each_round || !is_first {
+                &mut *body
+            } else {
+                once
+            };
+            steps.extend([wait, pools::opened(&self.naming.services[&store])]);
+            steps.push(self.time(Spent::Held, stage.held.clone()));
+        }
+        body.append(&mut branches[0]);
+    }
+
+    /// Lets a branch get a connection of its own, if it calls the store.
+    fn hold_all(&self, store: Name, wait: &Step, branch: &mut Vec<Step>) {
+        let store = &self.naming.services[&store];
+        if Step::calls(branch, |_| true)
+            .iter()
+            .any(|(callee, _)| callee == store)
+        {
+            *branch = vec![
+                wait.clone(),
+                Step::Hold(store.clone(), std::mem::take(branch)),
+            ];
+        }
+    }
+
+    /// Adds the shortest parts of a variant to its longest, so that the model stays readable.
+    fn join_short_parts(&mut self, variant: &Variant, first: usize, certain: &[usize]) {
+        let totals: Vec<f64> = self.parts[first..].iter().map(Part::total).collect();
+        let by_total = |a: &usize, b: &usize| totals[a - first].total_cmp(&totals[b - first]);
+        let main = certain.iter().copied().max_by(by_total).unwrap_or(first);
+        let whole: f64 = variant
+            .requests()
+            .map(|at| self.requests.all[at as usize].duration as f64)
+            .sum();
+        let mut others: Vec<usize> = (first..self.parts.len()).filter(|at| *at != main).collect();
+        others.sort_by(by_total);
+        let mut moved = 0.0;
+        for at in others {
+            let (part, total) = (&mut self.parts[at], totals[at - first]);
+            let is_short = total <= 0.02 * whole && moved + total <= 0.1 * whole;
+            let is_none = total <= 50e3 * part.intervals.len() as f64;
+            let is_a_turn =
+                self.takes_turns && part.spent == Spent::Own && !part.intervals.is_empty();
+            let is_a_wait = matches!(part.spent, Spent::Connect(_));
+            if (is_none || is_short) && !is_a_turn && !is_a_wait {
+                (part.joins, moved) = (Some(main), moved + total);
+            }
+        }
+    }
+
+    fn time(&mut self, spent: Spent, intervals: Vec<Interval>) -> Step {
+        self.parts.push(Part {
+            service: self.requests.service_of(self.id),
+            spent,
+            intervals,
+            scale: 1.0,
+            joins: None,
+        });
+        Step::Traced(self.parts.len() - 1)
+    }
+
+    /// The step that fails as often as these requests, if any did.
+    fn fail(&self, outcomes: impl Iterator<Item = (u32, bool)>) -> Option<Step> {
+        let (mut count, mut all, mut failed) = (0, 0.0, 0.0);
+        for (request, has_failed) in outcomes {
+            let weight = f64::from(self.requests.all[request as usize].weight);
+            (count, all) = (count + 1, all + weight);
+            failed += if has_failed { weight } else { 0.0 };
+        }
+        (failed > 0.0).then(|| Step::Fail(Sourced::new(failed / all, Origin::Measured(count))))
     }
 
     fn call(&self, handler: &Handler, target: Target) -> Step {
         match target {
-            Target::Queue(queue) => Step::Publish(self.queues[&queue].clone()),
-            Target::Endpoint(id) => Step::Call {
-                service: self.services[&self.requests.service_of(id)].clone(),
-                endpoint: self.endpoints[id as usize].clone(),
-                optional: handler.is_optional(target),
-            },
+            Target::Queue(queue) => Step::Publish(self.naming.queues[&queue].clone()),
+            Target::Endpoint(id) => {
+                let (service, endpoint) = self.naming.of(self.requests, id);
+                let optional = handler.is_optional(target);
+                Step::Call {
+                    service,
+                    endpoint,
+                    optional,
+                }
+            }
         }
     }
 }
 
-/// Steps that are repeated: as many requests as counted have each number of repetitions.
-fn repeat(times: &SortedMap<u32, u32>, body: Vec<Step>) -> Vec<Step> {
+/// Steps that are repeated, after some that are not: requests of such a weight have each number of repetitions.
+fn repeat(times: &SortedMap<u32, u32>, once: Vec<Step>, body: Vec<Step>) -> Vec<Step> {
     /// The maximum number of alternatives, so that the model stays readable.
     const MAX: usize = 6;
+    let with = |count: u32| match count {
+        0 => Vec::new(),
+        count => [once.clone(), rounds_of(count, body.clone())].concat(),
+    };
     if let [(count, _)] = **times {
-        return rounds(count, body);
+        return with(count);
     }
-    if times.len() > MAX {
-        let (mut sum, mut requests) = (0.0, 0.0);
-        for (count, seen) in times.iter() {
-            sum += f64::from(*count) * f64::from(*seen);
-            requests += f64::from(*seen);
-        }
-        return rounds((sum / requests).round().max(1.0) as u32, body);
-    }
-    let mut ways = Vec::new();
-    for (count, seen) in times.iter() {
-        ways.push((*seen, rounds(*count, body.clone())));
-    }
-    vec![Step::Choose(ways)]
+    // Neighbours become one alternative, with their mean.
+    let never = times.get(&0).map(|weight| (*weight, Vec::new()));
+    let rest = &(**times)[usize::from(never.is_some())..];
+    let ways = rest.chunks(rest.len().div_ceil(MAX)).map(|alike| {
+        let weight: f64 = alike.iter().map(|(_, weight)| f64::from(*weight)).sum();
+        let rounds: f64 = alike
+            .iter()
+            .map(|(count, weight)| f64::from(*count) * f64::from(*weight))
+            .sum();
+        (
+            weight as u32,
+            pools::closed(with((rounds / weight).round() as u32)),
+        )
+    });
+    vec![Step::Choose(never.into_iter().chain(ways).collect())]
 }
 
-fn rounds(count: u32, body: Vec<Step>) -> Vec<Step> {
-    match count {
-        0 => Vec::new(),
-        1 => body,
-        _ => vec![Step::Repeat(count, body)],
+fn rounds_of(count: u32, body: Vec<Step>) -> Vec<Step> {
+    if count == 1 || body.is_empty() {
+        body
+    } else {
+        vec![Step::Repeat(count, body)]
     }
 }

@@ -1,6 +1,6 @@
 //! The spans of one trace as a tree: the parent of each, and the spans with which a request enters a service.
 
-use super::span::{Name, Span, SpanKind};
+use super::span::{Name, Role, Span, SpanKind};
 use crate::sorted_map::SortedMap;
 
 /// One trace. Positions refer to the slice of spans from which it was made, which is ordered by start.
@@ -103,6 +103,7 @@ impl<'a> Tree<'a> {
         let same_process = parent.kind.is_incoming() && self.clients[span.service.index()];
         parent.service != span.service && !same_process
             || parent.kind.is_outgoing() && span.kind.is_incoming()
+            || parent.role == Role::Receive && span.kind == SpanKind::Consumer
             || self.only_delivers(above)
     }
 
@@ -213,7 +214,6 @@ mod tests {
     use super::*;
 
     fn span(names: &mut Names, id: u64, parent: u64, service: &str, kind: SpanKind) -> Span {
-        let none = names.number("");
         Span {
             trace: 1,
             start: id,
@@ -221,15 +221,8 @@ mod tests {
             parent,
             duration: 10,
             service: names.number(service),
-            operation: none,
-            peer: none,
-            queue: none,
-            instance: none,
-            subject: 0,
             kind,
-            failed: false,
-            open: false,
-            store: false,
+            ..Span::default()
         }
     }
 

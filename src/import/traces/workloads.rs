@@ -1,7 +1,8 @@
 //! Requests from outside: how often each endpoint is called, and how long the answers took.
 
+use super::Traces;
+use super::parts::unweighted;
 use super::requests::{EndpointId, Requests};
-use super::statistics::Statistics;
 use crate::names::UsedNames;
 use crate::sorted_map::SortedMap;
 use crate::system::{Measured, Origin, Rate, Sourced, System, Workload};
@@ -15,11 +16,11 @@ pub(super) fn arrivals(
     let mut arrivals: SortedMap<EndpointId, u64> = SortedMap::default();
     for request in requests.all.iter().filter(|request| request.root) {
         if !makes_load(request.endpoint) {
-            *arrivals.entry(request.endpoint) += 1;
+            *arrivals.entry(request.endpoint) += u64::from(request.weight);
             continue;
         }
         for id in requests.callees(request) {
-            *arrivals.entry(id) += 1;
+            *arrivals.entry(id) += u64::from(request.weight);
         }
     }
     if !arrivals.is_empty() || !requests.delivered.is_empty() {
@@ -35,64 +36,104 @@ pub(super) fn arrivals(
     }
     for request in &requests.all {
         if !called[request.endpoint as usize] {
-            *arrivals.entry(request.endpoint) += 1;
+            *arrivals.entry(request.endpoint) += u64::from(request.weight);
         }
     }
     arrivals
 }
 
-/// Creates workloads with unique names.
-pub(super) struct Workloads<'a> {
-    pub(super) stats: &'a Statistics,
-    /// Requests per second of all workloads together, if the user has said it.
-    pub(super) rate: Option<f64>,
-    pub(super) names: UsedNames,
+/// Requests from outside to one endpoint.
+pub(super) struct Arrivals {
+    service: String,
+    endpoint: String,
+    pub(super) weight: f64,
 }
 
-impl Workloads<'_> {
-    /// Adds a workload for an endpoint that got `seen` requests from outside.
-    pub(super) fn add(&mut self, service: &str, endpoint: &str, seen: f64, system: &mut System) {
-        let roots = self.stats.roots as f64;
-        let rate = match self.rate {
-            Some(rate) => Sourced::new(
-                Rate::Constant(rate * seen / roots.max(seen)),
-                Origin::assumed("--rate, by its share of the traces"),
+impl Arrivals {
+    pub(super) fn new(service: &str, endpoint: &str, weight: f64) -> Self {
+        Self {
+            service: service.into(),
+            endpoint: endpoint.into(),
+            weight,
+        }
+    }
+}
+
+impl Traces {
+    /// Adds the workloads. `rate` is that of all together, if the user has said it.
+    pub(super) fn add_workloads(
+        &self,
+        outside: Vec<Arrivals>,
+        rate: Option<f64>,
+        system: &mut System,
+    ) {
+        let traced = self.weight * self.requests.scale.unwrap_or(1.0) / self.stats.seconds;
+        let (rate, origin) = match (rate, self.requests.scale) {
+            (Some(rate), _) => (
+                rate,
+                Origin::Declared("--rate, by its share of the traces".into()),
             ),
-            None if self.stats.seconds > 0.0 && roots > 1.0 => Sourced::new(
-                Rate::Constant(seen / self.stats.seconds),
-                Origin::assumed("as in the traces, which may be a sample: see --rate"),
-            ),
-            None => Sourced::new(
-                Rate::Constant(10.0),
+            _ if !traced.is_finite() => (
+                10.0,
                 Origin::assumed("a single request gives no rate: see --rate"),
             ),
+            (None, Some(_)) => (traced, Origin::Measured(self.stats.roots)),
+            (None, None) => (
+                traced,
+                Origin::assumed("as in the traces, which may be a sample: see --rate"),
+            ),
         };
-        let name = match self.names.has(endpoint) {
-            true => format!("{service}_{endpoint}"),
-            false => endpoint.to_owned(),
-        };
-        system.workloads.push(Workload {
-            name: crate::names::unused(&name, &mut self.names),
-            service: service.to_owned(),
-            endpoint: endpoint.to_owned(),
-            rate,
-            users: None,
-        });
+        if matches!(origin, Origin::Assumed(_)) {
+            let text = "traces are often sampled or truncated: the request rate is a guess without `--rate` or metrics";
+            system.note("rates", text);
+        }
+        let mut names = UsedNames::default();
+        for Arrivals {
+            service,
+            endpoint,
+            weight,
+        } in outside
+        {
+            let name = if names.has(&endpoint) {
+                format!("{service}_{endpoint}")
+            } else {
+                endpoint.clone()
+            };
+            system.workloads.push(Workload {
+                name: crate::names::unused(&name, &mut names),
+                service,
+                endpoint,
+                rate: Sourced::new(Rate::Constant(rate * weight / self.weight), origin.clone()),
+                users: None,
+            });
+        }
     }
 }
 
 /// How long the requests at these positions took, to compare them with the workload that stands for them.
 pub(super) fn measured(target: String, requests: &Requests, places: &[u32]) -> Measured {
-    let all = places.iter().map(|place| &requests.all[*place as usize]);
-    let mut times: Vec<(u64, u64)> = all
-        .filter(|request| !request.unsuccessful)
-        .map(|request| (request.start, request.duration))
+    let mut all: Vec<_> = places
+        .iter()
+        .map(|place| &requests.all[*place as usize])
         .collect();
-    times.sort_unstable();
+    all.sort_by_key(|request| request.start);
+    const FAILED: u64 = u64::MAX;
+    let outcomes = all.iter().map(|request| {
+        (
+            if request.unsuccessful {
+                FAILED
+            } else {
+                request.duration
+            },
+            request.weight,
+        )
+    });
+    let mut times = unweighted(outcomes.collect());
+    times.retain(|time| *time != FAILED);
     Measured {
         target,
         requests: places.len(),
         failed: places.len() - times.len(),
-        latency_ms: times.iter().map(|(_, time)| *time as f64 / 1e6).collect(),
+        latency_ms: times.iter().map(|time| *time as f64 / 1e6).collect(),
     }
 }

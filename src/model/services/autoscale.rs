@@ -1,7 +1,7 @@
 //! `autoscale`: the number of instances follows the load.
 
 use crate::names::Names;
-use crate::quantity::{Count, PositiveDuration, PositiveNumber, PositiveRatio, Ratio};
+use crate::quantity::{CoreCount, Count, PositiveDuration, PositiveNumber, PositiveRatio, Ratio};
 use crate::reader::{List, Reader, Spanned};
 use crate::shape::{record, words};
 use crate::types::{
@@ -23,6 +23,8 @@ record! {
         required max: Count<1, 10_000>,
         /// The target share of busy workers, over all ready instances.
         optional utilization: PositiveRatio,
+        /// The target number of cores that an instance uses, such as 0.35 for 70 % of a request of 500m.
+        optional cpu: CoreCount,
         /// The target number of waiting requests per instance.
         optional queue_length: PositiveNumber,
         /// Several metrics with their targets. The one that needs the most instances decides.
@@ -36,7 +38,7 @@ record! {
         /// The scale-down stabilization window: the highest desired number of instances within it applies.
         default cooldown: Duration = "5m",
     }
-    one_of { "utilization", "queue_length", "metrics" }
+    one_of { "utilization", "cpu", "queue_length", "metrics" }
 }
 
 record! {
@@ -44,6 +46,8 @@ record! {
     MetricShape {
         /// The target share of busy workers, over all ready instances.
         optional utilization: PositiveRatio,
+        /// The target number of cores that an instance uses, such as 0.35 for 70 % of a request of 500m.
+        optional cpu: CoreCount,
         /// The target number of waiting requests per instance.
         optional queue_length: PositiveNumber,
         /// A message queue, whose messages are counted, waiting or at consumers.
@@ -51,7 +55,7 @@ record! {
         /// The target number of messages in `queue` per instance.
         optional per_instance: PositiveNumber,
     }
-    one_of { "utilization", "queue_length", "queue" }
+    one_of { "utilization", "cpu", "queue_length", "queue" }
     requires { "queue" => "per_instance", "per_instance" => "queue" }
 }
 
@@ -105,10 +109,19 @@ words! {
     }
 }
 
-/// Checks the bounds, and looks up the queues.
+impl AutoscaleShape {
+    /// Whether a target is a number of cores.
+    pub(super) fn follows_cpu(&self) -> bool {
+        let mut metrics = self.metrics.iter().flat_map(|metrics| &metrics.value.0);
+        self.cpu.is_some() || metrics.any(|metric| metric.cpu.is_some())
+    }
+}
+
+/// Checks the bounds, and looks up the queues. An instance uses `most_cpu` cores when it is fully utilized.
 pub(super) fn resolve_autoscale(
     shape: AutoscaleShape,
     instances: u32,
+    most_cpu: f64,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Autoscale {
@@ -117,6 +130,7 @@ pub(super) fn resolve_autoscale(
         Some(metrics) => metrics.value.0,
         None => vec![MetricShape {
             utilization: shape.utilization,
+            cpu: shape.cpu,
             queue_length: shape.queue_length,
             queue: None,
             per_instance: None,
@@ -124,7 +138,7 @@ pub(super) fn resolve_autoscale(
     };
     let metrics = metrics
         .iter()
-        .filter_map(|metric| target(metric, names, cx));
+        .filter_map(|metric| target(metric, most_cpu, names, cx));
     let metrics = metrics.collect();
     let (tolerance, cooldown) = (shape.tolerance.0, shape.cooldown.value);
     let behavior = shape.behavior.map(|behavior| behavior.value);
@@ -162,9 +176,16 @@ fn check_bounds(shape: &AutoscaleShape, instances: u32, cx: &mut Reader<'_>) {
     }
 }
 
-fn target(shape: &MetricShape, names: &Names, cx: &mut Reader<'_>) -> Option<ScaleTarget> {
+fn target(
+    shape: &MetricShape,
+    most_cpu: f64,
+    names: &Names,
+    cx: &mut Reader<'_>,
+) -> Option<ScaleTarget> {
     let (metric, target) = if let Some(ratio) = shape.utilization {
         (ScaleMetric::Utilization, ratio.0)
+    } else if let Some(cores) = shape.cpu {
+        (ScaleMetric::Utilization, cores.0 / most_cpu)
     } else if let Some(length) = shape.queue_length {
         (ScaleMetric::QueueLength, length.0)
     } else {

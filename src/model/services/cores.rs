@@ -1,10 +1,13 @@
-//! `scheduling`, `cores`, `quota` and `contention`: how requests share the processors of an instance.
+//! `scheduling`, `cores`, `cpu_share`, `quota` and `contention`: how requests share the processors of an instance.
 
 use super::ServiceShape;
 use crate::quantity::{Count, PositiveDuration, Ratio};
 use crate::reader::{OptionalKey, Reader};
 use crate::shape::{choice, record};
 use crate::types::{Quota, Scheduling};
+
+/// More than an instance can have workers.
+const MAX_CORES: f64 = 1e6;
 
 choice! {
     /// How requests share the workers.
@@ -45,9 +48,23 @@ pub(super) fn resolve_scheduling(
     shape: &ServiceShape,
     cx: &mut Reader<'_>,
 ) -> (Scheduling, Option<Quota>) {
-    let cores = shape.cores.as_ref().map_or(1.0, |cores| cores.0);
     let word = shape.scheduling.as_ref();
-    let keys = [("cores", shape.cores.span()), ("quota", shape.quota.span())];
+    // To count the CPU is not to limit it.
+    let has_limit = word.is_some() || shape.quota.is_some();
+    let cores = shape
+        .cores
+        .as_ref()
+        .map_or(if has_limit { 1.0 } else { MAX_CORES }, |cores| cores.0);
+    let scaler = shape
+        .autoscale
+        .as_ref()
+        .filter(|scaler| scaler.follows_cpu());
+    let keys = [
+        ("cores", shape.cores.span()),
+        ("quota", shape.quota.span()),
+        ("cpu_share", shape.cpu_share.span()),
+        ("autoscale.cpu", scaler.map(|scaler| scaler.span)),
+    ];
     let mut given = keys
         .into_iter()
         .filter_map(|(key, span)| Some((key, span?)));
@@ -63,6 +80,9 @@ pub(super) fn resolve_scheduling(
     if word.is_none() && given.next().is_none() {
         return (Scheduling::Fcfs, None);
     }
+    // A core serves as many requests at a time as fit into it.
+    let share = shape.cpu_share.as_ref().map_or(1.0, |share| share.0);
+    let served = |cores: f64| (cores / share * 1e3).round().min(MAX_CORES * 1e3) / 1e3;
     let quota = shape.quota.as_ref().map(|quota| {
         let node_cores = quota.node_cores.as_ref();
         if let Some(node) = node_cores.filter(|node| f64::from(node.0) < cores) {
@@ -72,8 +92,19 @@ pub(super) fn resolve_scheduling(
         }
         Quota {
             period: quota.period.0,
-            node_cores: node_cores.map(|cores| cores.0),
+            node_cores: node_cores.map(|cores| served(cores.0.into()).ceil() as u32),
         }
     });
+    let cores = served(cores);
     (Scheduling::ProcessorSharing { cores }, quota)
+}
+
+/// The cores that an instance uses when it is fully utilized.
+pub(super) fn most_cpu(shape: &ServiceShape, scheduling: Scheduling) -> f64 {
+    let workers = f64::from(shape.workers.0);
+    let at_once = match scheduling {
+        Scheduling::Fcfs => workers,
+        Scheduling::ProcessorSharing { cores } => cores.min(workers),
+    };
+    at_once * shape.cpu_share.as_ref().map_or(1.0, |share| share.0)
 }

@@ -1,7 +1,7 @@
 //! What Compose services run with: replicas, CPU, health checks, and how others find them.
 
 use super::super::files::{Files, Version};
-use super::super::roles::{self, is_called_at_startup, role};
+use super::super::roles::{self, add_role, is_called_at_startup};
 use super::super::tree::Node;
 use super::super::units;
 use super::{ComposeServices, Service};
@@ -15,8 +15,8 @@ impl ComposeServices {
         let mut counts: BTreeMap<&str, u32> = BTreeMap::new();
         for (service, name) in self.services.iter().zip(&self.model_names) {
             let node = &service.node;
-            if let Some(role) = node.get("image").text().and_then(role) {
-                system.note(name, role);
+            if let Some(image) = node.get("image").text() {
+                add_role(name, image, system);
             }
             system.service(name).entry |= !node.get("ports").items().is_empty()
                 && !is_store(node)

@@ -123,6 +123,18 @@ fn all_service_settings() {
 fn cores_and_quotas() {
     let service = |keys: &str| model(&around_service(keys)).services.remove(0);
     // `cores` says that requests share them.
+    let shared = service("cores: 2, cpu_share: 25%");
+    assert_eq!(
+        shared.scheduling,
+        Scheduling::ProcessorSharing { cores: 8.0 }
+    );
+    // Ten workers that need a core for half of their time use five at most.
+    let scaled = service("workers: 10, cpu_share: 50%, autoscale: {max: 3, cpu: 0.5}");
+    assert_eq!(scaled.cores(), 10.0);
+    assert_eq!(
+        scaled.autoscale.expect("an autoscaler").metrics[0].target,
+        0.1
+    );
     let half = service("cores: 0.5");
     assert_eq!(half.scheduling, Scheduling::ProcessorSharing { cores: 0.5 });
     assert_eq!((half.quota, half.core_parts()), (None, 1000));

@@ -1,0 +1,104 @@
+//! Turns message brokers into queues. Configuration shows who knows a broker, but not who sends and who receives.
+
+use crate::system::{Queue, Service, Step, System};
+
+/// Words in the names of services that take messages.
+const CONSUMERS: [&str; 7] = [
+    "worker",
+    "consumer",
+    "processor",
+    "listener",
+    "subscriber",
+    "handler",
+    "queue",
+];
+
+/// A service that publishes to a queue.
+pub(crate) struct Producer {
+    service: String,
+    queue: String,
+}
+
+/// Replaces the calls to each broker by a queue with its consumers. What traces show of a service stays as it is.
+pub(crate) fn add_queues(system: &mut System) -> Vec<Producer> {
+    let brokers = system
+        .services
+        .iter()
+        .filter(|service| service.is_broker && !service.is_traced());
+    let mut all = Vec::new();
+    for broker in brokers
+        .map(|broker| broker.name.clone())
+        .collect::<Vec<_>>()
+    {
+        let knows = |service: &Service, other: &str| {
+            service.callees.iter().any(|callee| callee.value == other)
+        };
+        let is_asked = |service: &Service| {
+            service.entry
+                || system
+                    .services
+                    .iter()
+                    .any(|other| knows(other, &service.name))
+        };
+        let is_named = |service: &Service| {
+            service
+                .name
+                .split(['-', '_'])
+                .any(|word| CONSUMERS.contains(&word))
+        };
+        let users = system
+            .services
+            .iter()
+            .filter(|one| knows(one, &broker) && !one.is_traced() && !one.is_broker);
+        let (producers, consumers): (Vec<&Service>, Vec<&Service>) =
+            users.partition(|one| is_asked(one) && !is_named(one));
+        let first = consumers
+            .iter()
+            .position(|one| !is_named(one))
+            .filter(|_| producers.is_empty());
+        let [mut producers, mut consumers] = [producers, consumers]
+            .map(|all| all.iter().map(|one| one.name.clone()).collect::<Vec<_>>());
+        if let Some(first) = first {
+            producers.push(consumers.remove(first));
+            system.service(&producers[0]).entry = true;
+        }
+        for service in &mut system.services {
+            service.callees.retain(|callee| callee.value != broker);
+        }
+        if producers.is_empty() {
+            system.note(broker, "is a message broker, but no file shows who sends to it: import traces with its messages");
+            continue;
+        }
+        let text = format!(
+            "is a message broker, and becomes one queue. No file says who sends and who receives: {} taken to send; \
+             import traces to know",
+            producers.join(", ") + if producers.len() == 1 { " is" } else { " are" }
+        );
+        system.note(&broker, text);
+        let queue = format!("{broker}-messages");
+        all.extend(producers.into_iter().map(|service| Producer {
+            service,
+            queue: queue.clone(),
+        }));
+        let consumer = |service: String| {
+            let first = system.service(&service).endpoints.first();
+            let endpoint = first.map_or("request".to_owned(), |endpoint| endpoint.name.clone());
+            (service, endpoint)
+        };
+        let consumers = consumers.into_iter().map(consumer).collect();
+        system.queues.push(Queue {
+            name: queue,
+            consumers,
+        });
+    }
+    all
+}
+
+/// Lets each request of the producers publish a message, once they have their steps.
+pub(crate) fn publish(producers: Vec<Producer>, system: &mut System) {
+    for Producer { service, queue } in producers {
+        for endpoint in &mut system.service(&service).endpoints {
+            endpoint.steps.push(Step::Publish(queue.clone()));
+        }
+    }
+}

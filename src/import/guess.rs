@@ -1,0 +1,22 @@
+//! Values that no file gives, as the model language writes them.
+
+use std::fmt::Display;
+
+/// A value with its range, and where an owner looks it up.
+pub(crate) fn between(
+    value: impl Display,
+    low: impl Display,
+    high: impl Display,
+    see: &str,
+) -> String {
+    let (value, low, high) = (value.to_string(), low.to_string(), high.to_string());
+    if low == high {
+        return value;
+    }
+    format!("{{assumed: {value}, between: [{low}, {high}], see: \"{see}\"}}")
+}
+
+/// A value with its alternative.
+pub(crate) fn or(value: &str, other: &str) -> String {
+    format!("{{assumed: {value}, or: [{other}]}}")
+}

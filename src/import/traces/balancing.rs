@@ -1,0 +1,61 @@
+//! Finds callers that take the instances of a service in turn. At random, a call goes to the same one as the call before
+//! it once in so many times as there are instances; in turn, nearly never.
+
+use super::Traces;
+use super::processes::Instance;
+use super::span::{Name, Place};
+use crate::sorted_map::SortedMap;
+use crate::system::{Origin, System};
+
+/// So many repeats would be expected at random, at least.
+const ENOUGH: usize = 20;
+
+impl Traces {
+    /// Adds the balancer of services for which no file states one.
+    pub(super) fn add_balancers(&self, system: &mut System) {
+        let requests = &self.requests;
+        // By callee and calling process: when each call began, and where it went. Users count as one process.
+        let mut calls: SortedMap<(Name, Option<(Name, Place)>), Vec<(u64, Instance)>> =
+            SortedMap::default();
+        for request in &requests.all {
+            let from = Some((requests.service_of(request.endpoint), request.place));
+            let callees = requests.calls(request).iter();
+            let callees = callees
+                .filter_map(|call| Some((from, call.start, &requests.all[call.callee? as usize])));
+            for (from, start, callee) in
+                callees.chain(request.root.then_some((None, request.start, request)))
+            {
+                let to = requests.service_of(callee.endpoint);
+                calls
+                    .entry((to, from))
+                    .push((start, self.processes[&to].instance_of(callee)));
+            }
+        }
+        let mut counts: SortedMap<Name, [usize; 2]> = SortedMap::default();
+        for ((to, _), calls) in calls.values_mut() {
+            calls.sort_unstable();
+            let [all, repeats] = counts.entry(*to);
+            *all += calls.len() - 1;
+            *repeats += calls
+                .windows(2)
+                .filter(|pair| pair[0].1 == pair[1].1)
+                .count();
+        }
+        for (to, [all, repeats]) in counts {
+            let instances = self.processes[&to].addresses().0 as usize;
+            let name = &self.naming.services[&to];
+            let is_open = system
+                .find(name)
+                .is_some_and(|service| service.keys.iter().all(|(key, _)| *key != "balancer"));
+            if is_open
+                && instances > 1
+                && all / instances >= ENOUGH
+                && 3 * repeats < all / instances
+            {
+                system
+                    .service(name)
+                    .set("balancer", "round_robin", Origin::Measured(all));
+            }
+        }
+    }
+}

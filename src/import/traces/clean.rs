@@ -1,0 +1,112 @@
+//! Prepares spans for grouping: settles the names of services, and leaves out what is not users' work.
+
+use super::operation::QUALIFIER;
+use super::span::{Name, Names, Role, Span, SpanKind, Spans};
+use crate::sorted_map::SortedMap;
+
+/// The traces that were left out, by service and operation of their first span.
+#[derive(Debug, Default)]
+pub(crate) struct LeftOut {
+    /// Health checks and monitoring.
+    pub(crate) probes: SortedMap<(Name, Name), u64>,
+    /// Calls that a server makes outside of requests, such as at its start.
+    pub(crate) unasked: SortedMap<(Name, Name), u64>,
+}
+
+/// Leaves out the namespace or address of each name that is unique without it. The others end with it, as in DNS.
+pub(super) fn shorten_names(spans: &mut Spans) {
+    let names = &mut spans.names;
+    let mut variants: SortedMap<String, Vec<(usize, String)>> = SortedMap::default();
+    for (at, text) in names.all().enumerate() {
+        if let Some((name, qualifier)) = text.split_once(QUALIFIER) {
+            variants
+                .entry(name.to_owned())
+                .push((at, format!("{name}.{qualifier}")));
+        }
+    }
+    let mut new = vec![Name::NONE; names.len()];
+    for (short, variants) in variants.iter() {
+        for (at, long) in variants {
+            new[*at] = names.number(if variants.len() == 1 { short } else { long });
+        }
+    }
+    let renamed = |name: Name| new[name.index()].or(name);
+    for span in &mut spans.all {
+        (span.service, span.peer) = (renamed(span.service), renamed(span.peer));
+    }
+    for (service, language) in std::mem::take(&mut spans.languages) {
+        spans.languages.insert(renamed(service), language);
+    }
+    for ((service, alias), ()) in std::mem::take(&mut spans.aliases) {
+        spans.aliases.entry((renamed(service), alias));
+    }
+}
+
+/// Leaves out the traces that no user has caused, unless there are no others. The spans are sorted.
+pub(super) fn users_only(spans: &mut Vec<Span>, names: &Names) -> LeftOut {
+    let mut serves = vec![false; names.len()];
+    for span in spans.iter() {
+        serves[span.service.index()] |= span.kind == SpanKind::Server;
+    }
+    let (mut left_out, mut traces) = (LeftOut::default(), Vec::new());
+    let mut any_left = false;
+    for trace in spans.chunk_by(|a, b| a.trace == b.trace) {
+        let first = trace
+            .iter()
+            .find(|span| span.parent == 0)
+            .unwrap_or(&trace[0]);
+        let is_unasked = first.parent == 0
+            && serves[first.service.index()]
+            && (first.store
+                || first.role == Role::Connect
+                || names.text(first.operation).ends_with(".connect"))
+            && trace.iter().all(|span| !span.kind.is_incoming());
+        let only_receives = trace.iter().all(|span| span.role == Role::Receive);
+        let list = if is_probe(first, trace, names) {
+            &mut left_out.probes
+        } else if is_unasked || only_receives {
+            &mut left_out.unasked
+        } else {
+            any_left = true;
+            continue;
+        };
+        *list.entry((first.service, first.operation)) += 1;
+        traces.push(first.trace);
+    }
+    if !any_left {
+        return LeftOut::default();
+    }
+    spans.retain(|span| traces.binary_search(&span.trace).is_err());
+    left_out
+}
+
+/// Whether a trace is that of a health check or of monitoring: by who sent it, or by its path.
+fn is_probe(first: &Span, trace: &[Span], names: &Names) -> bool {
+    const CERTAIN: [&str; 10] = [
+        "health",
+        "healthz",
+        "healthcheck",
+        "health-check",
+        "health_check",
+        "livez",
+        "liveness",
+        "readyz",
+        "readiness",
+        "prometheus",
+    ];
+    // These could be users' pages, if they call anything.
+    const LIKELY: [&str; 4] = ["live", "ready", "ping", "metrics"];
+    let name = names.text(first.operation).to_ascii_lowercase();
+    let last = name
+        .trim_end_matches('/')
+        .rsplit('/')
+        .next()
+        .unwrap_or_default();
+    let last = last.trim_start_matches('_');
+    let is_path = name.contains('/');
+    first.role == Role::Probe
+        || name.contains("grpc.health.v1.")
+        || name.contains("/actuator/")
+        || is_path && CERTAIN.contains(&last)
+        || is_path && LIKELY.contains(&last) && trace.iter().all(|span| !span.kind.is_outgoing())
+}

@@ -1,0 +1,195 @@
+//! How much of a handler's own time is CPU time, by what requests do to each other. On a shared core they slow each
+//! other down; in an event loop, or under an interpreter's lock, one does not begin while another computes. Time that
+//! is spent asleep or waiting does neither.
+
+use super::occupancy::{AtLevel, Integral, Occupancy, Stay};
+
+/// A share from 0 to 1, and the highest one that the traces do not refute.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(super) struct Share {
+    pub(super) value: f64,
+    pub(super) high: f64,
+    /// Whether the traces refute that it is 0.
+    pub(super) is_shown: bool,
+}
+
+/// One stretch of own time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Piece {
+    pub(super) stay: Stay,
+    /// The step of the model that it belongs to; `None` if something else may have made it longer.
+    pub(super) step: Option<usize>,
+}
+
+/// A test statistic above this many standard errors is no chance.
+const SURE: f64 = 4.0;
+/// A share that is more standard errors off is refuted.
+const REFUTED: f64 = 2.5;
+/// More pieces take longer, and do not make the result better.
+const ENOUGH: usize = 20_000;
+/// The shares that are tried are the multiples of one over this.
+const STEPS: u32 = 20;
+
+impl Share {
+    /// Nothing is known.
+    pub(super) const ANY: Self = Self {
+        value: 0.0,
+        high: 1.0,
+        is_shown: false,
+    };
+}
+
+pub(super) fn occupancy(pieces: &[Piece], slack: u64) -> Occupancy {
+    Occupancy::new(pieces.iter().map(|piece| piece.stay).collect(), slack)
+}
+
+/// The time that pieces in one place have lost to each other.
+pub(super) fn lost(occupancy: &Occupancy, share: f64, cores: u32) -> Integral {
+    let speeds: Vec<f64> = (0..=occupancy.peak())
+        .map(|n| speed(n, share, cores))
+        .collect();
+    occupancy.integral(|n| 1.0 - speeds[n as usize])
+}
+
+/// How fast each of `n` requests gets on, if it needs one of the cores for this share of its time. This is the machine
+/// repair model (Scherr, 1967), which holds for any distribution of times.
+fn speed(n: u32, share: f64, cores: u32) -> f64 {
+    let at_most = (f64::from(cores) / (share * f64::from(n))).min(1.0);
+    if n <= cores || share <= 0.0 || share >= 1.0 || n > 100 {
+        return at_most;
+    }
+    // The odds that so many need a core.
+    let (mut odds, mut all, mut busy) = (1.0, 1.0, 0.0);
+    for needing in 1..=n {
+        let served = f64::from(needing.min(cores));
+        odds *= f64::from(n - needing + 1) * share / (1.0 - share) / served;
+        (all, busy) = (all + odds, busy + odds * served);
+    }
+    busy / all / share / f64::from(n)
+}
+
+/// The share with which a piece's work does not depend on how many others were there when it began, and how much the
+/// work then still varies. Later arrivals are no evidence: a long piece meets more of them anyway.
+/// The pieces of each place are ordered by start.
+pub(super) fn by_slowdown(places: &[Vec<Piece>], cores: u32) -> (Share, f64) {
+    let first =
+        |pieces: &Vec<Piece>| pieces[..pieces.len().min(ENOUGH / places.len() + 1)].to_vec();
+    let places: &Vec<_> = &places
+        .iter()
+        .map(first)
+        .map(|pieces| (occupancy(&pieces, 0), pieces))
+        .collect();
+    if places
+        .iter()
+        .all(|(occupancy, _)| occupancy.peak() <= cores)
+    {
+        return (Share::ANY, f64::INFINITY);
+    }
+    let (none, spread) = dependence(places, 0.0, cores);
+    let (mut share, mut best) = (
+        Share {
+            high: 0.0,
+            is_shown: none > SURE,
+            ..Share::ANY
+        },
+        (none.abs(), spread),
+    );
+    for step in 1..=STEPS {
+        let value = f64::from(step) / f64::from(STEPS);
+        let (left, spread) = dependence(places, value, cores);
+        if left < -REFUTED {
+            share.high = value;
+            return (share, best.1);
+        }
+        if left.abs() < best.0 {
+            (share.value, best) = (value, (left.abs(), spread));
+        }
+    }
+    (Share { high: 1.0, ..share }, best.1)
+}
+
+/// How much the work grows with the crowd at its start, in standard errors, and the variance of its logarithm. Pieces
+/// are compared with those of their own step, and long steps count more.
+fn dependence(places: &[(Occupancy, Vec<Piece>)], share: f64, cores: u32) -> (f64, f64) {
+    let mut points = Vec::new();
+    for (occupancy, pieces) in places {
+        let lost = lost(occupancy, share, cores);
+        for Piece {
+            stay: Stay { start, end, .. },
+            step,
+        } in pieces
+        {
+            let Some(step) = step else { continue };
+            let crowd = f64::from(occupancy.before(*start) + 1) / f64::from(cores);
+            let time = (end - start) as f64;
+            let work = (time - lost.between(*start, *end)).max(1e3);
+            points.push((*step, [libm::log(crowd.max(1.0)), libm::log(work), time]));
+        }
+    }
+    points.sort_by_key(|(step, _)| *step);
+    let (mut sum, mut variance, mut spread, mut weights) = (0.0, 0.0, 0.0, 0.0);
+    for step in points.chunk_by(|a, b| a.0 == b.0) {
+        let count = step.len() as f64;
+        let [crowd, work, time] =
+            [0, 1, 2].map(|at| step.iter().map(|(_, point)| point[at]).sum::<f64>() / count);
+        let (mut both, mut crowds, mut works) = (0.0, 0.0, 0.0);
+        for (_, [x, y, _]) in step {
+            both += (x - crowd) * (y - work);
+            crowds += (x - crowd) * (x - crowd);
+            works += (y - work) * (y - work);
+        }
+        sum += time * both;
+        // No time is more regular than to a twentieth.
+        variance += time * time * crowds * (works / count).max(0.05 * 0.05);
+        (spread, weights) = (spread + time * works, weights + time * count);
+    }
+    let dependence = if variance > 1e-6 {
+        sum / variance.sqrt()
+    } else {
+        0.0
+    };
+    (dependence, spread / f64::max(weights, 1.0))
+}
+
+/// The share of own time in which no other request of the process begins any: those that would have, by chance, less
+/// those that did. With it, the time that the process needs from one piece to the next, if that shows.
+pub(super) fn by_exclusion(processes: &[&Occupancy]) -> (Share, Option<u64>) {
+    let busy = AtLevel::new(processes, 1);
+    let inside = |place: &&Occupancy| {
+        place
+            .stays
+            .iter()
+            .filter(|stay| place.before(stay.start) > 0)
+            .count()
+    };
+    let (seen, expected) = (
+        processes.iter().map(inside).sum::<usize>() as f64,
+        busy.held_back,
+    );
+    if expected < 7.0 {
+        return (Share::ANY, None);
+    }
+    let error = seen.max(1.0).sqrt();
+    let share = Share {
+        value: (1.0 - seen / expected).max(0.0),
+        high: (1.0 - (seen - REFUTED * error) / expected).clamp(0.05, 1.0),
+        is_shown: seen < expected - SURE * expected.sqrt() && busy.handover.is_some(),
+    };
+    (share, busy.handover.filter(|_| share.is_shown))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// With two requests on one core, each is in the other's way for `share` of its own `share`.
+    #[test]
+    fn the_speed_is_that_of_mean_value_analysis() {
+        assert!((speed(2, 0.5, 1) - 1.0 / 1.25).abs() < 1e-12);
+        assert!((speed(2, 0.2, 1) - 1.0 / 1.04).abs() < 1e-12);
+        assert_eq!(
+            [speed(4, 1.0, 2), speed(2, 0.7, 2), speed(9, 0.0, 1)],
+            [0.5, 1.0, 1.0]
+        );
+    }
+}

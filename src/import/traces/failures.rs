@@ -1,0 +1,187 @@
+//! The timeouts and retries that traces show. A file's settings come first.
+
+use super::Traces;
+use super::handler::Retries;
+use super::requests::{EndpointId, Target};
+use super::span::Name;
+use super::statistics::median;
+use crate::distribution::{digits, duration};
+use crate::guess;
+use crate::settings::{CallSettings, Slot};
+use crate::sorted_map::SortedMap;
+use crate::system::{Origin, System};
+
+/// The attempts of one service's calls to an endpoint.
+#[derive(Default)]
+struct Attempts {
+    /// The times of those that succeeded.
+    answered: Vec<u64>,
+    /// The times of those that failed without an answer, each with whether the callee worked on.
+    unanswered: Vec<(u64, bool)>,
+}
+
+impl Traces {
+    pub(super) fn add_failure_handling(&self, system: &mut System) {
+        let mut retries: SortedMap<(Name, EndpointId), Retries> = SortedMap::default();
+        for (from, target, seen) in &self.retries {
+            if let Target::Endpoint(id) = target {
+                retries
+                    .entry((self.requests.service_of(*from), *id))
+                    .add(seen);
+            }
+        }
+        for (call, seen) in retries.iter().filter(|(_, seen)| seen.attempts > 1) {
+            let (text, origin) = retry(seen);
+            self.add_layer(*call, &[Slot::Retry], text, origin, system);
+        }
+        for (call, attempts) in self.attempts().iter() {
+            if let Some(time) = attempts.timeout() {
+                let slots = [
+                    Slot::AttemptTimeout,
+                    Slot::Timeout,
+                    Slot::TimeLimit,
+                    Slot::OuterTimeLimit,
+                ];
+                let origin = Origin::Measured(attempts.answered.len() + attempts.unanswered.len());
+                self.add_layer(
+                    *call,
+                    &slots,
+                    format!("timeout: {}", duration(time)),
+                    origin,
+                    system,
+                );
+            }
+        }
+    }
+
+    /// Adds a layer in the first of the slots, unless a file has set one of them.
+    fn add_layer(
+        &self,
+        (from, id): (Name, EndpointId),
+        slots: &[Slot],
+        text: String,
+        origin: Origin,
+        system: &mut System,
+    ) {
+        let (from, (to, endpoint)) = (
+            &self.naming.services[&from],
+            self.naming.of(&self.requests, id),
+        );
+        let fitting = system
+            .settings
+            .iter()
+            .filter(|known| known.fits(from, &to, &endpoint).is_some());
+        let mut layers = fitting.flat_map(|known| &known.layers);
+        if !layers.any(|(slot, layer)| {
+            slots.contains(slot) && !matches!(layer.origin, Origin::Assumed(_))
+        }) {
+            let mut settings = CallSettings::between(from, &to);
+            settings.endpoint = Some(endpoint);
+            settings.add(slots[0], text, origin);
+            system.settings.push(settings);
+        }
+    }
+
+    fn attempts(&self) -> SortedMap<(Name, EndpointId), Attempts> {
+        let requests = &self.requests;
+        let mut all: SortedMap<(Name, EndpointId), Attempts> = SortedMap::default();
+        for request in &requests.all {
+            for call in requests.calls(request) {
+                let Target::Endpoint(id) = call.target else {
+                    continue;
+                };
+                let attempts = all.entry((requests.service_of(request.endpoint), id));
+                let time = call.end - call.start;
+                match call.callee.map(|at| &requests.all[at as usize]) {
+                    _ if !call.failed => attempts.answered.push(time),
+                    Some(callee) if callee.unsuccessful && callee.duration <= time => {}
+                    callee => attempts
+                        .unanswered
+                        .push((time, callee.is_some_and(|callee| callee.duration > time))),
+                }
+            }
+        }
+        all
+    }
+}
+
+impl Attempts {
+    /// The time at which most unanswered attempts ended, if no answer took longer. Timers are late, never early.
+    fn timeout(&self) -> Option<f64> {
+        let longest = self.answered.iter().copied().max().unwrap_or(0);
+        // Refused connections end at once.
+        let late = self
+            .unanswered
+            .iter()
+            .filter(|(time, _)| *time >= longest / 20 * 19);
+        let usual = median(late.clone().map(|(time, _)| *time));
+        let alike: Vec<&(u64, bool)> = late
+            .clone()
+            .filter(|(time, _)| time.abs_diff(usual) <= usual / 20)
+            .collect();
+        let is_certain = alike.iter().any(|(_, worked_on)| *worked_on);
+        let stands_out =
+            !self.answered.is_empty() && usual / 2 > median(self.answered.iter().copied());
+        let is_timeout =
+            2 * alike.len() > late.count() && (is_certain || alike.len() > 1 && stands_out);
+        let earliest = alike
+            .iter()
+            .map(|(time, _)| *time as f64)
+            .reduce(f64::min)
+            .filter(|time| is_timeout && *time >= 1e6)?;
+        // People write two digits.
+        let unit = libm::pow(10.0, libm::log10(earliest * 1.002).floor() - 1.0);
+        Some((earliest * 1.002 / unit).floor() * unit)
+    }
+}
+
+/// The layer for these retries. Only a call that has failed for good shows how many attempts there are.
+fn retry(seen: &Retries) -> (String, Origin) {
+    let pauses: Vec<f64> = seen
+        .pauses
+        .iter()
+        .map(|pauses| median(pauses.iter().copied()) as f64)
+        .collect();
+    let backoff = match *pauses {
+        [first, second, ..] if first >= 5e6 && second > 1.4 * first => {
+            format!(
+                ", backoff: {{exponential: {{initial: {}, factor: {}}}}}",
+                duration(first),
+                digits(second / first)
+            )
+        }
+        [first, ..] if first >= 5e6 => format!(", backoff: {}", duration(first)),
+        _ => String::new(),
+    };
+    if seen.exhausted == seen.attempts {
+        return (
+            format!("retry: {{attempts: {}{backoff}}}", seen.attempts.min(100)),
+            Origin::Measured(seen.calls as usize),
+        );
+    }
+    // In the model each attempt fails alike: it needs so many that none of the traced calls would have failed.
+    let share = f64::from(seen.failed) / f64::from(seen.calls);
+    let failing = |attempts: &u32| f64::from(seen.calls) * share.powi(*attempts as i32);
+    let least = seen.attempts.min(100);
+    let enough = (least..=10)
+        .find(|attempts| failing(attempts) < if *attempts == least { 0.5 } else { 0.02 });
+    let attempts = if seen.calls < 8 {
+        least
+    } else {
+        enough.unwrap_or(10).max(least)
+    };
+    let attempts = guess::between(
+        attempts,
+        least,
+        (attempts + 2).min(100),
+        "the client's number of retries",
+    );
+    let why = format!(
+        "{} attempts were seen, and no call that used up all",
+        seen.attempts
+    );
+    (
+        format!("retry: {{attempts: {attempts}{backoff}}}"),
+        Origin::Assumed(why),
+    )
+}

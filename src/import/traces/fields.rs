@@ -1,0 +1,217 @@
+//! The fields of a span as files have them, in any format, and how they become a [`Span`].
+
+use super::operation;
+use super::scalar::{Attributes, Id};
+use super::span::{Name, Place, Span, SpanKind, Spans};
+
+/// The maximum number of spans: each needs 72 bytes, and more again when they are grouped.
+const MAX_SPANS: usize = 8_000_000;
+/// The maximum number of names. There can only be more if names contain identifiers.
+pub(super) const MAX_NAMES: usize = 50_000;
+
+/// The parts of an object that is a span, or holds a list of them.
+#[derive(Default)]
+pub(super) struct SpanFields {
+    pub(super) trace: Option<Id>,
+    pub(super) id: Option<Id>,
+    pub(super) parent: Id,
+    pub(super) linked: Id,
+    pub(super) operation: Option<String>,
+    pub(super) kind: SpanKind,
+    pub(super) start: u64,
+    pub(super) end: u64,
+    pub(super) duration: Option<u64>,
+    pub(super) attributes: Attributes,
+    pub(super) failed: bool,
+    pub(super) owner: SpanOwner,
+    pub(super) remote: SpanOwner,
+    /// Jaeger's key of the process.
+    pub(super) process: Option<String>,
+    pub(super) scope: Option<String>,
+    /// W3C's `tracestate`.
+    pub(super) state: Option<String>,
+}
+
+/// The service of a span: OTLP's resource, Jaeger's process, Zipkin's endpoint.
+#[derive(serde::Deserialize, Default)]
+#[serde(expecting = "an object that describes a service")]
+pub(super) struct SpanOwner {
+    #[serde(default, rename = "serviceName")]
+    pub(super) service: Option<String>,
+    #[serde(default, alias = "tags")]
+    pub(super) attributes: Attributes,
+}
+
+impl SpanFields {
+    /// Adds the span; fails past the limits.
+    pub(super) fn add_span(&self, trace: Id, id: Id, spans: &mut Spans) -> Result<(), String> {
+        let span = self.span(trace, id, spans);
+        spans.all.push(span);
+        if spans.all.len() > MAX_SPANS {
+            return Err(format!(
+                "there are more than {MAX_SPANS} spans: export a shorter time, or a sample"
+            ));
+        }
+        if spans.names.len() > MAX_NAMES {
+            return Err(format!(
+                "there are more than {MAX_NAMES} names of services, instances and operations: operation names seem to \
+                 contain IDs, which belong in attributes"
+            ));
+        }
+        Ok(())
+    }
+
+    /// What is said of a list of spans holds for each of them. They are the last ones, from `first` on.
+    pub(super) fn apply_to_list(&self, first: usize, spans: &mut Spans) {
+        let (service, place) = self.owner.names(spans);
+        let scope = spans
+            .names
+            .number(self.scope.as_deref().unwrap_or_default());
+        for span in &mut spans.all[first..] {
+            span.service = span.service.or(service);
+            span.place.host = span.place.host.or(place.host);
+            span.place.process = span.place.process.or(place.process);
+            span.scope = span.scope.or(scope);
+        }
+    }
+
+    fn span(&self, Id(trace): Id, Id(id): Id, spans: &mut Spans) -> Span {
+        let tags = &self.attributes;
+        let name = self.operation.as_deref().unwrap_or_default();
+        let kind = match self.kind {
+            SpanKind::Unknown => SpanKind::parse(tags.any(&["span.kind"]).unwrap_or_default()),
+            kind => kind,
+        };
+        let (kind, role) = operation::role(name, kind, tags);
+        let (mut service, place) = self.owner.names(spans);
+        if let (false, Some(process)) = (service.is_some(), &self.process) {
+            service = spans.names.number(&process_key(process));
+        }
+        let follows_link = self.parent.0 == 0 && kind == SpanKind::Consumer;
+        let peer = operation::peer(self.remote.service.as_deref(), tags);
+        let scope = tags.any(&["otel.scope.name", "otel.library.name"]);
+        let port = tags.any(&["net.host.port", "server.port"]);
+        let state = self.state.as_deref().or(tags.any(&["w3c.tracestate"]));
+        Span {
+            trace,
+            id,
+            parent: if follows_link {
+                self.linked.0
+            } else {
+                self.parent.0
+            },
+            start: self.start,
+            duration: (self.duration).unwrap_or_else(|| self.end.saturating_sub(self.start)),
+            open: self.duration.is_none() && self.end == 0,
+            subject: (tags.subject ^ tags.subject >> 16) as u16,
+            service,
+            place,
+            port: port.and_then(|port| port.parse().ok()).unwrap_or(0),
+            scope: spans.names.number(scope.unwrap_or_default()),
+            statement: operation::statement(tags),
+            weight: state.and_then(weight).unwrap_or(0),
+            role,
+            operation: spans.names.number(&operation::name(name, tags)),
+            peer: spans.names.number(&peer),
+            queue: spans.names.number(operation::queue(tags)),
+            kind,
+            failed: self.failed || operation::failed(tags),
+            store: operation::is_store(tags),
+        }
+    }
+}
+
+impl SpanOwner {
+    /// The service, and where it runs.
+    pub(super) fn names(&self, spans: &mut Spans) -> (Name, Place) {
+        const HOST: [&str; 5] = [
+            "k8s.pod.name",
+            "container.id",
+            "host.name",
+            "hostname",
+            "ip",
+        ];
+        const WORKLOAD: [&str; 3] = [
+            "k8s.deployment.name",
+            "k8s.statefulset.name",
+            "k8s.daemonset.name",
+        ];
+        let tags = &self.attributes;
+        let text = self.service.as_deref().or(tags.any(&["service.name"]));
+        // xk6-client-tracing marks its spans; the others have their own name as that of the service.
+        spans.invented |=
+            tags.any(&["k6"]).is_some() || matches!(text, Some("telemetrygen" | "tracegen"));
+        let service = match (text, tags.any(&["service.namespace", "k8s.namespace.name"])) {
+            (Some(name), Some(namespace)) => {
+                spans.names.number(&operation::qualified(name, namespace))
+            }
+            _ => spans.names.number(text.unwrap_or_default()),
+        };
+        if let Some(language) = tags.any(&["telemetry.sdk.language"]) {
+            let language = spans.names.number(language);
+            spans.languages.insert(service, language);
+        }
+        if let Some(workload) = tags.any(&WORKLOAD) {
+            spans.aliases.entry((service, spans.names.number(workload)));
+        }
+        // Workers that were forked may share the identifier, and containers the number of the process.
+        let process =
+            ["service.instance.id", "process.pid"].map(|key| tags.any(&[key]).unwrap_or_default());
+        let place = Place {
+            host: spans.names.number(tags.any(&HOST).unwrap_or_default()),
+            process: spans.names.number(&process.concat()),
+        };
+        (service, place)
+    }
+}
+
+/// Stands for the service of a span until the process with this key has been read.
+pub(super) fn process_key(key: &str) -> String {
+    format!("\0{key}")
+}
+
+/// One divided by the probability of being sampled, in thousandths. In `ot=th:fd70a`, the digits are the hexadecimal
+/// fraction of traces that is dropped (OpenTelemetry 1.44, "TraceState: Probability Sampling").
+fn weight(state: &str) -> Option<u32> {
+    let ours = state
+        .split(',')
+        .find_map(|entry| entry.trim().strip_prefix("ot="))?;
+    let digits = ours
+        .split(';')
+        .find_map(|field| field.strip_prefix("th:"))?;
+    let dropped = u64::from_str_radix(digits, 16)
+        .ok()
+        .filter(|_| digits.len() <= 14)?;
+    let kept = 1.0 - dropped as f64 / (1u64 << (4 * digits.len())) as f64;
+    Some((1e3 / kept).round() as u32)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The values are from the table of the specification.
+    #[test]
+    fn a_sampled_span_stands_for_several() {
+        let weights = [
+            "ot=th:0",
+            "a=b, ot=rv:1;th:8",
+            "ot=th:c",
+            "ot=th:fd70a",
+            "ot=th:x",
+            "a=th:8",
+        ]
+        .map(weight);
+        assert_eq!(
+            weights,
+            [
+                Some(1_000),
+                Some(2_000),
+                Some(4_000),
+                Some(99_998),
+                None,
+                None
+            ]
+        );
+    }
+}

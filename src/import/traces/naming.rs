@@ -1,0 +1,92 @@
+//! What the services, endpoints and queues of traces are called in the model.
+
+use super::requests::{EndpointId, Requests, Target};
+use super::span::{Name, Names};
+use super::statistics::Statistics;
+use crate::names::{self, UsedNames};
+use crate::sorted_map::SortedMap;
+
+pub(super) struct Naming {
+    pub(super) services: SortedMap<Name, String>,
+    pub(super) queues: SortedMap<Name, String>,
+    /// By their numbers.
+    pub(super) endpoints: Vec<String>,
+}
+
+impl Naming {
+    pub(super) fn new(requests: &Requests, stats: &Statistics, names: &Names) -> Self {
+        Self {
+            services: service_names(requests, stats, names),
+            queues: queue_names(requests, names),
+            endpoints: endpoint_names(requests, stats, names),
+        }
+    }
+
+    /// The names of an endpoint's service and of itself.
+    pub(super) fn of(&self, requests: &Requests, id: EndpointId) -> (String, String) {
+        let service = &self.services[&requests.service_of(id)];
+        (service.clone(), self.endpoints[id as usize].clone())
+    }
+}
+
+/// The name of each service in the model; `outside` is one that no span names.
+fn service_names(
+    requests: &Requests,
+    stats: &Statistics,
+    names: &Names,
+) -> SortedMap<Name, String> {
+    let mut services: SortedMap<Name, String> = SortedMap::default();
+    for (_, endpoint) in stats.endpoints(requests) {
+        services.entry(endpoint.service);
+    }
+    let texts: Vec<&str> = services.iter().map(|(name, _)| names.text(*name)).collect();
+    let called = names::services(&texts);
+    for (name, service) in services.values_mut() {
+        *service = match name.is_some() {
+            true => called[&names.text(*name)].clone(),
+            false => "outside".to_owned(),
+        };
+    }
+    services
+}
+
+fn endpoint_names(requests: &Requests, stats: &Statistics, names: &Names) -> Vec<String> {
+    let mut taken: SortedMap<Name, UsedNames> = SortedMap::default();
+    let mut endpoints = vec![String::new(); requests.endpoints.len()];
+    for (id, endpoint) in stats.endpoints(requests) {
+        let name = names::endpoint(names.text(endpoint.operation));
+        endpoints[id as usize] = names::unused(&name, taken.entry(endpoint.service));
+    }
+    endpoints
+}
+
+/// The name of each queue. If only its broker is known, it is the queue from which messages were taken, if
+/// there is only one.
+fn queue_names(requests: &Requests, names: &Names) -> SortedMap<Name, String> {
+    // Whether messages for it were published, and whether some were taken from it.
+    let mut seen: SortedMap<Name, [bool; 2]> = SortedMap::default();
+    for request in &requests.all {
+        for call in requests.calls(request) {
+            if let Target::Queue(queue) = call.target {
+                seen.entry(queue)[0] = true;
+            }
+        }
+    }
+    for (queue, _) in requests.consumers.iter() {
+        seen.entry(*queue)[1] = true;
+    }
+    let mut all: SortedMap<Name, String> = SortedMap::default();
+    for (queue, _) in seen.iter() {
+        all.insert(*queue, names::plain(names.text(*queue), '-'));
+    }
+    let alone = |side: [bool; 2]| {
+        let mut alone = seen.iter().filter(|(_, seen)| *seen == side);
+        let first = alone.next().map(|(queue, _)| *queue);
+        first.filter(|_| alone.next().is_none())
+    };
+    if let (Some(from), Some(to)) = (alone([true, false]), alone([false, true])) {
+        let name = all[&to].clone();
+        all.insert(from, name);
+    }
+    all
+}

@@ -1,0 +1,241 @@
+//! The shape of a traced system: its endpoints with their steps, its workloads and its queues.
+
+use super::Traces;
+use super::handler::Handler;
+use super::processes::software;
+use super::requests::EndpointId;
+use super::steps::StepBuilder;
+use super::workloads::{Arrivals, arrivals, measured};
+use crate::config::is_load_generator;
+use crate::sorted_map::SortedMap;
+use crate::system::{Endpoint, Queue, Step, System};
+
+impl Traces {
+    /// Adds the services with their endpoints and queues. Returns what comes to them from outside.
+    pub(super) fn outline(&mut self, system: &mut System) -> Vec<Arrivals> {
+        let mut outside = self.add_endpoints(system);
+        outside.extend(self.add_queues(system));
+        let (services, names) = (&self.naming.services, &self.spans.names);
+        for (name, service) in services.iter() {
+            let text = names.text(*name);
+            system.original(service, text);
+            if text.starts_with(&**service) && text[service.len()..].starts_with('.') {
+                system.note(
+                    text,
+                    "the namespace or domain after the name of the service is left out",
+                );
+            }
+        }
+        for service in &mut system.services {
+            service.instances = self
+                .traced(&service.name)
+                .and_then(|name| self.processes.get(&name)?.instances());
+        }
+        for ((service, alias), ()) in self.spans.aliases.iter() {
+            if let Some(service) = services
+                .get(service)
+                .filter(|service| system.find(service).is_some())
+            {
+                system
+                    .service(service)
+                    .aliases
+                    .push(crate::names::service(names.text(*alias)));
+            }
+        }
+        for ([from, to, host], ()) in self.requests.hosts.iter() {
+            let host = names.text(*host).split('.').next().unwrap_or_default();
+            if let (Some(from), Some(to)) = (services.get(from), services.get(to)) {
+                system
+                    .hosts_called
+                    .push([from.clone(), to.clone(), crate::names::service(host)]);
+            }
+        }
+        outside
+    }
+
+    fn add_endpoints(&mut self, system: &mut System) -> Vec<Arrivals> {
+        let (requests, stats, naming) = (&self.requests, &self.stats, &self.naming);
+        let service_of = |id: EndpointId| &naming.services[&requests.service_of(id)];
+        let generators = self.load_generators();
+        let makes_load = |id: EndpointId| generators.has(service_of(id));
+        let arrivals = arrivals(requests, &makes_load);
+        let is_named = self.named_endpoints(&makes_load);
+        let mut outside = Vec::new();
+        for (id, endpoint) in stats.endpoints(requests) {
+            let (place, service) = (id as usize, service_of(id));
+            if makes_load(id) {
+                system.note(
+                    service,
+                    "is a load generator: each endpoint that it calls gets a workload",
+                );
+                continue;
+            }
+            let operation = self.spans.names.text(endpoint.operation);
+            let runtime = software(endpoint.service, requests, &self.spans);
+            let mut builder = StepBuilder {
+                requests,
+                naming,
+                id,
+                route: operation.contains('/').then_some(operation),
+                takes_turns: runtime.is_event_loop(),
+                parts: &mut self.parts,
+            };
+            let weight = arrivals.get(&id).map(|weight| *weight as f64);
+            if endpoint.unrecorded {
+                system.service(service).is_store |= endpoint.store;
+                system
+                    .service(service)
+                    .endpoints
+                    .push(builder.unrecorded(stats));
+                outside.extend(
+                    weight.map(|weight| Arrivals::new(service, &naming.endpoints[place], weight)),
+                );
+                continue;
+            }
+            let handler = Handler::infer(requests, &stats.requests_of[place]);
+            let about = format!("{service}.{}", naming.endpoints[place]);
+            if handler.left_out > 0 {
+                let text = format!(
+                    "{} of its requests made their calls in a rare order and are left out",
+                    handler.left_out
+                );
+                system.note(&about, text);
+            }
+            let is_split = weight.is_some()
+                && handler.variants.len() > 1
+                && !is_named[place]
+                && !is_route(operation);
+            let (endpoints, kinds): (Vec<Endpoint>, Vec<Vec<u32>>) = if is_split {
+                let text = format!(
+                    "{} kinds of request share this name but make different calls: each becomes its own endpoint",
+                    handler.variants.len()
+                );
+                system.note(about, text);
+                let kinds = handler.variants.iter().map(|kind| {
+                    kind.requests()
+                        .chain(kind.cut_short.iter().copied())
+                        .collect()
+                });
+                (builder.split(&handler), kinds.collect())
+            } else {
+                (
+                    vec![builder.merged(&handler)],
+                    vec![stats.requests_of[place].clone()],
+                )
+            };
+            if let Some(weight) = weight {
+                let weigh = |places: &Vec<u32>| {
+                    places
+                        .iter()
+                        .map(|at| f64::from(requests.all[*at as usize].weight))
+                        .sum::<f64>()
+                };
+                let all: f64 = kinds.iter().map(weigh).sum();
+                for (endpoint, kind) in endpoints.iter().zip(&kinds) {
+                    outside.push(Arrivals::new(
+                        service,
+                        &endpoint.name,
+                        weight * weigh(kind) / all.max(1.0),
+                    ));
+                    system.measured.push(measured(
+                        format!("{service}.{}", endpoint.name),
+                        requests,
+                        kind,
+                    ));
+                }
+            }
+            self.retries.extend(
+                handler
+                    .retries
+                    .into_iter()
+                    .map(|(target, retries)| (id, target, retries)),
+            );
+            system.service(service).endpoints.extend(endpoints);
+        }
+        outside
+    }
+
+    /// The services that only make load. One that others call is a part of the system, whatever its name.
+    fn load_generators(&self) -> SortedMap<String, ()> {
+        let mut generators: SortedMap<String, ()> = SortedMap::default();
+        let service_of = |id: EndpointId| &self.naming.services[&self.requests.service_of(id)];
+        let is_named = |(_, service): &&(_, String)| is_load_generator(service);
+        for (_, service) in self.naming.services.iter().filter(is_named) {
+            let calls_it = |request| {
+                self.requests
+                    .callees(request)
+                    .any(|id| service_of(id) == service)
+            };
+            let mut callers = self.requests.all.iter().filter(|request| calls_it(request));
+            if callers.all(|request| is_load_generator(service_of(request.endpoint))) {
+                generators.entry(service.clone());
+            }
+        }
+        generators
+    }
+
+    /// By endpoint: whether a queue or a caller refers to it by its name.
+    fn named_endpoints(&self, makes_load: &dyn Fn(EndpointId) -> bool) -> Vec<bool> {
+        let requests = &self.requests;
+        let consumers = requests.consumers.iter().flat_map(|(_, ids)| ids).copied();
+        let callers = requests
+            .all
+            .iter()
+            .filter(|request| !makes_load(request.endpoint));
+        let mut is_named = vec![false; requests.endpoints.len()];
+        for id in consumers.chain(callers.flat_map(|request| requests.callees(request))) {
+            is_named[id as usize] = true;
+        }
+        is_named
+    }
+
+    fn add_queues(&self, system: &mut System) -> Vec<Arrivals> {
+        let requests = &self.requests;
+        for (queue, name) in self.naming.queues.iter() {
+            let ids = requests.consumers.get(queue).into_iter().flatten();
+            let consumers: Vec<_> = ids.map(|id| self.naming.of(requests, *id)).collect();
+            match system.queues.iter_mut().find(|known| known.name == *name) {
+                Some(known) => known.consumers.extend(consumers),
+                None => system.queues.push(Queue {
+                    name: name.clone(),
+                    consumers,
+                }),
+            }
+        }
+        // If the publisher of messages was not recorded, they come from a service that does nothing else.
+        const PUBLISHER: &str = "publisher";
+        let mut outside = Vec::new();
+        for (queue, messages) in requests.delivered.iter() {
+            let name = &self.naming.queues[queue];
+            let endpoints = &mut system.service(PUBLISHER).endpoints;
+            // Several spellings of a queue are one.
+            if endpoints.iter().all(|known| known.name != *name) {
+                endpoints.push(Endpoint {
+                    name: name.clone(),
+                    route: None,
+                    steps: vec![Step::Publish(name.clone())],
+                });
+            }
+            outside.push(Arrivals::new(PUBLISHER, name, *messages as f64));
+            system.note(
+                name,
+                format!("no span shows the producer: the service `{PUBLISHER}` is a placeholder"),
+            );
+        }
+        outside
+    }
+}
+
+/// Whether the name of an operation is a route, such as `GET /items/:id`: its requests are of one kind, whatever they do.
+fn is_route(operation: &str) -> bool {
+    let path = match operation.split_once(' ') {
+        Some((method, path))
+            if super::operation::is_method(method) && !super::operation::is_method(path) =>
+        {
+            path
+        }
+        _ if operation.starts_with('/') => operation,
+        _ => return false,
+    };
+    path.contains(|c: char| c.is_alphabetic())
+}

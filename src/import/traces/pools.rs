@@ -1,0 +1,114 @@
+//! How many connections to a store a process holds at a time, and whether requests had to wait for one.
+
+use super::Traces;
+use super::occupancy::{AtLevel, Integral, Occupancy, Stay};
+use super::requests::{Call, Target};
+use super::span::{Name, Place};
+use crate::runtime::Pool;
+use crate::sorted_map::SortedMap;
+use crate::system::{Origin, Sourced, System};
+
+/// By service, store and process: the time in which the pool had no free connection.
+pub(super) type Exhausted = SortedMap<(Name, Name, Place), Integral>;
+
+impl Traces {
+    /// Adds the sizes of pools where files leave them open.
+    pub(super) fn add_pools(&self, system: &mut System) -> Exhausted {
+        let mut exhausted = Exhausted::default();
+        for ((from, to), stays) in self.connections() {
+            let (Some(processes), store) = (self.processes.get(&from), &self.naming.services[&to])
+            else {
+                continue;
+            };
+            if system.find(&self.naming.services[&from]).is_none() {
+                continue;
+            }
+            let service = system.service(&self.naming.services[&from]);
+            let places: Vec<(Place, Occupancy)> = stays
+                .into_iter()
+                .map(|(place, stays)| (place, Occupancy::new(stays, processes.slack)))
+                .collect();
+            let all: Vec<&Occupancy> = places.iter().map(|(_, occupancy)| occupancy).collect();
+            let peak = all
+                .iter()
+                .map(|occupancy| occupancy.peak())
+                .max()
+                .unwrap_or(0)
+                .max(1);
+            let instances = service
+                .instances
+                .as_ref()
+                .map_or(1, |instances| instances.value.max(1));
+            let seen = peak.div_ceil(processes.hidden(instances, &service.runtime));
+            service.load.connections.insert(store.clone(), seen);
+            let mut stated = service
+                .runtime
+                .pools
+                .iter()
+                .filter(|pool| pool.to.as_ref().is_none_or(|to| to == store));
+            let stated = stated.find_map(|pool| {
+                pool.size
+                    .as_ref()
+                    .filter(|size| matches!(size.origin, Origin::Declared(_)))
+            });
+            let full = AtLevel::new(&all, peak);
+            // Here each request says when it came, so few waits are enough.
+            let is_limit = stated.map_or(full.handover.is_some(), |size| seen >= size.value);
+            if !is_limit {
+                continue;
+            }
+            if stated.is_none() {
+                let count = all.iter().map(|occupancy| occupancy.stays.len()).sum();
+                let size = Some(Sourced::new(seen, Origin::Measured(count)));
+                service.runtime.pools.insert(
+                    0,
+                    Pool {
+                        to: Some(store.clone()),
+                        size,
+                        max_wait: None,
+                    },
+                );
+            }
+            for (place, occupancy) in places {
+                exhausted.insert((from, to, place), occupancy.time_at(peak));
+            }
+        }
+        exhausted
+    }
+
+    /// By service, store and process: from getting a connection to the end of the last call before the next one is got.
+    fn connections(&self) -> SortedMap<(Name, Name), SortedMap<Place, Vec<Stay>>> {
+        let requests = &self.requests;
+        let store_of = |call: &Call| match call.target {
+            Target::Endpoint(id) => Some(requests.service_of(id)),
+            Target::Queue(_) => None,
+        };
+        let mut all: SortedMap<(Name, Name), SortedMap<Place, Vec<Stay>>> = SortedMap::default();
+        for request in &requests.all {
+            let calls = requests.calls(request);
+            for (at, call) in calls.iter().enumerate() {
+                let (Some([asked, got]), Some(store)) = (call.connect, store_of(call)) else {
+                    continue;
+                };
+                let later = calls[at + 1..]
+                    .iter()
+                    .filter(|later| store_of(later) == Some(store));
+                let end = later
+                    .take_while(|later| later.connect.is_none())
+                    .fold(call.end, |end, later| end.max(later.end));
+                // Getting a free connection takes a moment, too.
+                let came = Some(asked.saturating_add(super::span::CLOCK));
+                let stay = Stay {
+                    start: got,
+                    end: end.max(got),
+                    came,
+                    trace: request.trace,
+                };
+                all.entry((requests.service_of(request.endpoint), store))
+                    .entry(request.place)
+                    .push(stay);
+            }
+        }
+        all
+    }
+}

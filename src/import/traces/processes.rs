@@ -1,0 +1,286 @@
+//! The processes and instances of a service as its spans show them, what software they run, and how many requests each
+//! serves at a time.
+
+use super::occupancy::{AtLevel, Occupancy, Stay};
+use super::requests::{Request, Requests};
+use super::span::{CLOCK, Name, Names, Place, Spans};
+use super::statistics::Statistics;
+use crate::runtime::Runtime;
+use crate::sorted_map::SortedMap;
+use crate::system::{Origin, Sourced};
+
+/// An instance: its host, and its port, as a host may have several.
+pub(super) type Instance = (Name, u16);
+
+/// The processes of one service.
+#[derive(Debug, Default)]
+pub(super) struct Processes {
+    /// Each with its instance, and the requests in it.
+    pub(super) all: SortedMap<Place, (Instance, Occupancy)>,
+    pub(super) requests: usize,
+    /// How far their clock may be off.
+    pub(super) slack: u64,
+}
+
+/// Words in the names of libraries that record requests, and whether a handler there keeps its thread while it waits.
+const SERVERS: [(&str, bool); 20] = [
+    ("fastapi", false),
+    ("starlette", false),
+    ("asgi", false),
+    ("aiohttp", false),
+    ("tornado", false),
+    ("webflux", false),
+    ("netty", false),
+    ("vertx", false),
+    ("flask", true),
+    ("django", true),
+    ("wsgi", true),
+    ("falcon", true),
+    ("pyramid", true),
+    ("tomcat", true),
+    ("jetty", true),
+    ("undertow", true),
+    ("servlet", true),
+    ("webmvc", true),
+    ("rack", true),
+    ("rails", true),
+];
+
+/// Values of `telemetry.sdk.language`: whether handlers block, if that is the same in all servers, and whether a
+/// process computes on one core.
+const LANGUAGES: [(&str, Option<bool>, bool); 9] = [
+    ("nodejs", Some(false), true),
+    ("python", None, true),
+    ("ruby", Some(true), true),
+    ("php", Some(true), true),
+    ("java", None, false),
+    ("go", Some(false), false),
+    ("dotnet", Some(false), false),
+    ("rust", Some(false), false),
+    ("erlang", Some(false), false),
+];
+
+/// What the language and the libraries of a service say about it.
+pub(super) fn software(service: Name, requests: &Requests, spans: &Spans) -> Runtime {
+    let names: &Names = &spans.names;
+    let mut runtime = Runtime::default();
+    let shown = |value, name: &str| {
+        Sourced::new(
+            value,
+            Origin::Default(format!("{name}, which the spans name")),
+        )
+    };
+    let language = spans
+        .languages
+        .get(&service)
+        .map(|language| names.text(*language));
+    if let Some((name, blocks, one_core)) =
+        LANGUAGES.iter().find(|(name, ..)| Some(*name) == language)
+    {
+        runtime.blocks = blocks.map(|blocks| shown(blocks, name));
+        runtime.one_core = Some(shown(*one_core, name));
+    }
+    let first = requests
+        .scopes
+        .partition_point(|((other, _), ())| *other < service);
+    for ((_, scope), ()) in requests
+        .scopes
+        .iter()
+        .skip(first)
+        .take_while(|((other, _), ())| *other == service)
+    {
+        let scope = names.text(*scope).to_ascii_lowercase();
+        let has = |name: &str| {
+            scope
+                .split(|c: char| !c.is_ascii_alphabetic())
+                .any(|word| word == name)
+        };
+        if let Some((name, blocks)) = SERVERS.iter().find(|(name, _)| has(name)) {
+            runtime.blocks.get_or_insert_with(|| shown(*blocks, name));
+        }
+    }
+    runtime
+}
+
+impl Processes {
+    /// Those of each service that has spans of its own.
+    pub(super) fn of_all(requests: &Requests, stats: &Statistics) -> SortedMap<Name, Self> {
+        // A call that took much longer than usual beyond its callee's span may have waited before that span.
+        let mut came = vec![None; requests.all.len()];
+        for call in requests
+            .all
+            .iter()
+            .flat_map(|request| requests.calls(request))
+        {
+            if let (Some(at), Some(transit)) = (call.callee, call.transit) {
+                let callee = &requests.all[at as usize];
+                let usual = stats.quickest.get(&requests.service_of(callee.endpoint));
+                let wait = transit.saturating_sub(2 * usual.copied().unwrap_or(0));
+                came[at as usize] = Some(callee.start.saturating_sub(wait));
+            }
+        }
+        let mut stays: SortedMap<(Name, Place), (u16, Vec<Stay>)> = SortedMap::default();
+        for (request, came) in requests.all.iter().zip(came) {
+            let (port, stays) = stays.entry((requests.service_of(request.endpoint), request.place));
+            *port = request.port.max(*port);
+            let (start, end, trace) = (request.start, request.end(), request.trace);
+            stays.push(Stay {
+                start,
+                end,
+                came,
+                trace,
+            });
+        }
+        let mut all: SortedMap<Name, Self> = SortedMap::default();
+        for ((service, place), (port, stays)) in stays {
+            let processes = all.entry(service);
+            if stays.iter().all(|stay| stay.start % CLOCK < CLOCK / 100) {
+                processes.slack = CLOCK;
+            }
+            processes.requests += stays.len();
+            let occupancy = Occupancy::new(stays, processes.slack);
+            processes.all.insert(place, ((place.host, port), occupancy));
+        }
+        all
+    }
+
+    pub(super) fn instance_of(&self, request: &Request) -> Instance {
+        self.all[&request.place].0
+    }
+
+    /// Whether the spans tell processes apart.
+    pub(super) fn are_named(&self) -> bool {
+        self.all.iter().all(|(place, _)| place.process.is_some())
+    }
+
+    /// The most processes that ran at the same time.
+    pub(super) fn count(&self) -> u32 {
+        at_once(
+            self.all
+                .iter()
+                .map(|(_, (_, occupancy))| occupancy.lifetime()),
+        )
+    }
+
+    /// The most requests that one process had at a time.
+    pub(super) fn peak(&self) -> u32 {
+        self.all
+            .iter()
+            .map(|(_, (_, occupancy))| occupancy.peak())
+            .max()
+            .unwrap_or(0)
+            .max(1)
+    }
+
+    pub(super) fn at_peak(&self) -> AtLevel {
+        let places: Vec<&Occupancy> = self
+            .all
+            .iter()
+            .map(|(_, (_, occupancy))| occupancy)
+            .collect();
+        AtLevel::new(&places, self.peak())
+    }
+
+    /// The most hosts and ports that served at the same time, and how many there were in all.
+    pub(super) fn addresses(&self) -> (u32, usize) {
+        let mut lifetimes: SortedMap<Instance, Option<[u64; 2]>> = SortedMap::default();
+        for (_, (instance, occupancy)) in self.all.iter() {
+            let [start, end] = occupancy.lifetime();
+            let known = lifetimes.entry(*instance).get_or_insert([start, end]);
+            *known = [known[0].min(start), known[1].max(end)];
+        }
+        (
+            at_once(lifetimes.iter().filter_map(|(_, lifetime)| *lifetime)),
+            lifetimes.len(),
+        )
+    }
+
+    /// The number of instances, if the spans name hosts or processes.
+    pub(super) fn instances(&self) -> Option<Sourced<u32>> {
+        let (at_once, all) = self.addresses();
+        let has_hosts = self.all.iter().any(|(place, _)| place.host.is_some());
+        let measured = Origin::Measured(self.requests);
+        let (count, origin) = if at_once as usize != all && self.requests < 8 * all {
+            (
+                at_once,
+                Origin::Assumed(format!("the spans name {all}, but not at the same time")),
+            )
+        } else if has_hosts || all > 1 {
+            (at_once, measured)
+        } else if !self.are_named() {
+            return None;
+        } else if self.count() == 1 {
+            (1, measured)
+        } else if self.peak() == 1 {
+            (
+                1,
+                Origin::assumed(
+                    "the spans name no host; processes with one request each are workers",
+                ),
+            )
+        } else {
+            (
+                self.count(),
+                Origin::assumed("the spans name no host: one for each process"),
+            )
+        };
+        Some(Sourced::new(count, origin))
+    }
+
+    /// Completes what files state with what the spans show.
+    pub(super) fn complete(&self, instances: u32, runtime: &mut Runtime) {
+        let measured = |value| Some(Sourced::new(value, Origin::Measured(self.requests)));
+        let is_stated = |value: &Option<Sourced<u32>>| {
+            value
+                .as_ref()
+                .is_some_and(|value| matches!(value.origin, Origin::Declared(_)))
+        };
+        let seen = self.count().div_ceil(instances);
+        let known = runtime
+            .processes
+            .as_ref()
+            .map_or(0, |processes| processes.value);
+        if self.are_named() && !is_stated(&runtime.processes) && seen > known {
+            runtime.processes = measured(seen);
+        }
+        let threads = self.peak().div_ceil(self.hidden(instances, runtime));
+        let full = self.at_peak();
+        let known = runtime.threads.as_ref().map(|threads| threads.value);
+        let is_event_loop = runtime.blocks.as_ref().is_some_and(|blocks| !blocks.value);
+        if known.is_some_and(|known| known < threads) && !is_stated(&runtime.threads) {
+            runtime.threads = None;
+        }
+        if is_stated(&runtime.threads) || is_event_loop {
+            return;
+        }
+        // Forked workers that never have two requests need no queue to be recognised.
+        let is_forked = self.peak() == 1 && seen > 1 && full.held_back >= 20.0;
+        if full.is_limit() || is_forked {
+            runtime.threads = measured(threads);
+            runtime.blocks = runtime
+                .blocks
+                .take()
+                .or(Some(Sourced::new(true, Origin::Measured(self.requests))));
+        }
+    }
+
+    /// How many processes look like one in the spans.
+    pub(super) fn hidden(&self, instances: u32, runtime: &Runtime) -> u32 {
+        let processes = runtime
+            .processes
+            .as_ref()
+            .map_or(1, |processes| processes.value);
+        (instances.saturating_mul(processes) / self.count()).max(1)
+    }
+}
+
+/// The most lifetimes that overlap.
+fn at_once(lifetimes: impl Iterator<Item = [u64; 2]>) -> u32 {
+    let stays = lifetimes.map(|[start, end]| Stay {
+        start,
+        end,
+        came: None,
+        trace: 0,
+    });
+    Occupancy::new(stays.collect(), 0).peak().max(1)
+}

@@ -1,0 +1,188 @@
+//! One order of calls in a handler, with the times between them in all requests that had it.
+
+use super::requests::{Call, Request, Target};
+use super::span::CLOCK;
+use crate::sorted_map::SortedMap;
+
+/// Calls, with how often each is made in one request: in parallel if they are in a group, otherwise one after
+/// the other.
+pub(super) type Group = Vec<(Target, u32)>;
+
+/// A time within a request, which is named by its position in [`Requests::all`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Interval {
+    pub(crate) request: u32,
+    pub(crate) start: u64,
+    pub(crate) end: u64,
+}
+
+/// A step of a handler.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Stage {
+    /// The calls that are made there in parallel.
+    pub(crate) group: Group,
+    /// For each number of repetitions, the weight of the requests that had it.
+    pub(crate) times: SortedMap<u32, u32>,
+    /// The handler's own time before the first repetition, and before the later ones.
+    pub(crate) before: Vec<Interval>,
+    pub(crate) between: Vec<Interval>,
+    /// The waits for a connection, and the own time between getting one and using it.
+    pub(crate) connects: Vec<Interval>,
+    pub(crate) held: Vec<Interval>,
+}
+
+/// Requests of an endpoint that make the same calls in the same order, all of them or some.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Variant {
+    pub(crate) stages: Vec<Stage>,
+    /// The own time after the last call; one for each request.
+    pub(crate) after: Vec<Interval>,
+    /// The sum of the requests' weights.
+    pub(crate) weight: u32,
+    /// Requests that began like this, until a failed call ended them.
+    pub(crate) cut_short: Vec<u32>,
+}
+
+impl Variant {
+    pub(super) fn new(shape: &[Group]) -> Self {
+        let stages = shape.iter().map(|group| Stage {
+            group: group.clone(),
+            ..Stage::default()
+        });
+        Self {
+            stages: stages.collect(),
+            ..Self::default()
+        }
+    }
+
+    /// The positions of its requests that ran to their end.
+    pub(crate) fn requests(&self) -> impl Iterator<Item = u32> {
+        self.after.iter().map(|interval| interval.request)
+    }
+
+    /// Adds a request: its groups of calls, each with its stage.
+    pub(super) fn add(
+        &mut self,
+        place: u32,
+        request: &Request,
+        groups: &[&[Call]],
+        stages: &[usize],
+    ) {
+        let within = |time: u64| time.clamp(request.start, request.end());
+        let interval = |start: u64, end: u64| Interval {
+            request: place,
+            start: within(start),
+            end: within(end.max(start)),
+        };
+        let mut times = vec![0; self.stages.len()];
+        let mut free = request.start;
+        for (calls, at) in groups.iter().zip(stages) {
+            let (stage, first) = (&mut self.stages[*at], &calls[0]);
+            let own = if times[*at] == 0 {
+                &mut stage.before
+            } else {
+                &mut stage.between
+            };
+            own.push(interval(free, first.begin()));
+            let connects = calls.iter().filter_map(|call| call.connect);
+            stage
+                .connects
+                .extend(connects.map(|[asked, got]| interval(asked, got)));
+            if let ([_], Some([_, got])) = (calls, first.connect) {
+                stage.held.push(interval(got, first.start));
+            }
+            // With a coarse clock a call seems to begin too early, and then also ends too early.
+            let early = Some(free.saturating_sub(first.begin())).filter(|early| *early <= CLOCK);
+            let end = calls.iter().map(|call| call.end).max().unwrap_or(free);
+            free = free.max(end.saturating_add(early.unwrap_or(0)));
+            times[*at] += 1;
+        }
+        self.after.push(interval(free, request.end()));
+        self.weight = self.weight.saturating_add(request.weight);
+        for (stage, times) in self.stages.iter_mut().zip(times) {
+            stage.count(times, request.weight);
+        }
+    }
+
+    /// Merges two variants if one of them makes a good part of the other's calls and no others.
+    pub(super) fn take_in(&mut self, other: &mut Self) -> bool {
+        let longer = self.stages.len() >= other.stages.len();
+        let (long, short) = if longer {
+            (&*self, &*other)
+        } else {
+            (&*other, &*self)
+        };
+        let few = short.stages.is_empty() || short.stages.len() * 2 < long.stages.len();
+        if few || !short.is_part_of(long) {
+            return false;
+        }
+        if !longer {
+            std::mem::swap(self, other);
+        }
+        let mut rest = other.stages.iter_mut().peekable();
+        for stage in &mut self.stages {
+            match rest.next_if(|next| next.group == stage.group) {
+                Some(same) => stage.take_in(same),
+                None => stage.count(0, other.weight),
+            }
+        }
+        self.after.append(&mut other.after);
+        self.weight = self.weight.saturating_add(other.weight);
+        true
+    }
+
+    /// Whether all steps of this variant are in the other one, in the same order.
+    fn is_part_of(&self, other: &Self) -> bool {
+        let mut others = other.stages.iter();
+        let mut places = self.stages.iter();
+        places.all(|place| others.any(|other| other.group == place.group))
+    }
+}
+
+impl Stage {
+    fn count(&mut self, times: u32, weight: u32) {
+        let sum = self.times.entry(times);
+        *sum = sum.saturating_add(weight);
+    }
+
+    fn take_in(&mut self, other: &mut Self) {
+        for (times, weight) in other.times.iter() {
+            self.count(*times, *weight);
+        }
+        self.before.append(&mut other.before);
+        self.between.append(&mut other.between);
+        self.connects.append(&mut other.connects);
+        self.held.append(&mut other.held);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn steps(text: &str) -> Vec<Group> {
+        let call = |letter: u8| vec![(Target::Endpoint(u32::from(letter)), 1)];
+        text.bytes().map(call).collect()
+    }
+
+    #[test]
+    fn a_subset_of_the_calls_is_the_same_variant() {
+        let variant = |text: &str, weight: u32| {
+            let mut variant = Variant {
+                weight,
+                ..Variant::new(&steps(text))
+            };
+            variant
+                .stages
+                .iter_mut()
+                .for_each(|stage| stage.count(1, weight));
+            variant
+        };
+        let mut all = variant("abcd", 2);
+        assert!(all.take_in(&mut variant("acd", 1)));
+        assert_eq!(*all.stages[1].times, [(0, 1), (1, 2)]);
+        assert_eq!(all.weight, 3);
+        assert!(!all.take_in(&mut variant("acb", 1)));
+        assert!(!all.take_in(&mut variant("", 1)));
+    }
+}

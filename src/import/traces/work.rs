@@ -1,0 +1,402 @@
+//! Tells the work of a service from the time that its requests lost to each other: in front of its workers, on its
+//! cores, in its event loop.
+
+use super::Traces;
+use super::contention::{Piece, Share, by_exclusion, by_slowdown, lost, occupancy};
+use super::occupancy::{HANDOVER, Integral, Occupancy, Stay};
+use super::parts::{Part, Spent};
+use super::processes::{Instance, Processes, software};
+use super::requests::Request;
+use super::span::{CLOCK, Name, Place};
+use super::statistics::quantile;
+use super::variant::Interval;
+use crate::concurrency::CpuShare;
+use crate::sorted_map::SortedMap;
+use crate::system::{Origin, Service, Sourced, System};
+
+/// What requests did to each other at one service.
+#[derive(Default)]
+pub(super) struct Work {
+    /// By process: the time in which all its workers were busy, and in which it computed while others had to wait.
+    full: SortedMap<Place, Integral>,
+    computing: SortedMap<Place, Integral>,
+    /// The time lost on shared cores, by process; all of an instance have the same if they share its cores.
+    lost: Vec<Integral>,
+    lost_at: SortedMap<Place, usize>,
+    /// How long a request keeps its worker outside of its span.
+    pub(super) around: u64,
+    /// The work between two stretches of own time in an event loop, such as for sending and receiving.
+    pub(super) turn: u64,
+}
+
+/// The work of all services.
+pub(super) struct AllWork(pub(super) SortedMap<Name, Work>);
+
+/// Pieces of own time by process, each ordered by start.
+type Pieces = SortedMap<Place, Vec<Piece>>;
+
+impl Work {
+    /// How much of this time before a request's span its process had no room for it.
+    pub(super) fn held_back(&self, request: &Request, time: u64) -> u64 {
+        let of = |by_process: &SortedMap<Place, Integral>| {
+            let integral = by_process.get(&request.place);
+            integral.map_or(0.0, |integral| {
+                integral.between(request.start.saturating_sub(time), request.start)
+            })
+        };
+        of(&self.full).max(of(&self.computing)) as u64
+    }
+
+    /// Whether the process of a request computed for others in this time before `end`: then an answer had to wait.
+    pub(super) fn was_busy(&self, request: &Request, end: u64, time: u64) -> bool {
+        let computing = self.computing.get(&request.place);
+        computing.is_some_and(|computing| {
+            computing.between(end.saturating_sub(time), end.saturating_sub(CLOCK)) > 0.0
+        })
+    }
+
+    /// An interval in this process, without what it lost to others.
+    pub(super) fn alone(&self, place: Place, interval: &Interval) -> u64 {
+        let lost = self
+            .lost_at
+            .get(&place)
+            .map(|at| self.lost[*at].between(interval.start, interval.end));
+        (interval.end - interval.start).saturating_sub(lost.unwrap_or(0.0) as u64)
+    }
+}
+
+impl Traces {
+    /// Finds the work of all services, and adds to each what that shows about it.
+    pub(super) fn work(&self, system: &mut System) -> AllWork {
+        let mut parts: SortedMap<Name, Vec<usize>> = SortedMap::default();
+        for (at, part) in self.parts.iter().enumerate() {
+            if !matches!(part.spent, Spent::Connect(_)) {
+                parts.entry(part.service).push(at);
+            }
+        }
+        let mut all = AllWork(SortedMap::default());
+        // The times of a service without spans are known once its callers' work is.
+        for recorded in [true, false] {
+            for (name, parts) in parts
+                .iter()
+                .filter(|(name, _)| self.processes.has(name) == recorded)
+            {
+                let service = system.service(&self.naming.services[name]);
+                let pieces = self.pieces(parts, &all);
+                let work = self.work_of(*name, &pieces, service);
+                self.add_load(*name, parts, &pieces, &work, service);
+                all.0.insert(*name, work);
+            }
+        }
+        all
+    }
+
+    /// The process in which an interval of a part was spent.
+    pub(super) fn place_of(&self, part: &Part, interval: &Interval) -> Place {
+        let request = &self.requests.all[interval.request as usize];
+        if part.spent == Spent::Unrecorded {
+            Place::default()
+        } else {
+            request.place
+        }
+    }
+
+    /// Whether a caller was free to take the answer that ends this interval.
+    pub(super) fn is_prompt(&self, interval: &Interval, work: &AllWork) -> bool {
+        let request = &self.requests.all[interval.request as usize];
+        let caller = work.0.get(&self.requests.service_of(request.endpoint));
+        let time = (interval.end - interval.start).min(HANDOVER);
+        !caller.is_some_and(|caller| caller.was_busy(request, interval.end, time))
+    }
+
+    fn pieces(&self, parts: &[usize], callers: &AllWork) -> Pieces {
+        let mut pieces = Pieces::default();
+        for at in parts {
+            let part = &self.parts[*at];
+            for interval in &part.intervals {
+                let (start, end) = (interval.start, interval.end);
+                let trace = self.requests.all[interval.request as usize].trace;
+                let is_clean = part.spent != Spent::Unrecorded || self.is_prompt(interval, callers);
+                let stay = Stay {
+                    start,
+                    end,
+                    came: None,
+                    trace,
+                };
+                pieces.entry(self.place_of(part, interval)).push(Piece {
+                    stay,
+                    step: is_clean.then_some(*at),
+                });
+            }
+        }
+        pieces
+            .values_mut()
+            .for_each(|(_, pieces)| pieces.sort_unstable());
+        pieces
+    }
+
+    fn work_of(&self, name: Name, pieces: &Pieces, service: &mut Service) -> Work {
+        let mut work = Work::default();
+        let Some(processes) = self.processes.get(&name) else {
+            work.share_cores(pieces, None, service);
+            return work;
+        };
+        let (shown, runtime) = (
+            software(name, &self.requests, &self.spans),
+            &mut service.runtime,
+        );
+        runtime.blocks = runtime.blocks.take().or(shown.blocks);
+        runtime.one_core = runtime.one_core.take().or(shown.one_core);
+        let instances = service
+            .instances
+            .as_ref()
+            .map_or(1, |instances| instances.value.max(1));
+        processes.complete(instances, runtime);
+        let hidden = processes.hidden(instances, runtime);
+        let threads = runtime.threads.as_ref().map(|threads| threads.value);
+        let mut is_often_full = false;
+        if threads.is_some_and(|threads| processes.peak() >= threads.saturating_mul(hidden)) {
+            let full = processes.at_peak();
+            (work.around, is_often_full) = (full.handover.unwrap_or(0), full.share > 0.1);
+            for (place, (_, occupancy)) in processes.all.iter() {
+                work.full
+                    .insert(*place, occupancy.time_at(processes.peak()));
+            }
+        }
+        let own_cores = runtime.own_cores().map(f64::from);
+        let limit = service.cores.as_ref().map(|cores| cores.value);
+        let is_one_at_a_time = threads == Some(1);
+        if is_one_at_a_time
+            || own_cores.is_none_or(|own| limit.is_some_and(|limit| limit < own && own > 1.0))
+        {
+            work.share_cores(pieces, Some(processes), service);
+        }
+        if !is_one_at_a_time && work.lost.is_empty() {
+            let may_exclude = hidden == 1 && !is_often_full;
+            work.share_process(pieces, processes, hidden, may_exclude, service);
+        }
+        work
+    }
+
+    /// Adds how much of the service one request from outside takes.
+    fn add_load(
+        &self,
+        name: Name,
+        parts: &[usize],
+        pieces: &Pieces,
+        work: &Work,
+        service: &mut Service,
+    ) {
+        let instances = service
+            .instances
+            .as_ref()
+            .map_or(1, |instances| instances.value.max(1));
+        let weight = |at: u32| f64::from(self.requests.all[at as usize].weight) / self.weight / 1e9;
+        let (load, mut times) = (&mut service.load, Vec::new());
+        for part in parts.iter().map(|at| &self.parts[*at]) {
+            for interval in &part.intervals {
+                let time = work.alone(self.place_of(part, interval), interval)
+                    + work.turn * u64::from(part.spent == Spent::Own);
+                load.working += time as f64 * weight(interval.request);
+                times.push(time);
+            }
+        }
+        load.long_work = quantile(times, 0.99) as f64;
+        if let Some(processes) = self.processes.get(&name) {
+            let own = self
+                .stats
+                .endpoints(&self.requests)
+                .filter(|(_, endpoint)| endpoint.service == name);
+            let own = own.flat_map(|(id, _)| &self.stats.requests_of[id as usize]);
+            load.serving = own
+                .map(|at| self.requests.all[*at as usize].duration as f64 * weight(*at))
+                .sum();
+            load.peak = processes
+                .peak()
+                .div_ceil(processes.hidden(instances, &service.runtime));
+        } else {
+            load.serving = load.working;
+            let peaks = pieces.iter().map(|(_, pieces)| occupancy(pieces, 0).peak());
+            load.peak = peaks.max().unwrap_or(1).div_ceil(instances);
+        }
+    }
+}
+
+impl Work {
+    /// Looks for requests that slow each other down on the cores of their instance.
+    fn share_cores(
+        &mut self,
+        pieces: &Pieces,
+        processes: Option<&Processes>,
+        service: &mut Service,
+    ) {
+        let instance_of = |place: &Place| {
+            processes
+                .and_then(|all| all.all.get(place))
+                .map(|(instance, _)| *instance)
+        };
+        let mut instances: SortedMap<Option<Instance>, Vec<Piece>> = SortedMap::default();
+        for (place, pieces) in pieces.iter() {
+            instances.entry(instance_of(place)).extend(pieces);
+        }
+        let keys = instances.keys();
+        let mut instances: Vec<Vec<Piece>> =
+            instances.into_iter().map(|(_, pieces)| pieces).collect();
+        instances
+            .iter_mut()
+            .for_each(|pieces| pieces.sort_unstable());
+        // Several instances may look like one.
+        let stated = service
+            .instances
+            .as_ref()
+            .map_or(1, |instances| instances.value);
+        let hidden = (stated / processes.map_or(1, |processes| processes.addresses().0)).max(1);
+        let limit = service
+            .cores
+            .as_ref()
+            .map(|cores| cores.value.ceil() as u32);
+        let own = service.runtime.own_cores().unwrap_or(u32::MAX);
+        let rivals = limit.map_or(vec![1, 2, 4], |limit| vec![limit.max(1)]);
+        let tried = rivals
+            .into_iter()
+            .filter(|cores| *cores < own)
+            .map(|cores| (cores, by_slowdown(&instances, cores.saturating_mul(hidden))));
+        let Some((cores, (share, _))) = tried.min_by(|a, b| a.1.1.total_cmp(&b.1.1)) else {
+            return;
+        };
+        let count = instances.iter().map(Vec::len).sum();
+        if share.is_shown && (limit.is_some() || share.value >= 0.5) {
+            let share = rounded(share);
+            for pieces in &instances {
+                self.lost.push(lost(
+                    &occupancy(pieces, 0),
+                    share.value,
+                    cores.saturating_mul(hidden),
+                ));
+            }
+            for (place, _) in pieces.iter() {
+                self.lost_at.insert(
+                    *place,
+                    keys.partition_point(|key| *key < instance_of(place)),
+                );
+            }
+            let origin = Origin::assumed(
+                "no limit is stated, but requests slow each other down as on so many",
+            );
+            service
+                .cores
+                .get_or_insert(Sourced::new(f64::from(cores), origin));
+            service.cpu = CpuShare::Shared(Sourced::new(share.value, Origin::Measured(count)));
+        } else if limit.is_some()
+            && share.high < 1.0
+            && mean_length(&instances) >= 25e6 * f64::from(cores)
+        {
+            // Under a quota, only long stretches are in each other's way.
+            service.cpu = CpuShare::Unknown {
+                likely: Some(share.value.min(share.high / 2.0)),
+                high: 1.0,
+            };
+        }
+    }
+
+    /// Looks for requests that are in each other's way within a process, as they are if it has one core.
+    fn share_process(
+        &mut self,
+        pieces: &Pieces,
+        processes: &Processes,
+        hidden: u32,
+        may_exclude: bool,
+        service: &mut Service,
+    ) {
+        let one_core = service
+            .runtime
+            .one_core
+            .as_ref()
+            .map(|one_core| one_core.value);
+        if one_core == Some(false) {
+            return;
+        }
+        let own: Vec<Occupancy> = pieces
+            .iter()
+            .map(|(_, pieces)| occupancy(pieces, processes.slack))
+            .collect();
+        let (excluded, turn) = if may_exclude {
+            by_exclusion(&own.iter().collect::<Vec<_>>())
+        } else {
+            (Share::ANY, None)
+        };
+        if one_core.is_none() && !excluded.is_shown {
+            return;
+        }
+        let lists: Vec<Vec<Piece>> = pieces.iter().map(|(_, pieces)| pieces.clone()).collect();
+        let (slowed, _) = by_slowdown(&lists, hidden);
+        // Each kind of process has its way to show; the other counts where it is certain.
+        let is_loop = service.runtime.is_event_loop() && may_exclude;
+        let (usual, other) = if is_loop {
+            (excluded, slowed)
+        } else {
+            (slowed, excluded)
+        };
+        let with_other = |share: f64| {
+            1.0 - (1.0 - share)
+                * if other.is_shown {
+                    1.0 - other.value
+                } else {
+                    1.0
+                }
+        };
+        let share = rounded(Share {
+            value: with_other(usual.value),
+            high: with_other(usual.high),
+            is_shown: usual.is_shown || other.is_shown,
+        });
+        if !share.is_shown {
+            let likely = (share.high < 1.0).then(|| share.value.min(share.high / 2.0));
+            service.cpu = CpuShare::Unknown {
+                likely,
+                high: share.high,
+            };
+            return;
+        }
+        let origin = Origin::Measured(processes.requests);
+        service
+            .runtime
+            .one_core
+            .get_or_insert(Sourced::new(true, origin.clone()));
+        for (at, ((place, pieces), own)) in pieces.iter().zip(&own).enumerate() {
+            self.lost
+                .push(lost(&occupancy(pieces, 0), share.value, hidden));
+            self.lost_at.insert(*place, at);
+            if share.value >= 0.5 {
+                self.computing.insert(*place, own.time_at(hidden));
+            }
+        }
+        self.turn = turn.unwrap_or(0);
+        service.cpu =
+            if share.value >= 1.0 && excluded.value > 0.5 && !service.runtime.has_threads() {
+                CpuShare::InTurn(origin)
+            } else {
+                CpuShare::Shared(Sourced::new(share.value, origin))
+            };
+    }
+}
+
+/// A share near 1 is taken for 1: handlers seldom sleep, and some CPU time is outside of their spans.
+fn rounded(share: Share) -> Share {
+    let is_all = share.is_shown && (share.value >= 0.75 || share.high >= 1.0 && share.value >= 0.5);
+    Share {
+        value: if is_all { 1.0 } else { share.value },
+        ..share
+    }
+}
+
+/// The length of the piece that a moment of own time is in, on average.
+fn mean_length(places: &[Vec<Piece>]) -> f64 {
+    let lengths = || {
+        places
+            .iter()
+            .flatten()
+            .map(|piece| (piece.stay.end - piece.stay.start) as f64)
+    };
+    lengths().map(|length| length * length).sum::<f64>() / lengths().sum::<f64>().max(1.0)
+}
