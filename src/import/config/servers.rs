@@ -3,6 +3,7 @@
 
 mod command;
 mod conventions;
+mod names;
 mod overrides;
 mod pools;
 mod program;

@@ -335,12 +335,7 @@ static SERVERS: [Server; 20] = [
         format: texts::POSTGRESQL,
         file_options: &["config_file"],
         mode: blocking(count(
-            &[
-                "-N",
-                "max_connections",
-                "$POSTGRESQL_MAX_CONNECTIONS",
-                "$POSTGRES_MAX_CONNECTIONS",
-            ],
+            &["-N", "max_connections", "$POSTGRESQL_MAX_CONNECTIONS"],
             100,
         )),
         prefix: "POSTGRESQL_",

@@ -121,6 +121,18 @@ fn command_lines_images_and_variables_give_the_server() {
             "image: a, environment: {A: 'postgres://db/x?connection_limit=4&pool_timeout=2'}",
             "- - -, db 4 2000000000",
         ),
+        (
+            "image: a, environment: {SHOP_MAX_DB_CONNECTIONS: 6, DB_CONNECTION_TIMEOUT_MS: 20}",
+            "- - -, database 6 20000000",
+        ),
+        (
+            "image: a, environment: {MIN_DB_POOL_SIZE: 2, DB_INITIAL_POOL_SIZE: 2, MAX_CONNECTIONS: 9}",
+            "- - -",
+        ),
+        (
+            "image: postgres, environment: {DB_POOL_SIZE: 6}",
+            "(1) (100) (true)",
+        ),
         ("image: a", "- - -"),
     ] {
         assert_eq!(

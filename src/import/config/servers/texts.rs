@@ -17,7 +17,8 @@ pub(super) const SPRING: &str = "Spring";
 
 /// Whether a line shows the format.
 type Sign = fn(&str) -> bool;
-type Parse = fn(&str) -> Vec<(String, Node)>;
+type Entries = Vec<(String, Node)>;
+type Parse = fn(&str) -> Entries;
 
 static FORMATS: [(Format, Sign, Parse); 9] = [
     (Format::server(DOCKERFILE), is_from, dockerfile),
@@ -183,7 +184,8 @@ fn evaluated(expression: &str, earlier: &[(String, Node)]) -> String {
 
 /// The image, the command and the variables of the last stage.
 fn dockerfile(text: &str) -> Vec<(String, Node)> {
-    let mut stages: Vec<(String, Vec<(String, Node)>, Vec<(String, Node)>)> = Vec::new();
+    // The name of each, its instructions and its variables.
+    let mut stages: Vec<(String, Entries, Entries)> = Vec::new();
     let mut lines = (1..).zip(text.lines().map(str::trim));
     while let Some((number, first)) = lines.next() {
         let mut line = first.to_owned();
