@@ -74,6 +74,9 @@ class Cluster:
 
     def restart(self, name: str) -> None:
         port, command, variables = self.commands[name]
+        deadline = time.monotonic() + 5
+        while is_listening(port) and time.monotonic() < deadline:  # Workers end after their master.
+            time.sleep(0.1)
         self.start(name, port, command, **variables)
 
     def close(self) -> None:

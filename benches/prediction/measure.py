@@ -53,6 +53,12 @@ def run(
     if crash:
         cluster.restart(crash.instance)
     good, lag = sum(o.is_ok for o in outcomes), max(o.lag_ms for o in outcomes)
+    if good < 0.9 * len(outcomes):  # A service may never recover from overload.
+        for name in [name for name in cluster.processes if name not in ("postgres", "redis")]:
+            cluster.kill(name)
+            cluster.restart(name)
+        settle(system)
+        asyncio.run(load.throughput(system, system.clients, 2))
     print(f"{seed}: {good} of {len(outcomes)} good, {cores:.2f} cores, lag up to {lag:.0f} ms")
     return outcomes, cores
 

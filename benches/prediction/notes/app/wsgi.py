@@ -1,0 +1,7 @@
+"""Kinto, as uWSGI loads it."""
+
+import os
+
+from pyramid.paster import get_app
+
+application = get_app(os.environ["KINTO_INI"])
