@@ -1,163 +1,198 @@
-//! Lines, areas and text on a sheet of [`WIDTH`](crate::WIDTH) by [`HEIGHT`](crate::HEIGHT), kept
-//! as shapes for SVG and PNG.
+//! A sheet of [`WIDTH`] by [`HEIGHT`] for plotters to draw on, kept as shapes for SVG and PNG.
+//!
+//! The coordinates of plotters are whole numbers. So that lines are smooth and text is evenly spaced, they count in
+//! parts of a pixel: see [`FINENESS`].
 
 use crate::color::Rgb;
-use crate::font;
 use crate::outline::{Outline, Point};
+use crate::{FINENESS, HEIGHT, WIDTH, font};
+use plotters_backend::text_anchor::{HPos, VPos};
+use plotters_backend::{
+    BackendColor, BackendCoord, BackendStyle, BackendTextStyle, DrawingBackend, DrawingErrorKind,
+    FontStyle,
+};
+use std::convert::Infallible;
 
-/// Coordinates are stored as whole numbers of this fraction of a unit.
-pub(crate) const FINENESS: f64 = 8.0;
+/// How far capitals reach above the baseline, and letters such as `g` below it, as shares of the text's size.
+const ASCENT: f64 = 0.73;
+const DESCENT: f64 = 0.2;
 
-/// A white sheet with its shapes, in the order in which they were drawn.
+/// A white sheet with its shapes, in the order in which they were drawn. `&mut Canvas` is a backend of plotters.
 #[derive(Default)]
 pub struct Canvas {
     pub(crate) shapes: Vec<Shape>,
+    labels: Vec<Label>,
 }
 
 /// A shape in one colour.
 pub(crate) struct Shape {
-    /// In units of 1 / [`FINENESS`].
     pub(crate) outline: Outline,
-    /// The width of its line in units of 1 / [`FINENESS`]; `None`: the shape is filled.
+    /// The width of its line; `None`: the shape is filled.
     pub(crate) line: Option<u32>,
     pub(crate) color: Rgb,
     pub(crate) alpha: f64,
 }
 
-/// The style of a line.
-#[derive(Clone, Copy)]
-pub struct Stroke {
-    pub(crate) color: Rgb,
-    pub(crate) alpha: f64,
-    pub(crate) width: f64,
-}
-
-/// The style and position of a text.
-#[derive(Clone, Copy)]
-pub struct TextStyle {
-    pub(crate) color: Rgb,
-    pub(crate) size: f64,
-    pub(crate) bold: bool,
-    pub(crate) anchor: Anchor,
-}
-
-/// The end of a text that is at its position. Vertically, the position is the middle of the text.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Anchor {
-    /// The left end.
-    Start,
-    /// The middle.
-    Middle,
-    /// The right end.
-    End,
-}
-
-/// An opaque line.
-pub fn stroke(color: Rgb, width: f64) -> Stroke {
-    Stroke {
-        color,
-        alpha: 1.0,
-        width,
-    }
-}
-
-impl Stroke {
-    /// The same with this opacity, from 0 to 1.
-    pub fn faint(self, alpha: f64) -> Self {
-        Self { alpha, ..self }
-    }
-}
-
-/// Text in the regular weight.
-pub fn text_style(color: Rgb, size: f64, anchor: Anchor) -> TextStyle {
-    TextStyle {
-        color,
-        size,
-        bold: false,
-        anchor,
-    }
-}
-
-impl TextStyle {
-    /// The same in the weight of titles.
-    pub fn bold(self) -> Self {
-        Self { bold: true, ..self }
-    }
+/// A line of text on a canvas, and the pixels that it covers.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Label {
+    /// What it says.
+    pub text: String,
+    /// Its left and right end.
+    pub across: (f64, f64),
+    /// Its top and bottom.
+    pub down: (f64, f64),
 }
 
 impl Canvas {
-    /// Draws a filled rectangle between two corners.
-    pub fn band(&mut self, from: (f64, f64), to: (f64, f64), color: Rgb, alpha: f64) {
-        self.area(&[from, (to.0, from.1), to, (from.0, to.1)], color, alpha);
+    /// All text, which SVG and PNG have only as shapes.
+    pub fn labels(&self) -> &[Label] {
+        &self.labels
     }
 
-    /// Draws a line through points.
-    pub fn line(&mut self, points: &[(f64, f64)], stroke: Stroke) {
-        self.shapes.push(Shape {
-            outline: Outline::through(points.iter().copied().map(fine)),
-            line: Some((stroke.width * FINENESS).round() as u32),
-            color: stroke.color,
-            alpha: stroke.alpha,
-        });
-    }
-
-    /// Draws a filled polygon.
-    pub fn area(&mut self, corners: &[(f64, f64)], color: Rgb, alpha: f64) {
-        let mut outline = Outline::through(corners.iter().copied().map(fine));
-        outline.close();
-        self.fill(outline, color, alpha);
-    }
-
-    /// Draws a horizontal dashed line.
-    pub fn dashes(&mut self, x: (f64, f64), y: f64, stroke: Stroke) {
-        const DASH: f64 = 9.0;
-        const PERIOD: f64 = 17.0;
-        let mut at = x.0;
-        while at < x.1 {
-            self.line(&[(at, y), ((at + DASH).min(x.1), y)], stroke);
-            at += PERIOD;
+    fn add(&mut self, outline: Outline, line: Option<u32>, color: BackendColor) -> Drawn {
+        let BackendColor { rgb, alpha } = color;
+        if alpha > 0.0 {
+            self.shapes.push(Shape {
+                outline,
+                line,
+                color: Rgb(rgb.0, rgb.1, rgb.2),
+                alpha,
+            });
         }
+        Ok(())
     }
 
-    /// Draws a filled circle.
-    pub fn dot(&mut self, at: (f64, f64), radius: f64, color: Rgb) {
-        let radius = (radius * FINENESS).round() as f32;
-        self.fill(Outline::circle(fine(at), radius), color, 1.0);
-    }
-
-    /// Draws a cross of a horizontal and a vertical line.
-    pub fn cross(&mut self, (x, y): (f64, f64), arm: f64, stroke: Stroke) {
-        self.line(&[(x - arm, y), (x + arm, y)], stroke);
-        self.line(&[(x, y - arm), (x, y + arm)], stroke);
-    }
-
-    /// Writes a line of text.
-    pub fn text(&mut self, at: (f64, f64), text: &str, text_style: TextStyle) {
-        let size = text_style.size * FINENESS;
-        let before = match text_style.anchor {
-            Anchor::Start => 0.0,
-            Anchor::Middle => 0.5,
-            Anchor::End => 1.0,
-        };
-        let left = at.0 * FINENESS - before * font::advance(text, size, text_style.bold);
-        // The middle of a text is half of the height of a small letter above its baseline.
-        let baseline = at.1 * FINENESS + size / 4.0;
-        let outline = font::write(text, (left, baseline), size, text_style.bold);
-        self.fill(outline, text_style.color, 1.0);
-    }
-
-    fn fill(&mut self, outline: Outline, color: Rgb, alpha: f64) {
-        self.shapes.push(Shape {
-            outline,
-            line: None,
-            color,
-            alpha,
-        });
+    fn closed(&mut self, outline: Outline, style: &impl BackendStyle, fill: bool) -> Drawn {
+        let line = (!fill).then(|| style.stroke_width());
+        self.add(outline, line, style.color())
     }
 }
 
-fn fine((x, y): (f64, f64)) -> Point {
-    // The conversion limits too large values to the type's range, and turns NaN into 0.
-    let whole = |at: f64| (at * FINENESS).round() as i32 as f32;
-    (whole(x), whole(y))
+type Drawn = Result<(), DrawingErrorKind<Infallible>>;
+
+impl DrawingBackend for &mut Canvas {
+    type ErrorType = Infallible;
+
+    fn get_size(&self) -> (u32, u32) {
+        ((WIDTH * FINENESS) as u32, (HEIGHT * FINENESS) as u32)
+    }
+
+    fn ensure_prepared(&mut self) -> Drawn {
+        Ok(())
+    }
+
+    fn present(&mut self) -> Drawn {
+        Ok(())
+    }
+
+    fn draw_pixel(&mut self, (x, y): BackendCoord, color: BackendColor) -> Drawn {
+        self.draw_rect((x, y), (x + 1, y + 1), &color, true)
+    }
+
+    fn draw_line<S: BackendStyle>(
+        &mut self,
+        from: BackendCoord,
+        to: BackendCoord,
+        style: &S,
+    ) -> Drawn {
+        self.draw_path([from, to], style)
+    }
+
+    fn draw_rect<S: BackendStyle>(
+        &mut self,
+        from: BackendCoord,
+        to: BackendCoord,
+        style: &S,
+        fill: bool,
+    ) -> Drawn {
+        let corners = [from, (to.0, from.1), to, (from.0, to.1)];
+        self.closed(polygon(corners), style, fill)
+    }
+
+    fn draw_path<S: BackendStyle, I: IntoIterator<Item = BackendCoord>>(
+        &mut self,
+        path: I,
+        style: &S,
+    ) -> Drawn {
+        let outline = Outline::through(path.into_iter().map(point));
+        self.add(outline, Some(style.stroke_width()), style.color())
+    }
+
+    fn draw_circle<S: BackendStyle>(
+        &mut self,
+        center: BackendCoord,
+        radius: u32,
+        style: &S,
+        fill: bool,
+    ) -> Drawn {
+        self.closed(Outline::circle(point(center), radius as f32), style, fill)
+    }
+
+    fn fill_polygon<S: BackendStyle, I: IntoIterator<Item = BackendCoord>>(
+        &mut self,
+        corners: I,
+        style: &S,
+    ) -> Drawn {
+        self.closed(polygon(corners), style, true)
+    }
+
+    /// Writes horizontally in the embedded font, whatever family and rotation the style has.
+    fn draw_text<S: BackendTextStyle>(
+        &mut self,
+        text: &str,
+        style: &S,
+        (x, y): BackendCoord,
+    ) -> Drawn {
+        if text.is_empty() {
+            return Ok(());
+        }
+        let (size, bold) = (style.size(), is_bold(style));
+        let wide = font::advance(text, size, bold);
+        let left = f64::from(x)
+            - match style.anchor().h_pos {
+                HPos::Left => 0.0,
+                HPos::Center => wide / 2.0,
+                HPos::Right => wide,
+            };
+        // The middle of a text is half of the height of a small letter above its baseline.
+        let baseline = f64::from(y)
+            + match style.anchor().v_pos {
+                VPos::Top => 0.75 * size,
+                VPos::Center => 0.25 * size,
+                VPos::Bottom => -0.25 * size,
+            };
+        let pixels = |from: f64, to: f64| (from / FINENESS, to / FINENESS);
+        self.labels.push(Label {
+            text: text.to_owned(),
+            across: pixels(left, left + wide),
+            down: pixels(baseline - ASCENT * size, baseline + DESCENT * size),
+        });
+        let outline = font::write(text, (left, baseline), size, bold);
+        self.add(outline, None, style.color())
+    }
+
+    fn estimate_text_size<S: BackendTextStyle>(
+        &self,
+        text: &str,
+        style: &S,
+    ) -> Result<(u32, u32), DrawingErrorKind<Infallible>> {
+        let wide = font::advance(text, style.size(), is_bold(style));
+        Ok((wide.ceil() as u32, style.size().ceil() as u32))
+    }
+}
+
+fn is_bold(style: &impl BackendTextStyle) -> bool {
+    matches!(style.style(), FontStyle::Bold)
+}
+
+fn polygon(corners: impl IntoIterator<Item = BackendCoord>) -> Outline {
+    let mut outline = Outline::through(corners.into_iter().map(point));
+    outline.close();
+    outline
+}
+
+fn point((x, y): BackendCoord) -> Point {
+    (x as f32, y as f32)
 }

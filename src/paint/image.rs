@@ -1,7 +1,7 @@
 //! Converts a drawing to SVG and PNG.
 
-use crate::canvas::{Canvas, FINENESS, Shape};
-use crate::{HEIGHT, WIDTH};
+use crate::canvas::{Canvas, Shape};
+use crate::{FINENESS, HEIGHT, WIDTH};
 use std::fmt::Write as _;
 use tiny_skia::{Color, FillRule, LineCap, LineJoin, Paint, Pixmap, Stroke, Transform};
 

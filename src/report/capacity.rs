@@ -3,7 +3,7 @@
 mod page;
 
 pub use page::capacity_page;
-pub(crate) use page::{answer, imprecision, objective_text, runs};
+pub(crate) use page::{answer, imprecision, misses_at_any_load, objective_text, runs};
 
 use crate::chart::Chart;
 use crate::columns::{Cells, DataTable};

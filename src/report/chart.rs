@@ -1,8 +1,9 @@
 //! Charts: of a run, a sweep, a comparison, a capacity and a stability.
 //!
-//! Each file here describes one chart as plain data, a [`Picture`]. Two painters draw it: `slide` as SVG and
-//! PNG, `html` as a part of a page. A new chart is a file that gives a `Picture`, and a line in a list below.
+//! Each file here describes one chart as plain data, a [`Picture`]. Two painters draw it: `slide` with
+//! plotters as SVG and PNG, `html` as a part of a page. A new chart is a file that gives a `Picture`, and a line in a list below.
 
+mod alarm;
 mod anatomy;
 pub(crate) mod availability;
 mod capacity;
@@ -16,7 +17,7 @@ pub(crate) mod picture;
 pub(crate) mod plot;
 pub(crate) mod queues;
 mod retries;
-mod scale;
+mod round;
 pub(crate) mod slide;
 mod stability;
 mod sweep;
@@ -92,7 +93,12 @@ impl Chart {
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
 pub fn all(record: &RunRecord) -> Result<Vec<Chart>, Error> {
-    of_run(record).iter().map(slide::draw).collect()
+    let alarm = alarm::of_run(record);
+    let pictures = of_run(record);
+    pictures
+        .iter()
+        .map(|one| slide::draw(one, &alarm))
+        .collect()
 }
 
 /// The chart of a comparison, `differences`: each difference with its interval.
@@ -100,7 +106,7 @@ pub fn all(record: &RunRecord) -> Result<Vec<Chart>, Error> {
 /// # Errors
 /// When it cannot be drawn, which is a defect of this crate.
 pub fn differences(record: &Comparison) -> Result<Chart, Error> {
-    slide::draw(&of_comparison(record))
+    slide::draw(&of_comparison(record), &alarm::of_comparison(record))
 }
 
 /// The charts of a capacity, `latency_load` and `availability_load`.
@@ -108,7 +114,12 @@ pub fn differences(record: &Comparison) -> Result<Chart, Error> {
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
 pub fn capacity(record: &Capacity) -> Result<Vec<Chart>, Error> {
-    of_capacity(record).iter().map(slide::draw).collect()
+    let alarm = alarm::of_capacity(record);
+    let pictures = of_capacity(record);
+    pictures
+        .iter()
+        .map(|one| slide::draw(one, &alarm))
+        .collect()
 }
 
 /// The map of a stability, `stability`.
@@ -116,7 +127,7 @@ pub fn capacity(record: &Capacity) -> Result<Vec<Chart>, Error> {
 /// # Errors
 /// When it cannot be drawn, which is a defect of this crate.
 pub fn stability(record: &Stability) -> Result<Chart, Error> {
-    slide::draw(&of_stability(record))
+    slide::draw(&of_stability(record), "")
 }
 
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics
@@ -126,7 +137,11 @@ pub fn stability(record: &Stability) -> Result<Chart, Error> {
 /// When one cannot be drawn, which is a defect of this crate.
 pub fn sweep(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error> {
     let pictures = of_sweep(outline, record, SLIDES);
-    pictures.par_iter().map(slide::draw).collect()
+    let alarm = alarm::of_sweep(record);
+    pictures
+        .par_iter()
+        .map(|one| slide::draw(one, &alarm))
+        .collect()
 }
 
 /// The metrics of a sweep that have slides; pages have room for more.

@@ -20,6 +20,8 @@ const INDENT: usize = 2;
 pub(crate) struct Table<R> {
     rows: Vec<R>,
     grid: Grid,
+    /// Names are not shortened below this width to make the table fit.
+    least_name: usize,
 }
 
 #[derive(Clone, Default)]
@@ -55,13 +57,26 @@ impl<R: Copy> Table<R> {
     /// A table without columns.
     pub(crate) fn of(rows: impl IntoIterator<Item = R>) -> Self {
         let (rows, grid) = (rows.into_iter().collect(), Grid::default());
-        Self { rows, grid }.notes(|_| None)
+        Self {
+            rows,
+            grid,
+            least_name: LEAST_NAME,
+        }
+        .notes(|_| None)
     }
 
     pub(crate) fn column<C: Into<Cell>>(mut self, heading: &str, cell: impl Fn(R) -> C) -> Self {
         let cells = self.rows.iter().map(|row| cell(*row).into()).collect();
         self.grid.columns.push((heading.to_owned(), cells));
         self
+    }
+
+    /// The same table, which fits only if its names do.
+    pub(crate) fn with_whole_names(self) -> Self {
+        Self {
+            least_name: usize::MAX,
+            ..self
+        }
     }
 
     /// Sets the remarks below each row.
@@ -100,7 +115,7 @@ impl<R: Copy> Table<R> {
 
     /// Whether the table fits if names are shortened as far as possible.
     pub(crate) fn fits(&self, style: &Style) -> bool {
-        self.fits_with(LEAST_NAME, style)
+        self.fits_with(self.least_name, style)
     }
 
     /// Whether the table fits if names are shortened to this width.

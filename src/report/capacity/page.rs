@@ -6,8 +6,8 @@ use crate::page::Page;
 use crate::style::{Tone, verdict_mark};
 use crate::table::Table;
 use crate::units::{
-    availability, bound, load, load_between, load_so_far, milliseconds, objective_name, percent,
-    seconds, three_digits,
+    availability, bound, figure, joined, load, load_between, load_so_far, milliseconds,
+    objective_name, percent, seconds, three_digits,
 };
 use study::Unit;
 use study::capacity::{Bottleneck, Capacity, Case, Outcome, Resource};
@@ -52,7 +52,7 @@ pub fn capacity_page(record: &Capacity, style: &Style) -> String {
         page.warnings(&record.stopped);
         page.warnings(warnings.iter().take(MOST_WARNINGS));
         page.more(warnings.len(), MOST_WARNINGS, "warnings in capacity.json");
-        for case in &record.cases {
+        for case in record.cases.iter().filter(|case| !misses_at_any_load(case)) {
             match case.without.as_str() {
                 "" => page.heading("Latency against load"),
                 lost => page.heading(&format!("Latency against load without {lost}")),
@@ -95,9 +95,66 @@ pub(crate) fn answer(record: &Capacity, case: &Case) -> ((Tone, String), Vec<Str
         let load = load_between(knee.value, knee.low, knee.high);
         format!("knee at {load}: beyond it latency rises faster than throughput")
     });
-    let causes = [limits, degraded, busiest.map(bottleneck), lost, unaware];
-    let details = causes.into_iter().chain([left, headroom, knee]);
+    let causes = [
+        limits,
+        shortfall(record, case),
+        degraded,
+        busiest.map(bottleneck),
+        lost,
+        unaware,
+    ];
+    let details = causes
+        .into_iter()
+        .chain([remedy(case), left, headroom, knee]);
     (headline(record, case), details.flatten().collect())
+}
+
+/// Whether even the lowest load misses an objective. The latencies of such a system say nothing.
+pub(crate) fn misses_at_any_load(case: &Case) -> bool {
+    let lowest = case.loads.first();
+    case.outcome == Outcome::Below && lowest.is_some_and(|point| point.verdict == Verdict::Missed)
+}
+
+/// How far such a system is from its worst objective: `availability is 44.4 % at 0.8333/s, and 0.59 % at 790/s`.
+fn shortfall(record: &Capacity, case: &Case) -> Option<String> {
+    let lowest = case.loads.first().filter(|_| misses_at_any_load(case))?;
+    if let Some(reason) = &lowest.cut {
+        return Some(reason.clone());
+    }
+    let limit = case.limits.first()?;
+    let at = record.objectives.iter().position(|known| known == limit)?;
+    let mut values = case.loads.iter().filter_map(|point| {
+        let value = figure(
+            point.objectives.get(at)?.value.mean?,
+            limit.unit,
+            Some(limit.target),
+        );
+        Some(format!("{value} at {}", load(point.load)))
+    });
+    let ends = [values.next()?, values.next_back().unwrap_or_default()];
+    Some(format!(
+        "{} is {}",
+        measured(record, limit),
+        joined(&ends, ", and ")
+    ))
+}
+
+/// What to change if no load meets the objectives.
+fn remedy(case: &Case) -> Option<String> {
+    let text = match (quoted(&case.lost), case.unaware.is_empty()) {
+        _ if !misses_at_any_load(case) => return None,
+        (Some(names), _) if case.without.contains("service:") => {
+            format!("to survive this, callers need a `fallback` for {names}")
+        }
+        (Some(names), _) => format!(
+            "to survive this, give {names} more `instances`, in other `zones`, or its callers a `fallback`"
+        ),
+        (None, false) => "to survive this, give these services a `discovery` with a `health_check`, or their callers a \
+                          `retry`".to_owned(),
+        (None, true) => "less load does not help: `stormglass run` shows what fails or is slow, and `--calm` leaves out \
+                         the model's faults".to_owned(),
+    };
+    Some(text)
 }
 
 fn headline(record: &Capacity, case: &Case) -> (Tone, String) {
@@ -216,7 +273,19 @@ fn curve(record: &Capacity, case: &Case, page: &mut Page) {
         .filter(|(_, objective)| !(is_own(objective) && usual.contains(&&*objective.objective)))
         .map(|(at, objective)| (at, measured(record, objective), objective.unit))
         .collect();
-    let mut optional = vec!["runs", "p50", "available", "degraded"];
+    let is_limit =
+        |name: &str| (case.limits.iter()).any(|limit| is_own(limit) && limit.objective == name);
+    let optional = [
+        ("p50", "latency.p50"),
+        ("available", "availability"),
+        ("degraded", "degraded"),
+    ];
+    let optional = optional.into_iter().filter(|(_, name)| !is_limit(name));
+    let mut optional = Vec::from_iter(
+        ["runs"]
+            .into_iter()
+            .chain(optional.map(|(heading, _)| heading)),
+    );
     for (at, heading, unit) in limits.iter().take(MOST_COLUMNS) {
         optional.push(heading);
         table = table.column(heading, |point| match (point.objectives.get(*at)?, unit) {

@@ -1,5 +1,8 @@
 use super::{capacity_files, capacity_page};
 use crate::Style;
+use crate::chart::picture::Body;
+use crate::chart::plot::Plot;
+use crate::chart::slide::tests::says;
 use study::Unit;
 use study::capacity::{
     Bottleneck, Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome, Resource,
@@ -306,4 +309,132 @@ fn charts_mark_the_load_of_today() {
     let marks = page.matches("<span data-x=\"30\"").count();
     assert_eq!(marks, 2, "latency and availability");
     assert!(page.contains(">today 30/s</span>"));
+}
+
+/// Without its zone, the system fails from 56 % to 99 % of its requests, and answers the others quickly.
+fn without_a_zone() -> Capacity {
+    let mut record = record();
+    let available = Objective {
+        objective: "availability".into(),
+        target: 0.99,
+        unit: Unit::Ratio,
+        ..objective()
+    };
+    record.objectives.push(available.clone());
+    let case = &mut record.cases[1];
+    (case.without, case.outcome) = ("zone:a".into(), Outcome::Below);
+    (case.capacity, case.low, case.high) = (None, None, Some(5.0));
+    (case.headroom, case.left, case.knee) = (None, None, None);
+    (case.limits, case.lost) = (vec![available], vec!["db".into()]);
+    for (number, point) in case.loads.iter_mut().enumerate() {
+        *point = LoadRecord {
+            load: point.load,
+            verdict: Verdict::Missed,
+            ..at(10.0)
+        };
+        point.availability = estimate(if number == 0 { 0.44 } else { 0.01 }, 0.0);
+        point.objectives.push(ObjectiveAtLoad {
+            value: point.availability,
+            verdict: Verdict::Missed,
+        });
+    }
+    record
+}
+
+fn plots(record: &Capacity, chart: usize) -> Vec<Plot> {
+    match crate::chart::of_capacity(record).remove(chart).body {
+        Body::Column(plots) => plots,
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_system_that_answers_nothing_has_a_reason_and_a_remedy_but_no_table() {
+    let page = capacity_page(&without_a_zone(), &Style::default()).replace("\n      ", " ");
+    for says in [
+        "availability is 44 % at 5/s, and 1 % at 70/s",
+        "no instance of `db` is left",
+        "give `db` more `instances`, in other `zones`",
+    ] {
+        assert!(page.contains(says), "no {says:?} in\n{page}");
+    }
+    assert_eq!(page.matches("Latency against load").count(), 1, "{page}");
+}
+
+#[test]
+fn loads_that_miss_any_objective_look_missed() {
+    let record = without_a_zone();
+    for chart in [0, 1] {
+        let curves = &plots(&record, chart)[0].curves;
+        // p99 is 154 ms at 70.1/s, which is unclear, and 230 ms at 80/s.
+        assert_eq!(curves[0].missed, [[false; 9].as_slice(), &[true]].concat());
+        assert_eq!(curves[1].missed, [true; 12]);
+    }
+    let latency = &crate::chart::of_capacity(&record)[0];
+    for text in [
+        "misses an objective",
+        "without zone:a: up to 99 % fail",
+        "no capacity without zone:a",
+    ] {
+        assert!(says(latency, text), "{text}");
+    }
+    let page = crate::html(
+        &study::folder::SavedResult::Capacity(Box::new(record)),
+        &crate::About::default(),
+    );
+    assert_eq!(page.matches("<path class=\"missed\"").count(), 4);
+}
+
+#[test]
+fn the_figure_that_limits_the_load_is_drawn() {
+    let limited_by = |limit: Objective| {
+        let mut record = record();
+        record.objectives.insert(0, limit.clone());
+        for case in &mut record.cases {
+            case.limits = vec![limit.clone()];
+            for point in &mut case.loads {
+                point.objectives.insert(
+                    0,
+                    ObjectiveAtLoad {
+                        value: estimate(0.25, 0.0),
+                        verdict: point.verdict,
+                    },
+                );
+            }
+        }
+        let mut plots = plots(&record, usize::from(limit.unit == Unit::Ratio));
+        assert_eq!(plots.len(), 1);
+        let plot = plots.remove(0);
+        assert_eq!(
+            Vec::from_iter(plot.rules.iter().map(|rule| rule.y)),
+            [limit.target]
+        );
+        (plot.title, plot.curves[0].y[0])
+    };
+    let of = |workload: &str, name: &str, target, unit| Objective {
+        objective: name.into(),
+        workload: workload.into(),
+        target,
+        unit,
+        period_s: None,
+    };
+    // The median of M/M/1 at 10/s of 100/s.
+    let (_, p50) = limited_by(of("users", "latency.p50", 20.0, Unit::Milliseconds));
+    assert!((p50 - 1000.0 / 90.0 * 2f64.ln()).abs() < 1e-9, "{p50}");
+    for (limit, title) in [
+        (
+            of("queues.jobs", "delay.p99", 20.0, Unit::Milliseconds),
+            "Delay of queues.jobs",
+        ),
+        (
+            of("robots", "availability", 0.99, Unit::Ratio),
+            "Availability of robots",
+        ),
+        (
+            of("users", "degraded", 0.01, Unit::Ratio),
+            "Degraded answers of users",
+        ),
+    ] {
+        assert_eq!(limited_by(limit), (format!("{title} against load"), 0.25));
+    }
 }

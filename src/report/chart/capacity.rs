@@ -1,90 +1,197 @@
-//! Latency and availability against load: the curve rises steeply where the system reaches its limit. Shows the
-//! objectives, the loads that miss them, and today's load.
+//! Latency and availability against load: the curve rises steeply where the system reaches its limit. Shows the figures
+//! that limit the load with their objectives, the loads that miss any objective, and today's load.
 
 use super::picture::{Body, Picture};
+use super::plot::axis::{extent, plottable};
 use super::plot::{
-    Axis, Band, Color, Curve, CurveKind, Measure, Plot, Rule, Shade, ValueFormat, measure, values,
+    Axis, Band, Color, Curve, CurveKind, FAILING, Plot, Rule, Shade, ValueFormat, measure, values,
 };
+use super::round::round_log_range;
+use crate::capacity::misses_at_any_load;
 use crate::units;
+use study::Unit;
 use study::capacity::{Bounded, Capacity, Case, LoadRecord, Outcome};
+use study::objectives::Objective;
 use study::record::Estimate;
 
 /// Loads above this multiple of the capacity are left out.
 const SHOWN: f64 = 1.25;
+/// The largest number of figures in a chart, each in a plot of its own.
+const MOST_FIGURES: usize = 2;
+/// Latency gets a log scale if it rises to this multiple of its objective, so that the crossing stays visible.
+const FAR_BEYOND: f64 = 8.0;
+
+/// What a plot shows: `latency.p99` of `shoppers`.
+#[derive(Clone, Copy, PartialEq)]
+struct Figure<'a> {
+    workload: &'a str,
+    name: &'a str,
+}
 
 /// Latency and availability.
 pub(crate) fn pictures(record: &Capacity) -> Vec<Picture> {
-    let quantiles = match record.cases.len() {
-        0 | 1 => "p99 and p50",
-        _ => "p99",
-    };
-    let pictures = [
-        ("latency_load", quantiles, of_latency(record)),
-        (
-            "availability_load",
-            "succeeded ÷ ended",
-            of_availability(record),
-        ),
-    ];
-    let pictures = pictures.map(|(name, what, plot)| Picture {
+    let picture = |name, plots: Vec<Plot>| Picture {
         name,
         of: None,
-        title: plot.title.clone(),
-        about: format!("{what} · ribbons: 95 % intervals · shaded: interval of the capacity"),
+        title: plots[0].title.clone(),
+        about: "ribbons: 95 % intervals · shaded: interval of the capacity".to_owned(),
         source: record.model.clone(),
-        body: Body::Column(vec![plot]),
-    });
-    pictures.into()
+        body: Body::Column(plots),
+    };
+    let times = limiting(record, Unit::Milliseconds, "latency.p99").into_iter();
+    let shares = limiting(record, Unit::Ratio, "availability").into_iter();
+    vec![
+        picture(
+            "latency_load",
+            times.map(|figure| of_time(record, figure)).collect(),
+        ),
+        picture(
+            "availability_load",
+            shares.map(|figure| of_share(record, figure)).collect(),
+        ),
+    ]
 }
 
-fn of_latency(record: &Capacity) -> Plot {
-    let mut curves = Vec::new();
-    let mut knees = Vec::new();
-    let alone = record.cases.len() == 1;
-    for (case, color) in colored(record) {
-        let color = if alone { measure::P99.color } else { color };
-        let p99 = curve(record, case, (measure::P99, color), |point| {
-            point.latency_ms.p99
+/// The figures in this unit that limit the load, that of the complete system first. If none does, the usual one.
+fn limiting<'a>(record: &'a Capacity, unit: Unit, usual: &'a str) -> Vec<Figure<'a>> {
+    let mut figures = Vec::new();
+    for case in &record.cases {
+        let worst = case.limits.iter().find(|limit| limit.unit == unit);
+        figures.extend(
+            worst
+                .map(Figure::of)
+                .filter(|figure| !figures.contains(figure)),
+        );
+    }
+    figures.truncate(MOST_FIGURES);
+    if figures.is_empty() {
+        figures.push(Figure {
+            workload: &record.workload,
+            name: usual,
         });
-        knees.extend(case.knee.and_then(|knee| cross(&p99, knee)));
-        if alone {
-            let look = (measure::P50, measure::P50.color);
-            curves.push(curve(record, case, look, |point| point.latency_ms.p50));
+    }
+    figures
+}
+
+impl<'a> Figure<'a> {
+    fn of(objective: &'a Objective) -> Self {
+        Self {
+            workload: &objective.workload,
+            name: &objective.objective,
         }
-        curves.push(p99);
+    }
+
+    fn at(self, record: &Capacity, point: &LoadRecord) -> Estimate {
+        match (self.workload == record.workload, self.name) {
+            (true, "latency.p50") => point.latency_ms.p50,
+            (true, "latency.p99") => point.latency_ms.p99,
+            (true, "availability") => point.availability,
+            _ => {
+                let mut all = record.objectives.iter().zip(&point.objectives);
+                let found = all.find(|(objective, _)| Figure::of(objective) == self);
+                found.map(|(_, found)| found.value).unwrap_or_default()
+            }
+        }
+    }
+
+    /// The line of its objective, if it has one.
+    fn rule(self, record: &Capacity) -> Option<Rule> {
+        let mut objectives = record.objectives.iter();
+        let own = objectives.find(|objective| Figure::of(objective) == self)?;
+        Some(Rule::of(self.name, own.target))
+    }
+}
+
+fn of_time(record: &Capacity, figure: Figure<'_>) -> Plot {
+    let (mut curves, mut knees) = (Vec::new(), Vec::new());
+    let mut rules = Vec::from_iter(figure.rule(record));
+    let target = rules.first().map_or(f64::INFINITY, |rule| rule.y);
+    let what = units::objective_name(figure.name);
+    for (case, color) in colored(record) {
+        let line = curve(record, case, (&what, color), |point| {
+            figure.at(record, point)
+        });
+        knees.extend(case.knee.and_then(|knee| cross(&line, knee)));
+        let name = line.name.clone() + &failing(case).unwrap_or_default();
+        curves.push(Curve { name, ..line });
+    }
+    // A single system leaves room for its other usual percentile.
+    if let ([case], true) = (&record.cases[..], figure.workload == record.workload) {
+        let (name, label) = match figure.name {
+            "latency.p50" => ("latency.p99", "p99"),
+            _ => ("latency.p50", "p50"),
+        };
+        let other = Figure { name, ..figure };
+        let line = curve(record, case, (label, measure::P50.color), |point| {
+            other.at(record, point)
+        });
+        curves.insert(
+            0,
+            Curve {
+                kind: CurveKind::Line,
+                ..line
+            },
+        );
+        rules.extend(other.rule(record));
     }
     curves.extend(knees);
-    let rules = rules(record, "latency.");
-    let y = Axis::of_latencies(values(&curves).chain(rules.iter().map(|rule| rule.y)));
-    plot(record, "Latency", y, curves, rules)
+    let all = values(&curves).chain(rules.iter().map(|rule| rule.y));
+    let (low, high) = extent(all.filter(|ms| ms.is_finite() && *ms > 0.0).map(plottable));
+    let y = if high > FAR_BEYOND * target {
+        let (low, high) = round_log_range(low, high);
+        Axis::log(ValueFormat::Milliseconds, low, high)
+    } else {
+        Axis::of_latencies([low, high].into_iter())
+    };
+    let is_delay = figure.name.starts_with("delay.");
+    let (title, of) = if is_delay {
+        ("Delay", "")
+    } else {
+        ("Latency", " of successes")
+    };
+    let scale = if y.log { ", log scale" } else { "" };
+    let y = y.named(format!("{what}{of}{scale}"));
+    plot(record, (title, figure), y, curves, rules)
 }
 
-fn of_availability(record: &Capacity) -> Plot {
-    let what = measure::AVAILABILITY;
-    let mut curves: Vec<Curve> = colored(record)
-        .map(|(case, color)| curve(record, case, (what, color), |point| point.availability))
-        .collect();
+/// `: up to 99 % fail`, if many requests fail at every load. The latency is only that of the others.
+fn failing(case: &Case) -> Option<String> {
+    let shares = case
+        .loads
+        .iter()
+        .filter_map(|point| point.availability.mean);
+    let (least, most) = extent(shares.map(|available| 1.0 - available));
+    (least > FAILING && least <= most).then(|| format!(": up to {:.0} % fail", 100.0 * most))
+}
+
+fn of_share(record: &Capacity, figure: Figure<'_>) -> Plot {
+    let is_availability = figure.name == "availability";
+    let mut curves = Vec::from_iter(colored(record).map(|(case, color)| {
+        curve(record, case, (figure.name, color), |point| {
+            figure.at(record, point)
+        })
+    }));
     let is_degraded = |point: &LoadRecord| point.degraded.mean.is_some_and(|share| share > 0.0);
     if let [case] = &record.cases[..]
+        && is_availability
+        && figure.workload == record.workload
         && case.loads.iter().any(is_degraded)
     {
-        let look = (measure::IN_FULL, measure::IN_FULL.color);
+        let look = (measure::IN_FULL.name, measure::IN_FULL.color);
         curves.push(curve(record, case, look, |point| Estimate {
             mean: (point.availability.mean.zip(point.degraded.mean)).map(|(all, part)| all - part),
             ..Estimate::default()
         }));
     }
-    let rules = rules(record, "availability");
-    let y = Axis::of_availability(values(&curves).chain(rules.iter().map(|rule| rule.y)));
-    plot(record, "Availability", y, curves, rules)
-}
-
-/// The objectives of the workload whose names begin like this.
-fn rules(record: &Capacity, prefix: &str) -> Vec<Rule> {
-    let objectives = record.objectives.iter();
-    let own =
-        objectives.filter(|g| g.workload == record.workload && g.objective.starts_with(prefix));
-    own.map(|g| Rule::of(&g.objective, g.target)).collect()
+    let rules = Vec::from_iter(figure.rule(record));
+    let all = values(&curves).chain(rules.iter().map(|rule| rule.y));
+    let (title, y) = if is_availability {
+        ("Availability", Axis::of_availability(all))
+    } else {
+        let y = Axis::from_zero(ValueFormat::Share, all);
+        ("Degraded answers", y.named("degraded answers"))
+    };
+    plot(record, (title, figure), y, curves, rules)
 }
 
 /// Each case has its colour in both charts.
@@ -94,33 +201,31 @@ fn colored(record: &Capacity) -> impl Iterator<Item = (&Case, Color)> {
 }
 
 /// `full system`, `without node:a-1`.
-fn name(case: &Case) -> String {
+pub(super) fn name(case: &Case) -> String {
     match case.without.as_str() {
         "" => "full system".to_owned(),
         lost => format!("without {lost}"),
     }
 }
 
+/// The curve of a case. It is named by `what` it shows if there is no other case.
 fn curve(
     record: &Capacity,
     case: &Case,
-    (what, color): (Measure, Color),
+    (what, color): (&str, Color),
     of: impl Fn(&LoadRecord) -> Estimate,
 ) -> Curve {
     // Above its own capacity a curve is very steep, and crosses the labels of the others.
     let far = case.capacity.map_or(farthest(record), |load| load * SHOWN);
-    let shown: Vec<&LoadRecord> = case
-        .loads
-        .iter()
-        .filter(|point| point.load <= far)
-        .collect();
-    let estimates = Vec::from_iter(shown.iter().map(|point| of(point)));
+    let shown = || case.loads.iter().filter(|point| point.load <= far);
+    let estimates = Vec::from_iter(shown().map(of));
     let name = match record.cases.len() {
-        1 => what.name.to_owned(),
+        1 => what.to_owned(),
         _ => name(case),
     };
-    let loads = shown.iter().map(|point| point.load).collect();
-    Curve::of_estimates(name, color, CurveKind::Strong, &estimates).at(loads)
+    Curve::of_estimates(name, color, CurveKind::Strong, &estimates)
+        .at(shown().map(|point| point.load).collect())
+        .judged(shown().map(|point| Some(point.verdict)))
 }
 
 /// A mark on the curve where latency begins to rise faster than throughput; `None` if the curve does not reach
@@ -151,7 +256,13 @@ fn farthest(record: &Capacity) -> f64 {
 }
 
 /// A plot with today's load and each capacity marked.
-fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<Rule>) -> Plot {
+fn plot(
+    record: &Capacity,
+    (what, figure): (&str, Figure<'_>),
+    y: Axis,
+    curves: Vec<Curve>,
+    rules: Vec<Rule>,
+) -> Plot {
     let line = |label: String, load: f64, color| Band {
         label,
         from: load,
@@ -169,19 +280,35 @@ fn plot(record: &Capacity, what: &str, y: Axis, curves: Vec<Curve>, rules: Vec<R
                 what: Shade::Interval(color),
             });
         }
-        bands.extend(case.capacity.map(|capacity| {
-            let name = match record.cases.len() {
-                1 => "capacity".to_owned(),
-                _ => name(case),
+        let name = match record.cases.len() {
+            1 => "capacity".to_owned(),
+            _ => name(case),
+        };
+        if let Some(capacity) = case.capacity {
+            bands.push(line(
+                format!("{name} {}", units::load(capacity)),
+                capacity,
+                color,
+            ));
+        } else if misses_at_any_load(case) {
+            let label = match case.without.as_str() {
+                "" => "no capacity".to_owned(),
+                _ => format!("no capacity {name}"),
             };
-            line(format!("{name} {}", units::load(capacity)), capacity, color)
-        }));
+            bands.push(line(label, 0.0, color));
+        }
     }
     let loads = curves.iter().flat_map(|curve| curve.x.iter().flatten());
     let most = loads.copied().chain(bands.iter().map(|band| band.to));
     let x = Axis::from_zero(ValueFormat::Rate, most);
     let x = x.named(format!("load of {}", record.grown()));
-    let title = format!("{what} of {} against load", record.workload);
+    let title = format!("{what} of {} against load", figure.workload);
+    let y = if figure.workload == record.workload {
+        y
+    } else {
+        let name = format!("{}: {}", figure.workload, y.name);
+        y.named(name)
+    };
     Plot {
         group: "load",
         bands,

@@ -4,12 +4,9 @@
 use super::graph::{Graph, crossings};
 use super::over_time::{self, per_window, total};
 use super::picture::{Body, Group, Picture, Strips};
-use super::plot::{Axis, Band, Curve, CurveKind, Plot, Shade, highest, measure};
+use super::plot::{Axis, Band, Curve, CurveKind, FAILING, Plot, Shade, highest, measure};
 use crate::units::seconds;
 use study::record::{RunRecord, Series};
-
-/// A part is failing when more than this share of its calls does.
-const THRESHOLD: f64 = 0.05;
 
 /// A service or workload that failed.
 struct Row<'a> {
@@ -113,7 +110,7 @@ fn rows<'a>(graph: &'a Graph<'_>) -> Vec<Row<'a>> {
         part: number,
         name: part.name,
         failing: &part.failing,
-        spans: crossings(&part.failing, THRESHOLD, (part.failing.len() / 100).max(2)),
+        spans: crossings(&part.failing, FAILING, (part.failing.len() / 100).max(2)),
     });
     let mut rows: Vec<Row<'a>> = parts.filter(|row| !row.spans.is_empty()).collect();
     rows.sort_by_key(|row| (graph.parts[row.part].depth, row.spans[0].0));

@@ -1,10 +1,9 @@
 //! The differences of a comparison, with their intervals. Each metric has its own scale, as milliseconds and
-//! percentage points cannot share one.
+//! percentage points cannot share one; zero is in the middle of each.
 
 use super::picture::{Body, Column, Interval, Intervals, Picture};
 use super::plot::{Axis, Color, measure};
-use super::scale::{decimals, multiples, round_step};
-use crate::chart::plot::axis::extent;
+use super::round::{decimals, multiples, round_step};
 use crate::compare::sentences::{Amount, is_doubtful, metric, scale, several};
 use study::Unit;
 use study::compare::{Comparison, Difference, Verdict};
@@ -36,6 +35,7 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         Column {
             name: metric(name, several),
             axis: axis(&differences),
+            target: None,
             cells: differences
                 .into_iter()
                 .map(|d| interval(record, d?))
@@ -46,6 +46,7 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         true => ", grey: only by degraded or missing answers",
         false => "",
     };
+    let verdicts = record.settings.iter().skip(1);
     Picture {
         name: "differences",
         of: None,
@@ -54,6 +55,9 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         source: String::new(),
         body: Body::Intervals(Intervals {
             rows: rest.iter().map(|name| (*name).to_owned()).collect(),
+            verdicts: verdicts
+                .map(|setting| Some(setting.objectives.as_ref()?.verdict))
+                .collect(),
             columns: columns.collect(),
         }),
     }
@@ -77,17 +81,18 @@ fn interval(record: &Comparison, d: &Difference) -> Option<Interval> {
     })
 }
 
-/// An axis that includes zero and all intervals, with marks in the unit of the difference.
+/// An axis with zero in its middle that includes all intervals, with marks in the unit of the difference.
 fn axis(differences: &[Option<&Difference>]) -> Axis {
     let known = || differences.iter().flatten();
     let ends = known().flat_map(|d| [d.mean, d.low, d.high]).flatten();
     let ends = ends.filter(|end| end.is_finite());
-    let (low, high) = extent(ends.chain([0.0]));
+    let far = ends.fold(0.0, |far: f64, end| far.max(end.abs()));
     let unit = known().next().map_or(Unit::Count, |d| d.unit);
-    let (factor, unit_name) = scale(unit, high.max(-low));
-    let span = if high > low { high - low } else { 1.0 / factor };
-    let (low, high) = (low - 0.06 * span, high + 0.06 * span);
-    let step = round_step(span * factor, 4.0);
+    let (factor, unit_name) = scale(unit, far);
+    let far = if far > 0.0 { far } else { 1.0 / factor };
+    let (low, high) = (-1.08 * far, 1.08 * far);
+    // At least one mark on each side, and at most three.
+    let step = round_step(far * factor, 2.8);
     let places = decimals(step);
     let ticks = multiples(low * factor, high * factor, step).into_iter();
     let ticks = ticks.map(|tick| match tick {

@@ -1,16 +1,22 @@
 //! Latency over time.
 
+use super::graph::crossings;
 use super::over_time::{self, per_window};
 use super::picture::Picture;
-use super::plot::{Axis, Curve, CurveKind, Measure, Plot, Rule, measure, values};
+use super::plot::{
+    Axis, Band, Curve, CurveKind, FAILING, Measure, Plot, Rule, Shade, highest, measure, values,
+};
 use super::traffic;
 use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
+use crate::availability::by_window;
 use study::record::{RunRecord, WorkloadSeries};
 
 /// With more workloads than this, medians are left out: they would cover the tails.
 const MOST_MEDIANS: usize = 3;
 /// With fewer replications than this, intervals are left out: they would cover the curves.
 const FEW: u32 = 4;
+/// More times of failure than this share one label.
+const FEW_SPANS: usize = 3;
 
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let workloads = colored_workloads(record);
@@ -38,11 +44,37 @@ pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plo
     let rules = objectives(record, workloads);
     let y = Axis::of_latencies(values(&curves).chain(rules.iter().map(|rule| rule.y)));
     let title = format!("Latency {}", title_suffix(workloads));
+    let mut plot = over_time::plot(&record.series, title, y, curves);
+    plot.bands.extend(failing(record, workloads));
     Plot {
         about,
         rules,
-        ..over_time::plot(&record.series, title, y, curves)
+        ..plot
     }
+}
+
+/// The times at which the curves leave out many requests, as those that fail have no latency.
+fn failing(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Vec<Band> {
+    // By window, of the workload that fails most.
+    let mut shares: Vec<f64> = vec![0.0; over_time::windows(&record.series)];
+    for colored in workloads {
+        for (share, available) in shares.iter_mut().zip(by_window(colored.series)) {
+            *share = share.max(1.0 - available);
+        }
+    }
+    let spans = crossings(&shares, FAILING, (shares.len() / 100).max(2));
+    let label = |shares: &[f64]| format!("up to {:.0} % fail", 100.0 * highest(shares));
+    let bands = spans.iter().map(|&(from, to)| Band {
+        label: label(if spans.len() <= FEW_SPANS {
+            &shares[from..to]
+        } else {
+            &shares
+        }),
+        from: from as f64 * record.series.window_s,
+        to: to as f64 * record.series.window_s,
+        what: Shade::Failing,
+    });
+    bands.collect()
 }
 
 fn percentiles(record: &RunRecord, series: &WorkloadSeries) -> Vec<Curve> {

@@ -3,6 +3,7 @@
 
 use super::plot::{Axis, Color, Plot};
 use paint::color::Rgb;
+use study::objectives::Verdict;
 
 /// A chart.
 #[derive(Clone, PartialEq, Debug)]
@@ -79,6 +80,17 @@ pub(crate) struct Maps {
     pub(crate) key: Option<Axis>,
 }
 
+impl Maps {
+    /// The cells of all maps.
+    pub(crate) fn cells(&self) -> impl Iterator<Item = &Cell> {
+        self.maps
+            .iter()
+            .flat_map(|map| &map.cells)
+            .flatten()
+            .flatten()
+    }
+}
+
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Map {
     /// Its difference from the other maps; empty if there is only one.
@@ -95,12 +107,16 @@ pub(crate) struct Cell {
     /// A second line, shown if there is room.
     pub(crate) more: String,
     pub(crate) color: Rgb,
+    /// Whether its setting misses any objective.
+    pub(crate) is_missed: bool,
 }
 
 /// Means with their intervals. Each column has a scale of its own.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Intervals {
     pub(crate) rows: Vec<String>,
+    /// By row: whether the setting meets its objectives; `None` if it has none.
+    pub(crate) verdicts: Vec<Option<Verdict>>,
     pub(crate) columns: Vec<Column>,
 }
 
@@ -108,6 +124,8 @@ pub(crate) struct Intervals {
 pub(crate) struct Column {
     pub(crate) name: String,
     pub(crate) axis: Axis,
+    /// The objective of the metric, if all rows have the same.
+    pub(crate) target: Option<f64>,
     /// By row; `None` if nothing was measured.
     pub(crate) cells: Vec<Option<Interval>>,
 }

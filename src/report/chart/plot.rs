@@ -2,6 +2,7 @@
 //! colour. Positions on the page are computed elsewhere.
 use crate::units;
 use study::Unit;
+use study::objectives::Verdict;
 use study::record::Estimate;
 
 pub(crate) mod axis;
@@ -13,6 +14,11 @@ pub(crate) use axis::Axis;
 pub(crate) use color::Color;
 pub(crate) use measure::Measure;
 pub(crate) use value_format::ValueFormat;
+
+/// A workload or service is failing while more than this share of its requests does.
+pub(crate) const FAILING: f64 = 0.05;
+/// What the mark of a missed objective is called.
+pub(crate) const MISSED: &str = "misses an objective";
 
 /// How a curve looks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -45,6 +51,8 @@ pub(crate) struct Curve {
     pub(crate) y: Vec<f64>,
     /// The intervals of the values.
     pub(crate) interval: Option<IntervalBand>,
+    /// By value: whether the system misses any of its objectives there. Empty if it has none.
+    pub(crate) missed: Vec<bool>,
 }
 
 /// An interval around each value.
@@ -73,7 +81,7 @@ pub(crate) enum Shade {
     Leaderless,
     /// Messages wait, but none is acknowledged.
     Standstill,
-    /// More calls failed than usual.
+    /// More than a twentieth of the calls or requests failed.
     Failing,
     /// The interval of a figure whose mark has this colour.
     Interval(Color),
@@ -89,7 +97,7 @@ impl Shade {
             Self::Warmup => (Color::Grey, 0.13),
             Self::Leaderless => (Color::Pink, 0.16),
             Self::Standstill => (Color::Vermilion, 0.27),
-            Self::Failing => (Color::Vermilion, 0.22),
+            Self::Failing => (Color::Vermilion, 0.16),
             Self::Interval(color) => (color, 0.2),
             Self::Line(color) => (color, 1.0),
         }
@@ -124,6 +132,7 @@ impl Rule {
     pub(crate) fn of(objective: &str, target: f64) -> Self {
         let bound = match objective {
             "availability" => units::bound(true, target, Unit::Ratio, None),
+            "degraded" => units::bound(false, target, Unit::Ratio, None),
             quantile => {
                 let bound = units::bound(false, target, Unit::Milliseconds, None);
                 format!("{} {bound}", units::objective_name(quantile))
@@ -165,6 +174,7 @@ impl Curve {
             x: None,
             y,
             interval: None,
+            missed: Vec::new(),
         }
     }
 
@@ -202,6 +212,27 @@ impl Curve {
         }
     }
 
+    /// Sets the verdict at each value.
+    pub(crate) fn judged(self, verdicts: impl Iterator<Item = Option<Verdict>>) -> Self {
+        let missed = verdicts
+            .map(|verdict| verdict == Some(Verdict::Missed))
+            .collect();
+        Self { missed, ..self }
+    }
+
+    /// The values where an objective is missed, or those where none is; NaN in place of the others.
+    pub(crate) fn where_missed(&self, is_missed: bool) -> Vec<f64> {
+        let missed = self.missed.iter().chain(std::iter::repeat(&false));
+        let keep = |(value, missed): (&f64, &bool)| {
+            if *missed == is_missed {
+                *value
+            } else {
+                f64::NAN
+            }
+        };
+        self.y.iter().zip(missed).map(keep).collect()
+    }
+
     /// The x value of a point.
     pub(crate) fn place(&self, at: usize, window: f64) -> f64 {
         match &self.x {
@@ -232,6 +263,11 @@ impl Plot {
     pub(crate) fn about(self, about: impl Into<String>) -> Self {
         let about = about.into();
         Self { about, ..self }
+    }
+
+    /// Whether an objective is missed at any point.
+    pub(crate) fn has_missed(&self) -> bool {
+        self.curves.iter().any(|curve| curve.missed.contains(&true))
     }
 
     /// Whether there is a value to show.

@@ -1,5 +1,5 @@
-//! Paints charts as slides of 1600 × 900, as SVG and PNG. Text is drawn as shapes, so that it looks the same
-//! without the font.
+//! Draws charts as slides of 1600 × 900: plotters draws them on a canvas of `paint`, which makes SVG and PNG. Text is
+//! drawn as shapes, so that it looks the same without the font.
 
 mod bands;
 mod column;
@@ -11,35 +11,22 @@ mod map;
 mod names;
 mod panels;
 mod points;
-mod steps;
+mod sheet;
 mod strips;
 mod theme;
+mod titles;
 
 use super::picture::{Body, Picture};
 use super::{Chart, Error};
 use crate::units::joined;
 use paint::canvas::Canvas;
 use paint::image;
+use sheet::Sheet;
 
-/// SVG and PNG of a chart.
-pub(super) fn draw(picture: &Picture) -> Result<Chart, Error> {
-    let mut canvas = Canvas::default();
-    // Each function returns a text about what did not fit.
-    let left_out = match &picture.body {
-        Body::Column(plots) => column::draw(&mut canvas, plots),
-        Body::Panels(plots) => panels::draw(&mut canvas, plots),
-        Body::Strips(strips) => strips::draw(&mut canvas, strips),
-        Body::Maps(maps) => map::draw(&mut canvas, maps),
-        Body::Intervals(intervals) => intervals::draw(&mut canvas, intervals),
-    };
-    let arrows = match &picture.body {
-        Body::Strips(strips) if !strips.arrows.is_empty() => {
-            "arrows: from a failing callee to its caller"
-        }
-        _ => "",
-    };
-    let words = [picture.source.as_str(), &picture.about, arrows, &left_out];
-    frame::head(&mut canvas, &picture.title, &joined(&words, " · "));
+/// SVG and PNG of a chart. A slide is shown without the verdict of its page: `alarm` says what is wrong with the system,
+/// or is empty.
+pub(super) fn draw(picture: &Picture, alarm: &str) -> Result<Chart, Error> {
+    let canvas = canvas(picture, alarm);
     Ok(Chart {
         name: picture.name,
         of: picture.of.clone(),
@@ -47,3 +34,31 @@ pub(super) fn draw(picture: &Picture) -> Result<Chart, Error> {
         png: image::png(&canvas).map_err(|error| Error::Chart(error.to_string()))?,
     })
 }
+
+fn canvas(picture: &Picture, alarm: &str) -> Canvas {
+    let mut canvas = Canvas::default();
+    draw_on(&Sheet::on(&mut canvas), picture, alarm);
+    canvas
+}
+
+fn draw_on(sheet: &Sheet<'_>, picture: &Picture, alarm: &str) {
+    // Each function returns a remark about its marks, or about what did not fit.
+    let remark = match &picture.body {
+        Body::Column(plots) => column::draw(sheet, plots),
+        Body::Panels(plots) => panels::draw(sheet, plots),
+        Body::Strips(strips) => strips::draw(sheet, strips),
+        Body::Maps(maps) => map::draw(sheet, maps),
+        Body::Intervals(intervals) => intervals::draw(sheet, intervals),
+    };
+    let arrows = match &picture.body {
+        Body::Strips(strips) if !strips.arrows.is_empty() => {
+            "arrows: from a failing callee to its caller"
+        }
+        _ => "",
+    };
+    let words = [picture.source.as_str(), &picture.about, arrows, &remark];
+    titles::head(sheet, &picture.title, &joined(&words, " · "), alarm);
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

@@ -88,6 +88,7 @@ fn cell(cell: &stability::Cell, slowest: f64) -> Cell {
         text,
         more: String::new(),
         color,
+        is_missed: false,
     }
 }
 

@@ -1,5 +1,10 @@
-use super::all;
+use super::picture::Body;
+use super::plot::Shade;
+use super::slide::tests::{labels, says};
+use super::{alarm, all, of_comparison, of_run};
+use crate::compare::tests as compared;
 use crate::fixture::{checkout, crowded, empty};
+use study::objectives::{Compliance, Verdict};
 use study::record::RunRecord;
 
 fn size(png: &[u8]) -> (u32, u32) {
@@ -28,7 +33,9 @@ fn sound(record: &RunRecord) {
         assert!(chart.svg.contains("viewBox=\"0 0 1600 900\""));
         assert!(chart.svg.ends_with("</svg>\n"));
         assert!(!chart.svg.contains("<text"), "letters must be outlines");
-        assert!(!chart.svg.contains("NaN"));
+    }
+    for picture in of_run(record) {
+        labels(&picture, &alarm::of_run(record));
     }
 }
 
@@ -119,4 +126,88 @@ fn hundreds_of_faults_are_drawn() {
         record.series.faults.push(again);
     }
     sound(&record);
+}
+
+/// From 6:40 on, 99 of 100 requests of shoppers fail. The one that succeeds is as fast as ever.
+#[test]
+fn a_latency_does_not_look_healthy_while_most_requests_fail() {
+    let mut record = checkout();
+    let shoppers = record.series.workloads.get_mut("shoppers").unwrap();
+    shoppers.failed.retain(|kind, _| kind == "timeout");
+    shoppers.goodput[400..].fill(2.0);
+    shoppers.failed.get_mut("timeout").unwrap().fill(0.0);
+    shoppers.failed.get_mut("timeout").unwrap()[400..].fill(198.0);
+    record.series.workloads.remove("admins");
+    let shoppers = record.workloads.get_mut("shoppers").unwrap();
+    shoppers.set("availability", crate::fixture::within(0.67, 0.0));
+
+    let latency = &of_run(&record)[0];
+    let Body::Column(plots) = &latency.body else {
+        panic!("{latency:?}")
+    };
+    let failing = plots[0]
+        .bands
+        .iter()
+        .filter(|band| band.what == Shade::Failing);
+    assert_eq!(
+        Vec::from_iter(failing.map(|band| (band.from, band.to))),
+        [(400.0, 600.0)]
+    );
+    assert!(says(latency, "up to 99 % fail"));
+    let failed = &plots[1].curves[0];
+    assert_eq!(
+        (&*failed.name, failed.y[399], failed.y[400]),
+        ("failed", 0.0, 198.0)
+    );
+
+    let alarm = alarm::of_run(&record);
+    assert!(
+        alarm.contains("missed") && alarm.ends_with("33 % of the requests of shoppers failed"),
+        "{alarm}"
+    );
+    for picture in of_run(&record) {
+        assert!(
+            labels(&picture, &alarm)
+                .iter()
+                .any(|label| label.text == alarm),
+            "{}",
+            picture.name
+        );
+    }
+    // Without objectives, the failures are still said; without either, nothing is.
+    record.slo.clear();
+    assert_eq!(
+        alarm::of_run(&record),
+        "33 % of the requests of shoppers failed"
+    );
+    record.workloads.remove("shoppers");
+    assert_eq!(alarm::of_run(&record), "");
+}
+
+#[test]
+fn differences_have_one_line_of_zero() {
+    let mut record = compared::record(vec![
+        compared::availability(0.021, 0.003),
+        compared::p99(-340.0, 11.0),
+    ]);
+    let labels = labels(&of_comparison(&record), "");
+    let zeros = Vec::from_iter(
+        labels
+            .iter()
+            .filter(|label| label.text == "0")
+            .map(|label| label.across.0),
+    );
+    assert!(
+        matches!(zeros[..], [a, b] if (a - b).abs() < 0.25),
+        "{zeros:?}"
+    );
+
+    // Better in everything is not good enough.
+    assert_eq!(alarm::of_comparison(&record), "");
+    record.settings[1].objectives = Some(Compliance {
+        verdict: Verdict::Missed,
+        sure: true,
+        objectives: Vec::new(),
+    });
+    assert_eq!(alarm::of_comparison(&record), "B misses an objective");
 }

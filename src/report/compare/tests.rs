@@ -48,11 +48,11 @@ fn setting(name: &str, set: &[&str]) -> SettingRecord {
     }
 }
 
-fn availability(mean: f64, half: f64) -> Difference {
+pub(crate) fn availability(mean: f64, half: f64) -> Difference {
     difference("w.availability", Unit::Ratio, Better::More, mean, half)
 }
 
-fn p99(mean: f64, half: f64) -> Difference {
+pub(crate) fn p99(mean: f64, half: f64) -> Difference {
     difference(
         "w.latency.p99",
         Unit::Milliseconds,
@@ -62,7 +62,7 @@ fn p99(mean: f64, half: f64) -> Difference {
     )
 }
 
-fn record(differences: Vec<Difference>) -> Comparison {
+pub(crate) fn record(differences: Vec<Difference>) -> Comparison {
     Comparison {
         assumptions: None,
         stopped: None,

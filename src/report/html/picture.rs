@@ -1,8 +1,10 @@
 //! Paints charts as parts of the page, from the same descriptions as slides.
 
 use super::plot::Plots;
+use super::verdict_mark;
 use crate::chart::Picture;
 use crate::chart::picture::{Body, Cell, Column, Group, Interval, Intervals, Map, Maps};
+use crate::chart::plot::MISSED;
 use maud::{Markup, html};
 use paint::color::{Rgb, WHITE};
 
@@ -31,7 +33,11 @@ pub(super) fn draw<'a>(
             div.pair { @for plot in all { (plots.draw(plot)) } }
         },
         Body::Strips(strips) => { (head(picture)) (groups(&strips.groups, plots)) },
-        Body::Maps(maps) => { (head(picture)) @for map in &maps.maps { (table(maps, map)) } },
+        Body::Maps(maps) => {
+            (head(picture))
+            @for map in &maps.maps { (table(maps, map)) }
+            @if maps.cells().any(|cell| cell.is_missed) { p.about { "✗ " (MISSED) } }
+        },
         Body::Intervals(all) => { (head(picture)) (intervals(all)) },
     } } }
 }
@@ -75,7 +81,7 @@ fn table(maps: &Maps, map: &Map) -> Markup {
                     @let line = map.lines.get(at).copied().flatten().map(|at| at.round() as usize);
                     tr { th scope="row" { (row) } @for (at, cell) in cells.iter().enumerate() {
                         @match cell {
-                            Some(cell) => td.line[line == Some(at)] style=(paint(cell)) title=(cell.more) { (cell.text) },
+                            Some(cell) => td.line[line == Some(at)] style=(paint(cell)) title=(cell.more) { @if cell.is_missed { "✗ " } (cell.text) },
                             None => td {},
                         }
                     } }
@@ -99,7 +105,8 @@ fn intervals(all: &Intervals) -> Markup {
         div.scroll { table.forest {
             thead { tr { th {} @for column in &all.columns { th scope="col" { (column.name) } } } }
             tbody { @for (at, row) in all.rows.iter().enumerate() {
-                tr { th scope="row" { (row) } @for column in &all.columns {
+                @let verdict = all.verdicts[at];
+                tr { th scope="row" { (row) @if verdict.is_some() { br; (verdict_mark(verdict)) } } @for column in &all.columns {
                     td { @match &column.cells[at] {
                         Some(cell) => { (interval(column, cell)) (cell.text) },
                         None => "–",
@@ -110,7 +117,7 @@ fn intervals(all: &Intervals) -> Markup {
     }
 }
 
-/// An interval on the scale of its column, with a line at zero if zero is on the scale.
+/// An interval on the scale of its column, with lines at its objective, and at zero if that is on the scale.
 fn interval(column: &Column, cell: &Interval) -> Markup {
     let x = |value: f64| (column.axis.share(value) * 1000.0).round();
     let (low, mean, high) = (x(cell.low), x(cell.mean), x(cell.high));
@@ -118,6 +125,7 @@ fn interval(column: &Column, cell: &Interval) -> Markup {
         svg.(cell.color.class()) viewBox="0 0 1000 24" preserveAspectRatio="none" role="img" {
             title { (cell.text) }
             @if column.axis.low < 0.0 { line.zero x1=(x(0.0)) x2=(x(0.0)) y1="0" y2="24" {} }
+            @if let Some(target) = column.target { line.target x1=(x(target)) x2=(x(target)) y1="0" y2="24" {} }
             line.span x1=(low) x2=(high) y1="12" y2="12" {}
             path.mean d=(format!("M{mean} 12h0")) {}
             @if cell.is_hollow { path.mean.hollow d=(format!("M{mean} 12h0")) {} }

@@ -8,7 +8,7 @@ mod data;
 mod trace;
 
 use super::script::json;
-use crate::chart::plot::{Band, CurveKind, Plot, Shade, named};
+use crate::chart::plot::{Band, CurveKind, MISSED, Plot, Shade, named};
 use crate::chart::slide::labels::free_row;
 use data::Data;
 use maud::{Markup, html};
@@ -54,6 +54,7 @@ impl Plots {
                     @if !plot.y.name.is_empty() { small { (plot.y.name) } }
                     (keys(plot))
                     @for rule in &plot.rules { small { i.dash {} " " (rule.label) } }
+                    @if plot.has_missed() { small { i.missed {} " " (MISSED) } }
                 }
                 div.frame { (area(plot, 4.0, true)) (below(plot)) }
             }
@@ -67,7 +68,7 @@ impl Plots {
         self.data.push(json(&Data::of(plot)));
         let range = || format!("0 to {}", plot.y.format.text(plot.y.high));
         html! {
-            figure.lane data-plot=(number) tabindex="0" role="group" aria-label=(plot.title) {
+            figure.lane.last[is_last] data-plot=(number) tabindex="0" role="group" aria-label=(plot.title) {
                 figcaption {
                     @if plot.curves.iter().all(|curve| curve.name != plot.title) { (plot.title) }
                     div.keys { (keys(plot)) }
@@ -151,7 +152,7 @@ fn labels(plot: &Plot) -> Vec<(f64, String, f64, Option<usize>)> {
     let visible = plot
         .bands
         .iter()
-        .filter(|band| plot.x.onto(0.0, 1.0).meets(band.from, band.to));
+        .filter(|band| plot.x.meets(band.from, band.to));
     let named = named(visible.collect()).into_iter().rev();
     let labels = named
         .filter(|(_, label)| !label.is_empty())

@@ -1,4 +1,4 @@
-//! The report of a run: the verdict, then what explains it, then everything that was measured.
+//! The report of a run: the verdict and an overview in pictures, then what explains it, then everything that was measured.
 
 mod graph;
 mod queues;
@@ -10,11 +10,13 @@ mod why;
 use super::plot::Plots;
 use super::shell::{Section, page};
 use super::{About, picture};
-use crate::chart::{self, over_time};
+use crate::chart::plot::Plot;
+use crate::chart::workloads::colored_workloads;
+use crate::chart::{self, availability, latency, over_time};
 use crate::units::{count, plural, seconds};
 use maud::{Markup, html};
 use study::folder::RunFolder;
-use study::record::RunRecord;
+use study::record::{Entry, ObjectiveRecord, RunRecord};
 
 /// The whole report of a run.
 pub(super) fn report(run: &RunFolder, about: &About) -> String {
@@ -39,8 +41,8 @@ pub(super) fn report(run: &RunFolder, about: &About) -> String {
     let why = why::draw(record);
     let why = (why.is_some() || spread.is_some())
         .then(|| html! { @for part in [why, spread].into_iter().flatten() { (part) } });
+    add("overview", "Overview", overview(record, &mut plots));
     add("why", "Why did it fail?", why);
-    add("topology", "Topology", graph::draw(record));
     if over_time::windows(&record.series) > 0 {
         let help = "All charts share one time axis. Drag over a chart to zoom, double-click to zoom out, click a name \
                     to hide a curve.";
@@ -57,6 +59,31 @@ pub(super) fn report(run: &RunFolder, about: &About) -> String {
     sections.extend(about.sources(Some(&run.model)));
     let head = html! { (facts(run)) (verdict::draw(record)) (queues::alarms(record)) };
     page(&about.title(&record.model), &head, &sections, &plots)
+}
+
+/// When it went wrong, and where: one chart over time, and the topology.
+fn overview(record: &RunRecord, plots: &mut Plots) -> Option<Markup> {
+    let timeline = (over_time::windows(&record.series) > 0).then(|| plots.draw(&timeline(record)));
+    let topology = graph::draw(record);
+    (timeline.is_some() || topology.is_some()).then(|| {
+        html! {
+            @if let Some(timeline) = timeline { (timeline) }
+            @if let Some(topology) = topology { h3 #topology { "Topology" } (topology) }
+        }
+    })
+}
+
+/// Availability if it misses its objective or is below 99 %, otherwise latency.
+fn timeline(record: &RunRecord) -> Plot {
+    let is_missed = |of: &ObjectiveRecord| of.objective == "availability" && !of.met;
+    let fails = |of: &Entry| of.mean("availability").is_some_and(|share| share < 0.99);
+    let is_failing = record.slo.iter().any(is_missed) || record.workloads.values().any(fails);
+    let workloads = colored_workloads(record);
+    if is_failing {
+        availability::plot(record, &workloads)
+    } else {
+        latency::plot(record, &workloads)
+    }
 }
 
 fn facts(run: &RunFolder) -> Markup {

@@ -1,18 +1,17 @@
-//! The report of a sweep: what was varied, how figures depend on it, and for each cell the command that
-//! reproduces it.
+//! The report of a sweep: which setting to take, how figures depend on what was varied, and for each cell the command
+//! that reproduces it.
 
 use super::plot::Plots;
 use super::shell::{Section, page};
 use super::source::copied;
 use super::table::{Cell, HtmlTable};
 use super::value_format::ValueFormat;
-use super::{About, notes, picture, verdict_mark};
+use super::{About, capital, notes, picture, verdict_mark};
 use crate::chart;
-use crate::sweep::{by_interest, warnings};
+use crate::sweep::{Advice, Names, Ranking, by_interest, warnings};
 use crate::units::count;
 use maud::{Markup, html};
 use study::folder::SweepFolder;
-use study::objectives::Verdict;
 use study::sweep::{Outline, SweepRecord, ValueType};
 
 /// If there are more figures than this, the others are only in the tables.
@@ -23,19 +22,21 @@ pub(super) fn report(sweep: &SweepFolder, about: &About) -> String {
     let (outline, record) = (&sweep.outline, &sweep.record);
     let mut plots = Plots::default();
     let chosen = chosen(record);
+    let (names, ranking) = (Names::of(outline), Ranking::of(outline, record));
     let head = html! {
         (facts(outline, record)) (super::command(&outline.command()))
-        (objectives(outline, record)) (ranges(outline, record, &chosen))
+        @if let Some(found) = Advice::of(outline, record, &ranking) { (advice(&found)) }
         (notes(record.results.iter().map(|result| result.violations).sum(), &warnings(outline, record, 20)))
     };
-    let mut sections = vec![Section::new("varied", "What was varied", varied(outline))];
     let pictures = chart::of_sweep(outline, record, MOST);
     let body = html! {
         @if pictures.is_empty() { p.about { "There is one cell: nothing to compare it with." } }
         (picture::draw(&pictures, &mut plots))
     };
-    sections.push(Section::new("figures", "Charts", body));
-    let body = cells(outline, record, &chosen);
+    let mut sections = vec![Section::new("figures", "Charts", body)];
+    let body = html! { (varied(outline)) (ranges(&names, record, &chosen)) };
+    sections.push(Section::new("varied", "What was varied", body));
+    let body = cells(outline, record, (&names, ranking.order()), &chosen);
     sections.push(Section::new("cells", "All cells", body));
     sections.extend(about.sources(None));
     page(&about.title(&outline.name), &head, &sections, &plots)
@@ -65,44 +66,22 @@ fn facts(outline: &Outline, record: &SweepRecord) -> Markup {
     } }
 }
 
-/// How many cells meet the objectives of the model; nothing if it has none.
-fn objectives(outline: &Outline, record: &SweepRecord) -> Markup {
-    let verdicts = record.results.iter().filter_map(|r| r.compliance.as_ref());
-    let verdicts: Vec<Verdict> = verdicts.map(|compliance| compliance.verdict).collect();
-    let count = |wanted: Verdict| verdicts.iter().filter(|one| **one == wanted).count();
-    let [met, missed, unclear] = [Verdict::Met, Verdict::Missed, Verdict::Unclear].map(count);
-    let class = match (met, missed) {
-        (_, 0) if unclear == 0 => "good",
-        (0, _) if unclear == 0 => "bad",
-        _ => "",
-    };
-    html! {
-        @if !verdicts.is_empty() {
-            div.verdict.(class) {
-                strong { (met) " of " (outline.cells.len()) " cells meet the objectives" }
-                " · " (missed) " miss them"
-                @if unclear > 0 { " · " (unclear) " are unclear" }
-            }
-        }
-    }
+fn advice(advice: &Advice) -> Markup {
+    html! { div.verdict.(advice.tone.class()) role="status" {
+        strong { (capital(&advice.headline)) }
+        ul { @for text in &advice.details { li { (text) } } }
+    } }
 }
 
 /// The lowest and the highest value of each figure, with their cells, in words.
-fn ranges(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
-    let settings = |cell: usize| -> String {
-        let labels = outline.cells[cell].labels.iter();
-        let pairs = outline.axes.iter().zip(labels);
-        let pairs = pairs.map(|(axis, label)| {
-            let short = axis.path.rsplit('.').next().unwrap_or(&axis.path);
-            format!("{short} {label}")
-        });
-        pairs.collect::<Vec<_>>().join(", ")
-    };
+fn ranges(names: &Names, record: &SweepRecord, chosen: &[usize]) -> Markup {
+    let axes = Vec::from_iter(0..names.axes.len());
+    let settings = |cell: usize| names.of_cell(cell, &axes);
     html! {
         div.verdict {
             strong { "Effect on the results" }
             ul { @for at in chosen {
-                @let means = (0..outline.cells.len()).filter_map(|cell| Some((record.estimate(cell, *at).mean?, cell)));
+                @let means = (0..record.results.len()).filter_map(|cell| Some((record.estimate(cell, *at).mean?, cell)));
                 @let means: Vec<(f64, usize)> = means.collect();
                 @let least = means.iter().min_by(|a, b| a.0.total_cmp(&b.0));
                 @let most = means.iter().max_by(|a, b| a.0.total_cmp(&b.0));
@@ -158,14 +137,19 @@ fn distinct(outline: &Outline, axis: usize) -> Vec<&str> {
     values
 }
 
-fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
+fn cells(
+    outline: &Outline,
+    record: &SweepRecord,
+    (names, rows): (&Names, Vec<usize>),
+    chosen: &[usize],
+) -> Markup {
     let (cells, results) = (&outline.cells, &record.results);
     let number = |cell: usize| Cell::count(cells[cell].index as u64);
-    let mut table = HtmlTable::of(0..results.len()).figures("cell", "", number);
+    let mut table = HtmlTable::of(rows).figures("cell", "", number);
     for (at, axis) in outline.axes.iter().enumerate() {
         let help = (!matches!(axis.kind, ValueType::Text | ValueType::Boolean)).then_some("");
         table = table.column(&axis.path, help, &|cell| {
-            let label = &cells[cell].labels[at];
+            let label = names.label(cell, at);
             Cell::labelled(label, axis.kind.number(label))
         });
     }
@@ -179,7 +163,9 @@ fn cells(outline: &Outline, record: &SweepRecord, chosen: &[usize]) -> Markup {
     for &at in chosen {
         table = table.figures(&record.figures[at].name, "", |cell| {
             let value = record.estimate(cell, at);
-            Cell::estimate(record.figures[at].unit.into(), &value, None)
+            let compliance = results[cell].compliance.as_ref();
+            let target = compliance.and_then(|of| of.target(&record.figures[at].name));
+            Cell::estimate(record.figures[at].unit.into(), &value, target)
         });
     }
     let command = |cell: usize| copied(&outline.run_command(&cells[cell], runs(cell)));

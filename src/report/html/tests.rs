@@ -237,3 +237,18 @@ proptest! {
         prop_assert!(serde_json::from_str::<serde_json::Value>(data).is_ok());
     }
 }
+
+#[test]
+fn a_report_opens_with_the_verdict_a_timeline_and_the_topology() {
+    let page = report(fixture::checkout(), "");
+    let parts = [
+        "<div class=\"verdict",
+        "<figure",
+        "<div class=\"topology\"",
+        "</section>",
+    ];
+    let places = parts.map(|part| page.find(part).unwrap());
+    assert!(places.is_sorted(), "{places:?}");
+    // It is the availability that misses its objective.
+    assert!(page[places[1]..places[2]].contains("aria-label=\"Availability of"));
+}

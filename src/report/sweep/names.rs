@@ -1,20 +1,73 @@
 //! Short names for paths and settings, which stay distinct.
 
-use study::sweep::Outline;
+use super::values;
+use std::collections::{BTreeMap, BTreeSet};
+use study::sweep::{Outline, ValueType};
 
-/// The shortest end of each path that distinguishes it from the others.
-pub(crate) fn endings(outline: &Outline) -> Vec<String> {
-    let paths: Vec<&str> = outline.axes.iter().map(|axis| &*axis.path).collect();
-    paths.iter().map(|path| ending(path, &paths)).collect()
+/// What the axes of a sweep and their values are called on pages and charts. Files have them in full.
+pub(crate) struct Names {
+    /// The shortest end of each path that distinguishes it from the others.
+    pub(crate) axes: Vec<String>,
+    /// By axis, then by cell.
+    labels: Vec<Vec<String>>,
+    is_text: Vec<bool>,
 }
 
-fn ending(path: &str, all: &[&str]) -> String {
+impl Names {
+    pub(crate) fn of(outline: &Outline) -> Self {
+        let paths: Vec<&str> = outline.axes.iter().map(|axis| &*axis.path).collect();
+        Self {
+            axes: paths.iter().map(|path| ending(path, &paths)).collect(),
+            labels: (0..paths.len()).map(|axis| labels(outline, axis)).collect(),
+            is_text: outline
+                .axes
+                .iter()
+                .map(|axis| axis.kind == ValueType::Text)
+                .collect(),
+        }
+    }
+
+    pub(crate) fn label(&self, cell: usize, axis: usize) -> &str {
+        &self.labels[axis][cell]
+    }
+
+    /// The values of some axes in a cell: ``attempts 2, balancer `random` ``. A single text speaks for itself.
+    pub(crate) fn of_cell(&self, cell: usize, axes: &[usize]) -> String {
+        let words = axes
+            .iter()
+            .map(|&axis| match (&self.axes[axis], self.label(cell, axis)) {
+                (name, label) if !self.is_text[axis] => format!("{name} {label}"),
+                (_, label) if axes.len() == 1 => format!("`{label}`"),
+                (name, label) => format!("{name} `{label}`"),
+            });
+        Vec::from_iter(words).join(", ")
+    }
+}
+
+/// The labels that the experiment gives; if it gives none, names by what differs between the values.
+fn labels(outline: &Outline, axis: usize) -> Vec<String> {
+    let labels = outline.cells.iter().map(|cell| &*cell.labels[axis]);
+    if outline
+        .cells
+        .iter()
+        .any(|cell| cell.labels[axis] != cell.values[axis])
+    {
+        return labels.map(str::to_owned).collect();
+    }
+    let different = Vec::from_iter(BTreeSet::from_iter(labels.clone()));
+    let names = BTreeMap::from_iter(different.iter().copied().zip(values::names(&different)));
+    labels.map(|label| names[label].clone()).collect()
+}
+
+/// The shortest end of a path that no other path has.
+pub(super) fn ending(path: &str, all: &[&str]) -> String {
     let words: Vec<&str> = path.split('.').collect();
     (1..words.len())
         .map(|count| words[words.len() - count..].join("."))
         .find(|ending| {
             let ends = |other: &&&str| {
-                other.ends_with(&**ending) && other[..other.len() - ending.len()].ends_with('.')
+                let start = other.strip_suffix(&**ending);
+                start.is_some_and(|start| start.is_empty() || start.ends_with('.'))
             };
             all.iter().filter(ends).count() == 1
         })

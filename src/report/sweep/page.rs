@@ -1,9 +1,9 @@
-//! A sweep for the terminal: a row for each cell and a column for each metric, as `mean ± half-width` of its 95 %
-//! interval. If the page is too narrow for all, few cells become columns of a table with a row for each metric;
-//! otherwise the other metrics are in further tables below.
+//! A sweep for the terminal: which setting to take, then a row for each cell, best first, and a column for each metric,
+//! as `mean ± half-width` of its 95 % interval. If the page is too narrow for all, the other metrics are in further
+//! tables below.
 
 use super::choice::by_interest;
-use super::names::endings;
+use super::{Advice, Names, Ranking, objectives};
 use crate::Style;
 use crate::page::Page;
 use crate::shorten::distinct;
@@ -11,6 +11,7 @@ use crate::style::{Tone, verdict_mark};
 use crate::table::Table;
 use crate::units::{NOTHING, figure, figure_within, plural};
 use std::collections::BTreeSet;
+use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
 use unicode_width::UnicodeWidthStr;
 
@@ -18,19 +19,51 @@ use unicode_width::UnicodeWidthStr;
 const MOST_WARNINGS: usize = 5;
 /// The number of metrics per cell if no table fits.
 const IN_A_PARAGRAPH: usize = 4;
-/// Names of metrics in rows are not shortened below this width.
-const LEAST_METRIC: usize = 24;
 /// Further tables are added while all have at most this many rows together.
 const MOST_ROWS: usize = 60;
+/// Intervals are left out if they make more tables than this necessary.
+const FEW_TABLES: usize = 2;
 /// Settings are shortened to the first of these lengths with which a metric fits beside them.
-const LETTERS: [usize; 4] = [24, 16, 10, 6];
+const LETTERS: [usize; 6] = [48, 36, 24, 16, 10, 6];
 
 /// The page of a sweep.
 pub fn sweep_page(outline: &Outline, record: &SweepRecord, style: &Style) -> String {
     Page::write(style, |page| {
         let cells = plural(record.results.len() as u64, "cell");
-        page.paragraph(Tone::Plain, 0, &format!("{}: {cells}", outline.name));
-        tables(outline, record, page);
+        let ranking = Ranking::of(outline, record);
+        let order = if ranking.is_ranked() {
+            ", best first"
+        } else {
+            ""
+        };
+        let runs = same_runs(record).map(|runs| format!(" of {}", plural(runs as u64, "run")));
+        let title = format!(
+            "{}: {cells}{}{order}",
+            outline.name,
+            runs.unwrap_or_default()
+        );
+        page.paragraph(Tone::Plain, 0, &title);
+        if let Some(advice) = Advice::of(outline, record, &ranking) {
+            let sign = match advice.tone {
+                Tone::Good => "✓",
+                Tone::Bad => "✗",
+                _ => "·",
+            };
+            page.item(advice.tone, 2, &format!("{sign} {}", advice.headline));
+            for text in &advice.details {
+                page.item(Tone::Plain, 4, text);
+            }
+        }
+        let (names, rows, style) = (Names::of(outline), ranking.order(), page.style);
+        Tables {
+            outline,
+            record,
+            names,
+            rows,
+            style,
+            has_intervals: true,
+        }
+        .write(page);
         let any = |is: fn(&CellResult) -> bool| record.results.iter().any(is);
         if any(|result| result.within.iter().flatten().flatten().next().is_some()) {
             let note = "± within the one replication of a cell, from batch means";
@@ -61,109 +94,153 @@ pub(crate) fn warnings(outline: &Outline, record: &SweepRecord, most: usize) -> 
     all
 }
 
-fn tables(outline: &Outline, record: &SweepRecord, page: &mut Page) {
-    let style = &{ page.style };
-    // All metrics, and how many of them are worth more than one table.
-    let (order, wanted) = match outline.metrics.is_empty() {
-        true => by_interest(record),
-        false => ((0..record.figures.len()).collect(), record.figures.len()),
-    };
-    let settings = || {
-        LETTERS
+/// What the tables are made of.
+struct Tables<'a> {
+    outline: &'a Outline,
+    record: &'a SweepRecord,
+    names: Names,
+    /// The cells, in order.
+    rows: Vec<usize>,
+    style: Style,
+    has_intervals: bool,
+}
+
+impl Tables<'_> {
+    fn write(mut self, page: &mut Page) {
+        let (outline, record) = (self.outline, self.record);
+        // All metrics, and how many of them are worth more than one table.
+        let (order, wanted) = if outline.metrics.is_empty() {
+            by_interest(record)
+        } else {
+            ((0..record.figures.len()).collect(), record.figures.len())
+        };
+        let (mut shown, mut tables) = self.tables(&order, wanted);
+        if tables.len() > FEW_TABLES {
+            self.has_intervals = false;
+            match self.tables(&order, wanted) {
+                (more, fewer) if more > shown || fewer.len() < tables.len() => {
+                    (shown, tables) = (more, fewer)
+                }
+                _ => self.has_intervals = true,
+            }
+        }
+        for table in tables {
+            page.blank();
+            table.write(page);
+        }
+        if !self.has_intervals {
+            page.item(
+                Tone::Faint,
+                2,
+                "means; their intervals are in sweep.csv, or on a wider terminal",
+            );
+        }
+        if shown < order.len() {
+            page.item(Tone::Faint, 2, &left_out(outline, record, &order[shown..]));
+        }
+    }
+
+    /// As many tables as the wanted metrics need, if there is room; and the number of metrics in them.
+    fn tables(&self, order: &[usize], wanted: usize) -> (usize, Vec<Table<usize>>) {
+        let (mut shown, table) = self.table(order, wanted, |table| self.with_verdicts(table));
+        let mut tables = vec![table];
+        while shown < wanted && (tables.len() + 1) * self.rows.len() <= MOST_ROWS {
+            let (more, table) = self.table(&order[shown..wanted], wanted - shown, |table| table);
+            tables.push(table);
+            shown += more;
+        }
+        (shown, tables)
+    }
+
+    /// A table of the settings, the columns that `more` adds, and as many metrics as fit; and their number. If not even
+    /// one fits, each row becomes a paragraph, which has room for a few.
+    fn table(
+        &self,
+        metrics: &[usize],
+        wanted: usize,
+        more: impl Fn(Table<usize>) -> Table<usize>,
+    ) -> (usize, Table<usize>) {
+        let widest = |table: Table<usize>, is_broken| {
+            let add = |table, at: &usize| self.with_metric(table, *at, is_broken);
+            Some(table.widened(metrics, &self.style, add))
+                .filter(|(_, table)| table.fits(&self.style))
+        };
+        let mut tables = LETTERS.iter().map(|most| more(self.settings(*most)));
+        // Names of metrics are broken into lines unless all that are wanted fit without.
+        let fitting = tables.find_map(|table| {
+            let unbroken = widest(table.clone(), false).filter(|(shown, _)| *shown >= wanted);
+            unbroken.or_else(|| widest(table, true))
+        });
+        fitting.unwrap_or_else(|| {
+            let few = metrics.iter().take(IN_A_PARAGRAPH);
+            let add = |table, at: &usize| self.with_metric(table, *at, false);
+            (few.len(), few.fold(more(self.settings(LETTERS[0])), add))
+        })
+    }
+
+    /// A column for each axis, with names of at most this length.
+    fn settings(&self, most: usize) -> Table<usize> {
+        let mut table = Table::of(self.rows.iter().copied()).with_whole_names();
+        for (axis, path) in distinct(&self.names.axes, most, &self.style)
             .iter()
-            .map(|most| settings(outline, record, *most, style))
-    };
-    // Names of metrics are broken into lines unless all that are wanted fit without.
-    let first = settings().find_map(|table| {
-        let unbroken = widest(table.clone(), record, &order, false, style);
-        let unbroken = unbroken.filter(|(shown, _)| *shown >= wanted);
-        unbroken.or_else(|| widest(table, record, &order, true, style))
-    });
-    let longest = || self::settings(outline, record, LETTERS[0], style);
-    let (mut shown, table) = first.unwrap_or_else(|| paragraphs(longest(), record, &order));
-    let mut tables = vec![table];
-    if shown < wanted
-        && let Some(cells) = settings().find(|table| table.fits(style))
-        && let metrics = by_metric(outline, record, &order[..wanted])
-        && metrics.fits_with(LEAST_METRIC, style)
-    {
-        (shown, tables) = (wanted, vec![cells, metrics]);
+            .enumerate()
+        {
+            let labels = (0..self.rows.len()).map(|cell| self.names.label(cell, axis).to_owned());
+            let labels = distinct(&Vec::from_iter(labels), most, &self.style);
+            table = table.column(path, |cell| labels[cell].clone());
+        }
+        table
     }
-    while shown < wanted && (tables.len() + 1) * record.results.len() <= MOST_ROWS {
-        let next = &order[shown..wanted];
-        let (more, table) = widest(cell_numbers(outline), record, next, true, style)
-            .unwrap_or_else(|| paragraphs(cell_numbers(outline), record, next));
-        tables.push(table);
-        shown += more;
+
+    /// Adds each cell's number in the files, its replications if they differ, and whether it meets the objectives.
+    fn with_verdicts(&self, table: Table<usize>) -> Table<usize> {
+        let record = self.record;
+        let number = |cell: usize| (self.outline.cells[cell].index.to_string(), Tone::Faint);
+        let mut table = table.column("cell", number);
+        if same_runs(record).is_none() {
+            table = table.column("runs", |cell| {
+                let is_wide = record.results[cell].precise == Some(false);
+                let runs = record.results[cell].values.len().to_string();
+                (runs, if is_wide { Tone::Bad } else { Tone::Plain })
+            });
+        }
+        match self.rows.iter().find_map(|cell| record.verdict(*cell)) {
+            Some(_) => table.column("objectives", |cell| verdict_mark(record.verdict(cell))),
+            None => table,
+        }
     }
-    for table in tables {
-        page.blank();
-        table.write(page);
-    }
-    if shown < order.len() {
-        page.item(Tone::Faint, 2, &left_out(outline, record, &order[shown..]));
+
+    /// Adds a column for a metric, in which figures that miss their objective are marked.
+    fn with_metric(&self, to: Table<usize>, at: usize, is_broken: bool) -> Table<usize> {
+        let record = self.record;
+        let metric = &record.figures[at].name;
+        let figures = Vec::from_iter((0..record.results.len()).map(|cell| {
+            let mut missed = objectives(record, cell)
+                .iter()
+                .filter(|one| one.verdict == Verdict::Missed);
+            if missed.any(|one| one.objective.metric() == *metric) {
+                (
+                    format!("✗ {}", shown(record, cell, at, self.has_intervals)),
+                    Tone::Bad,
+                )
+            } else {
+                (shown(record, cell, at, self.has_intervals), Tone::Plain)
+            }
+        }));
+        let width = figures.iter().map(|(figure, _)| figure.width()).max();
+        let width = width.filter(|_| is_broken).unwrap_or(usize::MAX);
+        to.column(&broken(metric, width), |cell| figures[cell].clone())
     }
 }
 
-/// A table with a row for each metric and a column for each cell.
-fn by_metric(outline: &Outline, record: &SweepRecord, order: &[usize]) -> Table<usize> {
-    let name = |at: usize| record.figures[at].name.clone();
-    let mut table = Table::of(order.to_vec()).column("metric", name);
-    for (cell, of) in outline.cells.iter().enumerate() {
-        table = table.column(&format!("cell {}", of.index), |at| shown(record, cell, at));
-    }
-    table
-}
-
-/// The table with as many metrics as fit, and their number; `None` if not even one fits.
-fn widest(
-    table: Table<usize>,
-    record: &SweepRecord,
-    order: &[usize],
-    is_broken: bool,
-    style: &Style,
-) -> Option<(usize, Table<usize>)> {
-    let add = |table, at: &usize| with_metric(table, record, *at, is_broken);
-    Some(table.widened(order, style, add)).filter(|(_, table)| table.fits(style))
-}
-
-/// The same for a table that does not fit: each row becomes a paragraph, which has room for a few metrics.
-fn paragraphs(table: Table<usize>, record: &SweepRecord, order: &[usize]) -> (usize, Table<usize>) {
-    let few = order.iter().take(IN_A_PARAGRAPH);
-    let add = |table, at: &usize| with_metric(table, record, *at, false);
-    (few.len(), few.fold(table, add))
-}
-
-fn cell_numbers(outline: &Outline) -> Table<usize> {
-    let number = |cell: usize| (outline.cells[cell].index.to_string(), Tone::Faint);
-    Table::of(0..outline.cells.len()).column("cell", number)
-}
-
-/// The columns before the metrics: the cell, its settings, its replications and whether it meets the objectives.
-fn settings(outline: &Outline, record: &SweepRecord, most: usize, style: &Style) -> Table<usize> {
-    let mut table = cell_numbers(outline);
-    for (axis, path) in distinct(&endings(outline), most, style).iter().enumerate() {
-        let labels = outline.cells.iter().map(|cell| cell.labels[axis].clone());
-        let labels = distinct(&Vec::from_iter(labels), most, style);
-        table = table.column(path, |cell| labels[cell].clone());
-    }
-    table = table.column("runs", |cell| {
-        let is_wide = record.results[cell].precise == Some(false);
-        let runs = record.results[cell].values.len().to_string();
-        (runs, if is_wide { Tone::Bad } else { Tone::Plain })
-    });
-    match (0..record.results.len()).find_map(|cell| record.verdict(cell)) {
-        Some(_) => table.column("objectives", |cell| verdict_mark(record.verdict(cell))),
-        None => table,
-    }
-}
-
-fn with_metric(to: Table<usize>, record: &SweepRecord, at: usize, is_broken: bool) -> Table<usize> {
-    let figures = Vec::from_iter((0..record.results.len()).map(|cell| shown(record, cell, at)));
-    let width = figures.iter().map(|figure| figure.width()).max();
-    let width = width.filter(|_| is_broken).unwrap_or(usize::MAX);
-    let name = broken(&record.figures[at].name, width);
-    to.column(&name, |cell| figures[cell].clone())
+/// The number of replications, if all cells have the same and none needs more.
+fn same_runs(record: &SweepRecord) -> Option<usize> {
+    let runs = record.results.first()?.values.len();
+    let is_same = record
+        .results
+        .iter()
+        .all(|result| result.values.len() == runs);
+    (is_same && record.imprecise() == 0).then_some(runs)
 }
 
 /// How to see the metrics that are not on the page.
@@ -202,7 +279,7 @@ fn broken(name: &str, width: usize) -> String {
 }
 
 /// The figure with enough digits to see on which side of an objective it is.
-fn shown(record: &SweepRecord, cell: usize, at: usize) -> String {
+fn shown(record: &SweepRecord, cell: usize, at: usize, has_interval: bool) -> String {
     let result = &record.results[cell];
     let estimate = record.estimate(cell, at);
     let Some(mean) = estimate.mean else {
@@ -211,7 +288,7 @@ fn shown(record: &SweepRecord, cell: usize, at: usize) -> String {
     let metric = &record.figures[at];
     let compliance = result.compliance.as_ref();
     let target = compliance.and_then(|compliance| compliance.target(&metric.name));
-    match estimate.half_width() {
+    match estimate.half_width().filter(|_| has_interval) {
         Some(half) => figure_within(mean, half, metric.unit, target),
         None => figure(mean, metric.unit, target),
     }

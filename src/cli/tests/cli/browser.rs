@@ -98,6 +98,12 @@ fn a_run_is_drawn_and_answers_to_mouse_and_keyboard() {
             .contains("objectives missed")
     );
 
+    // The name of a strip is beside it, also where the axis is below the strip.
+    let beside = "[...document.querySelectorAll('figure.lane.last')].map(lane => ['figcaption', '.plot']\
+                  .map(part => lane.querySelector(part).getBoundingClientRect().bottom))\
+                  .map(([name, strip]) => name <= strip + 1).join()";
+    assert_eq!(browser.text(beside), "true,true");
+
     sorts(&mut browser);
     charts(&mut browser);
 

@@ -42,7 +42,10 @@ fn table(dir: &Path, name: &str) -> Vec<Vec<String>> {
 fn a_row_for_each_cell_and_metric() {
     let dir = place(EXPERIMENT);
     let page = sweep(dir.path(), &[]);
-    assert!(page.starts_with("e: 4 cells\n"), "{page}");
+    assert!(
+        page.starts_with("e: 4 cells of 3 runs, best first\n"),
+        "{page}"
+    );
     assert_fits_80_columns(&page);
     let rows = table(dir.path(), "sweep.csv");
     assert_eq!(rows.len(), 1 + 4 * 2);
@@ -66,15 +69,22 @@ fn the_page_has_every_metric_that_was_asked_for() {
         "metrics: [users.latency.mean, services.server.utilization]",
         metrics,
     );
-    // Few cells become columns.
-    let few = experiment.replace("workers: [1, 2]", "workers: [1]");
-    for (experiment, cells, has_rows) in [(experiment, 4, false), (few, 2, true)] {
-        let dir = place(&experiment);
-        let page = sweep(dir.path(), &[]);
-        assert_fits_80_columns(&page);
-        assert_eq!(page.matches('±').count(), cells * 8, "{page}");
-        assert_eq!(page.contains("\n  metric "), has_rows, "{page}");
+    let dir = place(&experiment);
+    let page = sweep(dir.path(), &[]);
+    assert_fits_80_columns(&page);
+    for end in [
+        "availability",
+        "p50",
+        "p90",
+        "p99",
+        "queue_",
+        "wait.",
+        "amplification",
+        "throughput",
+    ] {
+        assert!(page.contains(end), "no {end} in\n{page}");
     }
+    assert!(!page.contains("more metric"), "{page}");
 }
 
 #[test]
@@ -239,18 +249,13 @@ fn labels_stand_for_whole_values() {
         (&*rows[0][1], &*rows[1][1]),
         ("services.server.queue", "short")
     );
-    // Without labels, two long values never look the same.
+    // Without labels, values are named by what differs.
     let long = "[{capacity: 1, discipline: fifo}, {capacity: 2, discipline: fifo}]";
     let dir = place(&EXPERIMENT.replace("workers: [1, 2]", &format!("queue: {long}")));
     let page = sweep(dir.path(), &[]);
-    let rows: Vec<Vec<&str>> = page
-        .lines()
-        .filter(|line| line.contains("capa"))
-        .map(|line| line.split("  ").filter(|part| !part.is_empty()).collect())
-        .collect();
-    assert_eq!(rows.len(), 4, "{page}");
-    assert_eq!(rows[0][1], rows[1][1], "{page}");
-    assert_ne!(rows[0][1], rows[2][1], "{page}");
+    for name in ["\n  capacity 1 ", "\n  capacity 2 "] {
+        assert_eq!(page.matches(name).count(), 2, "{page}");
+    }
     for (vary, says) in [
         (
             "queue: {a: {capacity: 1}, b: {capacity: 1}}",

@@ -3,7 +3,7 @@
 
 use super::ValueFormat;
 use crate::availability;
-use crate::chart::scale::{Scale, decimals, log_ticks, multiples, round_log_range, round_step};
+use crate::chart::round::{decimals, log_ticks, multiples, round_log_range, round_step};
 use crate::units::{count, milliseconds};
 use study::Unit;
 
@@ -130,28 +130,32 @@ impl Axis {
         Self::linear(unit.into(), if shares { from.max(0.0) } else { from }, to)
     }
 
-    /// The same range as a scale between two positions.
-    pub(crate) fn onto(&self, start: f64, end: f64) -> Scale {
-        Scale {
-            low: self.low,
-            high: self.high,
-            log: self.log,
-            start,
-            end,
-        }
+    /// Whether the range overlaps `from..=to`.
+    pub(crate) fn meets(&self, from: f64, to: f64) -> bool {
+        from < self.high && to > self.low || from == to && (self.low..=self.high).contains(&from)
     }
 
     /// The position of a value: 0 at the low end, 1 at the high end; values outside of the range are below 0 or
     /// above 1.
     pub(crate) fn share(&self, value: f64) -> f64 {
-        self.onto(0.0, 1.0).share(value)
+        if self.log {
+            (value.max(self.low) / self.low).ln() / (self.high / self.low).ln()
+        } else {
+            (value - self.low) / (self.high - self.low)
+        }
     }
 
     /// About `many` round values of the range, with their labels.
     pub(crate) fn ticks(&self, many: f64) -> Vec<(f64, String)> {
+        if many < 1.0 {
+            return Vec::new();
+        }
         if !self.marks.is_empty() {
             let every = (self.marks.len() as f64 / many / 1.5).ceil().max(1.0) as usize;
-            return self.marks.iter().step_by(every).cloned().collect();
+            // Zero stays marked.
+            let zero = self.marks.iter().position(|(value, _)| *value == 0.0);
+            let marks = self.marks.iter().skip(zero.unwrap_or(0) % every);
+            return marks.step_by(every).cloned().collect();
         }
         if self.log {
             let ticks = self.log_ticks(many).into_iter();
@@ -263,6 +267,17 @@ mod tests {
         assert_eq!(texts(&age, 8.0)[..3], ["0 s", "1 min", "2 min"]);
         let latency = Axis::log(ValueFormat::Milliseconds, 3.0, 4000.0);
         assert_eq!(texts(&latency, 4.0), ["10 ms", "100 ms", "1 s"]);
+    }
+
+    #[test]
+    fn shares_are_linear_or_logarithmic() {
+        let linear = Axis::linear(ValueFormat::Count, 0.0, 10.0);
+        assert_eq!(linear.share(2.5), 0.25);
+        assert!(linear.meets(-5.0, 0.1) && linear.meets(9.0, 20.0) && linear.meets(3.0, 3.0));
+        assert!(!linear.meets(-5.0, 0.0) && !linear.meets(10.0, 12.0) && !linear.meets(11.0, 11.0));
+        let log = Axis::log(ValueFormat::Count, 1.0, 100.0);
+        assert!((log.share(10.0) - 0.5).abs() < 1e-9);
+        assert_eq!(log.share(0.0), 0.0);
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! them to what is measured.
 
 use paint::color::Rgb;
+use study::objectives::Verdict;
 
 macro_rules! colors {
     ($($(#[$about:meta])* $color:ident: $light:literal, $dark:literal;)*) => {
@@ -79,6 +80,15 @@ impl Color {
         Self::Step6,
         Self::Step7,
     ];
+
+    /// The colour of a verdict.
+    pub(crate) fn of(verdict: Verdict) -> Self {
+        match verdict {
+            Verdict::Met => Self::Green,
+            Verdict::Missed => Self::Vermilion,
+            Verdict::Unclear => Self::Grey,
+        }
+    }
 
     /// The colour with this index; grey if there are not enough colours.
     pub(crate) fn own(number: usize) -> Self {

@@ -1,12 +1,13 @@
 //! Shaded spans of the x axis and vertical lines. Their names are above the frame, and do not overlap.
 
-use super::labels::{fit, free_row};
-use super::theme::{LABEL, LINE, darkened};
-use crate::chart::plot::{self, Shade, named};
-use crate::chart::scale::Scale;
-use paint::canvas::{Anchor, Canvas, stroke, text_style};
+use super::frame::Frame;
+use super::labels::{Area, fit, free_row};
+use super::sheet::{Sheet, faint, fill, regular, stroke};
+use super::theme::{HEIGHT, LABEL, LINE, darkened};
+use crate::chart::plot::{self, Axis, Shade, named};
 use paint::color::Rgb;
 use paint::font::width;
+use plotters::style::text_anchor::HPos;
 
 /// The largest number of rows of labels above the frame.
 const ROWS: usize = 3;
@@ -27,20 +28,42 @@ struct Band {
 }
 
 impl Bands {
-    pub(super) fn of<'a>(bands: impl Iterator<Item = &'a plot::Band>, x: &Scale) -> Self {
-        let (left, right) = (x.start, x.end);
+    pub(super) fn of<'a>(
+        sheet: &Sheet<'_>,
+        bands: impl Iterator<Item = &'a plot::Band>,
+        x: &Axis,
+        (left, right): (f64, f64),
+    ) -> Self {
+        // The labels decide where frames begin, so this one has all of the height.
+        let frame = Frame::new(
+            sheet,
+            x,
+            x,
+            Area {
+                left,
+                top: 0.0,
+                right,
+                bottom: HEIGHT,
+            },
+        );
         // From right to left: a label without room moves up, and the line from it to its band runs left of the
         // labels below.
         let mut taken = [f64::INFINITY; ROWS];
         let place = |(band, label): (&plot::Band, String)| {
             let is_line = matches!(band.what, Shade::Line(_));
-            let from = x.place(band.from).min(right - 2.0);
-            let to = x.place(band.to).max(from + 2.0);
+            let from = frame.x(band.from).min(right - 2.0);
+            let to = frame.x(band.to).max(from + 2.0);
             let (color, strength) = band.what.look();
             let label = fit(&label, LABEL, right - left);
             let wide = width(&label, LABEL);
             // Where the band begins: that is when something happened.
-            let label_at = from.min(right - wide).max(left);
+            // Failures begin with their fault, whose label needs room for a line down to its band.
+            let indent = if band.what == Shade::Failing {
+                8.0
+            } else {
+                0.0
+            };
+            let label_at = (from + indent).min(right - wide).max(left);
             let row = match label.is_empty() {
                 true => None,
                 false => free_row(&mut taken, label_at, label_at + wide + 16.0),
@@ -68,18 +91,18 @@ impl Bands {
     }
 
     /// Draws the bands between the top and bottom of a frame.
-    pub(super) fn shade(&self, canvas: &mut Canvas, top: f64, bottom: f64) {
+    pub(super) fn shade(&self, sheet: &Sheet<'_>, top: f64, bottom: f64) {
         for band in &self.0 {
             let (from, to) = band.span;
             match band.is_line {
-                true => canvas.line(&[(from, top), (from, bottom)], stroke(band.color, 2.5)),
-                false => canvas.band((from, top), (to, bottom), band.color, band.strength),
+                true => sheet.line([(from, top), (from, bottom)], stroke(band.color, 2.5)),
+                false => sheet.band((from, top), (to, bottom), fill(band.color, band.strength)),
             }
         }
     }
 
     /// Draws the names above the frame.
-    pub(super) fn name(&self, canvas: &mut Canvas, top: f64) {
+    pub(super) fn name(&self, sheet: &Sheet<'_>, top: f64) {
         for band in &self.0 {
             let Some(row) = band.row else {
                 continue;
@@ -89,11 +112,11 @@ impl Bands {
             if row > 0 {
                 // The label is above others: a line connects it with its band.
                 let edge = band.span.0.max(band.label_at) + 1.0;
-                let leader = stroke(color, 1.5).faint(0.6);
-                canvas.line(&[(edge, top), (edge, middle + LINE / 2.0)], leader);
+                let leader = faint(color, 1.5, 0.6);
+                sheet.line([(edge, top), (edge, middle + LINE / 2.0)], leader);
             }
-            let text_style = text_style(color, LABEL, Anchor::Start);
-            canvas.text((band.label_at, middle), &band.label, text_style);
+            let style = &regular(color, LABEL, HPos::Left);
+            sheet.text((band.label_at, middle), &band.label, style);
         }
     }
 }

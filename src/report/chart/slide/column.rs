@@ -1,44 +1,44 @@
 //! Plots above each other on one x axis, with the names of curves at their right ends.
 
 use super::bands::Bands;
-use super::frame::{FOOT, Frame, HEAD, name_below, ticks_width, x_count};
+use super::frame::{Frame, Marks, x_count, y_width};
 use super::labels::Area;
+use super::sheet::{Sheet, regular};
 use super::theme::{HEIGHT, LABEL, MARGIN, SOFT, WIDTH};
+use super::titles::{FOOT, HEAD, name_below};
 use super::{curves, names};
 use crate::chart::plot::{Color, CurveKind, Plot};
-use paint::canvas::{Anchor, Canvas, text_style};
+use plotters::style::text_anchor::HPos;
 
 /// The space between two plots, which has the name of the lower one.
-const BETWEEN: f64 = 58.0;
+const BETWEEN: f64 = 62.0;
 /// The height of a strip in relation to that of a plot.
 const STRIP: f64 = 0.26;
 
 /// Draws the plots. The bands of the first one are used for all, as is its x axis.
-pub(super) fn draw(canvas: &mut Canvas, plots: &[Plot]) -> String {
+pub(super) fn draw(sheet: &Sheet<'_>, plots: &[Plot]) -> String {
     let Some(first) = plots.first() else {
         return String::new();
     };
     let part = |plot: &Plot| if plot.lane { STRIP } else { 1.0 };
     let all: f64 = plots.iter().map(part).sum();
-    let ticks = plots.iter().map(|plot| {
-        let many = if plot.lane { 2.0 } else { 6.0 };
-        plot.y.ticks(many)
-    });
-    let ticks: Vec<Vec<(f64, String)>> = ticks.collect();
+    let ticks = |plot: &Plot| if plot.lane { 2 } else { 6 };
     let names: Vec<Vec<names::Name<'_>>> = (0..plots.len())
         .map(|at| match has_names(plots, at) {
             true => names::of(&plots[at]),
             false => Vec::new(),
         })
         .collect();
-    let widths = ticks.iter().map(|ticks| ticks_width(ticks, LABEL));
+    let widths = plots
+        .iter()
+        .map(|plot| y_width(&plot.y, ticks(plot), LABEL));
     let left = MARGIN + widths.fold(0.0, f64::max);
     let widths = names.iter().map(|names| names::room(names));
     let right = WIDTH - MARGIN - widths.fold(0.0, f64::max);
-    let bands = Bands::of(first.bands.iter(), &first.x.onto(left, right));
+    let bands = Bands::of(sheet, first.bands.iter(), &first.x, (left, right));
     let (mut top, bottom) = (HEAD + bands.height(), HEIGHT - FOOT);
     let room = bottom - top - BETWEEN * (plots.len() - 1) as f64;
-    bands.name(canvas, top);
+    bands.name(sheet, top);
     for (at, plot) in plots.iter().enumerate() {
         let place = Area {
             left,
@@ -46,32 +46,34 @@ pub(super) fn draw(canvas: &mut Canvas, plots: &[Plot]) -> String {
             right,
             bottom: top + room * part(plot) / all,
         };
-        let above = if at == 0 { HEAD - 20.0 } else { top - 24.0 };
-        let soft = text_style(SOFT, LABEL, Anchor::Start);
-        canvas.text((MARGIN, above), &plot.y.name, soft);
-        bands.shade(canvas, place.top, place.bottom);
-        let frame = Frame::new(&first.x, &plot.y, place);
-        frame.y_ticks(canvas, &ticks[at], LABEL);
+        let above = if at == 0 { HEAD - 20.0 } else { top - 28.0 };
+        let soft = &regular(SOFT, LABEL, HPos::Left);
+        sheet.text((MARGIN, above), &plot.y.name, soft);
+        let mut frame = Frame::new(sheet, &first.x, &plot.y, place);
+        frame.y_axis(ticks(plot), LABEL, Marks::Grid);
+        bands.shade(sheet, place.top, place.bottom);
         // Only the lowest plot has labels on the x axis.
-        let x_ticks = match at + 1 == plots.len() {
-            true => first.x.ticks(x_count(right - left, LABEL)),
-            false => Vec::new(),
+        let is_last = at + 1 == plots.len();
+        let many = if is_last {
+            x_count(right - left, LABEL)
+        } else {
+            0
         };
-        frame.x_ticks(canvas, &x_ticks, LABEL);
-        curves::draw(canvas, &frame, plot);
-        names::draw(canvas, &frame, &names[at]);
+        frame.x_axis(many, LABEL, Marks::Ticks);
+        curves::draw(sheet, &mut frame, plot);
+        names::draw(sheet, &frame, &names[at]);
         top = place.bottom + BETWEEN;
     }
-    name_below(canvas, &first.x.name, (left, right), bottom);
+    name_below(sheet, &first.x.name, (left, right), bottom);
     String::new()
 }
 
 /// Whether a plot needs names at its curves. Strips have their name at the axis, and a plot with the same
-/// colours as one above it needs none.
+/// colours as one above it needs none, unless it has an objective.
 fn has_names(plots: &[Plot], at: usize) -> bool {
     let above = || plots[..at].iter().flat_map(|plot| &plot.curves);
     let known =
         |color: Color| above().any(|curve| curve.color == color && curve.kind != CurveKind::Stack);
     let mut colors = plots[at].curves.iter().map(|curve| curve.color);
-    !plots[at].lane && (at == 0 || !colors.all(known))
+    !plots[at].lane && (at == 0 || !plots[at].rules.is_empty() || !colors.all(known))
 }

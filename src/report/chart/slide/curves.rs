@@ -1,11 +1,14 @@
-//! The curves of a plot within a frame.
+//! The curves of a plot within a frame, as series of plotters.
 
-use super::frame::Frame;
-use super::points::{runs, thin};
-use super::steps;
-use super::theme::SOFT;
+use super::frame::{Frame, Values};
+use super::points::{runs, steps, thin};
+use super::sheet::{Sheet, faint, fill, fine, regular, stroke};
+use super::theme::{SOFT, TITLE};
+use crate::chart::plot::measure::FAILED;
 use crate::chart::plot::{Color, Curve, CurveKind, Plot, on_top};
-use paint::canvas::{Canvas, stroke};
+use paint::color::Rgb;
+use plotters::prelude::{AreaSeries, Circle, Cross, LineSeries, PointSeries, Polygon, ShapeStyle};
+use plotters::style::text_anchor::HPos;
 
 /// The largest number of points of a line: twice the number of positions for them.
 const MOST_POINTS: usize = 2400;
@@ -13,42 +16,56 @@ const MOST_POINTS: usize = 2400;
 const FEW_POINTS: usize = 24;
 
 /// Draws horizontal lines first, then stacked curves, then all others.
-pub(super) fn draw(canvas: &mut Canvas, frame: &Frame, plot: &Plot) {
+pub(super) fn draw(sheet: &Sheet<'_>, frame: &mut Frame<'_>, plot: &Plot) {
     for rule in &plot.rules {
-        let ends = (frame.place.left, frame.place.right);
-        canvas.dashes(ends, frame.y.place(rule.y), stroke(SOFT, 2.0));
+        let x = frame.x_range();
+        frame.dashes(vec![(x.start, rule.y), (x.end, rule.y)], stroke(SOFT, 2.0));
     }
-    let mut floor: Option<Vec<f64>> = None;
+    let mut floor = Vec::new();
     for curve in plot.curves.iter().filter(|c| c.kind == CurveKind::Stack) {
-        let top = on_top(floor.as_deref(), &curve.y);
-        let look = (curve.color.rgb(), 1.0);
-        steps::fill(canvas, frame, (floor.as_deref(), &top), plot.window, look);
-        floor = Some(top);
+        let top = on_top(Some(&floor), &curve.y);
+        floor.resize(top.len(), 0.0);
+        let edges = [&top, &floor].map(|edge| steps(edge, plot.window));
+        between(frame, edges, fill(curve.color.rgb(), 1.0));
+        floor = top;
     }
     for curve in plot.curves.iter().filter(|c| c.kind != CurveKind::Stack) {
-        draw_curve(canvas, frame, curve, plot.window);
+        draw_curve(sheet, frame, curve, plot.window);
     }
     if !plot.has_data() {
-        frame.message(canvas, "no data");
+        let style = regular(SOFT, TITLE, HPos::Center);
+        sheet.text(frame.place.middle(), "no data", &style);
     }
 }
 
-fn draw_curve(canvas: &mut Canvas, frame: &Frame, curve: &Curve, window: f64) {
-    let place = |(x, y): (f64, f64)| (frame.x.place(x), frame.y.place(y));
+/// Fills from the bottom of the frame up to the value of each window.
+pub(super) fn area(frame: &mut Frame<'_>, curve: &Curve, window: f64, alpha: f64) {
+    let (bottom, style) = (frame.y_range().start, fill(curve.color.rgb(), alpha));
+    if !curve.y.is_empty() {
+        frame.draw(AreaSeries::new(steps(&curve.y, window), bottom, style));
+    }
+}
+
+/// Fills the space between an upper and a lower edge.
+fn between(frame: &mut Frame<'_>, [upper, lower]: [Vec<Values>; 2], style: ShapeStyle) {
+    let corners: Vec<Values> = upper.into_iter().chain(lower.into_iter().rev()).collect();
+    if corners.len() > 3 {
+        frame.draw([Polygon::new(corners, style)]);
+    }
+}
+
+fn draw_curve(sheet: &Sheet<'_>, frame: &mut Frame<'_>, curve: &Curve, window: f64) {
     let color = curve.color.rgb();
+    let runs = |values: &[f64]| {
+        let runs = runs(values, |at| curve.place(at, window));
+        Vec::from_iter(runs.iter().map(|run| thin(run, MOST_POINTS)))
+    };
     if curve.kind == CurveKind::Area {
-        steps::fill(canvas, frame, (None, &curve.y), window, (color, 0.35));
+        area(frame, curve, window, 0.35);
     }
     if let Some(ribbon) = &curve.interval {
-        let upper = runs(&ribbon.high, |at| curve.place(at, window));
-        let lower = runs(&ribbon.low, |at| curve.place(at, window));
-        for (upper, lower) in upper.into_iter().zip(lower) {
-            let there = thin(&upper, MOST_POINTS).into_iter();
-            let back = thin(&lower, MOST_POINTS).into_iter().rev();
-            let corners: Vec<(f64, f64)> = there.chain(back).map(place).collect();
-            if corners.len() > 3 {
-                canvas.area(&corners, color, 0.18);
-            }
+        for edges in runs(&ribbon.high).into_iter().zip(runs(&ribbon.low)) {
+            between(frame, edges.into(), fill(color, 0.18));
         }
     }
     let (alpha, wide) = match curve.kind {
@@ -59,26 +76,38 @@ fn draw_curve(canvas: &mut Canvas, frame: &Frame, curve: &Curve, window: f64) {
         _ => (1.0, 2.5),
     };
     let has_points = curve.x.is_some() && curve.y.len() <= FEW_POINTS;
-    for run in runs(&curve.y, |at| curve.place(at, window)) {
-        let places: Vec<(f64, f64)> = thin(&run, MOST_POINTS).into_iter().map(place).collect();
-        match (curve.kind, places.as_slice()) {
-            (CurveKind::Cross, all) => {
-                for at in all {
-                    canvas.cross(*at, 9.0, stroke(color, 3.0));
-                }
+    let (sound, missed) = (
+        runs(&curve.where_missed(false)),
+        runs(&curve.where_missed(true)),
+    );
+    match curve.kind {
+        CurveKind::Cross => {
+            for at in sound.concat() {
+                sheet.plus(frame.at(at), 9.0, stroke(color, 3.0));
             }
-            (CurveKind::Dots, all) => {
-                for at in all {
-                    canvas.dot(*at, 4.5, color);
-                }
-            }
-            (_, [alone]) => canvas.dot(*alone, wide * 1.2, color),
-            (_, all) => canvas.line(all, stroke(color, wide).faint(alpha)),
         }
-        if has_points && !matches!(curve.kind, CurveKind::Cross | CurveKind::Dots) {
-            for at in &places {
-                canvas.dot(*at, wide + 1.0, color);
+        CurveKind::Dots => dots(frame, sound.concat(), 4.5, color),
+        _ => {
+            // The solid line covers the dashes where no objective is missed.
+            for run in runs(&curve.y).into_iter().filter(|_| !missed.is_empty()) {
+                frame.dashes(run, stroke(color, 2.5));
+            }
+            for run in sound {
+                if has_points || run.len() == 1 {
+                    dots(frame, run.clone(), wide + 1.0, color);
+                }
+                frame.draw(LineSeries::new(run, faint(color, wide, alpha)));
             }
         }
     }
+    if has_points || curve.kind == CurveKind::Dots {
+        let style = stroke(FAILED.color.rgb(), 2.5);
+        let crosses = PointSeries::<_, _, Cross<_, _>, _>::new(missed.concat(), fine(5.5), style);
+        frame.draw(crosses);
+    }
+}
+
+fn dots(frame: &mut Frame<'_>, points: Vec<Values>, radius: f64, color: Rgb) {
+    let dots = PointSeries::<_, _, Circle<_, _>, _>::new(points, fine(radius), fill(color, 1.0));
+    frame.draw(dots);
 }

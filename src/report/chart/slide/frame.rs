@@ -1,115 +1,191 @@
-//! The parts around the data: title, axes and grid.
+//! A rectangle of a slide with two axes, as a chart of plotters: it places values, and draws the grid, the labels of the
+//! axes and series.
 
-use super::labels::{Area, squeeze, widest};
-use super::theme::{GRID, HEIGHT, LABEL, MARGIN, SOFT, SUBTITLE, TEXT, TITLE, WIDTH};
+use super::labels::{Area, widest};
+use super::sheet::{Pixel, Sheet, drawn, fine, point, regular, stroke};
+use super::theme::{GRID, HEIGHT, SOFT, WIDTH};
 use crate::chart::plot::Axis;
-use crate::chart::scale::Scale;
-use paint::canvas::{Anchor, Canvas, stroke, text_style};
+use paint::FINENESS;
+use paint::canvas::Canvas;
 use paint::font::width;
+use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint};
+use plotters::coord::types::RangedCoordf64;
+use plotters::element::{Drawable, PointCollection};
+use plotters::prelude::*;
+use plotters::style::text_anchor::HPos;
+use std::ops::Range;
 
-/// The height of the titles; the chart begins below.
-pub(super) const HEAD: f64 = 162.0;
-/// The space below the chart for ticks and the name of the axis.
-pub(super) const FOOT: f64 = 96.0;
 /// The smallest space between two labels of an axis.
 const PADDING: f64 = 10.0;
-/// The space between ticks and the axis.
-const TICK: f64 = 12.0;
+/// The length of a tick. Its label is twice as far from the axis.
+const TICK: f64 = 6.0;
 
-/// The rectangle in which data are drawn, and its scales.
-pub(super) struct Frame {
-    pub(super) x: Scale,
-    pub(super) y: Scale,
+/// A value of the x axis and one of the y axis.
+pub(super) type Values = (f64, f64);
+
+/// The rectangle in which data are drawn. Values outside of its ranges are put at its edges.
+pub(super) struct Frame<'a> {
+    chart: ChartContext<'a, &'a mut Canvas, Cartesian2d<Axis, Axis>>,
     pub(super) place: Area,
 }
 
-/// The title and the line below it.
-pub(super) fn head(canvas: &mut Canvas, title: &str, words: &str) {
-    let room = WIDTH - 2.0 * MARGIN;
-    // The title is semi-bold, which is wider than the weight that is measured.
-    let (title, size) = squeeze(title, TITLE, room / 1.06);
-    let bold = text_style(TEXT, size, Anchor::Start).bold();
-    canvas.text((MARGIN, 58.0), &title, bold);
-    let (words, size) = squeeze(words, SUBTITLE, room);
-    canvas.text(
-        (MARGIN, 100.0),
-        &words,
-        text_style(SOFT, size, Anchor::Start),
-    );
-}
-
-/// The width of the ticks at the left of a frame.
-pub(super) fn ticks_width(ticks: &[(f64, String)], size: f64) -> f64 {
-    widest(ticks.iter().map(|(_, text)| text), size) + TICK + 2.0
-}
-
-/// The name of the x axis below its ticks.
-pub(super) fn name_below(canvas: &mut Canvas, name: &str, (left, right): (f64, f64), bottom: f64) {
-    let at = ((left + right) / 2.0, (bottom + 62.0).min(HEIGHT - 20.0));
-    canvas.text(at, name, text_style(SOFT, SUBTITLE, Anchor::Middle));
-}
-
-impl Frame {
-    pub(super) fn new(x: &Axis, y: &Axis, place: Area) -> Self {
+impl<'a> Frame<'a> {
+    /// Draws nothing yet.
+    pub(super) fn new(sheet: &Sheet<'a>, x: &Axis, y: &Axis, place: Area) -> Self {
+        // Labels may take all that is left of the frame, and below it.
+        let size = point((place.right, HEIGHT - place.top));
+        let area = sheet.0.clone().shrink(point((0.0, place.top)), size);
+        let chart = ChartBuilder::on(&area)
+            .y_label_area_size(fine(place.left))
+            .x_label_area_size(fine(HEIGHT - place.bottom))
+            .build_cartesian_2d(x.clone(), y.clone());
         Self {
-            x: x.onto(place.left, place.right),
-            y: y.onto(place.bottom, place.top),
+            chart: drawn(chart),
             place,
         }
     }
 
-    /// Shows a message instead of data.
-    pub(super) fn message(&self, canvas: &mut Canvas, text: &str) {
-        let (x, y) = self.place.middle();
-        canvas.text((x, y), text, text_style(SOFT, TITLE, Anchor::Middle));
+    /// Where these values are on the sheet.
+    pub(super) fn at(&self, values: Values) -> Pixel {
+        let (x, y) = self.chart.backend_coord(&values);
+        (f64::from(x) / FINENESS, f64::from(y) / FINENESS)
     }
 
-    /// Draws grid lines, with their values at the left.
-    pub(super) fn y_ticks(&self, canvas: &mut Canvas, ticks: &[(f64, String)], size: f64) {
-        for (value, text) in ticks {
-            let y = self.y.place(*value);
-            let ends = [(self.place.left, y), (self.place.right, y)];
-            canvas.line(&ends, stroke(GRID, 1.5));
-            let soft = text_style(SOFT, size, Anchor::End);
-            canvas.text((self.place.left - TICK, y), text, soft);
-        }
+    /// Where a value of the x axis is.
+    pub(super) fn x(&self, value: f64) -> f64 {
+        self.at((value, self.y_range().start)).0
     }
 
-    /// Draws the line at the bottom, with its ticks.
-    pub(super) fn x_ticks(&self, canvas: &mut Canvas, ticks: &[(f64, String)], size: f64) {
-        let Area {
-            left,
-            right,
-            bottom,
-            ..
-        } = self.place;
-        let line = stroke(SOFT, 2.0);
-        canvas.line(&[(left, bottom), (right, bottom)], line);
-        let mut free = f64::NEG_INFINITY;
-        for (value, text) in ticks {
-            let x = self.x.place(*value);
-            canvas.line(&[(x, bottom), (x, bottom + 7.0)], line);
-            let half = width(text, size) / 2.0;
-            // The last label is moved left if it would cross the edge of the sheet.
-            let middle = x.min(WIDTH - 8.0 - half);
-            // Uneven values may be close to each other: a tick whose label would overlap another one gets no
-            // label.
-            if middle - half >= free {
-                let soft = text_style(SOFT, size, Anchor::Middle);
-                canvas.text((middle, bottom + 14.0 + size / 2.0), text, soft);
+    /// Where a value of the y axis is.
+    pub(super) fn y(&self, value: f64) -> f64 {
+        self.at((self.x_range().start, value)).1
+    }
+
+    pub(super) fn x_range(&self) -> Range<f64> {
+        self.chart.x_range()
+    }
+
+    pub(super) fn y_range(&self) -> Range<f64> {
+        self.chart.y_range()
+    }
+
+    /// Draws a series of plotters.
+    pub(super) fn draw<E>(&mut self, series: impl IntoIterator<Item = E>)
+    where
+        E: Drawable<&'a mut Canvas>,
+        for<'b> &'b E: PointCollection<'b, Values>,
+    {
+        drawn(self.chart.draw_series::<_, E, E, _>(series));
+    }
+
+    /// Draws a dashed line.
+    pub(super) fn dashes(&mut self, line: Vec<Values>, style: ShapeStyle) {
+        let dashes = DashedLineSeries::new(line, fine(9.0), fine(8.0), style);
+        drawn(self.chart.draw_series(dashes));
+    }
+
+    /// Marks about `many` values of the y axis, with labels at the left.
+    pub(super) fn y_axis(&mut self, many: usize, size: f64, marks: Marks) {
+        let ticks = self.chart.as_coord_spec().y_spec().ticks(many as f64);
+        let label = |value: &f64| label(&ticks, *value);
+        let mut mesh = self.chart.configure_mesh();
+        mesh.disable_x_mesh().disable_x_axis();
+        mesh.y_labels(many).y_label_formatter(&label);
+        marks.draw(mesh, size);
+    }
+
+    /// Marks about `many` values of the x axis, with labels below.
+    pub(super) fn x_axis(&mut self, many: usize, size: f64, marks: Marks) {
+        let mut ticks = self.chart.as_coord_spec().x_spec().ticks(many as f64);
+        // plotters draws every label, also one that lies on its neighbour or crosses the edge of the sheet.
+        let mut free = 0.0;
+        ticks.retain(|(value, text)| {
+            let (middle, half) = (self.x(*value), width(text, size) / 2.0);
+            let fits = middle - half >= free && middle + half <= WIDTH;
+            if fits {
                 free = middle + half + PADDING;
             }
+            fits
+        });
+        let label = |value: &f64| label(&ticks, *value);
+        let mut mesh = self.chart.configure_mesh();
+        mesh.disable_y_mesh().disable_y_axis();
+        mesh.x_labels(many).x_label_formatter(&label);
+        marks.draw(mesh, size);
+    }
+}
+
+/// What shows the values of an axis, apart from their labels.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Marks {
+    /// Lines across the frame.
+    Grid,
+    /// A line along the edge of the frame, with ticks.
+    Ticks,
+    Nothing,
+}
+
+impl Marks {
+    fn draw(
+        self,
+        mut mesh: plotters::chart::MeshStyle<'_, '_, Axis, Axis, &mut Canvas>,
+        size: f64,
+    ) {
+        let only = |marks: Self, style| {
+            if self == marks {
+                style
+            } else {
+                TRANSPARENT.into()
+            }
+        };
+        mesh.bold_line_style(only(Self::Grid, stroke(GRID, 1.5)))
+            .axis_style(only(Self::Ticks, stroke(SOFT, 2.0)))
+            .set_all_tick_mark_size(fine(TICK))
+            .label_style(regular(SOFT, size, HPos::Center));
+        drawn(mesh.draw());
+    }
+}
+
+fn label(ticks: &[(f64, String)], value: f64) -> String {
+    let tick = ticks.iter().find(|(at, _)| *at == value);
+    tick.map(|(_, text)| text.clone()).unwrap_or_default()
+}
+
+/// plotters places the values; which of them are marked is the same as on a page.
+impl Ranged for Axis {
+    type FormatOption = DefaultFormatting;
+    type ValueType = f64;
+
+    fn map(&self, value: &f64, ends: (i32, i32)) -> i32 {
+        debug_assert!(!value.is_nan(), "NaN is no place on an axis");
+        let value = value.max(self.low).min(self.high);
+        if self.log {
+            LogCoord::from(self.range().log_scale()).map(&value, ends)
+        } else {
+            RangedCoordf64::from(self.range()).map(&value, ends)
         }
     }
+
+    fn key_points<Hint: KeyPointHint>(&self, hint: Hint) -> Vec<f64> {
+        if hint.weight().allow_light_points() {
+            return Vec::new();
+        }
+        let ticks = self.ticks(hint.bold_points() as f64);
+        ticks.into_iter().map(|(value, _)| value).collect()
+    }
+
+    fn range(&self) -> Range<f64> {
+        self.low..self.high
+    }
+}
+
+/// The width of the labels at the left of a frame.
+pub(super) fn y_width(y: &Axis, many: usize, size: f64) -> f64 {
+    let ticks = y.ticks(many as f64);
+    widest(ticks.iter().map(|(_, text)| text), size) + 2.0 * TICK + 2.0
 }
 
 /// The number of labels of this size that fit on an x axis.
-pub(super) fn x_count(room: f64, size: f64) -> f64 {
-    (room / (size * 5.0)).clamp(2.0, 10.0).floor()
-}
-
-/// A heading within the sheet.
-pub(super) fn heading(canvas: &mut Canvas, at: (f64, f64), text: &str, room: f64) {
-    let (text, size) = squeeze(text, LABEL, room / 1.06);
-    canvas.text(at, &text, text_style(TEXT, size, Anchor::Start).bold());
+pub(super) fn x_count(room: f64, size: f64) -> usize {
+    (room / (size * 5.0)).clamp(2.0, 10.0) as usize
 }

@@ -1,12 +1,17 @@
 //! Means with their intervals, each metric on its own scale. The metrics are below each other or, if there is
 //! no room for that, in a table with a row for each setting.
 
-use super::labels::{fit, widest, wrap};
+use super::frame::{Frame, Marks};
+use super::labels::{Area, fit, widest, wrap};
+use super::sheet::{Sheet, bold, fill, fine, regular, stroke};
 use super::theme::{GRID, HEIGHT, LABEL, LINE, MARGIN, SOFT, TEXT, WIDTH, darkened};
+use super::titles::heading;
 use crate::chart::picture::{Column, Interval, Intervals};
-use paint::canvas::{Anchor, Canvas, stroke, text_style};
+use crate::chart::plot::{Axis, Color, ValueFormat};
 use paint::color::WHITE;
 use paint::font::width;
+use plotters::prelude::{ErrorBar, LineSeries};
+use plotters::style::text_anchor::HPos;
 
 /// The height of the titles.
 const TOP: f64 = 142.0;
@@ -14,74 +19,81 @@ const TOP: f64 = 142.0;
 const LOWEST: f64 = 24.0;
 const TALLEST: f64 = 100.0;
 /// The space below the rows, for the ticks.
-const FOOT: f64 = 40.0;
+const FOOT: f64 = 44.0;
 /// The largest width of the names at the left.
 const WIDEST_NAME: f64 = 420.0;
 /// The space between two columns.
 const GAP: f64 = 44.0;
+/// How far the labels of a column may reach into that space.
+const REACH: f64 = 14.0;
 /// The largest number of columns in a table.
 const MOST_COLUMNS: usize = 6;
 /// The text size of values and of column names.
 const SMALL: f64 = 18.0;
 
 /// Draws the intervals, and returns a text about what did not fit.
-pub(super) fn draw(canvas: &mut Canvas, intervals: &Intervals) -> String {
+pub(super) fn draw(sheet: &Sheet<'_>, intervals: &Intervals) -> String {
     let rows = intervals.rows.len();
     let heading = if rows > 1 { LINE } else { 0.0 };
     let least = heading + rows as f64 * LINE + FOOT;
     let fits = intervals.columns.len() as f64 * least <= HEIGHT - TOP - MARGIN;
-    match fits || rows == 1 {
-        true => list(canvas, intervals, heading),
-        false => table(canvas, intervals),
+    if fits || rows == 1 {
+        list(sheet, intervals, heading)
+    } else {
+        table(sheet, intervals)
     }
 }
 
 /// A block for each metric, with wide intervals and their values as text.
-fn list(canvas: &mut Canvas, intervals: &Intervals, heading: f64) -> String {
+fn list(sheet: &Sheet<'_>, intervals: &Intervals, head: f64) -> String {
     let rows = intervals.rows.len() as f64;
     let room = HEIGHT - TOP - MARGIN;
-    let most = (room / (heading + rows * LOWEST + FOOT)) as usize;
+    let most = (room / (head + rows * LOWEST + FOOT)) as usize;
     let shown = &intervals.columns[..intervals.columns.len().min(most)];
     let high = room / shown.len().max(1) as f64;
-    let tall = ((high - heading - FOOT) / rows).min(TALLEST);
-    let name = |column: &'_ Column, row: usize| match heading > 0.0 {
-        true => intervals.rows[row].clone(),
-        false => column.name.clone(),
-    };
+    let tall = ((high - head - FOOT) / rows).min(TALLEST);
     let text = |cell: &Option<Interval>| cell.as_ref().map_or("–".to_owned(), |c| c.text.clone());
-    let cells = || {
-        shown
-            .iter()
-            .flat_map(|c| c.cells.iter().enumerate().map(move |cell| (c, cell)))
+    let names = if head > 0.0 {
+        widest(intervals.rows.iter(), LABEL).min(WIDEST_NAME) + verdicts_width(intervals)
+    } else {
+        widest(shown.iter().map(|column| &column.name), LABEL).min(WIDEST_NAME)
     };
-    let names = cells().map(|(column, (row, _))| name(column, row));
-    let texts = cells().map(|(_, (_, cell))| text(cell));
-    let left = MARGIN + widest(names, LABEL).min(WIDEST_NAME) + 32.0;
+    let texts = shown.iter().flat_map(|column| &column.cells).map(text);
+    let left = MARGIN + names + 32.0;
     let right = WIDTH - MARGIN - widest(texts, LABEL) - 32.0;
     for (at, column) in shown.iter().enumerate() {
-        let top = TOP + at as f64 * (heading + rows * tall + FOOT) + heading;
-        if heading > 0.0 {
-            let middle = top - heading / 2.0;
-            super::frame::heading(canvas, (MARGIN, middle), &column.name, WIDTH / 2.0);
+        let top = TOP + at as f64 * (head + rows * tall + FOOT) + head;
+        let bottom = top + rows * tall;
+        if head > 0.0 {
+            heading(sheet, (MARGIN, top - head / 2.0), &column.name, WIDTH / 2.0);
         }
-        grid(canvas, column, (left, right), (top, top + rows * tall), 6.0);
+        let place = Area {
+            left,
+            top,
+            right,
+            bottom,
+        };
+        let frame = draw_column(sheet, column, (intervals.rows.len(), 0.5), place, 6);
         for (row, cell) in column.cells.iter().enumerate() {
-            let y = top + (row as f64 + 0.5) * tall;
-            let name = fit(&name(column, row), LABEL, WIDEST_NAME);
-            canvas.text((MARGIN, y), &name, text_style(TEXT, LABEL, Anchor::Start));
+            let y = frame.y(-0.5 - row as f64);
+            let name = if head > 0.0 {
+                verdict(sheet, intervals, row, (left - 32.0, y));
+                &intervals.rows[row]
+            } else {
+                &column.name
+            };
+            let name = fit(name, LABEL, WIDEST_NAME);
+            sheet.text((MARGIN, y), &name, &regular(TEXT, LABEL, HPos::Left));
             let color = cell.as_ref().map_or(SOFT, |cell| cell.color.rgb());
-            if let Some(cell) = cell {
-                draw_interval(canvas, column, cell, (left, right), y);
-            }
-            let style = text_style(darkened(color), LABEL, Anchor::Start);
-            canvas.text((right + 32.0, y), &text(cell), style);
+            let style = regular(darkened(color), LABEL, HPos::Left);
+            sheet.text((right + 32.0, y), &text(cell), &style);
         }
     }
     left_out(intervals.columns.len() - shown.len(), "metrics")
 }
 
 /// A table; many columns are split into several tables below each other.
-fn table(canvas: &mut Canvas, intervals: &Intervals) -> String {
+fn table(sheet: &Sheet<'_>, intervals: &Intervals) -> String {
     let columns = &intervals.columns;
     let tables = columns.len().div_ceil(MOST_COLUMNS).max(1);
     let in_each = columns.len().div_ceil(tables).max(1);
@@ -91,54 +103,154 @@ fn table(canvas: &mut Canvas, intervals: &Intervals) -> String {
     let room = high - head - FOOT;
     let rows = &intervals.rows[..intervals.rows.len().min((room / LOWEST) as usize)];
     let tall = (room / rows.len().max(1) as f64).min(TALLEST);
-    let left = MARGIN + widest(rows.iter(), LABEL).min(WIDEST_NAME) + 28.0;
+    let size = LABEL.min(tall * 0.8);
+    let lines = (tall / size / 1.2) as usize;
+    // Names that can be broken into lines leave more room for the columns.
+    let most = if lines > 1 { 0.7 } else { 1.0 } * WIDEST_NAME;
+    let names = Vec::from_iter(rows.iter().map(|name| wrap(name, size, most, lines)));
+    let left = MARGIN + widest(names.iter().flatten(), size) + verdicts_width(intervals) + GAP;
     let wide = (WIDTH - MARGIN - left + GAP) / in_each as f64 - GAP;
     for (at, columns) in columns.chunks(in_each).enumerate() {
         let top = TOP + head + at as f64 * high;
-        for (row, name) in rows.iter().enumerate() {
+        let bottom = top + rows.len() as f64 * tall;
+        for (row, lines) in names.iter().enumerate() {
             let y = top + (row as f64 + 0.5) * tall;
-            let below = top + (row as f64 + 1.0) * tall;
-            let size = LABEL.min(tall * 0.8);
-            let lines = wrap(name, size, WIDEST_NAME, (tall / size / 1.2) as usize);
             for (line, text) in lines.iter().enumerate() {
                 let up = (lines.len() as f64 - 1.0) / 2.0 - line as f64;
-                let style = text_style(TEXT, size, Anchor::Start);
-                canvas.text((MARGIN, y - up * size * 1.2), text, style);
+                let style = regular(TEXT, size, HPos::Left);
+                sheet.text((MARGIN, y - up * size * 1.2), text, &style);
             }
-            let ends = [(MARGIN, below), (WIDTH - MARGIN, below)];
-            canvas.line(&ends, stroke(GRID, 1.0));
+            verdict(sheet, intervals, row, (left - GAP, y));
+            let below = y + tall / 2.0;
+            sheet.line(
+                [(MARGIN, below), (WIDTH - MARGIN, below)],
+                stroke(GRID, 1.0),
+            );
         }
         for (at, column) in columns.iter().enumerate() {
-            let from = left + at as f64 * (wide + GAP);
-            let span = (from, from + wide);
+            let left = left + at as f64 * (wide + GAP);
             let lines = wrap(&column.name, SMALL * 1.04, wide + GAP - 12.0, 3);
             for (line, text) in lines.iter().enumerate() {
                 let up = (lines.len() - line) as f64 - 0.4;
-                let bold = text_style(TEXT, SMALL, Anchor::Start).bold();
-                canvas.text((from, top - up * SMALL * 1.15), text, bold);
+                sheet.text((left, top - up * SMALL * 1.15), text, &bold(TEXT, SMALL));
             }
-            let bottom = top + rows.len() as f64 * tall;
-            grid(canvas, column, span, (top, bottom), 2.0);
-            for (row, cell) in column.cells.iter().take(rows.len()).enumerate() {
-                let y = top + (row as f64 + 0.62) * tall;
-                let Some(cell) = cell else {
-                    let middle = ((span.0 + span.1) / 2.0, y);
-                    canvas.text(middle, "–", text_style(SOFT, SMALL, Anchor::Middle));
-                    continue;
-                };
-                let x = draw_interval(canvas, column, cell, span, y);
-                if tall >= 2.0 * SMALL {
-                    let half = width(&cell.text, SMALL) / 2.0;
-                    let x = x
-                        .min(span.1 + GAP / 2.0 - half)
-                        .max(span.0 - GAP / 2.0 + half);
-                    let style = text_style(TEXT, SMALL, Anchor::Middle);
-                    canvas.text((x, y - SMALL * 0.5 - 9.0), &cell.text, style);
-                }
-            }
+            let place = Area {
+                left,
+                top,
+                right: left + wide,
+                bottom,
+            };
+            table_column(sheet, column, rows.len(), place);
         }
     }
     left_out(intervals.rows.len() - rows.len(), "settings")
+}
+
+/// A column of a table, with each value above its mark if the rows are high enough.
+fn table_column(sheet: &Sheet<'_>, column: &Column, rows: usize, place: Area) {
+    const DOWN: f64 = 0.66;
+    let has_values = (place.bottom - place.top) / rows as f64 >= 2.0 * SMALL;
+    // The labels of the first and the last tick stay within the column's reach.
+    let ticks = column.axis.ticks(2.0);
+    let inset = (widest(ticks.iter().map(|tick| &tick.1), SMALL) / 2.0 - REACH).max(0.0);
+    let inset = inset.min((place.right - place.left) / 3.0);
+    let inner = Area {
+        left: place.left + inset,
+        right: place.right - inset,
+        ..place
+    };
+    let frame = draw_column(sheet, column, (rows, DOWN), inner, 2);
+    for (row, cell) in column.cells.iter().take(rows).enumerate() {
+        let y = frame.y(-DOWN - row as f64);
+        match cell {
+            None => sheet.text(
+                (place.middle().0, y),
+                "–",
+                &regular(SOFT, SMALL, HPos::Center),
+            ),
+            Some(cell) if has_values => {
+                let (left, right) = (place.left - REACH, place.right + REACH);
+                let text = fit(&cell.text, SMALL, right - left);
+                let half = width(&text, SMALL) / 2.0;
+                let x = frame.x(cell.mean).min(right - half).max(left + half);
+                // The value covers the lines behind it.
+                sheet.band(
+                    (x - half, y - 1.5 * SMALL),
+                    (x + half, y - 0.55 * SMALL),
+                    fill(WHITE, 1.0),
+                );
+                sheet.text((x, y - SMALL), &text, &regular(TEXT, SMALL, HPos::Center));
+            }
+            Some(_) => {}
+        }
+    }
+}
+
+/// Draws the grid with about `many` lines, zero, the objective, and the intervals of the first rows, each this far
+/// `down` in its row. The y axis counts rows from 0 downwards.
+fn draw_column<'a>(
+    sheet: &Sheet<'a>,
+    column: &Column,
+    (rows, down): (usize, f64),
+    place: Area,
+    many: usize,
+) -> Frame<'a> {
+    let y = Axis::linear(ValueFormat::Count, -(rows as f64), 0.0);
+    let mut frame = Frame::new(sheet, &column.axis, &y, place);
+    frame.x_axis(many, SMALL, Marks::Grid);
+    let upright = |x: f64| vec![(x, y.high), (x, y.low)];
+    if column.axis.low < 0.0 {
+        frame.draw(LineSeries::new(upright(0.0), stroke(TEXT, 2.0)));
+    }
+    if let Some(target) = column.target {
+        frame.dashes(upright(target), stroke(SOFT, 2.0));
+    }
+    for (row, cell) in column.cells.iter().take(rows).enumerate() {
+        let Some(Interval {
+            low,
+            mean,
+            high,
+            color,
+            is_hollow,
+            ..
+        }) = *cell
+        else {
+            continue;
+        };
+        let (y, style) = (-down - row as f64, stroke(color.rgb(), 3.5).filled());
+        frame.draw([ErrorBar::new_horizontal(
+            y,
+            low,
+            mean,
+            high,
+            style,
+            fine(13.0) as u32,
+        )]);
+        if is_hollow {
+            sheet.dot(frame.at((mean, y)), 3.5, WHITE);
+        }
+    }
+    frame
+}
+
+/// The width of the verdicts beside the names.
+fn verdicts_width(intervals: &Intervals) -> f64 {
+    let words = intervals
+        .verdicts
+        .iter()
+        .flatten()
+        .map(|verdict| verdict.name());
+    words
+        .map(|word| width(word, SMALL) + 16.0)
+        .fold(0.0, f64::max)
+}
+
+/// Says whether the setting of a row meets its objectives; the word ends at `at`.
+fn verdict(sheet: &Sheet<'_>, intervals: &Intervals, row: usize, at: (f64, f64)) {
+    if let Some(verdict) = intervals.verdicts[row] {
+        let color = darkened(Color::of(verdict).rgb());
+        sheet.text(at, verdict.name(), &regular(color, SMALL, HPos::Right));
+    }
 }
 
 fn left_out(count: usize, what: &str) -> String {
@@ -146,63 +258,4 @@ fn left_out(count: usize, what: &str) -> String {
         0 => String::new(),
         _ => format!("{count} more {what} in the tables"),
     }
-}
-
-/// The centre of a label, moved so that it does not reach into the next column.
-fn within(x: f64, half: f64, span: (f64, f64)) -> f64 {
-    let padding = GAP / 2.0 - 9.0;
-    x.min(span.1 + padding - half).max(span.0 - padding + half)
-}
-
-/// Grid lines with their values below; a strong line at zero.
-fn grid(
-    canvas: &mut Canvas,
-    column: &Column,
-    span: (f64, f64),
-    (top, bottom): (f64, f64),
-    many: f64,
-) {
-    let x = column.axis.onto(span.0, span.1);
-    let ticks = column.axis.ticks(many);
-    let mut free = f64::NEG_INFINITY;
-    for (value, text) in &ticks {
-        let at = x.place(*value);
-        let line = if *value == 0.0 && column.axis.low < 0.0 {
-            stroke(TEXT, 2.0)
-        } else {
-            stroke(GRID, 1.5)
-        };
-        canvas.line(&[(at, top), (at, bottom)], line);
-        let half = width(text, SMALL) / 2.0;
-        let middle = within(at, half, span);
-        if middle - half > free {
-            let soft = text_style(SOFT, SMALL, Anchor::Middle);
-            canvas.text((middle, bottom + 16.0), text, soft);
-            free = middle + half + 8.0;
-        }
-    }
-}
-
-/// Draws an interval as a line and its mean as a dot; returns the position of the mean.
-fn draw_interval(
-    canvas: &mut Canvas,
-    column: &Column,
-    cell: &Interval,
-    span: (f64, f64),
-    y: f64,
-) -> f64 {
-    let x = column.axis.onto(span.0, span.1);
-    let color = cell.color.rgb();
-    let (low, mean, high) = (x.place(cell.low), x.place(cell.mean), x.place(cell.high));
-    if low < high {
-        canvas.line(&[(low, y), (high, y)], stroke(color, 4.0));
-        for end in [low, high] {
-            canvas.line(&[(end, y - 6.0), (end, y + 6.0)], stroke(color, 3.0));
-        }
-    }
-    canvas.dot((mean, y), 7.0, color);
-    if cell.is_hollow {
-        canvas.dot((mean, y), 4.0, WHITE);
-    }
-    mean
 }

@@ -52,7 +52,12 @@ pub(crate) fn fit(text: &str, size: f64, room: f64) -> String {
 /// does not fit.
 pub(crate) fn wrap(text: &str, size: f64, room: f64, most: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
-    for part in text.split_inclusive(BETWEEN) {
+    // A word is broken only if it is longer than a line.
+    let parts = text.split_inclusive(' ').flat_map(|word| {
+        let is_long = width(word.trim_end(), size) > room;
+        word.split_inclusive(move |letter| is_long && BETWEEN.contains(&letter))
+    });
+    for part in parts {
         let is_last = lines.len() >= most.max(1);
         let fits = |line: &str| width(&format!("{line}{}", part.trim_end()), size) <= room;
         match lines.last_mut() {

@@ -1,12 +1,15 @@
 //! Values over two axes as coloured cells with the values in them; for a third axis, several maps side by side.
 
+use super::frame::{Frame, Marks};
 use super::labels::{Area, fit, widest};
 use super::panels::split;
+use super::sheet::{Sheet, fill, fine, regular, stroke};
 use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, TEXT, WIDTH, text_color_on};
 use crate::chart::picture::{Cell, Map, Maps};
-use crate::chart::plot::Axis;
-use paint::canvas::{Anchor, Canvas, stroke, text_style};
+use crate::chart::plot::{Axis, MISSED, ValueFormat};
 use paint::color::{WHITE, viridis};
+use plotters::prelude::Rectangle;
+use plotters::style::text_anchor::HPos;
 
 /// Text sizes of values; the largest that fits is used.
 const SIZES: [f64; 5] = [22.0, 19.0, 16.0, 14.0, 12.0];
@@ -33,49 +36,74 @@ struct Sizes {
     has_more: bool,
 }
 
-pub(super) fn draw(canvas: &mut Canvas, maps: &Maps) -> String {
+pub(super) fn draw(sheet: &Sheet<'_>, maps: &Maps) -> String {
     let right = WIDTH - MARGIN - if maps.key.is_some() { BAR } else { 0.0 };
-    let sheet = Area {
+    let whole = Area {
         left: MARGIN,
         top: TOP,
         right,
         bottom: HEIGHT - 24.0,
     };
-    let places = split(maps.maps.len(), sheet, (36.0, 30.0));
+    let places = split(maps.maps.len(), whole, (36.0, 30.0));
     let Some(first) = places.first() else {
         return String::new();
     };
     let sizes = Sizes::of(maps, *first);
     for (map, place) in maps.maps.iter().zip(&places) {
-        sizes.map(canvas, maps, map, *place);
+        sizes.map(sheet, maps, map, *place);
     }
     if let Some(key) = &maps.key {
         let bottom = match places.len() {
             1 => first.top + LINE + maps.rows.len() as f64 * sizes.cell.1,
-            _ => sheet.bottom - FOOT,
+            _ => whole.bottom - FOOT,
         };
-        bar(canvas, key, sheet.top + LINE, bottom);
+        bar(sheet, key, whole.top + LINE, bottom);
+    }
+    if maps.cells().any(|cell| cell.is_missed) {
+        return format!("×: {MISSED}");
     }
     String::new()
 }
 
 /// Draws the colour scale.
-fn bar(canvas: &mut Canvas, key: &Axis, top: f64, bottom: f64) {
+fn bar(sheet: &Sheet<'_>, key: &Axis, top: f64, bottom: f64) {
     const PIECES: u32 = 64;
     let left = WIDTH - MARGIN - BAR + 24.0;
-    let high = (bottom - top) / f64::from(PIECES);
-    for piece in 0..PIECES {
-        let share = (f64::from(piece) + 0.5) / f64::from(PIECES);
-        let at = bottom - f64::from(piece) * high;
-        let from = (left, at - high - 0.5);
-        canvas.band(from, (left + 20.0, at), viridis(share), 1.0);
-    }
-    let places = key.onto(bottom, top);
+    let place = Area {
+        left,
+        top,
+        right: left + 20.0,
+        bottom,
+    };
+    let shares = Axis::linear(ValueFormat::Share, 0.0, 1.0);
+    let mut frame = Frame::new(sheet, &shares, &shares, place);
+    // Each piece reaches up to the top, so that no seams show.
+    frame.draw((0..PIECES).map(|piece| {
+        let share = |piece: f64| piece / f64::from(PIECES);
+        let color = viridis(share(f64::from(piece) + 0.5));
+        Rectangle::new([(0.0, share(piece.into())), (1.0, 1.0)], fill(color, 1.0))
+    }));
     for (value, text) in key.ticks(5.0) {
         let text = fit(&text, 18.0, BAR - 28.0);
-        let soft = text_style(SOFT, 18.0, Anchor::Start);
-        canvas.text((left + 28.0, places.place(value)), &text, soft);
+        let at = (left + 28.0, frame.y(key.share(value)));
+        sheet.text(at, &text, &regular(SOFT, 18.0, HPos::Left));
     }
+}
+
+/// An axis with a unit for each name. One in `every` names is a label, shortened to the width `room`.
+fn named<'a>(
+    names: impl ExactSizeIterator<Item = &'a String>,
+    every: usize,
+    size: f64,
+    room: f64,
+) -> Axis {
+    let axis = Axis::linear(ValueFormat::Count, 0.0, names.len() as f64);
+    let marks = names.enumerate().step_by(every);
+    axis.marked(
+        marks
+            .map(|(at, name)| (at as f64 + 0.5, fit(name, size, room)))
+            .collect(),
+    )
 }
 
 impl Sizes {
@@ -88,9 +116,7 @@ impl Sizes {
             (place.right - place.left - names) / columns,
             ((place.bottom - place.top - LINE - FOOT) / rows).min(TALLEST),
         );
-        let cells = maps.maps.iter().flat_map(|map| &map.cells).flatten();
-        let cells: Vec<&Cell> = cells.flatten().collect();
-        let width = |of: fn(&Cell) -> &str, size| widest(cells.iter().map(|cell| of(cell)), size);
+        let width = |of: fn(&Cell) -> &str, size| widest(maps.cells().map(of), size);
         let room = cell.0 - GAP - 4.0;
         let value = SIZES
             .into_iter()
@@ -108,68 +134,90 @@ impl Sizes {
         }
     }
 
-    fn map(&self, canvas: &mut Canvas, maps: &Maps, map: &Map, place: Area) {
-        let (left, top) = (place.left + self.names, place.top + LINE);
-        let (wide, high) = self.cell;
-        let soft = |anchor| text_style(SOFT, self.label, anchor);
-        let room = place.right - place.left;
+    fn map(&self, sheet: &Sheet<'_>, maps: &Maps, map: &Map, place: Area) {
+        let soft = |anchor| regular(SOFT, self.label, anchor);
+        let (room, above) = (place.right - place.left, place.top + 6.0);
         let down = fit(&maps.down, self.label, room * 0.45);
-        let above = place.top + 6.0;
-        canvas.text((place.left, above), &down, soft(Anchor::Start));
+        sheet.text((place.left, above), &down, &soft(HPos::Left));
         let title = fit(&map.title, self.label, room * 0.5);
-        let style = text_style(TEXT, self.label, Anchor::End);
-        canvas.text((place.right, above), &title, style);
-        for (row, name) in maps.rows.iter().enumerate() {
-            let y = top + row as f64 * high;
-            if self.label * 1.1 <= high || row % 2 == 0 {
-                let name = fit(name, self.label, self.names - 14.0);
-                canvas.text((left - 10.0, y + high / 2.0), &name, soft(Anchor::End));
-            }
-            for (column, cell) in map.cells[row].iter().enumerate() {
+        sheet.text(
+            (place.right, above),
+            &title,
+            &regular(TEXT, self.label, HPos::Right),
+        );
+        let mut frame = self.frame(sheet, maps, place);
+        let rows = maps.rows.len() as f64;
+        for (row, cells) in map.cells.iter().enumerate() {
+            let top = rows - row as f64;
+            for (column, cell) in cells.iter().enumerate() {
                 if let Some(cell) = cell {
-                    self.cell(canvas, cell, (left + column as f64 * wide, y));
+                    self.cell(sheet, &mut frame, cell, (column as f64, top));
                 }
             }
             if let Some(Some(at)) = map.lines.get(row) {
-                let x = left + at * wide - GAP / 2.0;
-                let ends = [(x, y + 4.0), (x, y + high - GAP - 4.0)];
-                canvas.line(&ends, stroke(WHITE, 8.0));
-                canvas.line(&ends, stroke(TEXT, 4.0));
+                let (x, y) = frame.at((*at, top));
+                let ends = [(x, y + 5.0), (x, y + self.cell.1 - 5.0)];
+                sheet.line(ends, stroke(WHITE, 8.0));
+                sheet.line(ends, stroke(TEXT, 4.0));
             }
         }
-        let bottom = top + maps.rows.len() as f64 * high;
-        self.columns(canvas, maps, (left, bottom));
+        let name = fit(&maps.across, self.label, room - self.names);
+        let at = (frame.place.middle().0, frame.place.bottom + 50.0);
+        sheet.text(at, &name, &soft(HPos::Center));
     }
 
-    fn cell(&self, canvas: &mut Canvas, cell: &Cell, from: (f64, f64)) {
-        let to = (from.0 + self.cell.0 - GAP, from.1 + self.cell.1 - GAP);
-        canvas.band(from, to, cell.color, 1.0);
+    /// Draws the labels of rows and columns, as many as fit. A cell is a unit of each axis.
+    fn frame<'a>(&self, sheet: &Sheet<'a>, maps: &Maps, place: Area) -> Frame<'a> {
+        let (wide, high) = self.cell;
+        let every = |needed: f64, room: f64| (needed / room).ceil().max(1.0) as usize;
+        let across = every(
+            widest(maps.columns.iter(), self.label).min(160.0) + 12.0,
+            wide,
+        );
+        let x = named(
+            maps.columns.iter(),
+            across,
+            self.label,
+            wide * across as f64 - 12.0,
+        );
+        let down = every(self.label * 1.1, high);
+        let y = named(maps.rows.iter().rev(), down, self.label, self.names - 14.0);
+        let top = place.top + LINE;
+        let place = Area {
+            left: place.left + self.names,
+            top,
+            right: place.right,
+            bottom: top + maps.rows.len() as f64 * high,
+        };
+        let mut frame = Frame::new(sheet, &x, &y, place);
+        frame.x_axis(x.marks.len(), self.label, Marks::Nothing);
+        frame.y_axis(y.marks.len(), self.label, Marks::Nothing);
+        frame
+    }
+
+    fn cell(&self, sheet: &Sheet<'_>, frame: &mut Frame<'_>, cell: &Cell, (left, top): (f64, f64)) {
+        let corners = [(left, top), (left + 1.0, top - 1.0)];
+        let mut tile = Rectangle::new(corners, fill(cell.color, 1.0));
+        let gap = fine(GAP / 2.0) as u32;
+        tile.set_margin(gap, gap, gap, gap);
+        frame.draw([tile]);
+        let color = text_color_on(cell.color);
+        if cell.is_missed {
+            let arm = (self.cell.0.min(self.cell.1) / 12.0).clamp(2.0, 8.0);
+            let (x, y) = frame.at((left + 1.0, top));
+            let at = (x - 2.0 * arm - 1.0, y + 2.0 * arm + 1.0);
+            sheet.cross(at, arm, stroke(color, (arm / 2.5).max(1.2)));
+        }
         let Some(size) = self.value else {
             return;
         };
-        let (x, y) = ((from.0 + to.0) / 2.0, (from.1 + to.1) / 2.0);
-        let style = |size| text_style(text_color_on(cell.color), size, Anchor::Middle);
+        let (x, y) = frame.at((left + 0.5, top - 0.5));
+        let style = |size| regular(color, size, HPos::Center);
         if self.has_more && !cell.more.is_empty() {
-            canvas.text((x, y - size * 0.5), &cell.text, style(size));
-            canvas.text((x, y + size * 0.55), &cell.more, style(size * 0.8));
+            sheet.text((x, y - size * 0.5), &cell.text, &style(size));
+            sheet.text((x, y + size * 0.55), &cell.more, &style(size * 0.8));
         } else {
-            canvas.text((x, y), &cell.text, style(size));
+            sheet.text((x, y), &cell.text, &style(size));
         }
-    }
-
-    /// Draws as many column labels as fit, and their name.
-    fn columns(&self, canvas: &mut Canvas, maps: &Maps, (left, bottom): (f64, f64)) {
-        let wide = self.cell.0;
-        let soft = text_style(SOFT, self.label, Anchor::Middle);
-        let widest = widest(maps.columns.iter(), self.label).min(160.0);
-        let every = ((widest + 10.0) / wide).ceil().max(1.0) as usize;
-        for (column, name) in maps.columns.iter().enumerate().step_by(every) {
-            let middle = left + (column as f64 + 0.5) * wide;
-            let name = fit(name, self.label, wide * every as f64 - 8.0);
-            canvas.text((middle, bottom + 16.0), &name, soft);
-        }
-        let room = maps.columns.len() as f64 * wide;
-        let name = fit(&maps.across, self.label, room);
-        canvas.text((left + room / 2.0, bottom + 46.0), &name, soft);
     }
 }

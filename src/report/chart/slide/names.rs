@@ -3,11 +3,13 @@
 
 use super::frame::Frame;
 use super::labels::{fit, spread, squeeze};
+use super::sheet::{Sheet, faint, fill, regular, stroke};
 use super::theme::{LABEL, LINE, SOFT, TEXT, darkened};
-use crate::chart::plot::{Color, Curve, CurveKind, Plot};
-use paint::canvas::{Anchor, Canvas, stroke, text_style};
+use crate::chart::plot::measure::FAILED;
+use crate::chart::plot::{Color, Curve, CurveKind, MISSED, Plot};
 use paint::color::Rgb;
 use paint::font::width;
+use plotters::style::text_anchor::HPos;
 
 /// The largest width of a name.
 const WIDEST: f64 = 420.0;
@@ -28,6 +30,7 @@ enum Sample {
     /// A line from the name to the end of the curve at the frame's edge.
     Joint,
     Line,
+    Plus,
     Cross,
     Block,
 }
@@ -59,7 +62,7 @@ pub(super) fn of(plot: &Plot) -> Vec<Name<'_>> {
         let last = curve.y.iter().rposition(|v| v.is_finite())?;
         let at_the_edge = plot.x.share(curve.place(last, plot.window)) > 0.97;
         let sample = match curve.kind {
-            CurveKind::Cross => Sample::Cross,
+            CurveKind::Cross => Sample::Plus,
             _ if at_the_edge => Sample::Joint,
             _ => Sample::Line,
         };
@@ -71,7 +74,14 @@ pub(super) fn of(plot: &Plot) -> Vec<Name<'_>> {
         value: rule.y,
         sample: Sample::Joint,
     });
-    stacked.chain(others).chain(rules).collect()
+    let missed = plot.has_missed().then(|| Name {
+        text: MISSED,
+        color: FAILED.color.rgb(),
+        value: plot.y.high,
+        sample: Sample::Cross,
+    });
+    let names = missed.into_iter().chain(stacked);
+    names.chain(others).chain(rules).collect()
 }
 
 /// The width of the names at the right of a frame.
@@ -81,9 +91,9 @@ pub(super) fn room(names: &[Name<'_>]) -> f64 {
 }
 
 /// Draws the names; they are smaller if there are too many for the height.
-pub(super) fn draw(canvas: &mut Canvas, frame: &Frame, names: &[Name<'_>]) {
-    let (right, top, bottom) = (frame.place.right, frame.place.top, frame.place.bottom);
-    let wanted: Vec<f64> = names.iter().map(|n| frame.y.place(n.value)).collect();
+pub(super) fn draw(sheet: &Sheet<'_>, frame: &Frame<'_>, names: &[Name<'_>]) {
+    let (right, top, bottom) = (frame.place.right, frame.place.top, frame.place.bottom - 8.0);
+    let wanted: Vec<f64> = names.iter().map(|n| frame.y(n.value)).collect();
     let gaps = names.len().saturating_sub(1).max(1) as f64;
     let gap = LINE.min((bottom - top) / gaps);
     let places = spread(&wanted, gap, top, bottom);
@@ -93,18 +103,18 @@ pub(super) fn draw(canvas: &mut Canvas, frame: &Frame, names: &[Name<'_>]) {
     let size = sizes.fold(LABEL, f64::min);
     for ((name, from), to) in names.iter().zip(wanted).zip(places) {
         let (start, end) = (right + 4.0, right + LEADER - 6.0);
+        let middle = ((start + end) / 2.0, to);
         match name.sample {
             Sample::Joint => {
-                let joint = stroke(name.color, 1.5).faint(0.6);
-                canvas.line(&[(right + 3.0, from), (end, to)], joint);
+                let joint = faint(name.color, 1.5, 0.6);
+                sheet.line([(right + 3.0, from), (end, to)], joint);
             }
-            Sample::Line => canvas.line(&[(start, to), (end, to)], stroke(name.color, 4.0)),
-            Sample::Cross => {
-                canvas.cross(((start + end) / 2.0, to), 7.0, stroke(name.color, 3.0));
-            }
+            Sample::Line => sheet.line([(start, to), (end, to)], stroke(name.color, 4.0)),
+            Sample::Plus => sheet.plus(middle, 7.0, stroke(name.color, 3.0)),
+            Sample::Cross => sheet.cross(middle, 5.5, stroke(name.color, 2.5)),
             Sample::Block => {
                 let half = gap * 0.3;
-                canvas.band((start, to - half), (end, to + half), name.color, 1.0);
+                sheet.band((start, to - half), (end, to + half), fill(name.color, 1.0));
             }
         }
         let text = fit(name.text, size, WIDEST);
@@ -112,7 +122,7 @@ pub(super) fn draw(canvas: &mut Canvas, frame: &Frame, names: &[Name<'_>]) {
             Sample::Block => TEXT,
             _ => darkened(name.color),
         };
-        let style = text_style(color, size, Anchor::Start);
-        canvas.text((right + LEADER, to), &text, style);
+        let style = &regular(color, size, HPos::Left);
+        sheet.text((right + LEADER, to), &text, style);
     }
 }

@@ -1,19 +1,21 @@
 //! Plots side by side, which have the same curves. The names of the curves are above all plots.
 
 use super::curves;
-use super::frame::{Frame, heading, name_below, ticks_width, x_count};
+use super::frame::{Frame, Marks, x_count, y_width};
 use super::labels::{Area, fit};
+use super::sheet::{Sheet, regular, stroke};
 use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, WIDTH, darkened};
-use crate::chart::plot::Plot;
-use paint::canvas::{Anchor, Canvas, stroke, text_style};
+use super::titles::{heading, name_below};
+use crate::chart::plot::{CurveKind, MISSED, Plot};
 use paint::font::width;
+use plotters::style::text_anchor::HPos;
 
 /// The height of the titles and of the names of the curves.
 const TOP: f64 = 150.0;
 /// The length of the sample line before a name.
 const SAMPLE: f64 = 40.0;
 
-pub(super) fn draw(canvas: &mut Canvas, plots: &[Plot]) -> String {
+pub(super) fn draw(sheet: &Sheet<'_>, plots: &[Plot]) -> String {
     let Some(first) = plots.first() else {
         return String::new();
     };
@@ -23,48 +25,59 @@ pub(super) fn draw(canvas: &mut Canvas, plots: &[Plot]) -> String {
         for (curve, (row, x, text)) in first.curves.iter().zip(side_by_side(&names)) {
             let y = TOP - 8.0 + row as f64 * LINE;
             let color = curve.color.rgb();
-            canvas.line(&[(x, y), (x + 30.0, y)], stroke(color, 5.0));
-            let style = text_style(darkened(color), LABEL, Anchor::Start);
-            canvas.text((x + SAMPLE, y), &text, style);
+            sheet.line([(x, y), (x + 30.0, y)], stroke(color, 5.0));
+            let style = &regular(darkened(color), LABEL, HPos::Left);
+            sheet.text((x + SAMPLE, y), &text, style);
             top = y + 44.0;
         }
     }
     // If all plots have the same x axis, its name is shown once below them.
     let shared = plots.iter().all(|plot| plot.x.name == first.x.name);
-    let sheet = Area {
+    let whole = Area {
         left: MARGIN,
         top,
         right: WIDTH - MARGIN,
         bottom: HEIGHT - if shared { 66.0 } else { 30.0 },
     };
     let size = if plots.len() > 2 { 17.0 } else { 20.0 };
-    for (plot, place) in plots.iter().zip(split(plots.len(), sheet, (44.0, 40.0))) {
-        panel(canvas, plot, place, size);
+    for (plot, place) in plots.iter().zip(split(plots.len(), whole, (44.0, 40.0))) {
+        panel(sheet, plot, place, size);
     }
     if shared {
-        let span = (sheet.left, sheet.right);
-        name_below(canvas, &first.x.name, span, sheet.bottom - 24.0);
+        let span = (whole.left, whole.right);
+        name_below(sheet, &first.x.name, span, whole.bottom - 24.0);
+    }
+    if plots.iter().any(Plot::has_missed) {
+        let is_cloud = first
+            .curves
+            .iter()
+            .all(|curve| curve.kind == CurveKind::Dots);
+        return format!("{}: {MISSED}", if is_cloud { "×" } else { "×, dashed" });
     }
     String::new()
 }
 
-fn panel(canvas: &mut Canvas, plot: &Plot, place: Area, size: f64) {
-    let y_ticks = plot.y.ticks(5.0);
+fn panel(sheet: &Sheet<'_>, plot: &Plot, place: Area, size: f64) {
+    const TICKS: usize = 5;
     let inner = Area {
-        left: place.left + ticks_width(&y_ticks, size),
-        top: place.top + LINE,
+        left: place.left + y_width(&plot.y, TICKS, size),
+        top: place.top + LINE + 8.0,
         right: place.right,
         bottom: place.bottom - 16.0 - size,
     };
-    let room = place.right - place.left - width(&plot.about, LABEL) - 24.0;
-    heading(canvas, (place.left, place.top), &plot.title, room);
-    let soft = text_style(SOFT, LABEL, Anchor::End);
-    canvas.text((place.right, place.top), &plot.about, soft);
-    let frame = Frame::new(&plot.x, &plot.y, inner);
-    frame.y_ticks(canvas, &y_ticks, size);
-    let x_ticks = plot.x.ticks(x_count(inner.right - inner.left, size));
-    frame.x_ticks(canvas, &x_ticks, size);
-    curves::draw(canvas, &frame, plot);
+    let rule = plot.rules.first().map(|rule| &rule.label);
+    let about = rule.unwrap_or(&plot.about);
+    let room = place.right - place.left - width(about, size) - 24.0;
+    heading(sheet, (place.left, place.top), &plot.title, room);
+    sheet.text(
+        (place.right, place.top),
+        about,
+        &regular(SOFT, size, HPos::Right),
+    );
+    let mut frame = Frame::new(sheet, &plot.x, &plot.y, inner);
+    frame.y_axis(TICKS, size, Marks::Grid);
+    frame.x_axis(x_count(inner.right - inner.left, size), size, Marks::Ticks);
+    curves::draw(sheet, &mut frame, plot);
 }
 
 /// The row, position and text of each name, with room for its sample line. There are at most two rows; names
@@ -90,10 +103,10 @@ fn side_by_side(names: &[&str]) -> Vec<(usize, f64, String)> {
     entries
 }
 
-/// Divides a sheet into `count` equal areas, row by row, with gaps between them. Of all arrangements, the one
+/// Divides an area into `count` equal areas, row by row, with gaps between them. Of all arrangements, the one
 /// is chosen whose areas are closest to the shape of a slide.
-pub(super) fn split(count: usize, sheet: Area, (across, down): (f64, f64)) -> Vec<Area> {
-    let (wide, high) = (sheet.right - sheet.left, sheet.bottom - sheet.top);
+pub(super) fn split(count: usize, whole: Area, (across, down): (f64, f64)) -> Vec<Area> {
+    let (wide, high) = (whole.right - whole.left, whole.bottom - whole.top);
     let size = |columns: usize| {
         let rows = count.div_ceil(columns);
         (
@@ -111,8 +124,8 @@ pub(super) fn split(count: usize, sheet: Area, (across, down): (f64, f64)) -> Ve
         .unwrap_or(1);
     let (wide, high) = size(columns);
     let place = |at: usize| {
-        let left = sheet.left + (at % columns) as f64 * (wide + across);
-        let top = sheet.top + (at / columns) as f64 * (high + down);
+        let left = whole.left + (at % columns) as f64 * (wide + across);
+        let top = whole.top + (at / columns) as f64 * (high + down);
         Area {
             left,
             top,

@@ -1,5 +1,8 @@
 //! Selects the points of a series to draw: gaps are kept, dense parts are thinned.
 
+/// The largest number of steps across a frame.
+const MOST_STEPS: usize = 1200;
+
 /// The sequences of neighbouring points that have a value: `(place, value)`. A missing value ends a sequence.
 pub(crate) fn runs(values: &[f64], place: impl Fn(usize) -> f64) -> Vec<Vec<(f64, f64)>> {
     let points = Vec::from_iter(
@@ -8,7 +11,7 @@ pub(crate) fn runs(values: &[f64], place: impl Fn(usize) -> f64) -> Vec<Vec<(f64
             .enumerate()
             .map(|(at, value)| (place(at), *value)),
     );
-    let runs = points.split(|(_, value)| !value.is_finite());
+    let runs = points.split(|(place, value)| !place.is_finite() || !value.is_finite());
     Vec::from_iter(runs.filter(|run| !run.is_empty()).map(<[_]>::to_vec))
 }
 
@@ -35,6 +38,23 @@ pub(crate) fn thin(run: &[(f64, f64)], most: usize) -> Vec<(f64, f64)> {
     kept
 }
 
+/// The corners of steps that are each one window wide, so that a burst within a single window is visible. Windows that
+/// share a step have their highest value; NaN counts as 0.
+pub(crate) fn steps(values: &[f64], window: f64) -> Vec<(f64, f64)> {
+    let group = values.len().div_ceil(MOST_STEPS).max(1);
+    let mut corners: Vec<(f64, f64)> = Vec::new();
+    for (at, chunk) in values.chunks(group).enumerate() {
+        let value = chunk.iter().copied().fold(0.0, f64::max);
+        let from = (at * group) as f64 * window;
+        let to = from + chunk.len() as f64 * window;
+        match corners.last_mut() {
+            Some(last) if last.1 == value => last.0 = to,
+            _ => corners.extend([(from, value), (to, value)]),
+        }
+    }
+    corners
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -44,6 +64,12 @@ mod tests {
         let middle = |at: usize| (at as f64 + 0.5) * 10.0;
         let runs = runs(&[f64::NAN, 1.0, 2.0, f64::NAN, 3.0], middle);
         assert_eq!(runs, [vec![(15.0, 1.0), (25.0, 2.0)], vec![(45.0, 3.0)]]);
+    }
+
+    #[test]
+    fn a_level_line_has_two_corners() {
+        let corners = [(0.0, 1.0), (10.0, 1.0), (10.0, 0.0), (15.0, 0.0)];
+        assert_eq!(steps(&[1.0, 1.0, f64::NAN], 5.0), corners);
     }
 
     #[test]

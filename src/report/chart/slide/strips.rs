@@ -2,14 +2,16 @@
 //! from causes to effects.
 
 use super::bands::Bands;
-use super::frame::{FOOT, Frame, HEAD, heading, name_below, x_count};
+use super::curves;
+use super::frame::{Frame, Marks, x_count};
 use super::labels::{Area, widest};
-use super::steps;
+use super::sheet::{Sheet, faint, fill, regular, stroke};
 use super::theme::{GRID, HEIGHT, LABEL, MARGIN, SOFT, TEXT, WIDTH, darkened};
+use super::titles::{FOOT, HEAD, heading, name_below};
 use crate::chart::picture::{Group, Strips};
 use crate::chart::plot::{Plot, Shade};
-use paint::canvas::{Anchor, Canvas, stroke, text_style};
 use paint::font::width;
+use plotters::style::text_anchor::HPos;
 
 /// The smallest and largest height of a strip.
 const LOWEST: f64 = 22.0;
@@ -24,7 +26,7 @@ const WIDEST_NAME: f64 = 380.0;
 const SMALL: f64 = 17.0;
 
 /// Draws the strips, and returns a text about the groups that did not fit.
-pub(super) fn draw(canvas: &mut Canvas, strips: &Strips) -> String {
+pub(super) fn draw(sheet: &Sheet<'_>, strips: &Strips) -> String {
     // The frame is higher than usual, as no axis has its name above it.
     let top = HEAD - 30.0;
     let shown = chosen(&strips.groups, HEIGHT - FOOT - top - 40.0);
@@ -44,7 +46,7 @@ pub(super) fn draw(canvas: &mut Canvas, strips: &Strips) -> String {
         .bands
         .iter()
         .filter(|band| band.what != Shade::Failing);
-    let bands = Bands::of(shaded, &first.x.onto(left, right));
+    let bands = Bands::of(sheet, shaded, &first.x, (left, right));
     let top = top + bands.height();
     let room = HEIGHT - FOOT - top;
     let gap = match strips.arrows.is_empty() {
@@ -55,13 +57,13 @@ pub(super) fn draw(canvas: &mut Canvas, strips: &Strips) -> String {
     let gaps = used(&shown, 0.0, gap);
     let tall = ((room - gaps) / all.len() as f64).min(TALLEST);
     let bottom = top + used(&shown, tall, gap);
-    bands.name(canvas, top);
-    bands.shade(canvas, top, bottom);
+    bands.name(sheet, top);
+    bands.shade(sheet, top, bottom);
     let mut edges = Vec::new();
     let mut y = top;
     for group in &shown {
         let start = y;
-        heading(canvas, (MARGIN, y + tall / 2.0), &group.name, WIDEST_NAME);
+        heading(sheet, (MARGIN, y + tall / 2.0), &group.name, WIDEST_NAME);
         for strip in &group.strips {
             let place = Area {
                 left,
@@ -69,13 +71,23 @@ pub(super) fn draw(canvas: &mut Canvas, strips: &Strips) -> String {
                 right,
                 bottom: y + tall,
             };
-            draw_strip(canvas, strip, place, named);
+            draw_strip(sheet, strip, place, named);
             y += tall + GAP;
         }
         edges.push((start, y - GAP));
         y += gap - GAP;
     }
-    let x = first.x.onto(left, right);
+    let mut frame = Frame::new(
+        sheet,
+        &first.x,
+        &first.y,
+        Area {
+            left,
+            top,
+            right,
+            bottom,
+        },
+    );
     for [(from, began), (to, reached)] in &strips.arrows {
         let (Some(below), Some(above)) = (edges.get(*from), edges.get(*to)) else {
             continue;
@@ -84,17 +96,10 @@ pub(super) fn draw(canvas: &mut Canvas, strips: &Strips) -> String {
             true => (below.0, above.1),
             false => (below.1, above.0),
         };
-        arrow(canvas, (x.place(*began), from_y), (x.place(*reached), to_y));
+        arrow(sheet, (frame.x(*began), from_y), (frame.x(*reached), to_y));
     }
-    let place = Area {
-        left,
-        top,
-        right,
-        bottom,
-    };
-    let ticks = first.x.ticks(x_count(right - left, LABEL));
-    Frame::new(&first.x, &first.y, place).x_ticks(canvas, &ticks, LABEL);
-    name_below(canvas, &first.x.name, (left, right), bottom);
+    frame.x_axis(x_count(right - left, LABEL), LABEL, Marks::Ticks);
+    name_below(sheet, &first.x.name, (left, right), bottom);
     match strips.groups.len() - shown.len() {
         0 => String::new(),
         more => format!("{more} more, less affected"),
@@ -121,35 +126,38 @@ fn used(groups: &[&Group], tall: f64, gap: f64) -> f64 {
     groups.iter().map(of).sum::<f64>() - gap
 }
 
-fn draw_strip(canvas: &mut Canvas, strip: &Plot, place: Area, named: bool) {
-    let frame = Frame::new(&strip.x, &strip.y, place);
+fn draw_strip(sheet: &Sheet<'_>, strip: &Plot, place: Area, named: bool) {
+    let mut frame = Frame::new(sheet, &strip.x, &strip.y, place);
     let (_, middle) = place.middle();
     if let (true, Some(curve)) = (named, strip.curves.first()) {
         let color = darkened(curve.color.rgb());
         let at = (place.left - 12.0, middle);
-        canvas.text(at, &strip.title, text_style(color, SMALL, Anchor::End));
+        sheet.text(at, &strip.title, &regular(color, SMALL, HPos::Right));
     }
     let failing = strip.bands.iter().filter(|b| b.what == Shade::Failing);
     for band in failing {
         let (color, strength) = band.what.look();
-        let from = frame.x.place(band.from);
-        let to = frame.x.place(band.to).max(from + 3.0);
-        canvas.band((from, place.top), (to, place.bottom), color.rgb(), strength);
+        let from = frame.x(band.from);
+        let to = frame.x(band.to).max(from + 3.0);
+        sheet.band(
+            (from, place.top),
+            (to, place.bottom),
+            fill(color.rgb(), strength),
+        );
     }
     for curve in &strip.curves {
-        let look = (curve.color.rgb(), 0.85);
-        steps::fill(canvas, &frame, (None, &curve.y), strip.window, look);
+        curves::area(&mut frame, curve, strip.window, 0.85);
     }
     let floor = [(place.left, place.bottom), (place.right, place.bottom)];
-    canvas.line(&floor, stroke(GRID, 1.5));
-    let soft = text_style(SOFT, SMALL, Anchor::Start);
-    canvas.text((place.right + 12.0, middle), &strip.about, soft);
+    sheet.line(floor, stroke(GRID, 1.5));
+    let soft = &regular(SOFT, SMALL, HPos::Left);
+    sheet.text((place.right + 12.0, middle), &strip.about, soft);
 }
 
-fn arrow(canvas: &mut Canvas, from: (f64, f64), to: (f64, f64)) {
+fn arrow(sheet: &Sheet<'_>, from: (f64, f64), to: (f64, f64)) {
     const HEAD: f64 = 9.0;
-    canvas.line(&[from, to], stroke(TEXT, 2.0).faint(0.85));
-    canvas.dot(from, 3.5, TEXT);
+    sheet.line([from, to], faint(TEXT, 2.0, 0.85));
+    sheet.dot(from, 3.5, TEXT);
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     let length = dx.hypot(dy).max(1e-9);
     let (dx, dy) = (dx / length * HEAD, dy / length * HEAD);
@@ -157,5 +165,5 @@ fn arrow(canvas: &mut Canvas, from: (f64, f64), to: (f64, f64)) {
         let x = to.0 - dx * 1.3 - sign * dy * 0.6;
         (x, to.1 - dy * 1.3 + sign * dx * 0.6)
     };
-    canvas.area(&[to, side(1.0), side(-1.0)], TEXT, 0.95);
+    sheet.triangle([to, side(1.0), side(-1.0)], fill(TEXT, 0.95));
 }

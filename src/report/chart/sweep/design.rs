@@ -3,9 +3,10 @@
 
 use crate::chart::plot::axis::extent;
 use crate::chart::plot::{Axis, ValueFormat};
-use crate::sweep::{by_interest, endings};
+use crate::sweep::{Names, Ranking, by_interest, objectives};
 use std::collections::BTreeMap;
 use study::Unit;
+use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord, ValueType};
 
@@ -13,6 +14,7 @@ use study::sweep::{Outline, SweepRecord, ValueType};
 pub(super) struct Design<'a> {
     pub(super) name: &'a str,
     record: &'a SweepRecord,
+    pub(super) ranking: Ranking,
     /// The axes, those with the most values first.
     pub(super) axes: Vec<Dimension>,
     /// The indices of the figures that are drawn.
@@ -35,7 +37,7 @@ pub(super) struct Dimension {
 /// One of an axis' values.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Level {
-    /// The value as it was written.
+    /// The name of the value.
     pub(super) label: String,
     /// The value as a number, in the base unit of its kind.
     pub(super) number: Option<f64>,
@@ -43,10 +45,10 @@ pub(super) struct Level {
 
 impl<'a> Design<'a> {
     pub(super) fn of(outline: &'a Outline, record: &'a SweepRecord, most: usize) -> Self {
-        let names = endings(outline);
+        let names = Names::of(outline);
         let mut axes: Vec<Dimension> = Vec::new();
-        for (at, name) in names.into_iter().enumerate() {
-            let axis = Dimension::of(outline, record.results.len(), at, name);
+        for at in 0..outline.axes.len() {
+            let axis = Dimension::of(outline, record.results.len(), at, &names);
             if axis.levels.len() < 2 {
                 continue;
             }
@@ -60,6 +62,7 @@ impl<'a> Design<'a> {
         let mut design = Self {
             name: &outline.name,
             record,
+            ranking: Ranking::of(outline, record),
             axes,
             figures: Vec::new(),
             places: BTreeMap::new(),
@@ -94,6 +97,32 @@ impl<'a> Design<'a> {
         let estimate = self.record.estimate(cell, figure);
         estimate.mean.filter(|mean| mean.is_finite())?;
         Some(estimate)
+    }
+
+    /// Whether a cell meets all objectives.
+    pub(super) fn verdict(&self, cell: usize) -> Option<Verdict> {
+        self.record.verdict(cell)
+    }
+
+    /// The objective for a figure in a cell, and whether it is met.
+    pub(super) fn judged(&self, cell: usize, figure: usize) -> Option<(&'a Objective, Verdict)> {
+        let mut all = objectives(self.record, cell).iter();
+        let found = all.find(|one| one.objective.metric() == self.figure(figure).0)?;
+        Some((&found.objective, found.verdict))
+    }
+
+    /// The objective to draw for a figure: one that is the same in all cells, and limits the value of a run, not that of
+    /// a period. If all cells meet it, it would only take room from their differences.
+    pub(super) fn objective(&self, figure: usize) -> Option<&'a Objective> {
+        (0..self.cells()).find(|cell| {
+            self.judged(*cell, figure)
+                .is_some_and(|of| of.1 != Verdict::Met)
+        })?;
+        let of = |cell| self.judged(cell, figure).map(|(objective, _)| objective);
+        let first = of(0).filter(|first| first.period_s.is_none())?;
+        (1..self.cells())
+            .all(|cell| of(cell) == Some(first))
+            .then_some(first)
     }
 
     /// The cell with these values of the first axes, and the first value of all others.
@@ -132,12 +161,12 @@ impl<'a> Design<'a> {
 }
 
 impl Dimension {
-    fn of(outline: &Outline, cells: usize, at: usize, name: String) -> Self {
+    fn of(outline: &Outline, cells: usize, at: usize, names: &Names) -> Self {
         let kind = outline.axes[at].kind;
         let mut levels: Vec<Level> = Vec::new();
-        for cell in &outline.cells[..cells] {
+        for (number, cell) in outline.cells[..cells].iter().enumerate() {
             let level = Level {
-                label: cell.labels[at].clone(),
+                label: names.label(number, at).to_owned(),
                 number: match kind {
                     ValueType::Text | ValueType::Boolean => None,
                     kind => kind.number(&cell.values[at]).filter(|n| n.is_finite()),
@@ -151,13 +180,12 @@ impl Dimension {
             let number = |level: &Level| level.number.unwrap_or(0.0);
             levels.sort_by(|a, b| number(a).total_cmp(&number(b)));
         }
-        let place = |label: &String| levels.iter().position(|l| l.label == *label);
-        let of_cell = outline.cells[..cells]
-            .iter()
-            .map(|cell| place(&cell.labels[at]).unwrap_or(0))
+        let place = |label: &str| levels.iter().position(|l| l.label == label);
+        let of_cell = (0..cells)
+            .map(|cell| place(names.label(cell, at)).unwrap_or(0))
             .collect();
         Self {
-            name,
+            name: names.axes[at].clone(),
             kind,
             levels,
             of_cell,
@@ -169,7 +197,7 @@ impl Dimension {
         self.levels.iter().all(|level| level.number.is_some())
     }
 
-    /// The values as they were written.
+    /// The names of the values.
     pub(super) fn labels(&self) -> Vec<String> {
         self.levels.iter().map(|l| l.label.clone()).collect()
     }

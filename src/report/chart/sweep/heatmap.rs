@@ -7,6 +7,7 @@ use crate::chart::picture::{Body, Cell, Map, Maps, Picture};
 use crate::chart::plot::axis::extent;
 use crate::chart::plot::{Axis, ValueFormat};
 use paint::color::{Rgb, viridis};
+use study::objectives::Verdict;
 
 /// The largest number of values that are drawn of each axis.
 const MOST: [usize; 3] = [48, 30, 6];
@@ -33,7 +34,13 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
             }
             None => ("–".to_owned(), String::new(), NOT_MEASURED),
         };
-        Some(Cell { text, more, color })
+        let is_missed = design.verdict(cell) == Some(Verdict::Missed);
+        Some(Cell {
+            text,
+            more,
+            color,
+            is_missed,
+        })
     };
     // Numbers are sorted upwards, other values downwards.
     let mut down: Vec<usize> = (0..count(1)).collect();

@@ -4,7 +4,7 @@
 use super::design::Design;
 use super::held;
 use crate::chart::picture::{Body, Picture};
-use crate::chart::plot::{Axis, Color, Curve, CurveKind, Plot};
+use crate::chart::plot::{Axis, Color, Curve, CurveKind, Plot, Rule};
 
 /// The largest number of lines in a panel.
 const MOST_LINES: usize = 8;
@@ -65,8 +65,16 @@ fn plot(design: &Design<'_>, figure: usize, lines: &[usize]) -> Plot {
     let ribbons = curves.iter().filter_map(|curve| curve.interval.as_ref());
     let ends = ribbons.flat_map(|ribbon| ribbon.low.iter().chain(&ribbon.high));
     let values = curves.iter().flat_map(|curve| &curve.y).chain(ends);
-    let y = Axis::of(unit, values.copied());
-    Plot::new(name, design.axes[0].axis(), y, curves)
+    let rules = Vec::from_iter(
+        design
+            .objective(figure)
+            .map(|of| Rule::of(&of.objective, of.target)),
+    );
+    let y = Axis::of(unit, values.copied().chain(rules.iter().map(|rule| rule.y)));
+    Plot {
+        rules,
+        ..Plot::new(name, design.axes[0].axis(), y, curves)
+    }
 }
 
 fn curve(
@@ -77,13 +85,13 @@ fn curve(
     color: Color,
 ) -> Curve {
     let levels = 0..design.axes[0].levels.len();
-    let estimates = levels.map(|level| {
-        let cell = match line {
-            Some(line) => design.cell(&[level, line]),
-            None => design.cell(&[level]),
-        };
-        design.estimate(cell?, figure)
+    let cells = levels.map(|level| match line {
+        Some(line) => design.cell(&[level, line]),
+        None => design.cell(&[level]),
     });
+    let estimates = cells.clone().map(|cell| design.estimate(cell?, figure));
     let estimates = Vec::from_iter(estimates.map(Option::unwrap_or_default));
-    Curve::of_estimates(name, color, CurveKind::Line, &estimates).at(design.axes[0].numbers())
+    Curve::of_estimates(name, color, CurveKind::Line, &estimates)
+        .at(design.axes[0].numbers())
+        .judged(cells.map(|cell| design.verdict(cell?)))
 }

@@ -35,6 +35,7 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
         };
         let means = points.iter().map(|(_, mean)| *mean).collect();
         let cloud = Curve::new(name, Color::Blue, CurveKind::Dots, means);
+        let cloud = cloud.judged(points.iter().map(|(cell, _)| design.verdict(*cell)));
         let curves = vec![cloud.at(points.iter().map(place).collect())];
         let about = r.map_or_else(String::new, |r| format!("r {r:+.2}"));
         Plot::new(&axis.name, axis.axis(), y.clone(), curves).about(about)

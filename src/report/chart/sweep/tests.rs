@@ -1,125 +1,22 @@
 use super::Design;
+use crate::chart::picture::Body;
+use crate::chart::slide::tests::{labels, says};
 use crate::chart::{Chart, sweep};
 use crate::sweep::by_interest;
+use crate::sweep::fixture::{Axis, breakers, grid, judged, swept};
 use study::Unit;
 use study::objectives::{Compliance, Objective, ObjectiveVerdict, Verdict};
 use study::record::Estimate;
-use study::sweep::{
-    AxisOutline, Cell, CellResult, Figure, Outline, Program, ReplicationRange, Source, SweepRecord,
-    ValueType,
-};
-
-/// A path, the kind of its values, and the values.
-type Axis<'a> = (&'a str, ValueType, &'a [&'a str]);
-
-/// A sweep over these cells. The more the values' indices add up to, the lower the availability and the higher
-/// the latency.
-fn swept(axes: &[Axis<'_>], cells: &[Vec<usize>]) -> (Outline, SweepRecord) {
-    let source = || Source {
-        file: "x.yaml".into(),
-        sha256: String::new(),
-    };
-    let figures = vec![
-        Figure {
-            name: "users.availability".into(),
-            unit: Unit::Ratio,
-        },
-        Figure {
-            name: "calls.a->b.c.amplification".into(),
-            unit: Unit::Count,
-        },
-        Figure {
-            name: "users.latency.p99".into(),
-            unit: Unit::Milliseconds,
-        },
-    ];
-    let values = |cell: &[usize]| -> Vec<String> {
-        let places = axes.iter().zip(cell);
-        places.map(|((.., all), at)| all[*at].to_owned()).collect()
-    };
-    let results = cells.iter().map(|cell| {
-        let sum = cell.iter().sum::<usize>() as f64;
-        let of = |noise: f64| {
-            let availability = 1.0 - 0.02 * sum - 0.001 * noise;
-            let latency = 20.0 * 1.7_f64.powf(sum) + noise;
-            vec![Some(availability), None, Some(latency)]
-        };
-        CellResult {
-            estimates: Default::default(),
-            key: String::new(),
-            figures: figures.clone(),
-            values: vec![of(0.0), of(1.0), of(2.0)],
-            events: 1,
-            fingerprint: String::new(),
-            precise: None,
-            warnings: Vec::new(),
-            violations: 0,
-            within: None,
-            compliance: None,
-        }
-    });
-    let results: Vec<CellResult> = results.collect();
-    let outline = Outline {
-        name: "<b>storm</b>".into(),
-        plan: String::new(),
-        program: Program {
-            version: String::new(),
-            hash: String::new(),
-        },
-        experiment: source(),
-        model: source(),
-        replications: ReplicationRange {
-            min: 3,
-            max: 3,
-            until: None,
-        },
-        metrics: Vec::new(),
-        set: Vec::new(),
-        axes: axes
-            .iter()
-            .map(|(path, kind, _)| AxisOutline {
-                path: (*path).to_owned(),
-                kind: *kind,
-            })
-            .collect(),
-        cells: cells
-            .iter()
-            .enumerate()
-            .map(|(index, cell)| Cell {
-                index,
-                key: String::new(),
-                seed: 1,
-                values: values(cell),
-                labels: values(cell),
-            })
-            .collect(),
-        stopped: None,
-    };
-    let record = SweepRecord::new(&outline, results);
-    (outline, record)
-}
-
-/// All combinations.
-fn grid(axes: &[Axis<'_>]) -> (Outline, SweepRecord) {
-    let mut cells: Vec<Vec<usize>> = vec![Vec::new()];
-    for (.., values) in axes {
-        let longer = cells.iter().flat_map(|cell| {
-            (0..values.len()).map(move |at| {
-                let mut cell = cell.clone();
-                cell.push(at);
-                cell
-            })
-        });
-        cells = longer.collect();
-    }
-    swept(axes, &cells)
-}
+use study::sweep::{Outline, SweepRecord, ValueType};
 
 fn stems((outline, record): &(Outline, SweepRecord)) -> Vec<String> {
     let charts = sweep(outline, record).unwrap();
     for chart in &charts {
         assert!(chart.svg.ends_with("</svg>\n"));
-        assert!(!chart.svg.contains("NaN") && !chart.svg.contains("<b>"));
+        assert!(!chart.svg.contains("<b>"));
+    }
+    for picture in super::pictures(outline, record, 6) {
+        labels(&picture, "");
     }
     charts.iter().map(Chart::stem).collect()
 }
@@ -238,4 +135,56 @@ fn figures_with_an_objective_come_first() {
         }],
     });
     assert_eq!(by_interest(&record), (vec![1, 0, 2], 3));
+}
+
+#[test]
+fn rows_are_best_first_with_their_verdicts_and_no_values_collide() {
+    let (outline, record) = breakers();
+    let picture = &super::pictures(&outline, &record, 6)[0];
+    let Body::Intervals(intervals) = &picture.body else {
+        panic!("{picture:?}")
+    };
+    assert_eq!(
+        intervals.rows[..2],
+        [
+            "consecutive 5, half_open_calls 1",
+            "consecutive 5, failsafe"
+        ]
+    );
+    assert_eq!(
+        intervals.verdicts[1..3],
+        [Some(Verdict::Met), Some(Verdict::Missed)]
+    );
+    // The highest value of a column is beside the lowest of the next.
+    assert!(says(picture, "99.9907 %") && says(picture, "26.3 ms"));
+}
+
+/// Availability is 99.9 % in the first cell and 2 points less for each step along an axis; 97 % are wanted.
+#[test]
+fn cells_that_miss_an_objective_look_missed_in_the_charts_of_every_metric() {
+    let (outline, mut record) = grid(&[ATTEMPTS, RATE]);
+    judged(&mut record, &[("users.availability", 0.97)]);
+    let pictures = super::pictures(&outline, &record, 6);
+    assert_eq!(pictures.len(), 3);
+    for picture in pictures {
+        match &picture.body {
+            Body::Panels(plots) => {
+                for plot in plots {
+                    assert_eq!(plot.curves[0].missed, [false, false, true]);
+                    assert_eq!(plot.curves[1].missed, [false, true, true]);
+                }
+            }
+            Body::Maps(maps) => {
+                let missed = Vec::from_iter(maps.cells().map(|cell| cell.is_missed));
+                assert_eq!(missed, [false, true, true, false, false, true]);
+            }
+            other => panic!("{other:?}"),
+        }
+        let labels = labels(&picture, "");
+        assert!(
+            labels
+                .iter()
+                .any(|label| label.text.ends_with("misses an objective"))
+        );
+    }
 }

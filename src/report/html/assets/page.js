@@ -227,9 +227,10 @@ function places(plot, c, values, steps = false) {
 const line = (points, dots) => points.map((p, i) => p && (points[i - 1] && !dots ? "L" + p.join(" ") : "M" + p.join(" ") + "h0")).join("");
 const area = (top, base) => { const all = [...top, ...base.reverse()].filter(p => p);
   return all.length ? "M" + all.map(p => p.join(" ")).join("L") + "Z" : ""; };
-function shape(plot, c, ribbon, [top, base]) {
+function shape(plot, c, {r, m}, [top, base]) {
   const curve = plot.spec.c[c], steps = !curve.x;
-  if (ribbon) return area(places(plot, c, curve.hi), places(plot, c, curve.lo));
+  if (m !== undefined) { const points = places(plot, c, top); return line(curve.m.map(i => points[i]), true); }
+  if (r !== undefined) return area(places(plot, c, curve.hi), places(plot, c, curve.lo));
   if (curve.k !== "stack" && curve.k !== "area") return line(places(plot, c, top), curve.k === "dots");
   return area(places(plot, c, top.map(v => v ?? 0), steps), places(plot, c, base ?? top.map(() => 0), steps));
 }
@@ -238,7 +239,7 @@ function draw(plot) {
   for (const path of plot.paths) {
     const c = +path.dataset.c;
     path.style.display = plot.shown[c] ? "" : "none";
-    path.setAttribute("d", shape(plot, c, path.dataset.r !== undefined, tops[c]));
+    path.setAttribute("d", shape(plot, c, path.dataset, tops[c]));
   }
   const mark = (name, side, many) => {
     const axis = plot[name], box = plot.figure.querySelector("." + name), s = scale(axis);

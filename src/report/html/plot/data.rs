@@ -46,6 +46,9 @@ struct Values<'a> {
     low: Option<Numbers<'a>>,
     #[serde(rename = "hi", skip_serializing_if = "Option::is_none")]
     high: Option<Numbers<'a>>,
+    /// The positions of the values at which an objective is missed.
+    #[serde(rename = "m", skip_serializing_if = "Vec::is_empty")]
+    missed: Vec<usize>,
 }
 
 struct Numbers<'a>(&'a [f64]);
@@ -100,6 +103,9 @@ impl<'a> Values<'a> {
             y: Numbers(&curve.y),
             low: curve.interval.as_ref().map(|ribbon| Numbers(&ribbon.low)),
             high: curve.interval.as_ref().map(|ribbon| Numbers(&ribbon.high)),
+            missed: (0..curve.missed.len())
+                .filter(|at| curve.missed[*at])
+                .collect(),
         }
     }
 }

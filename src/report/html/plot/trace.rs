@@ -27,6 +27,10 @@ pub(super) fn trace(plot: &Plot, at: usize, curve: &Curve) -> Markup {
             path.ribbon.(curve.color.class()) data-c=(at) data-r="" d=(area(plot, curve, &ribbon.high, &ribbon.low)) {}
         }
         path.(class).(curve.color.class()) data-c=(at) d=(path) {}
+        @if curve.missed.contains(&true) {
+            @let missed = Curve { y: curve.where_missed(true), ..curve.clone() };
+            path.missed data-c=(at) data-m="" d=(dots(plot, &missed)) {}
+        }
     }
 }
 

@@ -1,36 +1,4 @@
-//! Converts values to positions on a chart, and finds round values for the ticks.
-
-/// A range of values, and the range of positions where they are drawn. `low < high`, and `0 < low` if it is
-/// logarithmic.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Scale {
-    pub(crate) low: f64,
-    pub(crate) high: f64,
-    pub(crate) log: bool,
-    pub(crate) start: f64,
-    pub(crate) end: f64,
-}
-
-impl Scale {
-    /// Whether the range overlaps `from..=to`.
-    pub(crate) fn meets(&self, from: f64, to: f64) -> bool {
-        from < self.high && to > self.low || from == to && (self.low..=self.high).contains(&from)
-    }
-
-    /// The position of a value as a share: 0 at the low end, 1 at the high end.
-    pub(crate) fn share(&self, value: f64) -> f64 {
-        if self.log {
-            (value.max(self.low) / self.low).ln() / (self.high / self.low).ln()
-        } else {
-            (value - self.low) / (self.high - self.low)
-        }
-    }
-
-    /// The position of a value; values outside of the range are put at its ends.
-    pub(crate) fn place(&self, value: f64) -> f64 {
-        self.start + self.share(value).clamp(0.0, 1.0) * (self.end - self.start)
-    }
-}
+//! Round values for the ends and the ticks of an axis.
 
 /// A round step that divides a range into about `count` parts.
 pub(crate) fn round_step(range: f64, count: f64) -> f64 {
@@ -97,29 +65,6 @@ fn one_two_five(low: f64, high: f64) -> Vec<f64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn places_are_linear_or_logarithmic_and_stay_inside() {
-        let linear = Scale {
-            low: 0.0,
-            high: 10.0,
-            log: false,
-            start: 100.0,
-            end: 200.0,
-        };
-        assert_eq!(linear.place(2.5), 125.0);
-        assert_eq!(linear.place(-1.0), 100.0);
-        assert_eq!(linear.place(11.0), 200.0);
-        assert!(linear.meets(-5.0, 0.1) && linear.meets(9.0, 20.0) && linear.meets(3.0, 3.0));
-        assert!(!linear.meets(-5.0, 0.0) && !linear.meets(10.0, 12.0) && !linear.meets(11.0, 11.0));
-        let log = Scale {
-            low: 1.0,
-            log: true,
-            ..linear
-        };
-        assert!((log.place(10.0) - 200.0).abs() < 1e-9);
-        assert_eq!(log.place(0.0), 100.0);
-    }
 
     #[test]
     fn ticks_are_round() {

@@ -1,0 +1,141 @@
+//! In the grids here, availability is 99.9 % ± 0.25 in the first cell and 2 points less for each step along an axis;
+//! p99 is 21 ms ± 2.5 there and 1.7 times as long for each step.
+
+use super::fixture::{Axis, breakers, grid, judged, swept};
+use super::{Advice, Ranking, sweep_page};
+use crate::Style;
+use study::sweep::{Outline, SweepRecord, ValueType};
+
+const ATTEMPTS: Axis<'_> = (
+    "policies.p.retry.attempts",
+    ValueType::Integer,
+    &["3", "2", "1"],
+);
+const RATE: Axis<'_> = ("workloads.users.rate", ValueType::PerS, &["50/s", "100/s"]);
+
+/// The headline and the details, a line each.
+fn advice((outline, mut record): (Outline, SweepRecord), targets: &[(&str, f64)]) -> String {
+    if !targets.is_empty() {
+        judged(&mut record, targets);
+    }
+    let advice = Advice::of(&outline, &record, &Ranking::of(&outline, &record));
+    advice.map_or_else(String::new, |advice| {
+        [vec![advice.headline], advice.details].concat().join("\n")
+    })
+}
+
+#[test]
+fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
+    let (outline, record) = breakers();
+    let page = sweep_page(&outline, &record, &Style::default());
+    let (head, tables) = page.split_once("\n\n").unwrap();
+    let head = Vec::from_iter(head.split_whitespace()).join(" ");
+    for says in [
+        "6 cells of 3 runs, best first ✓ take `consecutive 5, half_open_calls 1`: of the 2 settings that meet",
+        "--set 'policies.guarded.circuit_breaker={window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}'",
+    ] {
+        assert!(head.contains(says), "no {says:?} in\n{page}");
+    }
+    assert!(!tables.contains(['{', '…']), "{page}");
+    let best_first = [
+        "consecutive 5, half_open_calls 1",
+        "consecutive 5, failsafe",
+        "resilience4j",
+        "polly",
+        "time 10s",
+        "consecutive 1000000",
+    ];
+    for table in tables.split("\n\n") {
+        let rows = table
+            .lines()
+            .skip_while(|line| !line.contains("circuit_breaker"))
+            .skip(1);
+        let names = Vec::from_iter(
+            rows.take(6)
+                .filter_map(|row| row.trim_start().split("  ").next()),
+        );
+        assert_eq!(names, best_first, "{page}");
+    }
+    assert!(
+        tables.contains("✗ 550 ") && !tables.contains("✗ 90 "),
+        "{page}"
+    );
+}
+
+#[test]
+fn a_setting_is_taken_only_if_it_meets_the_objectives() {
+    let with = |target| advice(grid(&[ATTEMPTS]), &[("users.availability", target)]);
+    assert_eq!(
+        with(0.99),
+        "take attempts 3: no other setting meets the objectives"
+    );
+    assert_eq!(
+        with(0.979),
+        "take attempts 3: no other setting clearly meets the objectives"
+    );
+    assert!(
+        with(0.999).starts_with(
+            "no setting is known to meet the objectives; attempts 3 is the most likely"
+        )
+    );
+    assert_eq!(
+        advice(grid(&[ATTEMPTS]), &[("users.latency.p99", 10.0)]),
+        "no setting meets the objectives; attempts 3 comes closest\nit misses: users p99 21 ms (wanted ≤ 10 ms)"
+    );
+}
+
+#[test]
+fn a_load_is_no_choice() {
+    let with = |sweep, target| advice(sweep, &[("users.availability", target)]);
+    assert_eq!(
+        with(grid(&[ATTEMPTS, RATE]), 0.97),
+        "take attempts 3: no other setting meets the objectives at every rate"
+    );
+    assert_eq!(
+        with(grid(&[ATTEMPTS, RATE]), 0.99),
+        "no setting meets the objectives at every rate; attempts 3 comes closest\n\
+         at rate 100/s it misses: users availability 97.9 % (wanted ≥ 99 %)\nit meets them at rate 50/s"
+    );
+    assert_eq!(
+        with(grid(&[RATE]), 0.99),
+        "the objectives are met in 1 of 2 cells, missed in 1"
+    );
+    // The first setting was tried only under the lower load.
+    let unfair = with(swept(&[ATTEMPTS, RATE], &[vec![0, 0], vec![1, 1]]), 0.99);
+    assert!(unfair.contains("no setting is called the best"), "{unfair}");
+    assert_eq!(advice(grid(&[RATE]), &[]), "");
+}
+
+#[test]
+fn of_instances_the_fewest_that_are_enough_are_taken() {
+    let instances: Axis<'_> = (
+        "services.web.instances",
+        ValueType::Integer,
+        &["8", "4", "2"],
+    );
+    assert_eq!(
+        advice(grid(&[instances]), &[("users.availability", 0.97)]),
+        "take instances 4: the smallest of the 2 settings that meet the objectives"
+    );
+}
+
+#[test]
+fn advice_says_what_it_does_not_know() {
+    let text = advice(grid(&[ATTEMPTS]), &[]);
+    assert!(
+        text.starts_with("attempts 3 has the best users.availability; the model has no objectives"),
+        "{text}"
+    );
+    // A step along either axis has the same effect.
+    let timeout: Axis<'_> = ("policies.p.timeout", ValueType::Ms, &["1s", "2s"]);
+    let text = advice(
+        swept(&[ATTEMPTS, timeout], &[vec![0, 1], vec![1, 0]]),
+        &[("users.latency.p99", 99.0)],
+    );
+    let details = Vec::from_iter(text.lines().skip(1));
+    let expected = [
+        "as good, within the intervals: attempts 2, timeout 1s",
+        "it fails 2.1 % of the requests of users, which no objective limits",
+    ];
+    assert_eq!(details, expected);
+}

@@ -1,0 +1,195 @@
+//! Names for the values of an axis that are maps or lists, by what differs between them:
+//! `{window: {time: 10s}, open_for: 5s}` is `window.time 10s` if all values have that `open_for`.
+
+use super::names::ending;
+use std::collections::BTreeSet;
+
+/// Names are made shorter until they have at most this many letters, if they can.
+const LONGEST: usize = 32;
+
+/// A value that contains no other, and the keys that lead to it.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct Leaf {
+    path: String,
+    /// Empty for an empty map.
+    value: String,
+}
+
+/// A name for each of these different values in YAML's flow style. No two names are the same.
+pub(super) fn names(values: &[&str]) -> Vec<String> {
+    let as_written = || values.iter().map(|value| (*value).to_owned()).collect();
+    let all: Vec<Vec<Leaf>> = values.iter().map(|value| leaves(value)).collect();
+    if all.len() < 2 || all.iter().flatten().all(|leaf| leaf.path.is_empty()) {
+        return as_written();
+    }
+    let differs = |leaf: &&Leaf| all.iter().any(|other| !other.contains(leaf));
+    let own: Vec<Vec<&Leaf>> = all
+        .iter()
+        .map(|one| one.iter().filter(differs).collect())
+        .collect();
+    let paths = BTreeSet::from_iter(own.iter().flatten().map(|leaf| &*leaf.path));
+    let paths = Vec::from_iter(paths);
+    let whole = |leaf: &Leaf| words(&leaf.path, &leaf.value);
+    let short = |leaf: &Leaf| words(&ending(&leaf.path, &paths), &leaf.value);
+    // A word such as `polly` says enough without its key, unlike `true` or `5s`.
+    let shortest = |leaf: &Leaf| {
+        let is_word = leaf.value.starts_with(char::is_alphabetic)
+            && !["true", "false", "none"].contains(&&*leaf.value);
+        if is_word {
+            leaf.value.clone()
+        } else {
+            short(leaf)
+        }
+    };
+    let few = Vec::from_iter(own.iter().map(|one| telling(one, &own)));
+    let ways: [(_, &dyn Fn(&Leaf) -> String); 5] = [
+        (&own, &whole),
+        (&own, &short),
+        (&few, &whole),
+        (&few, &short),
+        (&few, &shortest),
+    ];
+    let ways = ways.into_iter().map(|(chosen, word)| {
+        let name = |leaves: &Vec<&Leaf>| match &leaves[..] {
+            [] => lacking(&paths),
+            leaves => Vec::from_iter(leaves.iter().map(|leaf| word(leaf))).join(", "),
+        };
+        Vec::from_iter(chosen.iter().map(name))
+    });
+    // Lists that differ only in their order have the same leaves.
+    let ways =
+        Vec::from_iter(ways.filter(|names| BTreeSet::from_iter(names).len() == values.len()));
+    let fits = |names: &&Vec<String>| names.iter().all(|name| name.chars().count() <= LONGEST);
+    let best = ways.iter().find(fits).or(ways.last());
+    best.cloned().unwrap_or_else(as_written)
+}
+
+fn words(path: &str, value: &str) -> String {
+    format!("{path} {value}").trim().to_owned()
+}
+
+/// The name of a value that has only what all have.
+fn lacking(paths: &[&str]) -> String {
+    let keys = BTreeSet::from_iter(paths.iter().filter_map(|path| path.split('.').next()));
+    match paths {
+        [only] => format!("no {only}"),
+        _ if keys.len() == 1 => format!("plain {}", Vec::from_iter(keys).concat()),
+        _ => "plain".to_owned(),
+    }
+}
+
+/// The first leaf of a value, and as few others as tell it from all values that have those, too.
+fn telling<'a>(one: &[&'a Leaf], all: &[Vec<&'a Leaf>]) -> Vec<&'a Leaf> {
+    let mut chosen = Vec::from_iter(one.first().copied());
+    loop {
+        let has = |other: &&Vec<&Leaf>| chosen.iter().all(|leaf| other.contains(leaf));
+        let alike = Vec::from_iter(all.iter().filter(has));
+        let shared = |leaf: &&Leaf| alike.iter().filter(|other| other.contains(leaf)).count();
+        match one.iter().copied().min_by_key(shared) {
+            Some(leaf) if shared(&leaf) < alike.len() => chosen.push(leaf),
+            _ => {
+                return one
+                    .iter()
+                    .copied()
+                    .filter(|leaf| chosen.contains(leaf))
+                    .collect();
+            }
+        }
+    }
+}
+
+/// The leaves of a value in flow style. Places in lists are no part of paths.
+fn leaves(text: &str) -> Vec<Leaf> {
+    let mut leaves = Vec::new();
+    // For each open bracket and for the whole: the key that was read last.
+    let mut keys = vec![String::new()];
+    let (mut word, mut quote, mut before) = (String::new(), None, ' ');
+    let mut letters = text.chars().chain([',']).peekable();
+    while let Some(letter) = letters.next() {
+        match letter {
+            _ if quote.is_some() => {
+                quote = quote.filter(|quote| *quote != letter);
+                word.push(letter);
+            }
+            '"' | '\'' if word.trim().is_empty() => (word, quote) = (letter.into(), Some(letter)),
+            ':' if keys.len() > 1 && letters.peek() == Some(&' ') => {
+                keys.pop();
+                keys.push(std::mem::take(&mut word).trim().to_owned());
+            }
+            '{' | '[' => keys.push(String::new()),
+            ',' | '}' | ']' => {
+                let value = std::mem::take(&mut word).trim().to_owned();
+                if !value.is_empty() || matches!(before, '{' | '[') {
+                    let path = Vec::from_iter(keys.iter().filter(|key| !key.is_empty()).cloned())
+                        .join(".");
+                    leaves.push(Leaf { path, value });
+                }
+                if letter != ',' && keys.len() > 1 {
+                    keys.pop();
+                }
+            }
+            _ => word.push(letter),
+        }
+        before = letter;
+    }
+    leaves.retain(|leaf| !(leaf.path.is_empty() && leaf.value.is_empty()));
+    leaves
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    #[test]
+    fn what_all_values_have_is_left_out() {
+        let values = [
+            "{window: {time: 10s}, open_for: 5s}",
+            "{window: {count: 20}, open_for: 5s}",
+        ];
+        assert_eq!(names(&values), ["window.time 10s", "window.count 20"]);
+        let values = ["[{timeout: 1s}]", "[{fallback: {}}, {timeout: 1s}]"];
+        assert_eq!(names(&values), ["no fallback", "fallback"]);
+        let values = ["none", "{manual: {notice: 3m}}", "{url: 'a: {b}, c'}"];
+        assert_eq!(
+            names(&values),
+            ["none", "manual.notice 3m", "url 'a: {b}, c'"]
+        );
+    }
+
+    #[test]
+    fn long_values_are_named_by_as_little_as_tells_them_apart() {
+        let values = [
+            "{preset: polly}",
+            "{window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}",
+            "{window: {consecutive: 5}, open_for: 5s, implementation: failsafe}",
+            "{window: {time: 10s}, minimum_calls: 20, open_for: 5s, half_open_calls: 1}",
+        ];
+        let expected = [
+            "polly",
+            "consecutive 5, half_open_calls 1",
+            "consecutive 5, failsafe",
+            "time 10s",
+        ];
+        assert_eq!(names(&values), expected);
+    }
+
+    #[test]
+    fn values_without_keys_or_with_the_same_ones_stay() {
+        for values in [
+            ["[a, b]", "[a]"],
+            ["zone:a", "saga"],
+            ["[{a: 1}, {b: 2}]", "[{b: 2}, {a: 1}]"],
+        ] {
+            assert_eq!(names(&values), values);
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn any_texts_get_different_names(values in proptest::collection::btree_set("[ab1:,' {}\\[\\]é]{0,12}", 0..5)) {
+            let values = Vec::from_iter(values.iter().map(String::as_str));
+            prop_assert_eq!(BTreeSet::from_iter(names(&values)).len(), values.len());
+        }
+    }
+}
