@@ -138,6 +138,7 @@ pub(crate) fn judged(record: &mut SweepRecord, targets: &[(&str, f64)]) {
                 _ => Verdict::Unclear,
             };
             ObjectiveVerdict {
+                doubt: None,
                 objective,
                 value,
                 verdict,
