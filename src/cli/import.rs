@@ -1,11 +1,13 @@
 //! `stormglass import`: a model of files that people have.
 
+mod check;
+
 use crate::exit::Exit;
 use crate::quantities::Rate;
 use crate::{input, terminal};
 use import::{Imported, Importer, Options, Source};
 use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, ErrorKind, Write};
+use std::io::{self, BufRead, BufReader, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use study::shell_line;
 
@@ -15,9 +17,9 @@ use study::shell_line;
 Examples:
   stormglass import traces.json kubernetes/ --rate 200/s --out shop.yaml
 
-Traces: OTLP/JSON, Jaeger, Zipkin v2, Tempo. Configuration: Kubernetes, Istio, Compose, Envoy, \
-HAProxy, nginx, gRPC service config, Resilience4j, Spring Cloud Gateway, Polly. Rates: Prometheus \
-range queries. The format of a file is recognised by its content.")]
+Traces: OTLP (JSON, protobuf), Jaeger, Zipkin v2, Tempo. Configuration: Kubernetes, Gateway API, \
+Istio, Compose, Envoy, HAProxy, nginx, application servers, gRPC service config, Resilience4j, \
+Spring Cloud Gateway, Polly. Rates and CPU: Prometheus range queries. Any file may be gzipped. The format of a file is recognised by its content.")]
 pub(crate) struct ImportArgs {
     /// Files that describe one system, or folders of them; `-` is standard input.
     #[arg(required = true, value_name = "FILE")]
@@ -38,6 +40,10 @@ pub(crate) struct ImportArgs {
     /// Read only this namespace of Kubernetes; may be repeated [default: all].
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     namespace: Vec<String>,
+
+    /// List all that was left out or guessed [default: only if standard error is no terminal].
+    #[arg(long)]
+    notes: bool,
 }
 
 /// Files in folders are read if they end like one of these.
@@ -75,7 +81,7 @@ const MAX_FILES: usize = 10_000;
 /// Enough of a file to tell what it is.
 const HEAD: usize = 64 * 1024;
 
-/// Reads the files and writes or prints the model; what it lacks goes to standard error.
+/// Reads the files and writes or prints the model, and checks it. What it lacks goes to standard error.
 pub(crate) fn import(args: &ImportArgs) -> Result<Exit, Exit> {
     let out = args.out.as_deref().filter(|out| out.as_os_str() != "-");
     if let Some(out) = out
@@ -93,22 +99,47 @@ pub(crate) fn import(args: &ImportArgs) -> Result<Exit, Exit> {
         rate,
         workers: args.workers,
     };
-    let Imported { model, notes, .. } = read(&args.files, &options, &args.namespace)?;
-    for note in &notes {
-        terminal::eprint(&format!("note: {}: {}\n", note.about, note.text));
-    }
-    let registry = adapters::registry();
-    if let Err(report) = model::read_with(&model, "the imported model", &(), &[], &registry) {
+    let Imported {
+        model,
+        notes,
+        measured,
+    } = read(&args.files, &options, &args.namespace)?;
+    let unreadable = |report| {
         let why = "the generated model cannot be read; please report this, with the files if you may share them";
-        return Err(Exit::Failed(format!("{why}\n{}", input::draw(&report))));
-    }
+        Exit::Failed(format!("{why}\n{}", input::draw(&report)))
+    };
+    let template = model::Template::of_text(
+        model.clone(),
+        Path::new("the imported model"),
+        &adapters::registry(),
+    );
+    let template = template.map_err(unreadable)?;
+    let loaded = template.loaded(&[]).map_err(unreadable)?;
     match out {
         None => terminal::print_data(&model),
+        Some(out) => write(out, &model)?,
+    }
+    let mut style = terminal::style();
+    if out.is_none() {
+        (style.width, style.color) = terminal::error_style();
+    }
+    let mut lines = check::check(&template, &loaded, &measured, &style)?;
+    let lists_notes = args.notes || !io::stderr().is_terminal();
+    if !lists_notes && !notes.is_empty() {
+        lines += &format!(
+            "\n{} notes say what was left out or guessed: `--notes` lists them\n",
+            notes.len()
+        );
+    }
+    match out.map(|out| out.display().to_string()) {
+        None => terminal::eprint(&lines),
         Some(out) => {
-            write(out, &model)?;
-            let next = shell_line(["stormglass", "run", &*out.display().to_string()]);
-            terminal::print(&format!("wrote {}\n\nnext: {next}\n", out.display()));
+            let next = shell_line(["stormglass", "run", &out, "--load", "3x"]);
+            terminal::print(&format!("wrote {out}\n{lines}\nnext: {next}\n"));
         }
+    }
+    for note in notes.iter().filter(|_| lists_notes) {
+        terminal::eprint(&format!("note: {}: {}\n", note.about, note.text));
     }
     Ok(Exit::Done)
 }

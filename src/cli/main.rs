@@ -1,5 +1,6 @@
 //! The program `stormglass`: reads arguments, calls the other crates, prints, and ends with an exit code.
 
+mod agreement;
 mod args;
 mod assumptions;
 mod capacity;

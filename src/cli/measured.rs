@@ -16,6 +16,9 @@ const BEYOND: f64 = 0.025;
 pub(crate) struct Traced {
     pub(crate) workload: String,
     pub(crate) requests: usize,
+    pub(crate) failed: usize,
+    /// The first service that has spans.
+    pub(crate) service: String,
     /// In the order of arrival.
     pub(crate) latency_ms: Vec<f64>,
 }
@@ -23,6 +26,20 @@ pub(crate) struct Traced {
 /// Finds the workloads of the model `file` in traces.
 pub(crate) fn traced(model: &Model, file: &Path, traces: &[PathBuf]) -> Result<Vec<Traced>, Exit> {
     let measured = import::read(traces, &Default::default(), &[])?.measured;
+    let found = of_workloads(model, &measured);
+    if found.is_empty() {
+        let targets: Vec<&str> = measured.iter().map(|measured| &*measured.target).collect();
+        return Err(Exit::bad_input(format!(
+            "no workload of `{}` targets an endpoint in the traces: {}",
+            file.display(),
+            targets.join(", ")
+        )));
+    }
+    Ok(found)
+}
+
+/// The measurements that belong to workloads of a model.
+pub(crate) fn of_workloads(model: &Model, measured: &[::import::Measured]) -> Vec<Traced> {
     let mut found = Vec::new();
     for workload in &model.workloads {
         let service = &model.services[workload.target.service];
@@ -44,19 +61,24 @@ pub(crate) fn traced(model: &Model, file: &Path, traces: &[PathBuf]) -> Result<V
             found.push(Traced {
                 workload: workload.name.clone(),
                 requests: measured.requests,
+                failed: measured.failed,
+                service: first_at_work(model, workload.target).to_owned(),
                 latency_ms: measured.latency_ms.clone(),
             });
         }
     }
-    if found.is_empty() {
-        let targets: Vec<&str> = measured.iter().map(|measured| &*measured.target).collect();
-        return Err(Exit::bad_input(format!(
-            "no workload of `{}` targets an endpoint in the traces: {}",
-            file.display(),
-            targets.join(", ")
-        )));
+    found
+}
+
+/// The service behind the proxies that only pass a request on.
+fn first_at_work(model: &Model, mut target: model::Target) -> &str {
+    for _ in &model.services {
+        match &*model.services[target.service].endpoints[target.endpoint].steps {
+            [model::Step::Call { target: next, .. }] => target = *next,
+            _ => break,
+        }
     }
-    Ok(found)
+    &model.services[target.service].name
 }
 
 /// A quantile of measured latencies, and its 95 % interval.

@@ -1,15 +1,15 @@
 //! `stormglass validate`: simulated figures beside what theory, real servers or a user's own traces say.
 
+use crate::agreement::Agreement;
 use crate::args::Values;
 use crate::exit::Exit;
 use crate::input::Input;
-use crate::measured::{Quantile, Traced, traced};
+use crate::measured::traced;
 use crate::quantities::split_outside_brackets;
 use crate::{terminal, work};
 use model::{Model, Set};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use study::record::RunRecord;
 use study::validation::{CheckedFigure, KnownAnswer};
 use study::{Options, Progress, StudyError};
 
@@ -48,9 +48,13 @@ const CASES: &str = include_str!("validation/cases.csv");
 const INTRODUCTION: &str = "\
 # Validation
 
-See how close simulated figures are to queueing theory and to measurements of real servers. Models, expected values and
-sources are in [models/validation](../models/validation/README.md). To check your own model against traces, see
-[import](import.md#check-it-against-your-traces).
+How right a model is that was only imported is the first question: [prediction](prediction.md) has it, for three real
+systems that were traced when calm and then measured under load and faults.
+
+The figures here show something narrower: that the engine is right. They are of queueing theory and of single real
+servers, with models written by hand from the true settings. They do not show that a model of your system is right; to
+check one against traces, see [import](import.md#check-it-against-your-traces). Models, expected values and sources are
+in [models/validation](../models/validation/README.md).
 
 A figure agrees if it is within the tolerance (1 to 5 % for theory, 10 % for servers) or within the spread of the repeated
 measurements. `±` is the half-width of a 95 % confidence interval of the mean.
@@ -59,11 +63,6 @@ measurements. `±` is the half-width of a 95 % confidence interval of the mean.
 code 1 if a figure disagrees.
 
 ";
-
-/// The number of simulated requests of each kind that makes quantiles comparable.
-const ENOUGH: u64 = 1_000;
-/// How many times longer than the model says a run may be to reach it.
-const LONGEST: u64 = 60;
 
 /// Options of `validate`.
 #[derive(clap::Args, Debug)]
@@ -212,8 +211,7 @@ fn shipped(name: &str, changes: &str) -> Model {
         .model
 }
 
-/// The workloads of a user's model beside the same requests in traces, and lines about the figures of which so few requests
-/// tell too little.
+/// The workloads of a user's model beside the same requests in traces, and lines about what the traces cannot tell.
 fn own(
     file: &Path,
     sets: &[Set],
@@ -223,55 +221,17 @@ fn own(
     let loaded = Input::read(file)
         .and_then(|input| input.model(sets))
         .map_err(Exit::BadInput)?;
-    let mut model = loaded.model;
-    let traced = traced(&model, file, against)?;
-    let run = |model: &Model| {
-        let simulate = || study::run(model, &Options::default(), progress);
-        work::run(None, progress, simulate)
-    };
-    let mut record = run(&model)?;
-    // Quantiles of rare requests need a longer run. Faults have their times, so that another run is another story.
-    let issued = |one: &Traced| record.workloads[&one.workload].count("issued").max(1);
-    let fewest = traced.iter().map(issued).min().unwrap_or(ENOUGH);
-    if fewest < ENOUGH && model.faults.is_empty() && !progress.is_stopped() {
-        let longer = ENOUGH.div_ceil(fewest).min(LONGEST);
-        model.run.duration = model.run.duration.saturating_mul(longer);
-        record = run(&model)?;
+    let traced = traced(&loaded.model, file, against)?;
+    let found = work::run(None, progress, || {
+        Agreement::of(loaded.model, &traced, progress)
+    })?;
+    if found.figures.is_empty() && !progress.is_stopped() {
+        let why = format!(
+            "nothing can be compared: the traces have too few requests\n{}",
+            found.undecided.join("\n")
+        );
+        return Err(Exit::Failed(why));
     }
-    let (mut comparisons, mut undecided) = (Vec::new(), String::new());
-    for one in &traced {
-        for quantile in one.quantiles(&one.latency_ms, 1) {
-            match judged(quantile, &record) {
-                Ok(comparison) => comparisons.extend(comparison),
-                Err(why) => undecided += &format!("\n{why}\n"),
-            }
-        }
-    }
-    Ok((comparisons, undecided))
-}
-
-/// A measured quantile beside the simulated one, with the interval on the side of the latter; or why no verdict is possible.
-fn judged(quantile: Quantile, record: &RunRecord) -> Result<Option<CheckedFigure>, String> {
-    let Quantile {
-        mut known,
-        low,
-        high,
-    } = quantile;
-    let simulated = (record.metrics.get(&known.metric)).and_then(|metric| metric.mean);
-    let above = simulated.is_some_and(|simulated| simulated > known.expected);
-    known.spread = match (above, high) {
-        (false, _) => known.expected - low,
-        (true, Some(high)) => high - known.expected,
-        (true, None) => 0.0,
-    };
-    let (what, source) = (known.what.clone(), known.source.clone());
-    let comparison = known.beside(record);
-    let agrees = comparison.as_ref().is_some_and(CheckedFigure::agrees);
-    if above && high.is_none() && !agrees {
-        let simulated = simulated.unwrap_or_default();
-        return Err(format!(
-            "{what}: too few requests. {source} show that it is {low:.3} ms at least, and the model has {simulated:.3} ms"
-        ));
-    }
-    Ok(comparison)
+    let lines = found.undecided.iter().map(|line| format!("\n{line}\n"));
+    Ok((found.figures, lines.collect()))
 }

@@ -91,7 +91,7 @@ pub struct Unreadable {
 }
 
 /// Follows after a file was refused as unknown.
-const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo), Kubernetes, Istio, Compose, Envoy, \
+const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo), Kubernetes, Gateway API, Istio, Compose, Envoy, \
                        HAProxy, nginx, gRPC's service config, Resilience4j, Polly and Prometheus range queries. Of a \
                        Helm chart, import the output of `helm template`";
 

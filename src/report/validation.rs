@@ -27,6 +27,47 @@ pub fn page(comparisons: &[CheckedFigure], style: &Style) -> String {
     })
 }
 
+/// A few lines: how many figures agree with traces, and the first that do not. `undecided` others cannot be judged.
+pub fn summary(comparisons: &[CheckedFigure], undecided: usize, style: &Style) -> String {
+    const SHOWN: usize = 4;
+    let out: Vec<&CheckedFigure> = comparisons.iter().filter(|c| !c.agrees()).collect();
+    Page::write(style, |page| {
+        if comparisons.is_empty() {
+            return page.line(
+                Tone::Warning,
+                0,
+                "not checked: the traces have too few requests",
+            );
+        }
+        let (mark, tone) = if out.is_empty() {
+            ("✓", Tone::Good)
+        } else {
+            ("✗", Tone::Bad)
+        };
+        let rest = if undecided > 0 {
+            format!("; {undecided} more cannot be judged")
+        } else {
+            String::new()
+        };
+        page.line(
+            tone,
+            0,
+            &format!("{mark} against the traces, {}{rest}", headline(comparisons)),
+        );
+        for comparison in out.iter().take(SHOWN) {
+            let [traced, simulated, _] = cells(comparison);
+            page.line(
+                Tone::Plain,
+                2,
+                &format!(
+                    "{}: {traced} traced, {simulated} in the model",
+                    comparison.known.what
+                ),
+            );
+        }
+    })
+}
+
 /// The same as Markdown, with the sources.
 pub fn markdown(comparisons: &[CheckedFigure]) -> String {
     let mut text = format!("{}\n", headline(comparisons));

@@ -51,7 +51,7 @@ pub(super) fn add(callers: &[Caller], files: &Files, system: &mut System) {
     for program in programs.into_iter().chain(&bare) {
         let own = owned.iter().filter(|(owner, _)| *owner == program.service);
         let own: Vec<&Caller> = own.map(|(_, caller)| *caller).collect();
-        let built = program.with_dockerfile(&own);
+        let built = program.with_dockerfile(&own).with_application(&own);
         let settings = Settings::new(&built, own, files);
         let mut runtime = Runtime::default();
         let server = table::server(&settings);

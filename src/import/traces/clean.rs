@@ -13,7 +13,7 @@ pub(crate) struct LeftOut {
     pub(crate) unasked: SortedMap<(Name, Name), u64>,
 }
 
-/// Leaves out the namespace or address of each name that is unique without it. The others end with it, as in DNS.
+/// Leaves out the namespace, address or method of each name that is unique without it. The others end with it, as in DNS.
 pub(super) fn shorten_names(spans: &mut Spans) {
     let names = &mut spans.names;
     let mut variants: SortedMap<String, Vec<(usize, String)>> = SortedMap::default();
@@ -32,6 +32,7 @@ pub(super) fn shorten_names(spans: &mut Spans) {
     }
     let renamed = |name: Name| new[name.index()].or(name);
     for span in &mut spans.all {
+        span.operation = renamed(span.operation);
         (span.service, span.peer) = (renamed(span.service), renamed(span.peer));
     }
     for (service, language) in std::mem::take(&mut spans.languages) {
@@ -82,7 +83,8 @@ pub(super) fn users_only(spans: &mut Vec<Span>, names: &Names) -> LeftOut {
 
 /// Whether a trace is that of a health check or of monitoring: by who sent it, or by its path.
 fn is_probe(first: &Span, trace: &[Span], names: &Names) -> bool {
-    const CERTAIN: [&str; 10] = [
+    const CERTAIN: [&str; 11] = [
+        "lbheartbeat",
         "health",
         "healthz",
         "healthcheck",
@@ -102,7 +104,7 @@ fn is_probe(first: &Span, trace: &[Span], names: &Names) -> bool {
         .rsplit('/')
         .next()
         .unwrap_or_default();
-    let last = last.trim_start_matches('_');
+    let last = last.trim_matches('_');
     let is_path = name.contains('/');
     first.role == Role::Probe
         || name.contains("grpc.health.v1.")

@@ -18,6 +18,11 @@ pub(super) fn name<'a>(name: &'a str, tags: &Attributes) -> Cow<'a, str> {
     ];
     match tags.any(&ROUTE).filter(|_| is_method(name)) {
         Some(route) => Cow::Owned(format!("{name} {}", without_ids(route))),
+        None if name.starts_with('/')
+            && let Some(method) = tags.any(&["http.request.method", "http.method"]) =>
+        {
+            qualified(&without_ids(name), method).into()
+        }
         None if name.contains('/') => without_ids(name),
         None => Cow::Borrowed(name),
     }
@@ -99,7 +104,7 @@ fn authority(url: &str) -> Option<&str> {
 /// Between a name and what tells it from others of the same name.
 pub(super) const QUALIFIER: char = '\u{1}';
 
-/// A name with its namespace or address, which is left out later if the name is enough.
+/// A name with its namespace, address or method, which is left out later if the name is enough.
 pub(super) fn qualified(name: &str, qualifier: &str) -> String {
     format!("{name}{QUALIFIER}{qualifier}")
 }

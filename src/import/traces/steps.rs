@@ -103,18 +103,20 @@ impl StepBuilder<'_> {
         // The parts that each request has once.
         let mut certain = vec![first_part];
         let mut steps = Vec::new();
-        let mut rest = &*variant.stages;
+        let (mut rest, mut holder) = (&*variant.stages, None);
         while let Some(first) = rest.first() {
             // Steps with the same number of repetitions belong to one loop.
             let repeated = first.times.iter().any(|(times, _)| *times != 1);
             let alike = |stage: &&Stage| repeated && stage.times == first.times;
             let (stages, behind) = rest.split_at(rest.iter().take_while(alike).count().max(1));
             certain.extend((!first.times.has(&0)).then_some(self.parts.len()));
+            let first_own = self.parts.len();
             let mut once = vec![self.time(Spent::Own, first.before.clone())];
             let mut body = Vec::new();
             for (at, stage) in stages.iter().enumerate() {
                 self.stage(stage, at == 0, handler, [&mut once, &mut body]);
             }
+            holder = self.keep_held(stages, first_own, holder);
             if first.between.is_empty() {
                 once.append(&mut body);
             }
@@ -131,6 +133,31 @@ impl StepBuilder<'_> {
             ),
         );
         pools::closed(steps)
+    }
+
+    /// Lets the parts of these stages, from `first` on, prefer to join the one with which a connection is held.
+    /// Returns that for the next stages.
+    fn keep_held(
+        &mut self,
+        stages: &[Stage],
+        first: usize,
+        holder: Option<usize>,
+    ) -> Option<usize> {
+        let own = (first..self.parts.len()).find(|at| self.parts[*at].spent == Spent::Held);
+        if let (Some(own), [stage]) = (own, stages) {
+            let is_once =
+                matches!(*stage.times, [(1, _)]) && stage.held.len() == stage.before.len();
+            self.parts[own].joins = (is_once && !self.takes_turns).then_some(own);
+            return self.parts[own].joins;
+        }
+        let is_store = |(target, _): &(Target, u32)| matches!(target, Target::Endpoint(id) if self.requests.endpoints[*id as usize].store);
+        let holder = holder.filter(|_| {
+            own.is_none() && stages.iter().flat_map(|stage| &stage.group).all(is_store)
+        });
+        self.parts[first..]
+            .iter_mut()
+            .for_each(|part| part.joins = holder);
+        holder
     }
 
     /// Adds the steps of a stage to those before its loop, and to those in it.
@@ -221,16 +248,22 @@ impl StepBuilder<'_> {
             .sum();
         let mut others: Vec<usize> = (first..self.parts.len()).filter(|at| *at != main).collect();
         others.sort_by(by_total);
+        self.parts[main].joins = None;
         let mut moved = 0.0;
         for at in others {
             let (part, total) = (&mut self.parts[at], totals[at - first]);
+            // What is done with a connection in hand stays there.
+            let home = part.joins.take().unwrap_or(main);
+            if home == at {
+                continue;
+            }
             let is_short = total <= 0.02 * whole && moved + total <= 0.1 * whole;
             let is_none = total <= 50e3 * part.intervals.len() as f64;
             let is_a_turn =
                 self.takes_turns && part.spent == Spent::Own && !part.intervals.is_empty();
             let is_a_wait = matches!(part.spent, Spent::Connect(_));
             if (is_none || is_short) && !is_a_turn && !is_a_wait {
-                (part.joins, moved) = (Some(main), moved + total);
+                (part.joins, moved) = (Some(home), moved + total);
             }
         }
     }

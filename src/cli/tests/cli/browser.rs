@@ -102,7 +102,8 @@ fn a_run_is_drawn_and_answers_to_mouse_and_keyboard() {
     let beside = "[...document.querySelectorAll('figure.lane.last')].map(lane => ['figcaption', '.plot']\
                   .map(part => lane.querySelector(part).getBoundingClientRect().bottom))\
                   .map(([name, strip]) => name <= strip + 1).join()";
-    assert_eq!(browser.text(beside), "true,true");
+    // The timeline at the top has strips, too.
+    assert_eq!(browser.text(beside), "true,true,true");
 
     sorts(&mut browser);
     charts(&mut browser);

@@ -21,6 +21,7 @@ mod manual;
 #[cfg(unix)]
 mod packages;
 mod policies;
+mod prediction;
 #[cfg(unix)]
 mod printed;
 mod proxies;

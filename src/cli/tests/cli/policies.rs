@@ -202,6 +202,10 @@ impl Schema {
             return;
         }
         for (owner, form) in self.forms(node, inside) {
+            // Any value may be assumed; another page describes that.
+            if owner == "AssumedShape" {
+                continue;
+            }
             for (name, property) in form["properties"].as_object().unwrap() {
                 let key = (owner.clone(), name.clone());
                 if keys.insert(key, default(property)).is_none() {

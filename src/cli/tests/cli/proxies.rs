@@ -3,9 +3,16 @@
 //! `benches/servers/proxies.py` measured these. With `--nocapture`, the test prints the table of the docs.
 
 use crate::support::{folder, stormglass};
+use std::sync::LazyLock;
 
-const CONFIGURATIONS: &str = include_str!("../../../../benches/servers/proxies.conf");
-const MEASURED: &str = include_str!("../../../../benches/servers/proxies.csv");
+/// A file of the measurements.
+fn bench(name: &str) -> String {
+    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../benches/servers");
+    std::fs::read_to_string(folder.join(name)).unwrap()
+}
+
+static CONFIGURATIONS: LazyLock<String> = LazyLock::new(|| bench("proxies.conf"));
+static MEASURED: LazyLock<String> = LazyLock::new(|| bench("proxies.csv"));
 
 const FAULTS: [(&str, &str); 3] = [
     ("dead", "crash: {instance: app-1}"),

@@ -87,6 +87,19 @@ impl Program {
         program
     }
 
+    /// The same with the settings of its application, which are named as variables are.
+    pub(super) fn with_application(mut self, own: &[&Caller]) -> Self {
+        for file in own.iter().filter(|file| file.format.name == texts::PASTE) {
+            file.document.dismiss_all();
+            for (name, value) in file.document.entries() {
+                // Kinto calls its database `storage`.
+                let name = name.replace("kinto.storage_", "db_");
+                self.variables.push((name, value.with(value.value.clone())));
+            }
+        }
+        self
+    }
+
     /// Whether its command line names a file with the name of this one.
     pub(super) fn names_file(&self, path: &str) -> bool {
         let parts = self.entrypoint.iter().chain(&self.arguments);

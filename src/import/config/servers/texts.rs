@@ -13,6 +13,8 @@ pub(super) const FPM: &str = "PHP-FPM";
 pub(super) const PGBOUNCER: &str = "PgBouncer";
 pub(super) const MYSQL: &str = "MySQL";
 pub(super) const POSTGRESQL: &str = "PostgreSQL";
+/// The INI files of Pyramid and other applications in Python.
+pub(super) const PASTE: &str = "PasteDeploy";
 pub(super) const SPRING: &str = "Spring";
 
 /// Whether a line shows the format.
@@ -20,9 +22,10 @@ type Sign = fn(&str) -> bool;
 type Entries = Vec<(String, Node)>;
 type Parse = fn(&str) -> Entries;
 
-static FORMATS: [(Format, Sign, Parse); 9] = [
+static FORMATS: [(Format, Sign, Parse); 10] = [
     (Format::server(DOCKERFILE), is_from, dockerfile),
     (Format::server(UWSGI), |line| line == "[uwsgi]", ini),
+    (Format::server(PASTE), |line| line.starts_with("[app:"), ini),
     (Format::server(PGBOUNCER), |line| line == "[pgbouncer]", ini),
     (
         Format::server(MYSQL),

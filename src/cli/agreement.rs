@@ -1,0 +1,131 @@
+//! How well a model agrees with traces: the latencies and failures of each kind of request.
+
+use crate::measured::{Quantile, TOLERANCE, Traced};
+use model::Model;
+use study::record::RunRecord;
+use study::validation::{CheckedFigure, KnownAnswer};
+use study::{Options, Progress, StudyError};
+
+/// The number of simulated requests of each kind that makes quantiles comparable.
+const ENOUGH: u64 = 1_000;
+/// How many times longer than the model says a run may be to reach it.
+const LONGEST: u64 = 60;
+/// A run is not made longer than this many events.
+const MAX_EVENTS: u64 = 20_000_000;
+
+/// Measured figures beside simulated ones.
+#[derive(Default)]
+pub(crate) struct Agreement {
+    pub(crate) figures: Vec<CheckedFigure>,
+    /// For each figure that cannot be judged, the reason.
+    pub(crate) undecided: Vec<String>,
+}
+
+impl Agreement {
+    /// Runs the model, and compares.
+    pub(crate) fn of(
+        mut model: Model,
+        traced: &[Traced],
+        progress: &Progress,
+    ) -> Result<Self, StudyError> {
+        let mut record = study::run(&model, &Options::default(), progress)?;
+        // Quantiles of rare requests need a longer run. Faults have their times, so that another run is another story.
+        let issued = |one: &Traced| record.workloads[&one.workload].count("issued").max(1);
+        let fewest = traced.iter().map(issued).min().unwrap_or(ENOUGH);
+        let longer = ENOUGH
+            .div_ceil(fewest)
+            .min(LONGEST)
+            .min(MAX_EVENTS / record.events.max(1));
+        if longer > 1 && model.faults.is_empty() && !progress.is_stopped() {
+            model.run.duration = model.run.duration.saturating_mul(longer);
+            record = study::run(&model, &Options::default(), progress)?;
+        }
+        let mut agreement = Self::default();
+        for one in traced {
+            for quantile in one.quantiles(&one.latency_ms, 1) {
+                agreement.add_latency(quantile, &one.service, &record);
+            }
+            agreement.figures.extend(availability(one, &record));
+        }
+        Ok(agreement)
+    }
+
+    /// Adds a measured quantile beside the simulated one, with the interval on the side of the latter.
+    fn add_latency(
+        &mut self,
+        Quantile {
+            mut known,
+            low,
+            high,
+        }: Quantile,
+        service: &str,
+        record: &RunRecord,
+    ) {
+        let mean = |metric: &str| record.metrics.get(metric).and_then(|metric| metric.mean);
+        let simulated = mean(&known.metric).unwrap_or_default();
+        let is_above = simulated > known.expected;
+        known.spread = if is_above {
+            high.map_or(0.0, |high| high - known.expected)
+        } else {
+            known.expected - low
+        };
+        let Some(figure) = known.beside(record) else {
+            return;
+        };
+        let KnownAnswer {
+            what,
+            source,
+            expected,
+            spread,
+            metric,
+            ..
+        } = &figure.known;
+        // A span begins when a worker takes the request.
+        let statistic = if metric.ends_with("p50") {
+            "mean"
+        } else {
+            "p99"
+        };
+        let wait = mean(&format!("services.{service}.wait_ms.{statistic}")).unwrap_or(0.0);
+        if !is_above || figure.agrees() {
+            self.figures.push(figure);
+        } else if high.is_none() {
+            self.undecided.push(format!(
+                "{what}: too few requests. {source} show that it is {low:.3} ms at least, and the model has {simulated:.3} ms"
+            ));
+        } else if simulated - wait <= expected + spread.max(TOLERANCE * expected) {
+            self.undecided.push(format!(
+                "{what}: spans show {expected:.3} ms, and the model has {simulated:.3} ms. Its wait in front of {service}, \
+                 which no span shows, may be the difference"
+            ));
+        } else {
+            self.figures.push(figure);
+        }
+    }
+}
+
+/// The share of requests that succeeded, beside the simulated one. They agree within a point, or within the 95 %
+/// interval of so many requests (Wilson's).
+fn availability(traced: &Traced, record: &RunRecord) -> Option<CheckedFigure> {
+    let (count, z) = (traced.requests as f64, 1.96_f64);
+    let expected = 1.0 - traced.failed as f64 / count;
+    let metric = format!("{}.availability", traced.workload);
+    let simulated = record.metrics.get(&metric)?.mean?;
+    let middle = (expected + z * z / (2.0 * count)) / (1.0 + z * z / count);
+    let half = z * (expected * (1.0 - expected) / count + z * z / (4.0 * count * count)).sqrt()
+        / (1.0 + z * z / count);
+    let known = KnownAnswer {
+        group: "trace".into(),
+        what: format!("{} availability", traced.workload),
+        metric,
+        expected,
+        spread: if simulated > expected {
+            middle + half - expected
+        } else {
+            expected - middle + half
+        },
+        tolerance: 0.01,
+        source: format!("{} requests", traced.requests),
+    };
+    known.beside(record).filter(|_| traced.requests > 1)
+}

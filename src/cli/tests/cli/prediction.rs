@@ -1,0 +1,95 @@
+//! From traces to answers, without an edit: `import`, then questions whose answers were measured on the real system
+//! (`benches/prediction`).
+
+use crate::support::{folder, stormglass};
+use serde_json::Value;
+use std::path::Path;
+use tempfile::TempDir;
+
+/// A folder with `model.yaml`, imported from the calm traces of a system; and what `import` has printed.
+fn imported(system: &str, rate: &str) -> (TempDir, String) {
+    let dir = folder(&[]);
+    let from = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../../benches/prediction")
+        .join(system);
+    for file in [
+        "traces/calm.json.gz",
+        "app/docker-compose.yml",
+        "app/default.conf",
+    ] {
+        let source = from.join(file);
+        if source.exists() {
+            std::fs::copy(&source, dir.path().join(source.file_name().unwrap())).unwrap();
+        }
+    }
+    let (page, _) = stormglass(
+        dir.path(),
+        &format!("import . --rate {rate} --out model.yaml"),
+        0,
+    );
+    (dir, page)
+}
+
+fn json(dir: &TempDir, line: &str) -> Value {
+    serde_json::from_str(
+        &stormglass(dir.path(), &format!("{line} --as-assumed --format json"), 0).0,
+    )
+    .unwrap()
+}
+
+fn mean(run: &Value, metric: &str) -> f64 {
+    run["metrics"][metric]["mean"].as_f64().unwrap()
+}
+
+#[test]
+fn the_shop_collapses_where_it_did() {
+    let (dir, page) = imported("shop", "10/s");
+    assert!(page.contains("✓ against the traces"), "{page}");
+    assert!(
+        page.ends_with("next: stormglass run model.yaml --load 3x\n"),
+        "{page}"
+    );
+    // Measured at 24/s: a p95 of 265 ms. At 46/s, 5.5 % were available.
+    let p95 = mean(
+        &json(&dir, "run model.yaml --load 24/s --duration 10m"),
+        "GET_product_id.latency.p95",
+    );
+    assert!((p95 / 265.0 - 1.0).abs() < 0.15, "{p95}");
+    let collapsed = json(&dir, "run model.yaml --load 46/s");
+    assert!(mean(&collapsed, "GET_product_id.availability") < 0.2);
+    // With the database four times slower for 20 s, 23.5 % were available, and 95 % without the retry.
+    let slow = "run model.yaml --load 24/s --duration 50s --warmup 10s --replications 8 \
+                --set faults=[{\"at\":10s,\"for\":20s,\"slow\":{\"service\":postgres,\"factor\":4}}]";
+    let available = |line: &str| mean(&json(&dir, line), "GET_product_id.availability");
+    assert!(available(slow) < 0.5);
+    assert!(
+        available(&format!(
+            "{slow} --set policies.to-catalog.retry.attempts=1"
+        )) > 0.85
+    );
+}
+
+#[test]
+fn an_event_loop_behind_a_proxy_collapses_where_it_did() {
+    let (dir, _) = imported("quotes", "10/s");
+    // Measured: all were available at 30/s, and 0.8 % at 58/s, by nginx's timeout.
+    let available = |load: &str| {
+        mean(
+            &json(&dir, &format!("run model.yaml --load {load}")),
+            "GET_policies_id.availability",
+        )
+    };
+    assert!(available("30/s") > 0.98 && available("58/s") < 0.1);
+}
+
+#[test]
+fn a_model_that_fails_where_the_traces_do_not_is_not_valid() {
+    let (dir, _) = imported("shop", "10/s");
+    let line = "validate model.yaml --against calm.json.gz --set faults=[{\"at\":0s,\"errors\":{\"service\":reviews,\"ratio\":0.24}}]";
+    let (page, _) = stormglass(dir.path(), line, 1);
+    assert!(
+        page.lines()
+            .any(|line| line.contains("product_id availability") && line.contains('✗')),
+        "{page}"
+    );
+}
