@@ -86,7 +86,7 @@ impl Agreement {
         } else {
             "p99"
         };
-        let wait = mean(&format!("services.{service}.wait_ms.{statistic}")).unwrap_or(0.0);
+        let wait = mean(&format!("services.{service}.wait.{statistic}")).unwrap_or(0.0);
         if !is_above || figure.agrees() {
             self.figures.push(figure);
         } else if high.is_none() {

@@ -108,6 +108,9 @@ fn summary(ranges: &Ranges) -> String {
         None if matter || open > 0 => {
             format!("{tried}; all other figures are those of the assumed values")
         }
+        None if ranges.values.len() == 1 => {
+            return format!("{all}, whose range does not change this answer");
+        }
         None => return format!("{all}, whose ranges do not change this answer"),
     };
     match open {

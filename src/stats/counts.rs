@@ -8,7 +8,7 @@ use crate::interval::Interval;
 use crate::student::{incomplete_beta, student_t_quantile};
 
 /// With this many hits and as many misses, the binomial distribution is as good as normal.
-const MANY: f64 = 1000.0;
+const MANY: f64 = 10_000.0;
 
 /// The interval of a probability, of which this `share` was seen in `trials` (Clopper and Pearson, 1934). Each end is
 /// wrong with a probability of at most `error`. At 0.025, none in n leaves up to 3.7/n.

@@ -77,7 +77,7 @@ pub(super) fn by_slowdown(places: &[Vec<Piece>], cores: u32) -> (Share, f64) {
     let places: &Vec<_> = &places
         .iter()
         .map(first)
-        .map(|pieces| (occupancy(&pieces, 0), pieces))
+        .map(|pieces| (occupancy(&pieces, 1), pieces))
         .collect();
     if places
         .iter()

@@ -18,7 +18,8 @@ pub(super) fn name<'a>(name: &'a str, tags: &Attributes) -> Cow<'a, str> {
     ];
     match tags.any(&ROUTE).filter(|_| is_method(name)) {
         Some(route) => Cow::Owned(format!("{name} {}", without_ids(route))),
-        None if name.starts_with('/')
+        None if name.contains('/')
+            && !name.contains(' ')
             && let Some(method) = tags.any(&["http.request.method", "http.method"]) =>
         {
             qualified(&without_ids(name), method).into()

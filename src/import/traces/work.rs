@@ -318,7 +318,7 @@ impl Work {
         }
         let own: Vec<Occupancy> = pieces
             .iter()
-            .map(|(_, pieces)| occupancy(pieces, processes.slack))
+            .map(|(_, pieces)| occupancy(pieces, processes.slack.max(1)))
             .collect();
         let (excluded, turn) = if may_exclude {
             by_exclusion(&own.iter().collect::<Vec<_>>())

@@ -127,7 +127,7 @@ fn verdicts_are_sentences() {
     };
     assert_eq!(
         words(&without_fallback),
-        "loses 8.28 ± 0.19 points of availability, but only degraded answers"
+        "loses 8.28 ± 0.19 points of availability: these requests now fail, where they got a degraded answer"
     );
     assert_eq!(words(&p99(-12.3, 3.1)), "takes 12 ± 3 ms off p99");
     assert_eq!(words(&p99(12.3, 3.1)), "adds 12 ± 3 ms to p99");

@@ -10,14 +10,17 @@ use unicode_width::UnicodeWidthStr;
 fn the_first_lines_are_the_verdict() {
     let text = page(&checkout(), &Style::default());
     let mut lines = text.lines();
-    assert_eq!(lines.next(), Some("✗ checkout: 1 of 4 objectives missed"));
     assert_eq!(
         lines.next(),
-        Some("  ✗ missed shoppers availability 99.34 % (target ≥ 99.9 %)")
+        Some("✗ checkout: 1 of 4 objectives missed, 1 unclear")
     );
     assert_eq!(
         lines.next(),
-        Some("  ✓ met    admins availability 99.934 % (target ≥ 99.9 %, unclear)")
+        Some("  ✗ missed  shoppers availability 99.34 % (target ≥ 99.9 %)")
+    );
+    assert_eq!(
+        lines.next(),
+        Some("  · unclear admins availability 99.934 % (target ≥ 99.9 %)")
     );
 }
 
@@ -201,7 +204,7 @@ fn the_interval_within_one_run_is_shown_where_it_is_reliable() {
         text.contains("from the means of 22 batches of 25 s"),
         "{text}"
     );
-    assert!(text.contains("missed (one replication)\n"), "{text}");
+    assert!(text.contains("unclear (one replication)\n"), "{text}");
 }
 
 #[test]
@@ -227,7 +230,7 @@ fn degraded_answers_and_budgets_stand_in_the_verdict() {
     let words = words.join(" ");
     for line in [
         "✓ met shoppers availability 100 %, of which 8.1 % degraded (target ≥ 99.9 %)",
-        "✓ met admins availability 98 % (target ≥ 99.9 % over 30 days, unclear)",
+        "· unclear admins availability 98 % (target ≥ 99.9 % over 30 days)",
         "error budget 43.2 min, or 518,000 requests; this run used 4.8 s, or 960: 0.185 %",
     ] {
         assert!(words.contains(line), "{line}\n{text}");

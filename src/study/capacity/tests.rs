@@ -133,7 +133,7 @@ fn half_of_it_is_left_without_one_of_two() {
 #[test]
 fn objectives_met_always_or_never_give_no_capacity() {
     let always = testing::model(
-        "run: {duration: 2s}\nslo: {latency: {p99: 50ms}}\n\
+        "run: {duration: 200s}\nslo: {latency: {p99: 50ms}}\n\
          services: {s: {endpoints: {e: []}}}\n\
          workloads: {users: {target: s.e, arrivals: {deterministic: {rate: 5/s}}}}\n",
     );
@@ -220,9 +220,11 @@ fn a_queue_that_grows_without_end_limits_the_capacity() {
 }
 
 #[test]
-fn a_model_without_objectives_has_no_capacity() {
-    let error = capacity(&mm1("{}", ""), &plan(), &Progress::new()).unwrap_err();
-    assert!(error.to_string().contains("slo.availability"), "{error}");
+fn a_model_without_objectives_saturates_below_its_service_rate() {
+    let found = capacity(&mm1("{}", ""), &plan(), &Progress::new()).unwrap();
+    // The server does 100 requests a second; latency is twenty times as long at 95.
+    let capacity = found.cases[0].capacity.unwrap();
+    assert!((85.0..100.0).contains(&capacity), "{capacity}");
 }
 
 /// Three zones, and the only database is in the first: without that zone, all requests fail. Without another

@@ -97,7 +97,7 @@ fn cells_that_are_the_same_are_run_once() {
 fn shards_give_what_one_machine_gives_with_sequential_stopping_too() {
     let place = Place::new();
     let plan = place.plan(
-        "vary: {workloads.users.arrivals.poisson.rate: {from: 10/s, to: 90/s, steps: 7}}
+        "vary: {workloads.users.arrivals.poisson.rate: {from: 10/s, to: 90/s, steps: 7}, run.duration: [60s]}
 replications: {min: 2, max: 9, until: {metric: users.latency.mean, half_width: 10%}}",
     );
     let (one, _) = whole(&plan, &place.folder("one"));

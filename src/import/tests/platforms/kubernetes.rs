@@ -111,18 +111,16 @@ fn autoscalers_follow_their_targets_for_the_cpu() {
         "{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 300m}}}";
     let both = format!("{HALF}, {value}");
     // A request of one core, and a limit of two.
-    for (metrics, share) in [
-        ("", "40%}  # default"),
-        (HALF, "25%}  # declared"),
-        (value, "15%"),
-        (&both, "15%"),
+    for (metrics, cores) in [
+        ("", "0.8}  # default"),
+        (HALF, "0.5}  # declared"),
+        (value, "0.3}"),
+        (&both, "0.3}"),
     ] {
         let (model, _) = of(&[single("api", 2, ONE_OF_TWO), scaler(metrics)]);
         has(
             &model,
-            &[&format!(
-                "autoscale: {{min: 2, max: 10, utilization: {share}"
-            )],
+            &[&format!("autoscale: {{min: 2, max: 10, cpu: {cores}")],
         );
     }
     let memory = HALF.replace("cpu", "memory");
@@ -144,7 +142,7 @@ fn a_share_of_the_request_needs_a_request_in_each_container() {
         single("api", 2, "resources: {limits: {cpu: 2}}"),
         scaler(HALF),
     ]);
-    has(&model, &["utilization: 50%"]);
+    has(&model, &["cpu: 1}"]);
     let range =
         "spec: {limits: [{type: Container, default: {cpu: 1}, defaultRequest: {cpu: 200m}}]}";
     let (model, _) = of(&[
@@ -152,7 +150,7 @@ fn a_share_of_the_request_needs_a_request_in_each_container() {
         scaler(HALF),
         object("LimitRange", "usual", range),
     ]);
-    has(&model, &["cores: 1 ", "utilization: 10%"]);
+    has(&model, &["cores: 1 ", "cpu: 0.1}"]);
 }
 
 #[test]
@@ -176,7 +174,7 @@ fn native_sidecars_call_and_count_for_the_autoscaler() {
         single("db", 1, ""),
         scaler(HALF),
     ]);
-    has(&service(&model, "api"), &["call: db.", "utilization: 50%"]);
+    has(&service(&model, "api"), &["call: db.", "cpu: 1}"]);
 }
 
 #[test]
@@ -192,10 +190,7 @@ fn keda_replaces_the_autoscaler_that_it_makes() {
     ]);
     has(
         &model,
-        &[
-            "instances: 6 ",
-            "autoscale: {min: 6, max: 100, utilization: 30%}",
-        ],
+        &["instances: 6 ", "autoscale: {min: 6, max: 100, cpu: 0.6}"],
     );
     has(&notes, &["scales by kafka"]);
 }
