@@ -10,13 +10,15 @@ use crate::system::{Origin, System};
 /// So many repeats would be expected at random, at least.
 const ENOUGH: usize = 20;
 
+/// A service and its process; `None` for users, who count as one.
+type Caller = Option<(Name, Place)>;
+
 impl Traces {
     /// Adds the balancer of services for which no file states one.
     pub(super) fn add_balancers(&self, system: &mut System) {
         let requests = &self.requests;
-        // By callee and calling process: when each call began, and where it went. Users count as one process.
-        let mut calls: SortedMap<(Name, Option<(Name, Place)>), Vec<(u64, Instance)>> =
-            SortedMap::default();
+        // By callee and calling process: when each call began, and where it went.
+        let mut calls: SortedMap<(Name, Caller), Vec<(u64, Instance)>> = SortedMap::default();
         for request in &requests.all {
             let from = Some((requests.service_of(request.endpoint), request.place));
             let callees = requests.calls(request).iter();

@@ -42,7 +42,8 @@ pub(super) fn names(values: &[&str]) -> Vec<String> {
         }
     };
     let few = Vec::from_iter(own.iter().map(|one| telling(one, &own)));
-    let ways: [(_, &dyn Fn(&Leaf) -> String); 5] = [
+    type Way<'a> = &'a dyn Fn(&Leaf) -> String;
+    let ways: [(_, Way<'_>); 5] = [
         (&own, &whole),
         (&own, &short),
         (&few, &whole),

@@ -198,12 +198,9 @@ impl Schema {
 
     /// Every key of the records below a node, with its default; distributions left out.
     fn gather(&self, node: &Value, inside: &str, keys: &mut BTreeMap<Key, Option<String>>) {
-        if node["$ref"] == "#/$defs/Distribution" {
-            return;
-        }
         for (owner, form) in self.forms(node, inside) {
-            // Any value may be assumed; another page describes that.
-            if owner == "AssumedShape" {
+            // Other pages describe these.
+            if ["AssumedShape", "DistributionShape"].contains(&&*owner) {
                 continue;
             }
             for (name, property) in form["properties"].as_object().unwrap() {

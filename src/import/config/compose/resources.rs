@@ -62,11 +62,21 @@ impl ComposeServices {
                 continue;
             }
             // As in Kubernetes without a readiness probe, a container is listed for as long as it runs.
-            let software = if is_swarm { "Swarm" } else { "Docker's DNS" };
-            let origin =
-                Origin::Default(format!("{software}, which lists the containers that run"));
-            known.set("discovery", "{kubernetes: {propagation: 0s}}", origin);
-            if !is_swarm {
+            const RUNNING: &str = "{kubernetes: {propagation: 0s}}";
+            if is_swarm {
+                known.set(
+                    "discovery",
+                    RUNNING,
+                    Origin::Default("Swarm, which lists the containers that run".into()),
+                );
+            } else {
+                let why =
+                    "Docker's DNS drops a stopped container, but callers may keep its address";
+                known.set(
+                    "discovery",
+                    crate::guess::or("static", RUNNING),
+                    Origin::assumed(why),
+                );
                 let text = "is reached through Docker's DNS, which drops a stopped container, but not an unhealthy one. \
                             Callers that keep addresses or connections spread requests less evenly than the model";
                 system.note(name, text);

@@ -146,7 +146,7 @@ fn only_a_swarm_acts_on_health_checks() {
     lacks(&of("stack.yaml", "[NONE]").0, &["liveness"]);
     let (model, notes) = of("fullstack/compose.yaml", "[CMD, up]");
     lacks(&model, &["liveness", "readiness", "health_check"]);
-    has(&model, &["# default: Docker's DNS"]);
+    has(&model, &["# assumed: Docker's DNS"]);
     has(&notes, &["but not an unhealthy one"]);
 }
 
