@@ -7,11 +7,11 @@ use study::validation::{CheckedFigure, KnownAnswer};
 use study::{Options, Progress, StudyError};
 
 /// The number of simulated requests of each kind that makes quantiles comparable.
-const ENOUGH: u64 = 1_000;
+pub(crate) const ENOUGH: u64 = 1_000;
 /// How many times longer than the model says a run may be to reach it.
 const LONGEST: u64 = 60;
 /// A run is not made longer than this many events.
-const MAX_EVENTS: u64 = 20_000_000;
+const MAX_EVENTS: u64 = 5_000_000;
 
 /// Measured figures beside simulated ones.
 #[derive(Default)]

@@ -14,11 +14,11 @@ pub(crate) struct Autoscaler {
 }
 
 impl Autoscaler {
-    /// The value of `autoscale`.
+    /// The value of `autoscale`; its target is in whole thousandths of a core.
     pub(crate) fn written(&self) -> FlowMap {
         FlowMap::new("min", self.min)
             .with("max", self.max)
-            .with("cpu", digits(self.cpu.max(0.001)))
+            .with("cpu", digits((self.cpu * 1e3).round().max(1.0) / 1e3))
             .with_some("behavior", self.behavior.as_ref())
     }
 }

@@ -143,6 +143,11 @@ fn a_share_of_the_request_needs_a_request_in_each_container() {
         scaler(HALF),
     ]);
     has(&model, &["cpu: 1}"]);
+    let (model, _) = of(&[
+        single("api", 2, "resources: {requests: {cpu: 65m}}"),
+        scaler(HALF),
+    ]);
+    has(&model, &["cpu: 0.033}"]);
     let range =
         "spec: {limits: [{type: Container, default: {cpu: 1}, defaultRequest: {cpu: 200m}}]}";
     let (model, _) = of(&[
