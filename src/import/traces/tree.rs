@@ -111,12 +111,13 @@ impl<'a> Tree<'a> {
     /// which last much longer.
     pub(crate) fn only_delivers(&self, at: u32) -> bool {
         let span = self.span(at);
+        if span.kind != SpanKind::Consumer {
+            return false;
+        }
         let children = self.children(at).iter().map(|child| self.span(*child));
         let end = children.clone().map(Span::end).max();
         let longer = end.is_some_and(|end| end > span.end().saturating_add(span.duration));
-        span.kind == SpanKind::Consumer
-            && longer
-            && children.clone().all(|child| !child.kind.is_outgoing())
+        longer && children.clone().all(|child| !child.kind.is_outgoing())
     }
 }
 
