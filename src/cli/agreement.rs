@@ -2,6 +2,7 @@
 
 use crate::measured::{Quantile, TOLERANCE, Traced};
 use model::Model;
+use stats::{Interval, share_interval};
 use study::record::RunRecord;
 use study::validation::{CheckedFigure, KnownAnswer};
 use study::{Options, Progress, StudyError};
@@ -105,24 +106,22 @@ impl Agreement {
 }
 
 /// The share of requests that succeeded, beside the simulated one. They agree within a point, or within the 95 %
-/// interval of so many requests (Wilson's).
+/// interval of so many requests (Clopper and Pearson's).
 fn availability(traced: &Traced, record: &RunRecord) -> Option<CheckedFigure> {
-    let (count, z) = (traced.requests as f64, 1.96_f64);
+    let count = traced.requests as f64;
     let expected = 1.0 - traced.failed as f64 / count;
     let metric = format!("{}.availability", traced.workload);
     let simulated = record.metrics.get(&metric)?.mean?;
-    let middle = (expected + z * z / (2.0 * count)) / (1.0 + z * z / count);
-    let half = z * (expected * (1.0 - expected) / count + z * z / (4.0 * count * count)).sqrt()
-        / (1.0 + z * z / count);
+    let Interval { low, high } = share_interval(expected, count, 0.025);
     let known = KnownAnswer {
         group: "trace".into(),
         what: format!("{} availability", traced.workload),
         metric,
         expected,
         spread: if simulated > expected {
-            middle + half - expected
+            high - expected
         } else {
-            expected - middle + half
+            expected - low
         },
         tolerance: 0.01,
         source: format!("{} requests", traced.requests),

@@ -70,7 +70,7 @@ pub(crate) fn add_queues(system: &mut System) -> Vec<Producer> {
             continue;
         }
         let text = format!(
-            "is a message broker, and becomes one queue. No file says who sends and who receives: {} taken to send; \
+            "is a message broker, and becomes one queue. No file says who sends and who receives: {} assumed to send; \
              import traces to know",
             producers.join(", ") + if producers.len() == 1 { " is" } else { " are" }
         );

@@ -113,7 +113,7 @@ fn hold_stated(service: &mut Service, databases: &[String], notes: &mut Vec<(Str
                 .iter_mut()
                 .for_each(|endpoint| hold_calls(&mut endpoint.steps, &store));
             let text = format!(
-                "no span shows how long it keeps a connection to {store}: calls in a row are taken to share one"
+                "no span shows how long it keeps a connection to {store}: calls in a row are assumed to share one"
             );
             notes.push((service.name.clone(), text));
         }

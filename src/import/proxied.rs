@@ -19,7 +19,7 @@ pub(crate) fn insert(system: &mut System) {
     let proxies = system.services.iter().filter(|one| !one.routes.is_empty());
     let proxies: Vec<String> = proxies.map(|proxy| proxy.name.clone()).collect();
     let mut untraced = proxies.clone();
-    untraced.retain(|proxy| !is_traced(system.service(proxy)));
+    untraced.retain(|proxy| !system.service(proxy).is_traced());
     for proxy in &proxies {
         unknown::time_of_servers(proxy, system);
     }
@@ -46,17 +46,10 @@ pub(crate) fn insert(system: &mut System) {
     }
 }
 
-/// Whether it has steps from traces; before `complete`, no others exist.
-fn is_traced(service: &Service) -> bool {
-    (service.endpoints.iter()).any(|endpoint| !endpoint.steps.is_empty())
-}
-
-fn find<'a>(system: &'a System, name: &str) -> Option<&'a Service> {
-    system.services.iter().find(|service| service.name == name)
-}
-
 fn passes_to(system: &System, proxy: &str, service: &str) -> bool {
-    find(system, proxy).is_some_and(|proxy| proxy.routes.iter().any(|(to, _)| to == service))
+    system
+        .find(proxy)
+        .is_some_and(|proxy| proxy.routes.iter().any(|(to, _)| to == service))
 }
 
 fn names_callee(service: &Service, callee: &str) -> bool {
@@ -65,7 +58,7 @@ fn names_callee(service: &Service, callee: &str) -> bool {
 
 /// The traced method and path of an endpoint.
 fn route_of(system: &System, service: &str, endpoint: &str) -> Option<String> {
-    let mut endpoints = find(system, service)?.endpoints.iter();
+    let mut endpoints = system.find(service)?.endpoints.iter();
     endpoints.find(|one| one.name == endpoint)?.route.clone()
 }
 
@@ -73,10 +66,10 @@ fn route_of(system: &System, service: &str, endpoint: &str) -> Option<String> {
 fn is_front(proxy: &str, system: &System) -> bool {
     let calls_it = |service: &Service| {
         let is_behind = passes_to(system, proxy, &service.name);
-        let is_traced = is_traced(service) && service.routes.is_empty();
+        let is_traced = service.is_traced() && service.routes.is_empty();
         is_traced && !is_behind && (names_callee(service, proxy) || calls(service, proxy))
     };
-    find(system, proxy).is_some_and(|proxy| proxy.entry) || !system.services.iter().any(calls_it)
+    system.find(proxy).is_some_and(|proxy| proxy.entry) || !system.services.iter().any(calls_it)
 }
 
 fn calls(service: &Service, callee: &str) -> bool {
@@ -228,7 +221,7 @@ fn passage(proxy: &str, service: &str, endpoint: &str, system: &mut System) -> S
 fn asked_first(proxy: &str, system: &mut System) -> Vec<Step> {
     let mut calls = Vec::new();
     for Sourced { value: callee, .. } in system.service(proxy).callees.clone() {
-        if !passes_to(system, proxy, &callee) && !is_traced(system.service(&callee)) {
+        if !passes_to(system, proxy, &callee) && !system.service(&callee).is_traced() {
             system.endpoint(&callee, "request");
             calls.push(call(&callee, "request"));
         }
@@ -244,7 +237,7 @@ fn apply_routes(proxy: &str, system: &mut System) {
         let Some(widest) = routes::widest(&routes) else {
             continue;
         };
-        if !is_traced(system.service(to)) {
+        if !system.service(to).is_traced() {
             unknown::endpoints_of_routes(&routes, widest, system);
             continue;
         }

@@ -173,10 +173,6 @@ impl Application<'_> {
             // A host may have its port beside it.
             let text = match (&**key, section.get("port").text()) {
                 ("host", Some(port)) if !text.contains(':') => format!("{text}:{port}"),
-                ("url", _) if name == "datasource" => {
-                    let size = section.get("hikari").named("maximumPoolSize").integer();
-                    format!("{text} maximum pool size={}", size.unwrap_or(10))
-                }
                 _ => text.to_owned(),
             };
             let text = self.files.expanded(&text);

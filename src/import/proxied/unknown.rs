@@ -1,6 +1,6 @@
 //! The servers behind a proxy, where no trace shows them under the name that the proxy uses.
 
-use super::{call, is_front, is_traced, passes_to};
+use super::{call, is_front, passes_to};
 use crate::names::{self, UsedNames};
 use crate::routes::{self, Route};
 use crate::system::{Service, Step, System};
@@ -8,12 +8,12 @@ use crate::system::{Service, Step, System};
 /// Where traces end at a proxy, the time that they show is that of the servers behind it.
 pub(super) fn time_of_servers(proxy: &str, system: &mut System) {
     let service = system.service(proxy).clone();
-    if !is_traced(&service) || service.calls().next().is_some() {
+    if !service.is_traced() || service.calls().next().is_some() {
         return;
     }
     let routes: Vec<&Route> = service.paths.iter().collect();
     let mut untraced: Vec<&String> = service.routes.iter().map(|(to, _)| to).collect();
-    untraced.retain(|to| !is_traced(system.service(to)));
+    untraced.retain(|to| !system.service(to).is_traced());
     for (at, endpoint) in service.endpoints.iter().enumerate() {
         let route = (endpoint.route.as_ref()).and_then(|one| routes::taking(&routes, one));
         let to = match &*service.routes {
@@ -40,7 +40,7 @@ pub(super) fn names_of_servers(proxy: &str, system: &mut System) {
     let mut unknown: Vec<&String> = routes.iter().map(|(to, _)| to).collect();
     unknown.retain(|to| {
         let service = system.service(to);
-        !is_traced(service) && service.routes.is_empty()
+        !service.is_traced() && service.routes.is_empty()
     });
     for old in unknown {
         let is_behind_a_proxy = |service: &Service| {
@@ -52,7 +52,7 @@ pub(super) fn names_of_servers(proxy: &str, system: &mut System) {
         let free = system
             .services
             .iter()
-            .filter(|service| is_traced(service) && !service.entry && !is_behind_a_proxy(service));
+            .filter(|service| service.is_traced() && !service.entry && !is_behind_a_proxy(service));
         let (named, mut entered): (Vec<&Service>, Vec<&Service>) =
             free.partition(|one| old.split(['-', '_']).any(|word| word == one.name));
         entered.retain(|service| is_entered(service));

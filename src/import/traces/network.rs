@@ -1,4 +1,4 @@
-//! The time of calls beyond their callee's span: the way there and back, a wait for a worker, or a CPU limit.
+//! Splits the difference between client and server spans into network round trip, queueing and CPU throttling.
 
 use super::Traces;
 use super::quota::{Quota, THROTTLED, quota};

@@ -1,5 +1,5 @@
-//! How many requests are in one place at a time, and whether there is a limit to that: workers, connections, an event
-//! loop. A limit shows in two ways: nobody enters while it is reached, and somebody enters as soon as one leaves.
+//! Concurrency over time in a worker pool, connection pool or event loop, and the detection of its limit: at the limit,
+//! no request starts until another ends, and the next one then starts at once.
 
 use super::statistics::median;
 
@@ -177,8 +177,8 @@ impl AtLevel {
         }
     }
 
-    /// Whether the level is a limit. That nobody comes by chance while seven are expected has a probability of 0.1 %.
-    /// A place that is always full may just have so many clients, which never pause.
+    /// Whether the level is a limit. With seven Poisson arrivals expected, seeing none has a probability of 0.1 %.
+    /// A pool that is always full is not counted: a closed loop of that many clients looks the same.
     pub(super) fn is_limit(&self) -> bool {
         self.held_back >= 7.0 && self.handover.is_some() && self.share < 0.95
     }

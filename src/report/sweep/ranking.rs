@@ -1,6 +1,6 @@
 //! The settings of a sweep, best first.
 //!
-//! An axis is either a choice, such as a timeout, or a condition that nobody chooses, such as the load. A setting is a
+//! An axis is either a choice, such as a timeout, or an external condition, such as the load. A setting is a
 //! combination of choices, and is judged under all conditions.
 
 use super::choice::by_interest;

@@ -211,7 +211,7 @@ impl Search<'_> {
     }
 }
 
-/// Whether the capacity is known well enough that nobody asks why it is not known better.
+/// Whether the interval of the capacity is narrow enough to need no explanation.
 fn is_close(low: Option<f64>, high: Option<f64>) -> bool {
     low.zip(high)
         .is_some_and(|(low, high)| high <= BEYOND * low)

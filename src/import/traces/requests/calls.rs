@@ -13,7 +13,7 @@ type Found<'a> = (Call, &'a Span);
 
 impl Requests {
     /// Adds all calls and messages of a request to `from`, in these spans and below them, by their start. Returns
-    /// whether the request has asked for a connection in vain.
+    /// whether the request failed to get a connection.
     pub(super) fn add_calls(
         &mut self,
         tree: &Tree<'_>,
