@@ -4,7 +4,6 @@ use crate::messages::{draw, worded};
 use crate::{interrupt, terminal};
 use api::{Answer, ErrorKind};
 use std::fmt::Display;
-use std::process::ExitCode;
 use study::StudyError;
 
 /// How the program ends.
@@ -47,12 +46,12 @@ impl Exit {
     }
 
     /// Prints the last message, and gives the exit code.
-    pub(crate) fn report(self) -> ExitCode {
+    pub(crate) fn report(self) -> u8 {
         let unwritten = terminal::write_error();
         if let Some(error) = &unwritten {
             terminal::eprint(&format!("error: cannot write the output: {error}\n"));
         }
-        let code = match self {
+        match self {
             Self::Done if unwritten.is_some() => 1,
             Self::Done => 0,
             Self::Failed(why) => {
@@ -71,8 +70,7 @@ impl Exit {
                 }
                 interrupt::code()
             }
-        };
-        ExitCode::from(code)
+        }
     }
 }
 
