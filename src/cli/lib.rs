@@ -9,6 +9,7 @@ mod exit;
 mod explain;
 mod files;
 mod fit;
+mod help;
 mod import;
 mod interrupt;
 mod manual;
@@ -28,7 +29,7 @@ mod trace;
 mod validate;
 mod work;
 
-use clap::Parser;
+use clap::FromArgMatches;
 use clap::error::{ContextKind, ContextValue};
 use commands::{Args, Command, SchemaOf};
 use exit::Exit;
@@ -39,7 +40,9 @@ use study::shell_line;
 /// Runs a command line, whose first word is the program, and returns its exit code. It takes over the signals of the
 /// process and may end it.
 pub fn main(words: Vec<OsString>) -> u8 {
-    let args = Args::try_parse_from(words).unwrap_or_else(|error| with_hint(error).exit());
+    let matches = help::command().try_get_matches_from(words);
+    let args = matches.and_then(|matches| Args::from_arg_matches(&matches));
+    let args = args.unwrap_or_else(|error| with_hint(error).exit());
     let exit = match args.command {
         Command::New(args) => new::new(args),
         Command::Import(args) => import::import(args),

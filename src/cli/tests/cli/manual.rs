@@ -14,8 +14,7 @@ fn stormglass(args: &[&str]) -> String {
 /// The commands that the help lists, but for `help` itself.
 fn commands() -> Vec<String> {
     let help = stormglass(&["--help"]);
-    let list = help.split("Commands:\n").nth(1).unwrap();
-    let list = list.split("\n\n").next().unwrap();
+    let (list, _) = help.split_once("\nOptions\n").unwrap();
     let names = list.lines().filter_map(|line| {
         let name = line.strip_prefix("  ")?.split(' ').next()?;
         (!name.is_empty() && name != "help").then(|| name.to_owned())
