@@ -5,7 +5,18 @@ use crate::chart::plot::Color;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 const STYLE: &str = include_str!("assets/style.css");
-const SCRIPT: &str = include_str!("assets/page.js");
+
+/// The modules for charts and tables, each after those that it imports. No two modules declare the same name.
+const SHARED: [&str; 7] = [
+    include_str!("assets/dom.js"),
+    include_str!("assets/theme.js"),
+    include_str!("assets/figures.js"),
+    include_str!("assets/axes.js"),
+    include_str!("assets/tables.js"),
+    include_str!("assets/curves.js"),
+    include_str!("assets/charts.js"),
+];
+const MAIN: &str = include_str!("assets/report.js");
 
 /// Forbids to load anything, whatever the page contains.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; \
@@ -27,6 +38,24 @@ impl Section {
             body,
         }
     }
+}
+
+/// The modules that other pages can build on, as one.
+pub(crate) fn shared_script() -> String {
+    SHARED.map(code).concat()
+}
+
+fn script() -> String {
+    shared_script() + &code(MAIN)
+}
+
+/// A module without its imports, its lines of comment and its indentation.
+fn code(module: &str) -> String {
+    const LEFT_OUT: [&str; 4] = ["import ", "//", "/**", "*"];
+    let is_code =
+        |line: &&str| !line.is_empty() && !LEFT_OUT.iter().any(|start| line.starts_with(start));
+    let lines = module.lines().map(str::trim).filter(is_code);
+    lines.flat_map(|line| [line, "\n"]).collect()
 }
 
 /// The whole file.
@@ -58,7 +87,7 @@ pub(crate) fn page(title: &str, head: &Markup, sections: &[Section], plots: &Plo
                 footer { "Made by stormglass " (env!("CARGO_PKG_VERSION"))
                     ". This file is self-contained and works offline." }
                 script #data type="application/json" { (PreEscaped(plots.data())) }
-                script { (PreEscaped(SCRIPT)) }
+                script type="module" { (PreEscaped(script())) }
             }
         }
     };
@@ -71,7 +100,8 @@ mod tests {
 
     #[test]
     fn the_script_and_the_style_stay_inside_their_elements() {
-        assert!(!SCRIPT.contains("</") && !SCRIPT.contains("<!--"));
+        let script = script();
+        assert!(!script.contains("</") && !script.contains("<!--"));
         assert!(!STYLE.contains("</"));
         // Names can appear on the page only as text.
         for way in [
@@ -81,7 +111,7 @@ mod tests {
             "document.write",
             "eval(",
         ] {
-            assert!(!SCRIPT.contains(way), "{way}");
+            assert!(!script.contains(way), "{way}");
         }
     }
 

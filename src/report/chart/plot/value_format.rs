@@ -6,7 +6,7 @@ use crate::units::{
 use serde::Serialize;
 use study::Unit;
 
-/// The kind of a value, which decides how it is written; `page.js` knows the same names.
+/// The kind of a value, which decides how it is written; `figures.js` knows the same names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub(crate) enum ValueFormat {
     /// Milliseconds.

@@ -14,7 +14,7 @@ use data::Data;
 use maud::{Markup, html};
 use trace::trace;
 
-/// The width and height of a plot in its own units; `page.js` has the same values.
+/// The width and height of a plot in its own units; `curves.js` has the same values.
 const WIDE: f64 = 4000.0;
 const HIGH: f64 = 1000.0;
 /// The number of characters of band labels that fit in a plot's width, as an estimate until the script measures
