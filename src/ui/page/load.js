@@ -1,0 +1,66 @@
+// The slider for the load.
+import { make, one } from "../../report/html/assets/dom.js";
+import { formatted } from "../../report/html/assets/figures.js";
+import { notifyOf } from "./elements.js";
+import { oneAtATime } from "./events.js";
+import { editModel, endGesture, outlined } from "./session.js";
+
+/** The factors that the slider stops at, in fine steps around 1. */
+const LOAD_FACTORS = [
+  ...Array.from({ length: 39 }, (_, at) => (at + 2) / 20),
+  ...Array.from({ length: 12 }, (_, at) => (at + 9) / 4),
+  6, 7, 8, 9, 10,
+];
+
+const loadSlider = /** @type {HTMLInputElement} */ (one("#load"));
+/** @type {Outline["load"]} As it was before the slider was moved. */
+let restingLoad = null;
+let isDragged = false, isMoving = false;
+
+/** @param {number} factor */
+const loadInWords = factor => restingLoad?.rate ? formatted("rate", restingLoad.rate * factor) : `${formatted("count", factor)}×`;
+
+/** @param {number} factor */
+function showFactor(factor) {
+  const times = restingLoad?.rate ? [make("small", {}, ` ${formatted("count", factor)}×`)] : [];
+  one("#load-value").replaceChildren(loadInWords(factor), ...times);
+  loadSlider.ariaValueText = loadInWords(factor);
+}
+
+/** @param {Outline["load"]} load */
+function showLoad(load) {
+  if (isMoving) return;
+  restingLoad = load;
+  loadSlider.disabled = !load;
+  const factor = load?.factor ?? 1, distances = LOAD_FACTORS.map(stop => Math.abs(stop - factor));
+  loadSlider.valueAsNumber = distances.indexOf(Math.min(...distances));
+  if (load) showFactor(factor);
+  else one("#load-value").textContent = "fixed";
+}
+
+const writeLoad = oneAtATime(async () => {
+  if (!restingLoad || !isMoving) return;
+  const factor = LOAD_FACTORS[loadSlider.valueAsNumber];
+  const inWords = `load ${loadInWords(restingLoad.factor)} → ${loadInWords(factor)}`;
+  const failure = await editModel([{ id: "run.load", value: `${factor}x` }], inWords, "load");
+  if (failure) notifyOf("The load cannot be changed.", failure);
+  if (isDragged || factor !== LOAD_FACTORS[loadSlider.valueAsNumber]) return;
+  isMoving = false;
+  endGesture();
+  showLoad(failure ? restingLoad : { ...restingLoad, factor });
+});
+
+export function enableLoad() {
+  loadSlider.max = String(LOAD_FACTORS.length - 1);
+  outlined.listen(({ outline }) => showLoad(outline.load));
+  loadSlider.onpointerdown = () => { isDragged = true; };
+  loadSlider.onpointerup = loadSlider.onpointercancel = () => {
+    isDragged = false;
+    writeLoad();
+  };
+  loadSlider.oninput = () => {
+    isMoving = true;
+    showFactor(LOAD_FACTORS[loadSlider.valueAsNumber]);
+    writeLoad();
+  };
+}

@@ -1,0 +1,107 @@
+// The parts of the protocol of `api` that the page uses; `stormglass schema reply` has all of it.
+
+type Files = Record<string, string>;
+type PlotData = import("../../report/html/assets/charts.js").PlotData;
+
+interface Message {
+  request: object;
+  main?: string;
+  files?: Record<string, string | { base64: string }>;
+  render?: string[];
+}
+
+interface Diagnostic {
+  file?: string | null;
+  line?: number | null;
+  column?: number | null;
+  key?: string | null;
+  message: string;
+  help?: string | null;
+}
+
+interface Failure {
+  kind: string;
+  diagnostics: Diagnostic[];
+  /** After a conflict: what is on disk. */
+  text?: string;
+}
+
+interface Reply {
+  answer?: { result: Partial<Results> };
+  page?: string;
+  report?: string;
+  error?: Failure;
+}
+
+interface Results {
+  outline: Outline;
+  edit: { text: string };
+  complete: { typed: string; items: { text: string; about: string }[] };
+  view: View;
+  run: object;
+  compare: object;
+  import: { model: string; notes: { about: string; text: string }[] };
+  capacity: Advised;
+  size: Advised;
+  weakest: Advised;
+  stability: Advised;
+}
+
+/** The result of a search; some say what to change. */
+interface Advised {
+  patch?: string;
+  settings?: Record<string, string | number>;
+}
+
+interface Change {
+  id: string;
+  value: string;
+}
+
+interface Control extends Change {
+  label: string;
+  kind: "count" | "duration" | "switch" | "choice";
+  options: string[];
+  optional: boolean;
+  assumed: string | null;
+  line: number | null;
+}
+
+interface Outline {
+  name: string;
+  warnings: Diagnostic[];
+  assumed: { path: string; line: number; value: string; range: string; see: string | null }[];
+  diagram: string;
+  nodes: {
+    name: string;
+    kind: "workload" | "service" | "queue" | "store";
+    line: number | null;
+    controls: Control[];
+    actions: (Change & { label: string })[];
+  }[];
+  links: { from: number; to: number; calls: { name: string; note: string; controls: Control[] }[] }[];
+  load: { factor: number; rate: number | null } | null;
+  faults: { id: string; label: string; line: number | null; controls: Control[] }[];
+}
+
+/** One value for each window; empty if it does not apply. */
+type Series = (number | null)[];
+
+interface Timeline {
+  window_s: number;
+  windows: number;
+  faults: { label: string; from_s: number; to_s: number }[];
+  nodes: { busy: Series; queue: Series; failing: Series; down: Series; rate: Series }[];
+  links: { from: number; to: number; rate: Series; attempts: Series; failing: Series; open: Series }[];
+}
+
+interface View {
+  fingerprint: string;
+  replications: number;
+  verdict: string;
+  charts: string;
+  why: string;
+  plots: PlotData[];
+  snapshot: unknown;
+  timeline: Timeline;
+}

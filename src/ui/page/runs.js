@@ -1,0 +1,175 @@
+// Runs the model after each change: one replication at once, then more of it and of the setting before.
+import { oneAtATime, pause, Topic, unlessCancelled } from "./events.js";
+import { askAbout, changed, model, opened, outlined } from "./session.js";
+
+/**
+ * What is run: a text, and the one that it is compared with.
+ * @typedef {{name: string, files: Files, text: string, outline: Outline, before?: string, changes: string[]}} Setting
+ */
+
+/** Replications are added by themselves up to this number, while that takes less than `PATIENCE_MS`. */
+const ENOUGH = 16;
+const PATIENCE_MS = 60_000;
+/** A run that takes less is finished even if it is out of date, so that the charts move during a drag. */
+const QUICK_MS = 600;
+/** How long to wait for the next key or move before longer work starts. */
+const REST_MS = 300;
+const MAX_SNAPSHOTS = 32;
+
+/** @type {Topic<{view: View, setting: Setting}>} */
+export const viewed = new Topic();
+/** @type {Topic<{report: string, replications: number} | {error: Failure}>} */
+export const compared = new Topic();
+/** @type {Topic<Failure>} */
+export const runFailed = new Topic();
+/** @type {Topic<{replications: number, fraction: number} | null>} What is being run, if anything. */
+export const working = new Topic();
+
+/** @type {Map<string, unknown>} The curves of recent runs, by their replications and text. */
+const snapshots = new Map();
+/** @type {Setting | undefined} */
+let wanted;
+let firstRun = new AbortController(), laterRuns = new AbortController();
+let runMs = 0, shownReplications = 0, isTyped = false, isAgainstOpened = false;
+
+/**
+ * @param {Setting} setting
+ * @param {string} text
+ * @param {{replications: number, before?: unknown}} request
+ * @param {AbortSignal} signal
+ */
+async function viewOf(setting, text, request, signal) {
+  const { replications } = request;
+  const reply = await askAbout("view", request, { ...setting, text }, reporting(replications, signal));
+  if (reply.error) return reply;
+  snapshots.set(`${replications} ${text}`, reply.result.snapshot);
+  if (snapshots.size > MAX_SNAPSHOTS) snapshots.delete([...snapshots.keys()][0]);
+  return reply;
+}
+
+/**
+ * @param {number} replications
+ * @param {AbortSignal} signal
+ */
+function reporting(replications, signal) {
+  signal.throwIfAborted();
+  const onProgress = (/** @type {number} */ fraction) => working.send({ replications, fraction });
+  onProgress(0);
+  return { signal, onProgress };
+}
+
+/**
+ * Shows a setting beside the one before, both with these replications.
+ * @param {Setting} setting
+ * @param {number} replications
+ * @param {AbortSignal} signal
+ * @returns {Promise<boolean>} whether it could be run
+ */
+async function showRun(setting, replications, signal) {
+  const key = `${replications} ${setting.before}`;
+  if (setting.before && !snapshots.has(key)) await viewOf(setting, setting.before, { replications }, signal);
+  const began = performance.now();
+  const reply = await viewOf(setting, setting.text, { replications, before: snapshots.get(key) }, signal);
+  signal.throwIfAborted();
+  if (reply.error) {
+    runFailed.send(reply.error);
+    return false;
+  }
+  if (replications === 1) runMs = performance.now() - began;
+  shownReplications = replications;
+  viewed.send({ view: reply.result, setting });
+  return true;
+}
+
+/**
+ * @param {Setting} setting
+ * @param {number} replications
+ * @param {AbortSignal} signal
+ */
+async function showDifference({ name, files, text, before }, replications, signal) {
+  if (!before) return;
+  // Settings are named after their files, which stay beside the data that they name.
+  const [first, second] = ["before.yaml", "now.yaml"].map(file => name.replace(/[^/\\]*$/, file));
+  const about = { name: first, text: before, files: { ...files, [second]: text } };
+  const request = { others: [second], replications, as_assumed: true };
+  const reply = await askAbout("compare", request, about, { ...reporting(replications, signal), render: ["report"] });
+  signal.throwIfAborted();
+  compared.send(reply.error ? reply : { report: reply.report ?? "", replications });
+}
+
+const nextReplications = () => Math.max(4, 2 * shownReplications);
+const isWorthMore = () => nextReplications() <= ENOUGH && 2 * nextReplications() * runMs < PATIENCE_MS;
+
+/**
+ * @param {Setting} setting
+ * @param {boolean} isAsked whether the user wants another round, however long it takes
+ */
+async function refine(setting, isAsked) {
+  laterRuns.abort();
+  const { signal } = laterRuns = new AbortController();
+  if (!isAsked) await pause(REST_MS);
+  for (let isWanted = isAsked || isWorthMore(); isWanted; isWanted = isWorthMore()) {
+    const replications = nextReplications();
+    await showDifference(setting, replications, signal);
+    if (!await showRun(setting, replications, signal)) break;
+  }
+  signal.throwIfAborted();
+  working.send(null);
+}
+
+const runWanted = oneAtATime(async () => {
+  if (isTyped) await pause(REST_MS);
+  const setting = wanted;
+  if (setting?.text !== model.text) return;
+  const own = firstRun = new AbortController();
+  const overdue = setInterval(() => setting.text === model.text || own.abort(), QUICK_MS);
+  await unlessCancelled(showRun(setting, 1, own.signal).then(hasRun => {
+    if (hasRun && setting.text === model.text) unlessCancelled(refine(setting, false));
+    else working.send(null);
+  }));
+  clearInterval(overdue);
+});
+
+/** @param {{text: string, outline: Outline}} current */
+function runSetting({ text, outline }) {
+  const steps = model.steps.slice(isAgainstOpened ? 0 : -1), before = steps[0]?.text;
+  const changes = steps.map(step => step.change);
+  wanted = { name: model.name, files: model.files, text, outline, before: before === text ? undefined : before, changes };
+  runWanted();
+}
+
+/** Stops all runs; what is shown stays. */
+export function stopRuns() {
+  firstRun.abort();
+  laterRuns.abort();
+  working.send(null);
+}
+
+/** Adds replications, or starts again after a stop. */
+export function runMore() {
+  if (!wanted) return;
+  if (shownReplications) unlessCancelled(refine(wanted, true));
+  else runSetting(wanted);
+}
+
+/** @param {boolean} isOpened whether to compare with the model as it was opened, and not with the last setting */
+export function compareWithOpened(isOpened) {
+  isAgainstOpened = isOpened;
+  stopRuns();
+  if (wanted) runSetting(wanted);
+}
+
+export function enableRuns() {
+  opened.listen(() => {
+    stopRuns();
+    snapshots.clear();
+    wanted = undefined;
+  });
+  changed.listen(gesture => {
+    isTyped = gesture === "typing";
+    shownReplications = 0;
+    laterRuns.abort();
+    if (runMs > QUICK_MS) firstRun.abort();
+  });
+  outlined.listen(runSetting);
+}

@@ -1,0 +1,97 @@
+// The questions that take many runs: each has a tab, which starts it and shows its report.
+import { enableCharts } from "../../report/html/assets/charts.js";
+import { all, make, one } from "../../report/html/assets/dom.js";
+import { enableTables } from "../../report/html/assets/tables.js";
+import { button, download, explained, notifyOf, parsed } from "./elements.js";
+import { unlessCancelled } from "./events.js";
+import { askAbout, changed, editModel, model, opened } from "./session.js";
+import { fileStem } from "./share.js";
+
+/** @typedef {"capacity" | "size" | "weakest" | "stability"} SearchName */
+
+/** @type {Map<SearchName, {text: string, stop: AbortController}>} What each search was asked about. */
+const askedSearches = new Map();
+
+/** @param {string} name */
+function showTab(name) {
+  for (const tab of all("#tabs [data-tab]")) {
+    tab.ariaPressed = String(tab.dataset.tab === name);
+    one(`#${tab.dataset.tab}`).hidden = tab.dataset.tab !== name;
+  }
+  one("#runs").hidden = name !== "result";
+}
+
+/**
+ * The request, from the options above the report.
+ * @param {HTMLElement} panel
+ */
+function requestOf(panel) {
+  const options = /** @type {HTMLInputElement[]} */ (all(".options [name]", panel));
+  return Object.fromEntries(options.map(({ name, type, checked, value }) => [name, type === "checkbox" ? checked : value || null]));
+}
+
+/** @param {SearchName} name */
+async function search(name) {
+  askedSearches.get(name)?.stop.abort();
+  const panel = one(`#${name}`), output = one(".output", panel), { text } = model, stop = new AbortController();
+  askedSearches.set(name, { text, stop });
+  const bar = make("progress", { ariaLabel: "Progress of the search" }), state = make("span", {}, "Searching");
+  const cancel = button("Cancel", () => {
+    stop.abort();
+    askedSearches.delete(name);
+    output.replaceChildren(make("p", { className: "progress" }, "Cancelled. ", button("Start again", () => startSearch(name))));
+    one("button", output).focus();
+  });
+  output.replaceChildren(make("p", { className: "progress" }, bar, state, cancel));
+  const began = performance.now();
+  const onProgress = (/** @type {number} */ fraction) => {
+    if (fraction > 0) bar.value = fraction;
+    state.textContent = `Searching for ${Math.round((performance.now() - began) / 1000)} s`;
+  };
+  const reply = await askAbout(name, requestOf(panel), model, { signal: stop.signal, onProgress, render: ["report"] });
+  stop.signal.throwIfAborted();
+  if (reply.error) output.replaceChildren(...reply.error.diagnostics.map(reason => make("p", { className: "note" }, explained(reason))));
+  else showReport(name, reply.result, reply.report ?? "");
+}
+
+/** @param {SearchName} name */
+const startSearch = name => unlessCancelled(search(name));
+
+/**
+ * @param {SearchName} name
+ * @param {Advised} result
+ * @param {string} report
+ */
+function showReport(name, { patch, settings = {} }, report) {
+  const page = parsed(report), output = one(`#${name} .output`), data = JSON.parse(one("#data", page).textContent);
+  const choices = make("p", { className: "buttons" }, button("Download this report", () => download(`${fileStem()}-${name}.html`, report)));
+  const changes = Object.entries(settings).map(([id, value]) => ({ id, value: String(value) }));
+  const apply = async () => {
+    const failure = await editModel(changes, `as ${name} advises`);
+    if (failure) notifyOf("The advice cannot be written into the text.", failure);
+  };
+  if (patch) choices.prepend(button("Apply to the model", apply, { className: "primary" }));
+  const sections = all("main > section", page);
+  sections.forEach(section => section.removeAttribute("id"));
+  output.replaceChildren(...all("header.top > :not(h1)", page), choices, ...sections);
+  enableTables(output);
+  enableCharts(output, data);
+}
+
+export function enableSearches() {
+  one("[data-tab=result]").onclick = () => showTab("result");
+  for (const panel of all(".search")) {
+    const name = /** @type {SearchName} */ (panel.id);
+    one(`[data-tab=${name}]`).onclick = () => {
+      showTab(name);
+      if (askedSearches.get(name)?.text !== model.text) startSearch(name);
+    };
+    one(".options", panel).onchange = () => startSearch(name);
+  }
+  const forget = () => {
+    askedSearches.forEach(({ stop }) => stop.abort());
+    askedSearches.clear();
+  };
+  opened.listen(forget);
+  changed.listen(() => showTab("result"));
+}

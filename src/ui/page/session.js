@@ -1,0 +1,126 @@
+// The open model. Its text is the whole state: controls change the text, and everything else follows from it.
+import { oneAtATime, Topic } from "./events.js";
+import { ask } from "./transport.js";
+
+/**
+ * @typedef {object} Model
+ * @property {string} name of its file
+ * @property {string} text
+ * @property {Files} files the data that it names
+ * @property {string | null} title
+ * @property {string} saved the text that the user has elsewhere
+ * @property {{text: string, change: string}[]} steps earlier texts, each with what was done to it
+ */
+/** @typedef {import("./transport.js").AskOptions} AskOptions */
+
+/**
+ * @param {{name: string, text: string, files?: Files, title?: string | null}} source
+ * @returns {Model}
+ */
+export const modelOf = ({ name, text, files = {}, title = null }) => ({ name, text, files, title, saved: text, steps: [] });
+
+export let model = modelOf({ name: "model.yaml", text: "" });
+
+/** Another model is shown. */
+export const opened = new Topic();
+/** @type {Topic<string | undefined>} The text is new; by which gesture, if it is one. */
+export const changed = new Topic();
+/** @type {Topic<{text: string, outline: Outline}>} */
+export const outlined = new Topic();
+/** @type {Topic<Failure>} The text cannot be run. */
+export const refused = new Topic();
+
+/** @type {string | undefined} Changes of one gesture, such as a drag, are one step. */
+let openGesture;
+let isRefused = false;
+let edits = Promise.resolve();
+let waitingEdits = 0;
+
+/**
+ * Asks the engine about a text of a model.
+ * @template {keyof Results} Name
+ * @param {Name} name
+ * @param {object} request
+ * @param {Pick<Model, "name" | "text" | "files">} about
+ * @param {AskOptions & {render?: string[]}} [options]
+ * @returns {Promise<{result: Results[Name], report?: string, error?: undefined} | {error: Failure}>}
+ */
+export async function askAbout(name, request, about, { render, ...options } = {}) {
+  const files = { ...about.files, [about.name]: about.text };
+  const { answer, report, error } = await ask({ request: { [name]: request }, main: about.name, files, render }, options);
+  return error ? { error } : { result: /** @type {Results[Name]} */ (answer?.result[name]), report };
+}
+
+const readOutline = oneAtATime(async () => {
+  const asked = model, { text } = model;
+  const reply = await askAbout("outline", {}, model);
+  if (asked !== model || text !== model.text) return;
+  isRefused = Boolean(reply.error);
+  if (reply.error) refused.send(reply.error);
+  else outlined.send({ text, outline: reply.result });
+});
+changed.listen(readOutline);
+
+/** @param {Model} next */
+export function openModel(next) {
+  model = next;
+  isRefused = false;
+  endGesture();
+  opened.send(undefined);
+  changed.send(undefined);
+}
+
+/**
+ * @param {string} text
+ * @param {string} change in words
+ * @param {string} [gesture]
+ */
+export function setText(text, change, gesture) {
+  if (text === model.text) return;
+  const last = model.steps.at(-1);
+  // A text with mistakes is no setting to compare with, or to go back to.
+  if (last && (isRefused || (gesture && gesture === openGesture))) last.change = change;
+  else model.steps.push({ text: model.text, change });
+  openGesture = gesture;
+  model.text = text;
+  changed.send(gesture);
+}
+
+export function endGesture() {
+  openGesture = undefined;
+}
+
+export function undo() {
+  const last = model.steps.pop();
+  if (!last) return;
+  model.text = last.text;
+  endGesture();
+  changed.send(undefined);
+}
+
+export const isEditing = () => waitingEdits > 0;
+
+/**
+ * Has the engine write changes into the text, after those that were asked for earlier.
+ * @param {Change[]} changes
+ * @param {string} inWords
+ * @param {string} [gesture]
+ * @returns {Promise<Failure | undefined>} why the text stays as it is
+ */
+export function editModel(changes, inWords, gesture) {
+  const asked = model;
+  waitingEdits++;
+  const edit = edits.then(async () => {
+    let text, reply;
+    // The user may type meanwhile.
+    do {
+      text = asked.text;
+      reply = await askAbout("edit", { changes }, asked);
+    } while (text !== asked.text);
+    waitingEdits--;
+    if (!reply.error && asked === model) setText(reply.result.text, inWords, gesture);
+    return reply.error;
+  });
+  edits = edit.then(() => {});
+  return edit;
+}
