@@ -191,6 +191,12 @@ impl Histogram {
         }
     }
 
+    /// How many values are in the buckets above that of this one.
+    pub fn count_above(&self, value: u64) -> u64 {
+        let first = (Self::index(value) + 1).saturating_sub(self.base);
+        self.counts.iter().skip(first).sum()
+    }
+
     /// The complementary distribution: `(value, share of values above it)`, values rising, at most
     /// `points` of them, spread evenly over the logarithm of the value. Shares are exact (the
     /// values are upper ends of buckets) and above 0, so that they can stand on a logarithmic axis.
@@ -313,6 +319,13 @@ mod tests {
         let mut histogram = Histogram::new();
         values.iter().for_each(|v| histogram.record(*v));
         histogram
+    }
+
+    #[test]
+    fn values_above_a_limit_are_counted() {
+        let histogram = filled(&[5_000, 7_000, 7_000, 90_000]);
+        let above = [0, 5_000, 6_999_999].map(|limit| histogram.count_above(limit));
+        assert_eq!(above, [4, 3, 0]);
     }
 
     #[test]

@@ -14,6 +14,7 @@ mod config;
 mod deployments;
 mod distribution;
 mod endless_calls;
+mod failure_rates;
 mod faults;
 pub(crate) mod load_level;
 mod names;

@@ -5,6 +5,7 @@ use crate::language::config::{self, ConfigShape};
 use crate::language::defs::Defs;
 use crate::language::deployments::{self, DeploymentShape};
 use crate::language::endless_calls;
+use crate::language::failure_rates::{self, FailureRatesShape};
 use crate::language::faults::{self, FaultShape};
 use crate::language::load_level;
 use crate::language::names::{Names, Section, ServiceNames};
@@ -60,6 +61,8 @@ record! {
         optional deployments: List<DeploymentShape>,
         /// What goes wrong, and when.
         optional faults: List<FaultShape>,
+        /// How often things fail, and for how long; assumed when absent.
+        optional failure_rates: FailureRatesShape,
         /// Named variants of this model, selected with `--scenario`.
         optional scenarios: Scenarios,
     }
@@ -102,6 +105,9 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     let (mut faults, bad_pushes) = root.faults.map_or_else(Default::default, |list| {
         faults::resolve(list.value, &names, cx)
     });
+    if let Some(rates) = &root.failure_rates {
+        failure_rates::check(rates, &names, cx);
+    }
     let config = root.config.map(|config| config.value);
     let (config, pushes) = config::resolve(config, bad_pushes, &names, cx);
     number_config_faults(&mut faults, config.as_ref());

@@ -138,6 +138,11 @@ impl Sources {
         value_at(self.tree.as_ref()?, path).map(yaml::flow_yaml)
     }
 
+    /// The same as JSON.
+    pub fn json(&self, path: &str) -> Option<serde_json::Value> {
+        value_at(self.tree.as_ref()?, path).map(yaml::json)
+    }
+
     /// A warning about a path, or about the whole file if there is no such path.
     pub fn warning(
         &self,

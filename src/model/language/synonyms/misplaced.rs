@@ -40,7 +40,10 @@ pub(crate) fn places(defs: Defs) -> Places {
                 }
                 ("properties", Json::Object(keys)) => {
                     for (key, value) in keys {
-                        next.push_back((joined(&path, &key), value));
+                        // Its keys repeat those of faults and services, which are meant far more often.
+                        if key != "failure_rates" {
+                            next.push_back((joined(&path, &key), value));
+                        }
                         let place = match path.as_str() {
                             "" => "at the top of the model".to_owned(),
                             path => format!("in `{path}`"),

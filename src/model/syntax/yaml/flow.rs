@@ -1,4 +1,4 @@
-//! A tree to YAML text.
+//! A tree to YAML text, or to JSON.
 
 use crate::syntax::tree::{Node, NodeKind};
 use serde_json::Value as Json;
@@ -20,6 +20,25 @@ pub(crate) fn flow_yaml(node: &Node) -> String {
                 .map(|(key, value)| format!("{}: {}", word(&key.text), within(value)))
                 .collect();
             format!("{{{}}}", entries.join(", "))
+        }
+    }
+}
+
+/// A value as JSON. Numbers and booleans are those that JSON writes in the same way.
+pub(crate) fn json(node: &Node) -> Json {
+    match &node.kind {
+        NodeKind::Null | NodeKind::Refused => Json::Null,
+        NodeKind::Scalar(scalar) => {
+            let is_same = |value: &Json| scalar.plain && (value.is_number() || value.is_boolean());
+            let value = serde_json::from_str(&scalar.text).ok().filter(is_same);
+            value.unwrap_or_else(|| scalar.text.as_str().into())
+        }
+        NodeKind::List(items) => items.iter().map(json).collect(),
+        NodeKind::Map(entries) => {
+            let entries = entries.iter();
+            entries
+                .map(|(key, value)| (key.text.clone(), json(value)))
+                .collect()
         }
     }
 }
