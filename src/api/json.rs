@@ -54,6 +54,7 @@ questions! {
     Sweep(SweepRequest),
     Capacity(CapacityRequest),
     Size(SizeRequest),
+    Tune(TuneRequest),
     Stability(StabilityRequest),
     Fit(FitRequest),
     Validate(ValidateRequest),

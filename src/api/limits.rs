@@ -9,6 +9,8 @@ pub const REPLICATIONS: RangeInclusive<i64> = 1..=1_000_000;
 pub const REPLICATIONS_FOR_INTERVAL: RangeInclusive<i64> = 2..=1_000_000;
 /// Replications of each model that a fit tries.
 pub const FIT_REPLICATIONS: RangeInclusive<i64> = 2..=10_000;
+/// Settings that a tuning tries.
+pub const SETTINGS: RangeInclusive<i64> = 1..=2_000;
 /// Parts of a run.
 pub const PARTS: RangeInclusive<i64> = 1..=10_000;
 /// Traced requests of each kind.

@@ -14,6 +14,7 @@ use crate::size::SizeArgs;
 use crate::stability::StabilityArgs;
 use crate::sweep::SweepArgs;
 use crate::trace::TraceArgs;
+use crate::tune::TuneArgs;
 use crate::validate::ValidateArgs;
 use clap::{Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
@@ -93,6 +94,11 @@ pub(crate) enum Command {
     /// Also while any one instance, node or zone is lost. Prints why one fewer fails, and writes a patch of the model.
     /// If no number is enough, prints the cause and a remedy.
     Size(SizeArgs),
+    /// Find the best setting of an experiment that meets the objectives.
+    ///
+    /// Tries a part of its combinations, in all scenarios of the model. Prints the difference to today's setting on fresh
+    /// seeds, and writes a patch of the model. With two goals, prints their front.
+    Tune(TuneArgs),
     /// Find the load above which the system does not recover from a fault.
     ///
     /// Runs the faults of the model at increasing loads. Prints the loads at which the system recovers
@@ -150,6 +156,8 @@ pub(crate) enum SchemaOf {
     Capacity,
     /// Output of `size --format json`.
     Size,
+    /// Output of `tune --format json`.
+    Tune,
     /// Output of `stability --format json`.
     Stability,
     /// Output of `trace --format json`.

@@ -26,6 +26,7 @@ mod stability;
 mod sweep;
 mod terminal;
 mod trace;
+mod tune;
 mod validate;
 mod work;
 
@@ -56,6 +57,7 @@ pub fn main(words: Vec<OsString>) -> u8 {
         Command::Merge(args) => merge::merge(args),
         Command::Capacity(args) => capacity::capacity(args),
         Command::Size(args) => size::size(args),
+        Command::Tune(args) => tune::tune(args),
         Command::Stability(args) => stability::stability(args),
         Command::Validate(args) => validate::validate(&args),
         Command::Fit(args) => fit::fit(args),
@@ -87,6 +89,7 @@ fn schema(of: SchemaOf) -> Result<Exit, Exit> {
         SchemaOf::Comparison => study::schema_of::<study::compare::Comparison>(),
         SchemaOf::Capacity => study::schema_of::<study::capacity::Capacity>(),
         SchemaOf::Size => study::schema_of::<study::size::Size>(),
+        SchemaOf::Tune => study::schema_of::<study::tune::Tune>(),
         SchemaOf::Stability => study::schema_of::<study::stability::Stability>(),
         SchemaOf::Trace => study::schema_of::<study::trace::record::Traces>(),
         SchemaOf::Fit => study::schema_of::<study::fit::Fit>(),

@@ -27,17 +27,19 @@ mod sweep;
 mod table;
 pub mod text;
 mod trace;
+mod tune;
 mod units;
 pub mod validation;
 
 pub use capacity::{capacity_files, capacity_page};
 pub use compare::{compare_files, compare_page};
-pub use html::{About, html, size_html};
+pub use html::{About, html, size_html, tune_html};
 pub use size::{size_files, size_page};
 pub use stability::{stability_files, stability_page};
 pub use style::Style;
 pub use sweep::{sweep_files, sweep_page};
 pub use trace::{trace_files, trace_page};
+pub use tune::{tune_files, tune_page};
 
 use crate::chart::Chart;
 use study::record::RunRecord;

@@ -51,8 +51,7 @@ pub fn size_page(record: &Size, style: &Style) -> String {
 /// # Errors
 /// When one cannot be formed, which is a defect of this crate.
 pub fn size_files(record: &Size) -> Result<Vec<File>, Error> {
-    let patch = advice(record).patch.iter();
-    let mut files = Vec::from_iter(patch.map(|patch| File::new(PATCH, patch.clone().into_bytes())));
+    let mut files = Vec::from_iter(patch_file(advice(record)));
     let trials = trials(record);
     let rows = trials.iter().flat_map(|(name, trial)| {
         let objectives = trial.objectives.iter();
@@ -213,7 +212,7 @@ fn what(trial: &Trial) -> String {
     }
 }
 
-fn measured(one: &ObjectiveVerdict) -> String {
+pub(crate) fn measured(one: &ObjectiveVerdict) -> String {
     let objective = &one.objective;
     let (unit, target) = (objective.unit, objective.target);
     let value = figure(one.value.mean.unwrap_or(f64::NAN), unit, Some(target));
@@ -284,9 +283,17 @@ pub(crate) fn facts(record: &Size) -> String {
 }
 
 pub(crate) fn warnings(record: &Size) -> Vec<String> {
-    let advice = advice(record);
-    let is_missing = advice.command.is_some() && advice.patch.is_none();
-    let patch = "there is no patch: the file has these values already, or cannot be edited in place, as where an alias shares a value";
-    let patch = is_missing.then(|| patch.to_owned());
+    let patch = missing_patch(advice(record));
     record.warnings.iter().cloned().chain(patch).collect()
+}
+
+pub(crate) fn patch_file(advice: &Advice) -> Option<File> {
+    Some(File::new(PATCH, advice.patch.clone()?.into_bytes()))
+}
+
+/// The warning about advice that has no patch.
+pub(crate) fn missing_patch(advice: &Advice) -> Option<String> {
+    let is_missing = advice.command.is_some() && advice.patch.is_none();
+    let why = "there is no patch: the file has these values already, or cannot be edited in place, as where an alias shares a value";
+    is_missing.then(|| why.to_owned())
 }

@@ -5,7 +5,7 @@
 //! | `record` | plain data: what a run has found, and errors |
 //! | `measure` | what is measured of a replication; intervals, verdicts, causes |
 //! | `trials` | runs variants of a model, each for some replications |
-//! | `search` | questions that take many runs: [`compare`], [`sweep`], [`capacity`], [`size`], [`stability`], [`fit`] |
+//! | `search` | questions that take many runs: [`compare`], [`sweep`], [`capacity`], [`size`], [`tune`], [`stability`], [`fit`] |
 //! | `store` | results on disk; only with the feature `files` |
 //!
 //! Work runs on the current rayon pool, and results are the same for any number of threads. Without `files` nothing
@@ -27,7 +27,7 @@ pub use record::error::StudyError;
 pub use record::replication::ReplicationResult;
 pub use record::unit::{Better, Unit};
 pub use search::shell::{run_command, shell_line};
-pub use search::{advice, assumptions, capacity, compare, fit, size, stability, validation};
+pub use search::{advice, assumptions, capacity, compare, fit, size, stability, tune, validation};
 #[cfg(feature = "files")]
 pub use store::output::{
     contents::Contents,

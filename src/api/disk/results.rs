@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use study::folder::{SavedResult, read, read_record, read_result, results};
 use study::size::Size;
 use study::sweep::{Cell, CellStore, Outline};
+use study::tune::Tune;
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
 
 /// The most tasks of a plan for schedulers, unless their number is given.
@@ -52,6 +53,10 @@ impl Saved for study::stability::Stability {
 
 impl Saved for Size {
     const KIND: ResultKind = ResultKind::Size;
+}
+
+impl Saved for Tune {
+    const KIND: ResultKind = ResultKind::Tune;
 }
 
 impl Saved for study::trace::record::Traces {
@@ -126,6 +131,7 @@ impl Destination {
 pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
     let report = match results(folder).first() {
         Some(&Size::KIND) => read_record::<Size>(folder, Size::KIND)?.report(title),
+        Some(&Tune::KIND) => read_record::<Tune>(folder, Tune::KIND)?.report(title),
         _ => {
             let manifest = std::fs::read_to_string(folder.join("manifest.json")).ok();
             Some(crate::render::html(&read(folder)?, title, manifest))

@@ -62,8 +62,20 @@ impl Project {
         })
     }
 
-    /// Reads the main file as an experiment.
+    /// Reads the main file as an experiment, and adds the project's changes to its own.
     pub(crate) fn experiment(&self) -> Result<(Experiment, Source), Error> {
+        let (mut experiment, source) = self.read_experiment()?;
+        for set in &self.sets {
+            if experiment.vary.iter().any(|axis| axis.path == set.path) {
+                let why = format!("`{}` cannot be set: the experiment varies it", set.path);
+                return Err(Error::input(why));
+            }
+            experiment.set.push(set.clone());
+        }
+        Ok((experiment, source))
+    }
+
+    fn read_experiment(&self) -> Result<(Experiment, Source), Error> {
         let file = &self.file;
         #[cfg(feature = "files")]
         if self.is_on_disk(file) {

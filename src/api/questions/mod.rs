@@ -12,6 +12,7 @@ mod stability;
 mod sweep;
 mod synthetic;
 mod trace;
+mod tune;
 mod validate;
 
 pub use capacity::{CapacityRequest, DEFAULT_WITHIN};
@@ -26,4 +27,5 @@ pub use stability::StabilityRequest;
 pub use sweep::{PlannedSweep, Remaining, SweepRequest, SweepResult};
 pub use synthetic::{SyntheticModel, SyntheticRequest};
 pub use trace::TraceRequest;
+pub use tune::TuneRequest;
 pub use validate::ValidateRequest;

@@ -61,14 +61,7 @@ impl PlannedSweep {
     /// # Errors
     /// Mistakes of the experiment, or of the model of a cell.
     pub fn new(project: &Project, progress: &Progress) -> Result<Self, Error> {
-        let (mut experiment, source) = project.experiment()?;
-        for set in &project.sets {
-            if experiment.vary.iter().any(|axis| axis.path == set.path) {
-                let why = format!("`{}` cannot be set: the experiment varies it", set.path);
-                return Err(Error::input(why));
-            }
-            experiment.set.push(set.clone());
-        }
+        let (experiment, source) = project.experiment()?;
         let template = project.template(&experiment.model)?.map(Arc::new);
         let has_load = experiment.set.iter().any(|set| set.path == "run.load");
         let scaled = template.iter().filter(|_| has_load);

@@ -26,6 +26,7 @@ mod stability;
 mod sweep;
 pub(crate) mod tail;
 mod traffic;
+mod tune;
 pub(crate) mod workloads;
 
 use crate::{Error, File};
@@ -37,6 +38,7 @@ use study::record::RunRecord;
 use study::size::Size;
 use study::stability::Stability;
 use study::sweep::{Outline, SweepRecord};
+use study::tune::Tune;
 
 /// The charts of a run, in the order in which people look for them. A chart without data is left out.
 const OF_A_RUN: [fn(&RunRecord) -> Option<Picture>; 9] = [
@@ -133,6 +135,14 @@ pub fn size(record: &Size) -> Result<Chart, Error> {
     slide::draw(&of_size(record), "")
 }
 
+/// The charts of a tuning: `tune`, the best setting beside today's, and before it `front` if there is one.
+///
+/// # Errors
+/// When one cannot be drawn, which is a defect of this crate.
+pub fn tune(record: &Tune) -> Result<Vec<Chart>, Error> {
+    slides(&of_tune(record), "")
+}
+
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics
 /// `heatmap` against two or three, or `scatter` if settings were sampled. Empty if nothing was varied.
 ///
@@ -163,6 +173,7 @@ pub(crate) use differences::picture as of_comparison;
 pub(crate) use size::picture as of_size;
 pub(crate) use stability::picture as of_stability;
 pub(crate) use sweep::pictures as of_sweep;
+pub(crate) use tune::pictures as of_tune;
 
 #[cfg(test)]
 mod tests;

@@ -4,8 +4,8 @@ use super::picture::{Body, Column, Interval, Intervals, Picture};
 use super::plot::{Axis, Color};
 use crate::size::{headline, metric, title, trials};
 use crate::units::figure;
-use study::objectives::Objective;
-use study::size::{Size, Trial};
+use study::objectives::{Objective, ObjectiveVerdict};
+use study::size::Size;
 
 /// The most objectives that are shown.
 const COLUMNS: usize = 3;
@@ -21,16 +21,11 @@ pub(crate) fn picture(record: &Size) -> Picture {
             shown.push(&closest.objective);
         }
     }
-    let columns = shown.into_iter().take(COLUMNS).map(|objective| {
-        let cells = Vec::from_iter(trials.iter().map(|(_, trial)| interval(trial, objective)));
-        let ends = cells.iter().flatten().flat_map(|it| [it.low, it.high]);
-        Column {
-            name: metric(objective),
-            axis: Axis::of(objective.unit, ends.chain([objective.target])),
-            target: Some(objective.target),
-            cells,
-        }
-    });
+    let rows = || trials.iter().map(|(_, trial)| &*trial.objectives);
+    let columns = shown
+        .into_iter()
+        .take(COLUMNS)
+        .map(|it| objective_column(it, rows()));
     Picture {
         name: "size",
         of: None,
@@ -47,9 +42,23 @@ pub(crate) fn picture(record: &Size) -> Picture {
     }
 }
 
-fn interval(trial: &Trial, objective: &Objective) -> Option<Interval> {
-    let mut all = trial.objectives.iter();
-    let one = all.find(|one| one.objective == *objective)?;
+/// An objective in each row that has it.
+pub(super) fn objective_column<'r>(
+    objective: &Objective,
+    rows: impl Iterator<Item = &'r [ObjectiveVerdict]>,
+) -> Column {
+    let cells = Vec::from_iter(rows.map(|row| interval(row, objective)));
+    let ends = cells.iter().flatten().flat_map(|it| [it.low, it.high]);
+    Column {
+        name: metric(objective),
+        axis: Axis::of(objective.unit, ends.chain([objective.target])),
+        target: Some(objective.target),
+        cells,
+    }
+}
+
+fn interval(row: &[ObjectiveVerdict], objective: &Objective) -> Option<Interval> {
+    let one = row.iter().find(|one| one.objective == *objective)?;
     let mean = one.value.mean?;
     Some(Interval {
         mean,

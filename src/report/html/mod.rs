@@ -18,8 +18,10 @@ mod stability;
 mod sweep;
 mod table;
 mod topology;
+mod tune;
 
 pub use size::size_html;
+pub use tune::tune_html;
 
 use crate::chart::plot::value_format;
 use crate::units::count;

@@ -7,6 +7,7 @@ use super::{About, capital, command, notes, picture, prose, source};
 use crate::chart;
 use crate::size::{advice, best_heading, details, facts, fewer, headline, name, title, warnings};
 use maud::html;
+use study::advice::Advice;
 use study::size::Size;
 
 /// The report about the fewest instances.
@@ -32,13 +33,15 @@ pub fn size_html(record: &Size, about: &About) -> String {
         Section::new("objectives", "Objectives", chart),
         Section::new("numbers", "Numbers", table.draw("values")),
     ];
-    let advice = advice(record);
-    sections.extend(advice.command.as_ref().map(|line| {
-        let body = html! {
-            (command(line))
-            @if let Some(patch) = &advice.patch { (source::file("model.patch", patch)) }
-        };
-        Section::new("advice", "To try it", body)
-    }));
+    sections.extend(advice_section(advice(record)));
     page(&about.title(&title(record)), &head, &sections, &plots)
+}
+
+/// The command and the patch, if anything changes.
+pub(super) fn advice_section(advice: &Advice) -> Option<Section> {
+    let body = html! {
+        (command(advice.command.as_ref()?))
+        @if let Some(patch) = &advice.patch { (source::file("model.patch", patch)) }
+    };
+    Some(Section::new("advice", "To try it", body))
 }

@@ -12,7 +12,7 @@ mod values;
 
 pub(crate) use advice::Advice;
 pub(crate) use choice::by_interest;
-pub(crate) use names::Names;
+pub(crate) use names::{Names, ending};
 pub use page::sweep_page;
 pub(crate) use page::warnings;
 pub(crate) use ranking::{Ranking, objectives};

@@ -60,7 +60,7 @@ fn labels(outline: &Outline, axis: usize) -> Vec<String> {
 }
 
 /// The shortest end of a path that no other path has.
-pub(super) fn ending(path: &str, all: &[&str]) -> String {
+pub(crate) fn ending(path: &str, all: &[&str]) -> String {
     let words: Vec<&str> = path.split('.').collect();
     (1..words.len())
         .map(|count| words[words.len() - count..].join("."))

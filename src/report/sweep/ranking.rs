@@ -8,11 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use study::figures::kinds;
 use study::objectives::{ObjectiveVerdict, Verdict};
 use study::record::Estimate;
+use study::sweep::is_condition;
 use study::sweep::{Outline, SweepRecord};
 use study::{Better, is_of_workload};
 
-/// The first keys of paths that are conditions.
-const CONDITIONS: [&str; 5] = ["workloads", "faults", "network", "run", "slo"];
 /// The last keys of paths of which less is cheaper.
 const RESOURCES: [&str; 4] = ["instances", "workers", "cores", "nodes"];
 
@@ -206,11 +205,6 @@ fn used(judged: &ObjectiveVerdict) -> f64 {
         None if judged.verdict == Verdict::Met => 0.0,
         None => f64::INFINITY,
     }
-}
-
-fn is_condition(path: &str) -> bool {
-    let first = path.split('.').next().unwrap_or(path);
-    CONDITIONS.contains(&first) && !path.split('.').any(|key| key == "policy")
 }
 
 /// The first figure that can be better or worse, and is not the same in all cells.

@@ -79,6 +79,15 @@ pub enum StudyError {
         /// Why not.
         why: String,
     },
+    /// An experiment or a goal that cannot be tuned.
+    #[error("{why}")]
+    NoTuning {
+        /// Why not.
+        why: String,
+    },
+    /// A model that is not valid with the changes that a search has made.
+    #[error("{0}")]
+    InvalidModel(model::Report),
     /// A run that cannot be simulated in parts.
     #[error("the run cannot be split: {why}")]
     NoParts {

@@ -14,6 +14,7 @@ pub(crate) mod shell;
 pub mod size;
 pub mod stability;
 pub(crate) mod sweep;
+pub mod tune;
 pub mod validation;
 
 use crate::record::Verdict;

@@ -1,6 +1,7 @@
 //! A value of a model that a search may change, and its range: `services.db.workers=1..64`.
 
-use super::quantity::{ValueType, significant, written};
+use super::quantity::{ValueType, number, significant, written};
+use crate::StudyError;
 use model::{Alternatives, Assumption, Dimension, Set, parse_quantity};
 use std::str::FromStr;
 
@@ -148,6 +149,31 @@ impl FromStr for Knob {
         let (path, low, high) = parts.filter(|(path, ..)| !path.is_empty()).ok_or(FORM)?;
         Self::new(path, low, high)
     }
+}
+
+/// Where the answer of a search turns on the way to an `end` of an assumption: below or above which value. Neither, if it
+/// has alternatives and no range.
+pub(crate) fn threshold(
+    assumption: &Assumption,
+    end: &str,
+    turns_at: &dyn Fn(&str) -> Result<bool, StudyError>,
+) -> Result<(Option<String>, Option<String>), StudyError> {
+    if !matches!(assumption.range, Alternatives::Between(..)) {
+        return Ok((None, None));
+    }
+    let (mut same, mut other) = (assumption.assumed.clone(), end.to_owned());
+    while let Some(next) = middle(&same, &other) {
+        if turns_at(&next)? {
+            other = next;
+        } else {
+            same = next;
+        }
+    }
+    Ok(if number(end) < number(&same) {
+        (Some(same), None)
+    } else {
+        (None, Some(same))
+    })
 }
 
 /// The next value of a bisection, with two digits: the geometric mean of two quantities, and a whole number if

@@ -63,13 +63,19 @@ impl Objectives {
         Self::with_limits(model, metrics, |objective| objective.limit(seconds))
     }
 
+    /// The same with further objectives, which have no error budget.
+    pub(crate) fn and(mut self, more: &[Objective], metrics: &[Metric]) -> Self {
+        self.0.extend(
+            more.iter()
+                .filter_map(|it| Criterion::of(it.clone(), it.target, metrics)),
+        );
+        self
+    }
+
     fn with_limits(model: &Model, metrics: &[Metric], limit: impl Fn(&Objective) -> f64) -> Self {
         let judged = |objective: Objective| {
-            Some(Criterion {
-                at: find_metric(metrics, &objective.metric())?,
-                limit: limit(&objective),
-                objective,
-            })
+            let limit = limit(&objective);
+            Criterion::of(objective, limit, metrics)
         };
         Self(
             objectives_of(model)
@@ -140,6 +146,15 @@ impl Objectives {
 }
 
 impl Criterion {
+    fn of(objective: Objective, limit: f64, metrics: &[Metric]) -> Option<Self> {
+        let at = find_metric(metrics, &objective.metric())?;
+        Some(Self {
+            objective,
+            at,
+            limit,
+        })
+    }
+
     pub(crate) fn value(&self, run: &ReplicationResult) -> Option<f64> {
         run.values[self.at].or_else(|| self.objective.unmeasured())
     }

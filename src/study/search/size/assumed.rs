@@ -6,9 +6,8 @@ use super::search::Search;
 use super::{SizeOutcome, Turn};
 use crate::StudyError;
 use crate::search::advice::settings;
-use crate::trials::knob::middle;
-use crate::trials::quantity::number;
-use model::{Alternatives, Assumption};
+use crate::trials::knob::threshold;
+use model::Assumption;
 
 /// No further assumption is tried after this many replications.
 const MAX_RUNS: u32 = 600;
@@ -37,29 +36,15 @@ pub(super) fn turns(
             if !(turns_at(end, Effort::Quick)? && turns_at(end, Effort::Thorough)?) {
                 continue;
             }
+            let (below, above) = threshold(assumption, end, &|it| turns_at(it, Effort::Quick))?;
             let mut turn = Turn {
                 path: assumption.path().to_owned(),
-                below: None,
-                above: None,
+                below,
+                above,
                 at: end.to_owned(),
                 outcome: SizeOutcome::Unfinished,
                 settings: settings(&[]),
             };
-            if matches!(assumption.range, Alternatives::Between(..)) {
-                let (mut same, mut other) = (assumption.assumed.clone(), end.to_owned());
-                while let Some(next) = middle(&same, &other) {
-                    if turns_at(&next, Effort::Quick)? {
-                        other = next;
-                    } else {
-                        same = next;
-                    }
-                }
-                if number(end) < number(&same) {
-                    turn.below = Some(same);
-                } else {
-                    turn.above = Some(same);
-                }
-            }
             if turns.len() < MAX_SIZED {
                 let mut search = Search::new(bench, dials, assumption.sets(end).collect());
                 let point = search.solve()?;

@@ -12,7 +12,7 @@ mod forecast;
 pub(crate) mod manifest;
 mod outline;
 mod plan;
-mod points;
+pub(crate) mod points;
 mod record;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -25,4 +25,5 @@ pub use forecast::{Forecast, forecast_by_clock};
 pub use manifest::{manifest, manifest_schema};
 pub use outline::{AxisOutline, Cell, Outline, Precision, Program, ReplicationRange, Source};
 pub use plan::{PlanError, SweepPlan};
+pub use points::is_condition;
 pub use record::SweepRecord;

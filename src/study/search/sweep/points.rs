@@ -15,6 +15,13 @@ pub(crate) const MAX_CELLS: usize = 1_000_000;
 /// The maximum length of a sequence of `sobol_burley`.
 const SOBOL_SAMPLES: u32 = 1 << 16;
 
+/// Whether a varied path is a condition under which a system runs, and no choice of its owner.
+pub fn is_condition(path: &str) -> bool {
+    let first = path.split('.').next().unwrap_or(path);
+    ["workloads", "faults", "network", "run", "slo"].contains(&first)
+        && !path.split('.').any(|key| key == "policy")
+}
+
 /// The values of each cell, by axis; cells that violate a constraint are left out.
 ///
 /// # Errors
@@ -81,7 +88,7 @@ fn placed(axes: &[Axis], places: &[Vec<f64>]) -> Vec<Vec<String>> {
 
 /// McKay, Beckman and Conover (1979): each axis is divided into as many parts as there are points, and each
 /// part has one point, at a random position.
-fn latin_hypercube(axes: usize, samples: u32, seed: u64) -> Vec<Vec<f64>> {
+pub(crate) fn latin_hypercube(axes: usize, samples: u32, seed: u64) -> Vec<Vec<f64>> {
     let mut random = Xoshiro256PlusPlus::seed_from_u64(seed);
     let n = samples as usize;
     let mut points = vec![vec![0.0; axes]; n];
@@ -118,7 +125,11 @@ fn sobol(axes: usize, samples: u32, seed: u64) -> Result<Vec<Vec<f64>>, String> 
     Ok((0..samples).map(point).collect())
 }
 
-fn holds(constraint: &Constraint, axes: &[Axis], point: &[String]) -> Result<bool, String> {
+pub(crate) fn holds(
+    constraint: &Constraint,
+    axes: &[Axis],
+    point: &[String],
+) -> Result<bool, String> {
     let value = |word: &str| {
         let axis = axes.iter().position(|axis| axis.path == word);
         axis.map_or_else(|| word.to_owned(), |axis| point[axis].clone())

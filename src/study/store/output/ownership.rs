@@ -32,6 +32,8 @@ pub enum ResultKind {
     Traces,
     /// From `stormglass size`.
     Size,
+    /// From `stormglass tune`.
+    Tune,
 }
 
 /// The result of a command in a folder.
@@ -47,7 +49,7 @@ pub(crate) struct ResultFiles {
 }
 
 impl ResultKind {
-    pub(crate) const ALL: [Self; 7] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::Run,
         Self::Sweep,
         Self::Comparison,
@@ -55,6 +57,7 @@ impl ResultKind {
         Self::Stability,
         Self::Traces,
         Self::Size,
+        Self::Tune,
     ];
 
     /// The file that determines this kind of result.
@@ -67,6 +70,7 @@ impl ResultKind {
             Self::Stability => "stability.json",
             Self::Traces => "traces.chrome.json",
             Self::Size => "size.json",
+            Self::Tune => "tune.json",
         }
     }
 
@@ -80,6 +84,7 @@ impl ResultKind {
             Self::Stability => "stability",
             Self::Traces => "trace",
             Self::Size => "size",
+            Self::Tune => "tune",
         }
     }
 
@@ -124,6 +129,7 @@ impl ResultKind {
             ],
             Self::Traces => &["traces.chrome.json", "traces.otlp.json"],
             Self::Size => &["size.json", "size.csv", "size.svg", "size.png"],
+            Self::Tune => &["tune.json", "tune.csv", "tune.svg", "tune.png"],
         }
     }
 

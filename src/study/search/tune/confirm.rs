@@ -1,0 +1,249 @@
+//! From the settings that were tried to an answer.
+//!
+//! The best of many settings is partly the luckiest, and tends to sit on an objective. So the finalists get more
+//! replications, and are then tested in their order on replications that the search has not seen.
+
+use super::bench::Bench;
+use super::judge::Margins;
+use super::space::Point;
+use super::{Standing, TuneOutcome};
+use crate::StudyError;
+use crate::measure::objectives::Verdict;
+use crate::trials::stopping::{HalfWidth, until_precise};
+
+/// The finalists among the settings that hold, and among those that may.
+const FINALISTS: usize = 6;
+const DOUBTFUL: usize = 3;
+/// Finalists that turn out worse are replaced so often.
+const ROUNDS: usize = 4;
+
+/// What fresh replications have shown.
+pub(super) struct Confirmed<'a> {
+    pub(super) bench: Bench<'a>,
+    pub(super) best: Point,
+    /// The settings that hold, and that no other beats in all goals.
+    pub(super) front: Vec<Point>,
+    pub(super) ties: Vec<Point>,
+    pub(super) unsure: Vec<Point>,
+    /// `best`, or today's setting if that is as good.
+    pub(super) answer: Point,
+    pub(super) outcome: TuneOutcome,
+}
+
+pub(super) fn confirm<'a>(search: &mut Bench<'a>) -> Result<Confirmed<'a>, StudyError> {
+    let (finalists, today) = (race(search)?, &search.problem.today);
+    let (mut bench, mut open) = (search.fresh(), finalists.clone());
+    let met = loop {
+        let next = unbeaten(search, &open);
+        decide(&mut bench, &next)?;
+        let is_met = |point: &Point| bench.margins(point).is_met();
+        if next.iter().all(is_met) {
+            break next;
+        }
+        open.retain(|point| !next.contains(point) || is_met(point));
+    };
+    let holding = select(&bench, Margins::holds);
+    let mut front = unbeaten(&bench, if met.is_empty() { &holding } else { &met });
+    let nearest = front
+        .first()
+        .cloned()
+        .unwrap_or_else(|| bench.ranked().swap_remove(0));
+    front.retain(|point| bench.found[point].tested.holds);
+    let best = compromise(&bench, &front).unwrap_or(nearest);
+    compare(&mut bench, &best, today)?;
+
+    let is_tie = |bench: &Bench<'_>, point: &Point| {
+        let is_close = bench
+            .differences(point, &best)
+            .iter()
+            .all(|it| it.verdict == Standing::Tie);
+        *point != best && is_close && bench.margins(point).holds()
+    };
+    let mut ties = Vec::from_iter(
+        finalists
+            .into_iter()
+            .filter(|it| bench.found[&best].tested.holds && is_tie(search, it)),
+    );
+    decide(&mut bench, &ties)?;
+    let is_as_sure = |point: &Point| sureness(&bench, point) >= sureness(&bench, &best);
+    ties.retain(|point| is_tie(&bench, point) && is_as_sure(point));
+    let is_unsure = |point: &Point| {
+        bench.found[point].tested.holds && !is_as_sure(point) && beats(&bench, point, &best)
+    };
+    let unsure = Vec::from_iter(holding.into_iter().filter(is_unsure));
+
+    let answer = if is_better(&bench, &best, today) {
+        &best
+    } else {
+        today
+    };
+    let outcome = if !bench.found[answer].tested.holds {
+        TuneOutcome::NothingMeets
+    } else if answer == today {
+        TuneOutcome::KeepToday
+    } else {
+        TuneOutcome::Found
+    };
+    let answer = answer.clone();
+    Ok(Confirmed {
+        bench,
+        best,
+        front,
+        ties,
+        unsure,
+        answer,
+        outcome,
+    })
+}
+
+/// Gives the leading settings all their replications, and returns them.
+fn race(bench: &mut Bench<'_>) -> Result<Vec<Point>, StudyError> {
+    let count = bench.problem.replications;
+    let is_raced =
+        |bench: &Bench<'_>, point: &Point| bench.found[point].tested.replications >= count;
+    for _ in 0..ROUNDS {
+        let leading = finalists(bench, |_| true);
+        bench.measure(&leading, count)?;
+    }
+    Ok(finalists(bench, |point| is_raced(bench, point)))
+}
+
+/// Of the wanted settings: the best that hold, that may hold, and that surely do; or else those that miss least.
+fn finalists(bench: &Bench<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point> {
+    let leading = |is_kind: fn(&Margins) -> bool, count: usize| {
+        let (mut rest, mut taken) = (select(bench, is_kind), Vec::new());
+        rest.retain(&is_wanted);
+        while taken.len() < count && !rest.is_empty() {
+            taken.extend(unbeaten(bench, &rest));
+            rest.retain(|point| !taken.contains(point));
+        }
+        taken
+    };
+    let mut all = leading(Margins::holds, FINALISTS);
+    if all.is_empty() {
+        all.extend(bench.ranked().into_iter().filter(&is_wanted).take(DOUBTFUL));
+    }
+    all.extend(leading(
+        |it| it.verdict != Verdict::Missed && it.least > -1.0,
+        DOUBTFUL,
+    ));
+    all.extend(leading(Margins::is_met, 1));
+    all.sort_by(|a, b| bench.order(a, b).then(a.cmp(b)));
+    all.dedup();
+    all
+}
+
+fn select(bench: &Bench<'_>, is_wanted: fn(&Margins) -> bool) -> Vec<Point> {
+    let all = bench.ranked().into_iter();
+    all.filter(|point| is_wanted(&bench.margins(point)))
+        .collect()
+}
+
+/// Those for which no other is as good in all goals, by the first goal. With one goal, that is a single one.
+fn unbeaten(bench: &Bench<'_>, points: &[Point]) -> Vec<Point> {
+    let mut sorted = points.to_vec();
+    sorted.sort_by(|a, b| bench.order(a, b));
+    let last_loss = |point: &Point| bench.found[point].losses.last();
+    sorted.dedup_by(|next, kept| last_loss(next) >= last_loss(kept));
+    sorted
+}
+
+/// The setting of a front that is nearest to the best of all goals, each as a share of its range there.
+fn compromise(bench: &Bench<'_>, front: &[Point]) -> Option<Point> {
+    let losses = |point: &Point| &bench.found[point].losses;
+    let ends = losses(front.first()?).iter().zip(losses(front.last()?));
+    let distance = |point: &Point| {
+        let shares = ends
+            .clone()
+            .zip(losses(point))
+            .map(|((a, b), own)| (own - a.min(*b)) / (a - b).abs());
+        shares.map(|share| share * share).sum::<f64>()
+    };
+    front
+        .iter()
+        .min_by(|a, b| distance(a).total_cmp(&distance(b)))
+        .cloned()
+}
+
+/// Whether more replications may still show that a setting meets the objectives, or that it does not.
+fn is_open(bench: &Bench<'_>, point: &Point) -> bool {
+    let (margins, count) = (bench.margins(point), bench.found[point].tested.replications);
+    margins.verdict == Verdict::Unclear
+        && (margins.holds() || count < 2 * bench.problem.replications)
+}
+
+/// Doubles the replications of these settings until none is open.
+pub(super) fn decide(bench: &mut Bench<'_>, points: &[Point]) -> Result<(), StudyError> {
+    let (mut count, most) = (
+        bench.problem.replications,
+        bench.problem.plan.max_replications,
+    );
+    let mut open = points.to_vec();
+    while !open.is_empty() {
+        bench.measure(&open, count)?;
+        open.retain(|point| {
+            count < most && bench.found.contains_key(point) && is_open(bench, point)
+        });
+        count = (2 * count).min(most);
+    }
+    Ok(())
+}
+
+/// Adds replications until the differences are known to half their size.
+fn compare(bench: &mut Bench<'_>, best: &Point, today: &Point) -> Result<(), StudyError> {
+    let both = [best.clone(), today.clone()];
+    decide(bench, &both)?;
+    let first = both
+        .iter()
+        .map(|it| bench.found[it].tested.replications)
+        .max();
+    until_precise(
+        first.unwrap_or_default(),
+        bench.problem.plan.max_replications,
+        |count| {
+            bench.measure(&both, count)?;
+            let widths = bench.differences(best, today).into_iter().filter_map(|it| {
+                let (now, wanted) = (it.estimate.half_width()?, it.estimate.mean?.abs() / 2.0);
+                Some(HalfWidth { now, wanted })
+            });
+            Ok(widths.collect())
+        },
+    )?;
+    Ok(())
+}
+
+/// Rises with how sure it is that a setting meets all objectives, then those that count.
+fn sureness(bench: &Bench<'_>, point: &Point) -> (bool, bool, bool) {
+    let margins = bench.margins(point);
+    (
+        bench.found[point].tested.holds,
+        margins.holds(),
+        margins.is_met(),
+    )
+}
+
+/// Whether a setting is better in a goal, and worse in none.
+pub(super) fn beats(bench: &Bench<'_>, own: &Point, other: &Point) -> bool {
+    let all = bench.differences(own, other);
+    let has = |verdict| all.iter().any(|it| it.verdict == verdict);
+    has(Standing::Better) && !has(Standing::Worse)
+}
+
+/// Whether there is a reason to change today's setting.
+fn is_better(bench: &Bench<'_>, best: &Point, today: &Point) -> bool {
+    let (own, other) = (sureness(bench, best), sureness(bench, today));
+    if own != other {
+        return own > other;
+    }
+    if !bench.margins(best).holds() {
+        return bench.margins(best).shortfall < bench.margins(today).shortfall;
+    }
+    let goals = bench
+        .differences(best, today)
+        .into_iter()
+        .zip(&bench.found[best].losses);
+    let mut gains = goals.map(|(it, loss)| {
+        it.verdict == Standing::Better || it.verdict == Standing::Unknown && loss.is_finite()
+    });
+    gains.any(|is_gain| is_gain)
+}

@@ -1,0 +1,131 @@
+//! Guesses the figures of settings that were not tried from those that were: a Gaussian process with a fixed kernel
+//! (Rasmussen and Williams, *Gaussian Processes for Machine Learning*, algorithm 2.1).
+
+/// The share of a figure's variance that is noise.
+const NOISE: f64 = 0.002;
+/// How quickly a figure changes along an axis: its values at both ends have a correlation of 0.4.
+const SCALE: f64 = 2.0;
+
+/// How alike the tried settings are: the Cholesky factor of their covariances.
+pub(super) struct Guesser(Vec<Vec<f64>>);
+
+/// The values of one figure at the tried settings.
+pub(super) struct Figure {
+    mean: f64,
+    deviation: f64,
+    weights: Vec<f64>,
+}
+
+/// A setting that was not tried.
+pub(super) struct Untried(Vec<f64>);
+
+/// A normal distribution.
+pub(super) struct Guess {
+    mean: f64,
+    deviation: f64,
+}
+
+/// The covariance of two settings that are so far apart on each axis, from 0 to 1. Half of it is from effects that add
+/// up, and half from those of all axes together.
+pub(super) fn covariance(distances: impl Iterator<Item = f64>) -> f64 {
+    let (mut axes, mut sum, mut product) = (0.0, 0.0, 1.0);
+    for distance in distances {
+        // Matérn's function of order 3/2.
+        let scaled = SCALE * distance;
+        let alike = (1.0 + scaled) * libm::exp(-scaled);
+        axes += 1.0;
+        sum += alike;
+        product *= alike;
+    }
+    f64::midpoint(sum / axes, product)
+}
+
+impl Guesser {
+    /// Of so many settings, with the covariance of any two.
+    pub(super) fn new(count: usize, covariance: impl Fn(usize, usize) -> f64) -> Self {
+        let mut guesser = Self(Vec::new());
+        for at in 0..count {
+            let mut row = guesser.solve((0..at).map(|other| covariance(at, other)));
+            row.push((1.0 + NOISE - dot(&row, &row)).max(NOISE).sqrt());
+            guesser.0.push(row);
+        }
+        guesser
+    }
+
+    /// A figure with these finite values.
+    pub(super) fn figure(&self, values: &[f64]) -> Figure {
+        let count = values.len() as f64;
+        let mean = values.iter().sum::<f64>() / count;
+        let weights = self.solve(values.iter().map(|value| value - mean));
+        Figure {
+            mean,
+            deviation: (dot(&weights, &weights) / count).sqrt(),
+            weights,
+        }
+    }
+
+    /// A setting by its covariance with each tried one.
+    pub(super) fn untried(&self, covariances: impl Iterator<Item = f64>) -> Untried {
+        Untried(self.solve(covariances))
+    }
+
+    /// Forward substitution.
+    fn solve(&self, values: impl Iterator<Item = f64>) -> Vec<f64> {
+        let mut solved = Vec::new();
+        for (row, value) in self.0.iter().zip(values) {
+            solved.push((value - dot(row, &solved)) / row[solved.len()]);
+        }
+        solved
+    }
+}
+
+impl Figure {
+    pub(super) fn at(&self, Untried(known): &Untried) -> Guess {
+        let unknown = (1.0 - dot(known, known)).max(0.0).sqrt();
+        Guess {
+            mean: self.mean + dot(known, &self.weights),
+            deviation: (self.deviation * unknown).max(1e-9),
+        }
+    }
+}
+
+impl Guess {
+    /// The probability of a value below the limit.
+    pub(super) fn below(&self, limit: f64) -> f64 {
+        libm::erfc((self.mean - limit) / self.deviation / std::f64::consts::SQRT_2) / 2.0
+    }
+
+    /// By how much the value is below the limit on average, if one above it counts as 0: the expected improvement.
+    pub(super) fn gain(&self, limit: f64) -> f64 {
+        let z = (limit - self.mean) / self.deviation;
+        let density = libm::exp(-z * z / 2.0) / std::f64::consts::TAU.sqrt();
+        self.deviation * (z * self.below(limit) + density)
+    }
+}
+
+fn dot(a: &[f64], b: &[f64]) -> f64 {
+    a.iter().zip(b).map(|(a, b)| a * b).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Of two values ±1 with covariance c, a point with covariances p and q has the mean (p - q) / (1 + NOISE - c).
+    #[test]
+    fn a_guess_between_two_settings() {
+        let guesser = Guesser::new(2, |_, _| 0.5);
+        let untried = guesser.untried([0.9, 0.6].into_iter());
+        let guess = guesser.figure(&[11.0, 9.0]).at(&untried);
+        assert!((guess.mean - (10.0 + 0.3 / 0.502)).abs() < 1e-12);
+    }
+
+    /// From a table of the normal distribution: Φ(1) = 0.84134, and φ(1) = 0.24197.
+    #[test]
+    fn probability_and_gain_are_those_of_a_normal_distribution() {
+        let (mean, deviation) = (3.0, 2.0);
+        let guess = Guess { mean, deviation };
+        assert!((guess.below(5.0) - 0.84134).abs() < 1e-5);
+        assert!((guess.gain(5.0) - 2.0 * (0.84134 + 0.24197)).abs() < 1e-4);
+    }
+}

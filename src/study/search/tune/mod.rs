@@ -1,0 +1,226 @@
+//! The best setting of an experiment's space that meets the objectives, in the model and all its scenarios.
+//!
+//! The `problem` has the `space`, the `goal`s and the cases. `explore` decides which settings to try, by a `guess`; the
+//! `bench` runs them, and `judge` tells how close they are to the objectives. `confirm` makes an answer of that, on fresh
+//! replications; `assumed` tries other assumed values.
+
+mod assumed;
+mod bench;
+mod confirm;
+mod explore;
+mod goal;
+mod guess;
+mod judge;
+mod problem;
+mod record;
+mod space;
+
+pub use record::{
+    Bound, Dependence, Goal, GoalDifference, Standing, Tested, Tune, TuneOutcome, TunedPath,
+};
+
+use crate::StudyError;
+use crate::measure::objectives::Objective;
+use crate::search::advice::{Advice, ModelFile, settings};
+use crate::trials::progress::Progress;
+use bench::Bench;
+use clock::Duration;
+use confirm::Confirmed;
+use model::{Experiment, Loaded, Template};
+use problem::Problem;
+use space::Point;
+
+/// The settings that the progress expects to get all their replications, in the search or after it.
+const USUAL_FINALISTS: u32 = 20;
+
+/// What a search for the best setting is asked.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct TunePlan {
+    /// One or two: a metric, a varied path or `cost`, and whether it is maximized.
+    pub goals: Vec<(String, bool)>,
+    /// The number of settings to try; at least 1.
+    pub settings: u32,
+    /// Replaces the seed of the model.
+    pub seed: Option<u64>,
+    /// The maximum number of replications of a setting; at least 2.
+    pub max_replications: u32,
+    /// Does not try other values than the assumed ones.
+    pub as_assumed: bool,
+}
+
+/// Tunes the model that a template has `loaded` with the sets of `file`, which are those of the experiment.
+///
+/// The record is the same for any number of threads. If `progress` requests a stop, it has what was found so far.
+///
+/// # Errors
+/// [`StudyError::Stopped`] when it was stopped before today's setting was tested; [`StudyError::NoMetric`] for an unknown
+/// goal; [`StudyError::InvalidModel`] if no setting is valid; [`StudyError::NoTuning`] for what else is wrong.
+pub fn tune(
+    template: &Template,
+    loaded: &Loaded,
+    file: ModelFile<'_>,
+    experiment: &Experiment,
+    plan: &TunePlan,
+    progress: &Progress,
+) -> Result<Tune, StudyError> {
+    if !(1..=2).contains(&plan.goals.len()) || plan.settings == 0 || plan.max_replications < 2 {
+        return Err(refused(
+            "it takes one or two goals, a setting and two replications".to_owned(),
+        ));
+    }
+    let (problem, before) = (
+        Problem::new((template, loaded, file), experiment, plan, progress)?,
+        progress.finished(),
+    );
+    let settings = problem
+        .space
+        .size()
+        .unwrap_or(u64::MAX)
+        .min(plan.settings.into());
+    let runs =
+        u64::from(explore::FIRST) * settings + u64::from(USUAL_FINALISTS * problem.replications);
+    progress.reserve(
+        loaded
+            .model
+            .run
+            .duration
+            .saturating_mul(runs * problem.cases.len() as u64),
+    );
+    let search = Bench::new(&problem, Vec::new())?;
+    let mut search = search.ok_or_else(|| refused("the model is not valid as it is".to_owned()))?;
+    let mut record = Tune {
+        outcome: TuneOutcome::Unfinished,
+        advice: Advice::default(),
+        nearest: None,
+        experiment: experiment.name.clone(),
+        goals: problem.goals.clone(),
+        paths: paths(&problem, &Point::new()),
+        today: search.found[&problem.today].tested.clone(),
+        best: None,
+        differences: Vec::new(),
+        ties: Vec::new(),
+        unsure: Vec::new(),
+        front: Vec::new(),
+        depends: Vec::new(),
+        guards: loosest(&search.guards),
+        cases: problem.cases.iter().map(|it| it.name.clone()).collect(),
+        tried: Vec::new(),
+        space: problem.space.size(),
+        seed: problem.seed,
+        runs: 0,
+        warnings: problem.warnings.clone(),
+        violations: 0,
+    };
+    match solve(&mut search, &mut record) {
+        Err(StudyError::Stopped) => record.warnings.push("stopped by the user".to_owned()),
+        other => other?,
+    }
+    for point in search.ranked() {
+        let mut tested = search.found[&point].tested.clone();
+        record.best.get_or_insert_with(|| tested.clone());
+        tested.objectives.truncate(1);
+        record.tried.push(tested);
+    }
+    let invalid = problem.invalid.borrow();
+    record.warnings.extend(invalid.values().next().map(|why| {
+        format!(
+            "settings with an invalid model ({}) are left out; in one of them, {why}",
+            invalid.len()
+        )
+    }));
+    progress.reserve_at_most(Duration::ZERO);
+    record.runs = progress.finished() - before;
+    record.violations = problem.violations.get();
+    Ok(record)
+}
+
+/// After an error, the record has what was found until then.
+fn solve(search: &mut Bench<'_>, record: &mut Tune) -> Result<(), StudyError> {
+    explore::explore(search)?;
+    if search.ranked().is_empty() {
+        return Err(refused(
+            "no valid setting was found that satisfies the constraints".to_owned(),
+        ));
+    }
+    let confirmed = confirm::confirm(search)?;
+    describe(&confirmed, record);
+    let problem = search.problem;
+    let assumptions = problem.loaded.sources.assumptions().iter();
+    let assumptions = Vec::from_iter(assumptions.filter(|it| !problem.is_chosen(it.path())));
+    let untried = if problem.plan.as_assumed || assumptions.is_empty() {
+        assumptions.len()
+    } else {
+        assumed::depends(&confirmed, &assumptions, &mut record.depends)?
+    };
+    if untried > 0 {
+        record.warnings.push(format!(
+            "the answer may depend on assumed values that were not tried ({untried} of {})",
+            assumptions.len()
+        ));
+    }
+    Ok(())
+}
+
+fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
+    let Confirmed {
+        bench,
+        best,
+        answer,
+        ..
+    } = confirmed;
+    let problem = bench.problem;
+    let tested = |point: &Point| bench.found[point].tested.clone();
+    let advice = if *answer == problem.today {
+        Advice {
+            settings: settings(&problem.stated(answer)),
+            ..Advice::default()
+        }
+    } else {
+        Advice::new(problem.file, &problem.stated(answer), |set| {
+            !problem.is_today(set)
+        })
+    };
+    record.outcome = confirmed.outcome;
+    if record.outcome == TuneOutcome::NothingMeets {
+        record.nearest = Some(advice);
+    } else {
+        record.advice = advice;
+    }
+    record.paths = paths(problem, best);
+    record.today = tested(&problem.today);
+    record.best = Some(tested(best));
+    record.differences = bench.differences(best, &problem.today);
+    record.ties = confirmed.ties.iter().map(tested).collect();
+    record.unsure = confirmed.unsure.iter().map(tested).collect();
+    if problem.goals.len() > 1 {
+        record.front = confirmed.front.iter().map(tested).collect();
+    }
+}
+
+fn paths(problem: &Problem<'_>, best: &Point) -> Vec<TunedPath> {
+    let choices = problem.space.choices.iter();
+    choices
+        .map(|it| TunedPath {
+            path: it.axis.path.clone(),
+            bound: it.bound(best),
+        })
+        .collect()
+}
+
+/// Of the guards of all cases, the loosest of each metric.
+fn loosest(guards: &[Vec<Objective>]) -> Vec<Objective> {
+    let mut kept: Vec<Objective> = Vec::new();
+    for guard in guards.iter().flatten() {
+        match kept.iter_mut().find(|it| it.metric() == guard.metric()) {
+            Some(other) if guard.is_met_by(other.target) => other.target = guard.target,
+            Some(_) => {}
+            None => kept.push(guard.clone()),
+        }
+    }
+    kept
+}
+
+fn refused(why: String) -> StudyError {
+    StudyError::NoTuning { why }
+}

@@ -1,0 +1,244 @@
+//! What stays the same while settings are tried: the model, the space, the goals, and the cases.
+
+use super::goal::{COST, Formula, prices};
+use super::space::{Point, Space};
+use super::{Goal, TunePlan, refused};
+use crate::StudyError;
+use crate::measure::metrics::Metric;
+use crate::search::advice::ModelFile;
+use crate::trials::memory_limit::check_memory;
+use crate::trials::progress::Progress;
+use crate::trials::quantity::number;
+use model::{Experiment, Loaded, Model, Set, Template};
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+
+/// So many points are looked at to find one that keeps the constraints and has a valid model.
+pub(super) const MAX_DRAWS: usize = 20_000;
+/// No further setting is looked for after so many invalid models.
+const MAX_INVALID: usize = 2000;
+
+pub(super) struct Problem<'a> {
+    template: &'a Template,
+    pub(super) loaded: &'a Loaded,
+    pub(super) file: ModelFile<'a>,
+    pub(super) plan: &'a TunePlan,
+    pub(super) progress: &'a Progress,
+    pub(super) space: Space<'a>,
+    pub(super) goals: Vec<Goal>,
+    pub(super) cases: Vec<Case>,
+    /// Empty if the space does not have today's values.
+    pub(super) today: Point,
+    pub(super) seed: u64,
+    /// The replications of a finalist, and the first ones of a confirmation.
+    pub(super) replications: u32,
+    /// The settings whose model is not valid, with the reason.
+    pub(super) invalid: RefCell<BTreeMap<Point, String>>,
+    pub(super) violations: Cell<u64>,
+    pub(super) warnings: Vec<String>,
+}
+
+/// The model or one of its scenarios, under one combination of conditions.
+pub(super) struct Case {
+    pub(super) name: String,
+    sets: Vec<Set>,
+}
+
+impl<'a> Problem<'a> {
+    pub(super) fn new(
+        (template, loaded, file): (&'a Template, &'a Loaded, ModelFile<'a>),
+        experiment: &'a Experiment,
+        plan: &'a TunePlan,
+        progress: &'a Progress,
+    ) -> Result<Self, StudyError> {
+        let names = Vec::from_iter(plan.goals.iter().map(|(name, _)| &**name));
+        let mut problem = Self {
+            template,
+            loaded,
+            file,
+            plan,
+            progress,
+            space: Space::of(experiment, &names)?,
+            goals: Vec::new(),
+            cases: Vec::new(),
+            today: Point::new(),
+            seed: plan.seed.unwrap_or(loaded.model.run.seed),
+            replications: experiment
+                .replications
+                .min
+                .max(4)
+                .min(plan.max_replications),
+            invalid: RefCell::default(),
+            violations: Cell::new(0),
+            warnings: Vec::new(),
+        };
+        problem.add_cases()?;
+        problem.check(&Point::new())?;
+        let mut metrics = Metric::of(&loaded.model);
+        let more = Metric::of(&problem.any_model()?).into_iter();
+        let more = Vec::from_iter(more.filter(|one| metrics.iter().all(|it| it.name != one.name)));
+        metrics.extend(more);
+        for (name, maximize) in &plan.goals {
+            let goal = Goal::named(name, *maximize, &problem.space, &metrics)?;
+            if problem.goals.iter().any(|other| other.name == goal.name) {
+                return Err(refused(format!("`{name}` is a goal twice")));
+            }
+            problem.goals.push(goal);
+        }
+        problem
+            .warnings
+            .extend(prices(loaded).1.filter(|_| names.contains(&COST)));
+        let today = problem.space.find(|set| problem.is_today(set));
+        problem.today = today
+            .filter(|it| problem.space.allows(it).is_ok_and(|it| it))
+            .unwrap_or_default();
+        Ok(problem)
+    }
+
+    /// A scenario that sets a chosen value is another setting, and no case.
+    fn add_cases(&mut self) -> Result<(), StudyError> {
+        let mut scenarios = vec![(String::new(), Vec::new())];
+        let mut left_out = Vec::new();
+        for scenario in self
+            .template
+            .scenarios(self.loaded)
+            .map_err(StudyError::InvalidModel)?
+        {
+            let is_chosen = |set: &Set| set.path != "faults" && self.is_chosen(&set.path);
+            if scenario.sets.iter().any(is_chosen) {
+                left_out.push(scenario.name);
+            } else {
+                scenarios.push((scenario.name, scenario.sets));
+            }
+        }
+        if !left_out.is_empty() {
+            let names = left_out.join("`, `");
+            self.warnings.push(format!(
+                "scenarios that set a tuned value are left out: `{names}`"
+            ));
+        }
+        for (name, sets) in &scenarios {
+            for condition in &self.space.conditions {
+                let parts = (!name.is_empty()).then(|| name.clone()).into_iter();
+                let parts = Vec::from_iter(parts.chain(condition.iter().map(Set::to_string)));
+                self.cases.push(Case {
+                    name: parts.join(", "),
+                    sets: [sets, self.file.sets, condition].concat(),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a setting changes the value at this path, or a part of it.
+    pub(super) fn is_chosen(&self, path: &str) -> bool {
+        let has = |outer: &str, inner: &str| format!("{inner}.").starts_with(&format!("{outer}."));
+        let mut chosen = self.space.choices.iter().map(|choice| &choice.axis.path);
+        chosen.any(|chosen| has(chosen, path) || has(path, chosen))
+    }
+
+    /// Whether the model has this value already, as it is written or as a default.
+    pub(super) fn is_today(&self, set: &Set) -> bool {
+        match self
+            .loaded
+            .sources
+            .value(&set.path)
+            .as_deref()
+            .and_then(number)
+        {
+            Some(today) => number(&set.value) == Some(today),
+            None => {
+                let sets = [self.file.sets, std::slice::from_ref(set)].concat();
+                self.template.assuming(&sets).as_ref() == Some(&self.loaded.model)
+            }
+        }
+    }
+
+    /// The values of a point; for the empty one, those that the model states.
+    pub(super) fn values(&self, point: &Point) -> Vec<Option<String>> {
+        let choices = self.space.choices.iter();
+        choices
+            .map(|it| {
+                it.value(point)
+                    .map(str::to_owned)
+                    .or_else(|| self.loaded.sources.value(&it.axis.path))
+            })
+            .collect()
+    }
+
+    /// The same as changes of the model.
+    pub(super) fn stated(&self, point: &Point) -> Vec<Set> {
+        let all = self.space.choices.iter().zip(self.values(point));
+        all.filter_map(|(choice, value)| Some(Set::new(&choice.axis.path, value?)))
+            .collect()
+    }
+
+    fn sets(&self, case: &Case, assumed: &[Set], point: &Point) -> Vec<Set> {
+        // A scenario wins over an assumption.
+        [assumed, &case.sets, &self.space.sets(point)].concat()
+    }
+
+    /// By case; `None` if one is not valid.
+    pub(super) fn models(&self, assumed: &[Set], point: &Point) -> Option<Vec<Model>> {
+        let model = |case| self.template.assuming(&self.sets(case, assumed, point));
+        let fits = |model: &Model| check_memory(model).is_ok();
+        self.cases
+            .iter()
+            .map(|case| model(case).filter(fits))
+            .collect()
+    }
+
+    /// Why a point has no models.
+    pub(super) fn check(&self, point: &Point) -> Result<(), StudyError> {
+        self.cases.iter().try_for_each(|case| {
+            let model = self.template.with(&self.sets(case, &[], point));
+            check_memory(&model.map_err(StudyError::InvalidModel)?)
+        })
+    }
+
+    /// Whether it is no use to look for further settings.
+    pub(super) fn is_exhausted(&self) -> bool {
+        self.invalid.borrow().len() >= MAX_INVALID
+    }
+
+    /// The model of some setting, or else what is wrong with the first.
+    fn any_model(&self) -> Result<Model, StudyError> {
+        let mut wrong = Vec::new();
+        for point in self.space.spread(64, MAX_DRAWS, 0).take(MAX_DRAWS) {
+            if wrong.len() < MAX_INVALID && self.space.allows(&point)? {
+                match self.models(&[], &point) {
+                    Some(mut models) => return Ok(models.swap_remove(0)),
+                    None => wrong.push(point),
+                }
+            }
+        }
+        wrong.first().map(|first| self.check(first)).transpose()?;
+        Err(refused("no setting satisfies the constraints".to_owned()))
+    }
+
+    /// By goal: how to read it from the replications of a case.
+    pub(super) fn formulas(
+        &self,
+        case: &Case,
+        assumed: &[Set],
+        point: &Point,
+        metrics: &[Metric],
+    ) -> Vec<Formula> {
+        let formula = |Goal { name, .. }: &Goal| {
+            if let Some(at) = self
+                .space
+                .choices
+                .iter()
+                .position(|it| it.axis.path == *name)
+            {
+                Formula::constant(self.values(point)[at].as_deref().and_then(number))
+            } else if name == COST {
+                let loaded = self.template.loaded(&self.sets(case, assumed, point));
+                loaded.map_or(Formula::constant(None), |it| Formula::cost(&it, metrics))
+            } else {
+                Formula::metric(name, metrics)
+            }
+        };
+        self.goals.iter().map(formula).collect()
+    }
+}
