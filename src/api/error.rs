@@ -45,6 +45,8 @@ pub enum ErrorKind {
     NoEffect,
     /// Traces have too few requests to judge a model.
     TooFewRequests,
+    /// The model is too large for an interactive page.
+    TooLarge,
     /// It was stopped before there was a result.
     Stopped,
     /// The machine failed, such as a full disk.

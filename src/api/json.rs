@@ -3,6 +3,7 @@
 use crate::questions::*;
 use crate::values::values;
 use crate::{Answer, Error, File, Job, Progress, Project, Question, Render, Set, Style, Written};
+use base64::prelude::{BASE64_STANDARD, Engine};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -60,6 +61,10 @@ questions! {
     Validate(ValidateRequest),
     Import(ImportRequest),
     Synthetic(SyntheticRequest),
+    Outline(OutlineRequest),
+    Edit(EditRequest),
+    Complete(CompleteRequest),
+    View(ViewRequest),
 }
 
 /// A request, and what it adds to the project.
@@ -70,15 +75,23 @@ struct Message {
     request: Request,
     /// The name of the model or the experiment; by default the project's, or `model.yaml`.
     main: Option<PathBuf>,
-    /// The texts of files, by name.
+    /// Files, by name.
     #[serde(default)]
-    files: BTreeMap<String, String>,
+    files: BTreeMap<String, Content>,
     /// Changes of the model, as `PATH=VALUE`.
     #[serde(default)]
     set: Vec<Written<Set>>,
     /// What the reply has beside the answer.
     #[serde(default)]
     render: Vec<Part>,
+}
+
+/// The text of a file, or its bytes.
+#[derive(Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "a file must be a text, or {\"base64\": TEXT}")]
+enum Content {
+    Text(String),
+    Bytes { base64: String },
 }
 
 #[derive(PartialEq, Deserialize, JsonSchema)]
@@ -123,8 +136,13 @@ impl Project {
             .map_err(|error| Error::input(format!("the message is not valid: {error}")))?;
         let mut project = self.clone().with_sets(values(&message.set));
         project.file = message.main.unwrap_or(project.file);
-        for (name, text) in message.files {
-            project = project.with_file(name, text);
+        for (name, content) in message.files {
+            let invalid = |error| Error::input(format!("`{name}` is not Base64: {error}"));
+            let bytes = match content {
+                Content::Text(text) => text.into(),
+                Content::Bytes { base64 } => BASE64_STANDARD.decode(base64).map_err(invalid)?,
+            };
+            project = project.with_file(name, bytes);
         }
         let answer = project.ask(message.request, progress)?;
         let wanted = |part| (message.render.contains(&part)).then(|| answer.result.render());

@@ -14,7 +14,11 @@ use crate::size::SizeArgs;
 use crate::stability::StabilityArgs;
 use crate::sweep::SweepArgs;
 use crate::trace::TraceArgs;
+<<<<<<< HEAD
 use crate::tune::TuneArgs;
+=======
+use crate::ui::UiArgs;
+>>>>>>> 5ee9b2d4 (Serve the interactive page with `ui`, and write it as one file with `report --live`)
 use crate::validate::ValidateArgs;
 use clap::{Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
@@ -68,6 +72,10 @@ pub(crate) enum Command {
     ///
     /// The page has the verdicts, charts and tables, and works offline.
     Report(ReportArgs),
+    /// Open a model in the browser, and try changes there.
+    ///
+    /// Shows how a failure spreads, and answers each change at once. The page is served on this machine only.
+    Ui(UiArgs),
     /// Follow single requests: the slowest, and some that failed.
     ///
     /// Prints where the time of each request went. Writes the traces for Jaeger and other viewers.

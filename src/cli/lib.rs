@@ -26,7 +26,11 @@ mod stability;
 mod sweep;
 mod terminal;
 mod trace;
+<<<<<<< HEAD
 mod tune;
+=======
+mod ui;
+>>>>>>> 5ee9b2d4 (Serve the interactive page with `ui`, and write it as one file with `report --live`)
 mod validate;
 mod work;
 
@@ -51,6 +55,7 @@ pub fn main(words: Vec<OsString>) -> u8 {
         Command::Check(args) => check::check(args),
         Command::Explain(args) => explain::explain(args),
         Command::Report(args) => report::report(args),
+        Command::Ui(args) => ui::ui(&args),
         Command::Trace(args) => trace::trace(args),
         Command::Compare(args) => compare::compare(args),
         Command::Sweep(args) => sweep::sweep(args),

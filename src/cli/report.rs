@@ -5,6 +5,7 @@ use crate::terminal;
 use std::path::{Path, PathBuf};
 use study::CommentSyntax;
 use study::folder::results;
+use ui::Model;
 
 /// The name of the page, unless the user gives another.
 const FILE: &str = "report.html";
@@ -14,7 +15,8 @@ const FILE: &str = "report.html";
 #[command(after_help = "\
 Examples:
   stormglass report output/checkout
-  stormglass report output/checkout --title 'Checkout, week 12' --out review.html")]
+  stormglass report output/checkout --title 'Checkout, week 12' --out review.html
+  stormglass report output/checkout --live")]
 pub(crate) struct ReportArgs {
     /// The folder that `run`, `sweep`, `compare`, `capacity`, `size` or `stability` wrote.
     dir: PathBuf,
@@ -26,10 +28,17 @@ pub(crate) struct ReportArgs {
     /// Title of the page [default: the name of the model or of the experiment].
     #[arg(long, value_name = "TEXT")]
     title: Option<String>,
+
+    /// Write the page of `stormglass ui` with the model of a run, so that readers can change it. DIR may be a model file.
+    #[arg(long)]
+    live: bool,
 }
 
 /// Reads the folder, writes the page, prints where it is.
 pub(crate) fn report(args: ReportArgs) -> Result<Exit, Exit> {
+    if args.live {
+        return live(args);
+    }
     let page = api::disk::report(&args.dir, args.title.as_deref())?;
     if let [newest, others @ ..] = &results(&args.dir)[..]
         && !others.is_empty()
@@ -41,8 +50,22 @@ pub(crate) fn report(args: ReportArgs) -> Result<Exit, Exit> {
             others.join("`, `")
         ));
     }
-    let out = args.out.clone().unwrap_or_else(|| args.dir.join(FILE));
-    let (folder, name) = split(&out)?;
+    write(page, &args.out.unwrap_or_else(|| args.dir.join(FILE)))
+}
+
+fn live(args: ReportArgs) -> Result<Exit, Exit> {
+    let (model, usual) = if args.dir.is_file() {
+        (Model::open(&args.dir)?, args.dir.with_extension("html"))
+    } else {
+        (Model::of_run(&args.dir)?, args.dir.join(FILE))
+    };
+    let page = ui::standalone(Some(model.titled(args.title)))?;
+    write(page, &args.out.unwrap_or(usual))
+}
+
+/// Writes a page, but not over a file of the user, and prints where it is.
+pub(crate) fn write(page: String, out: &Path) -> Result<Exit, Exit> {
+    let (folder, name) = split(out)?;
     let page = CommentSyntax::Html.sign(page.into());
     study::write_signed(&folder, &[(name, page)], CommentSyntax::Html)?;
     terminal::print(&format!("{}\n", out.display()));

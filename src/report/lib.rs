@@ -33,7 +33,7 @@ pub mod validation;
 
 pub use capacity::{capacity_files, capacity_page};
 pub use compare::{compare_files, compare_page};
-pub use html::{About, html, size_html, tune_html};
+pub use html::{About, html, size_html, tune_html, view};
 pub use size::{size_files, size_page};
 pub use stability::{stability_files, stability_page};
 pub use style::Style;

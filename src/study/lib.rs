@@ -22,6 +22,7 @@ mod trials;
 
 pub use measure::json::{results_schema, schema_of, to_json, write_json};
 pub use measure::metrics::{Metric, find_metric, is_of_workload};
+pub use measure::topology::topology;
 pub use measure::{explain, figures, objectives};
 pub use record::error::StudyError;
 pub use record::replication::ReplicationResult;

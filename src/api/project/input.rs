@@ -4,9 +4,10 @@ use super::{Project, normalized};
 use crate::error::diagnostics;
 use crate::{Diagnostic, Error, Progress};
 use model::{Experiment, Loaded, Report, Set, Template};
+use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use study::assumptions::{Assumed, Ranges};
 use study::sweep::Source;
 
@@ -52,14 +53,38 @@ impl Project {
     /// Makes a model find the files that it names in this project.
     fn lend_files(&self, template: Template) -> Template {
         let project = self.clone();
-        template.with_files(move |name| {
-            #[cfg(feature = "files")]
-            if project.is_on_disk(name) {
-                return None;
-            }
-            let decode = |bytes| model::decode(bytes).map_err(io::Error::other);
-            Some(project.bytes(name).and_then(decode))
-        })
+        template.with_files(move |name| project.lend(name))
+    }
+
+    /// The text of a file that a model names; `None` if the model is to read it from disk itself.
+    fn lend(&self, name: &Path) -> Option<io::Result<String>> {
+        #[cfg(feature = "files")]
+        if self.is_on_disk(name) {
+            return None;
+        }
+        let decode = |bytes| model::decode(bytes).map_err(io::Error::other);
+        Some(self.bytes(name).and_then(decode))
+    }
+
+    /// The texts of the files that the model names, such as recordings, by their paths from the model's folder.
+    ///
+    /// # Errors
+    /// Mistakes in the model, or one of the files cannot be read.
+    pub fn data_files(&self) -> Result<BTreeMap<String, String>, Error> {
+        let names = Arc::new(Mutex::new(Vec::new()));
+        let (project, seen) = (self.clone(), Arc::clone(&names));
+        let template = self.input()?.template.with_files(move |name| {
+            seen.lock().ok()?.push(name.to_owned());
+            project.lend(name)
+        });
+        template.scenarios(&template.loaded(&self.sets)?)?;
+        let folder = self.file.parent().unwrap_or(Path::new(""));
+        let file = |name: &PathBuf| {
+            let written = name.strip_prefix(folder).unwrap_or(name);
+            Ok((written.display().to_string(), self.text(name)?))
+        };
+        let names = names.lock().unwrap_or_else(PoisonError::into_inner);
+        names.iter().map(file).collect()
     }
 
     /// Reads the main file as an experiment, and adds the project's changes to its own.

@@ -1,5 +1,7 @@
 //! A model or an experiment, the files around it, and changes of the model.
 
+#[cfg(feature = "files")]
+mod folder;
 mod input;
 
 pub(crate) use input::{Input, ranges};
@@ -27,6 +29,9 @@ pub struct Project {
     /// Whether files that were not given are read from disk.
     #[cfg(feature = "files")]
     is_on_disk: bool,
+    /// Or the one folder in which they are looked for.
+    #[cfg(feature = "files")]
+    folder: Option<folder::Folder>,
 }
 
 type Opener = dyn Fn() -> Box<dyn Read> + Send + Sync;
@@ -46,6 +51,8 @@ impl Default for Project {
             given: BTreeMap::new(),
             #[cfg(feature = "files")]
             is_on_disk: false,
+            #[cfg(feature = "files")]
+            folder: None,
         }
     }
 }
@@ -63,6 +70,21 @@ impl Project {
             is_on_disk: true,
             ..Self::default().with_main(path)
         }
+    }
+
+    /// A project whose names are paths within a folder. It reads nothing outside of that, whatever a message or a model
+    /// names, and follows only symbolic links that stay inside.
+    ///
+    /// # Errors
+    /// There is no such folder.
+    #[cfg(feature = "files")]
+    pub fn in_folder(path: impl AsRef<Path>) -> Result<Self, Error> {
+        let path = path.as_ref();
+        let folder = folder::Folder::new(path).map_err(|error| unreadable(path, &error))?;
+        Ok(Self {
+            folder: Some(folder),
+            ..Self::default()
+        })
     }
 
     /// Makes another file the main one.
@@ -147,7 +169,15 @@ impl Project {
             return Ok(Box::new(BufReader::with_capacity(HEAD, file)));
         }
         let missing = || io::Error::new(io::ErrorKind::NotFound, "the project has no such file");
-        let open = self.given.get(&normalized(name)).ok_or_else(missing)?;
+        let name = normalized(name);
+        #[cfg(feature = "files")]
+        if let Some(folder) = &self.folder
+            && !self.given.contains_key(&name)
+        {
+            let file = folder.open(&name)?;
+            return Ok(Box::new(BufReader::with_capacity(HEAD, file)));
+        }
+        let open = self.given.get(&name).ok_or_else(missing)?;
         Ok(Box::new(BufReader::with_capacity(HEAD, open())))
     }
 

@@ -78,6 +78,11 @@ impl RunResult {
         &self.0.manifest
     }
 
+    /// The text of the model, without the changes that the manifest lists.
+    pub fn model_text(&self) -> &str {
+        &self.0.model
+    }
+
     /// Why requests failed.
     pub fn explain(&self) -> Explanation {
         study::explain::explain(self.record())

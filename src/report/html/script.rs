@@ -3,7 +3,7 @@
 use serde::{Serialize, Serializer};
 
 /// JSON without any characters that could end a `<script>`, begin a comment, or count as the end of a line.
-pub(crate) fn json(value: &impl Serialize) -> String {
+pub fn json(value: &impl Serialize) -> String {
     // Plain data with text keys; numbers that are not finite become null.
     let plain = serde_json::to_string(value).unwrap_or_else(|_| "null".to_owned());
     let mut safe = String::with_capacity(plain.len());

@@ -41,8 +41,13 @@ impl Section {
 }
 
 /// The modules that other pages can build on, as one.
-pub(crate) fn shared_script() -> String {
+pub fn shared_script() -> String {
     SHARED.map(code).concat()
+}
+
+/// The style of reports, with the colours of their charts.
+pub fn shared_style() -> String {
+    STYLE.to_owned() + &Color::style_sheet()
 }
 
 fn script() -> String {
@@ -70,7 +75,7 @@ pub(crate) fn page(title: &str, head: &Markup, sections: &[Section], plots: &Plo
                 meta name="generator" content=(concat!("stormglass ", env!("CARGO_PKG_VERSION")));
                 title { (title) }
                 link rel="icon" href="data:,";
-                style { (PreEscaped(STYLE)) (PreEscaped(Color::style_sheet())) }
+                style { (PreEscaped(shared_style())) }
             }
             body {
                 header.top { h1 { (title) } (head) }

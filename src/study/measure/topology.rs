@@ -5,7 +5,7 @@ use model::{Model, Step, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The parts of a model and their connections.
-pub(crate) fn topology(model: &Model) -> Topology {
+pub fn topology(model: &Model) -> Topology {
     let mut drawing = Drawing::of(model);
     for (w, workload) in model.workloads.iter().enumerate() {
         let caller = drawing.node(NodeKind::Workload, w);

@@ -2,7 +2,7 @@
 import { make, one } from "../../report/html/assets/dom.js";
 import { button, closeNotice, notifyOf, prose } from "./elements.js";
 import { changed, model, setText, undo } from "./session.js";
-import { save } from "./transport.js";
+import { acceptFile, save } from "./transport.js";
 
 /** @type {import("./session.js").Model | undefined} The model of the file that the server may write. */
 let savable;
@@ -26,6 +26,7 @@ async function saveModel(force) {
       button("Load the file", () => {
         if (model !== own) return;
         own.saved = onDisk;
+        acceptFile(onDisk);
         setText(onDisk, "loaded from the file");
         closeNotice();
       }),

@@ -87,7 +87,7 @@ fn of(record: &RunRecord) -> (Vec<NodeBox>, Vec<Edge>) {
     (boxes.collect(), links.collect())
 }
 
-fn label(link: &Link) -> String {
+pub(crate) fn label(link: &Link) -> String {
     let endpoints = link.edges.iter().filter_map(|edge| edge.rsplit_once('.'));
     let endpoints: Vec<&str> = endpoints.map(|(_, endpoint)| endpoint).collect();
     match link.kind {

@@ -1,14 +1,15 @@
 //! The report of a run: the verdict and an overview in pictures, then what explains it, then everything that was measured.
 
-mod graph;
-mod queues;
+pub(super) mod graph;
+pub(super) mod queues;
 mod tables;
 mod users;
-mod verdict;
-mod why;
+pub(super) mod verdict;
+pub(super) mod why;
 
 use super::plot::Plots;
 use super::shell::{Section, page};
+use super::view::Snapshot;
 use super::{About, picture};
 use crate::chart::plot::Plot;
 use crate::chart::workloads::colored_workloads;
@@ -58,7 +59,7 @@ pub(super) fn report(run: &RunFolder, about: &About) -> String {
     }
     add("tables", "Tables", Some(tables::of(record)));
     sections.extend(about.sources(Some(&run.model)));
-    let head = html! { (facts(run)) (verdict::draw(record)) (queues::alarms(record)) };
+    let head = html! { (facts(run)) (verdict::draw(record, &Snapshot::default())) (queues::alarms(record)) };
     page(&about.title(&record.model), &head, &sections, &plots)
 }
 

@@ -5,7 +5,7 @@ use crate::units::seconds;
 use maud::{Markup, html};
 use study::record::RunRecord;
 
-pub(super) fn alarms(record: &RunRecord) -> Markup {
+pub(crate) fn alarms(record: &RunRecord) -> Markup {
     let backlogs = peak_backlogs(&record.series).into_iter();
     let bad = backlogs
         .filter(|(_, backlog)| backlog.still.is_some() || backlog.drained_after_s.is_none());

@@ -2,6 +2,7 @@
 
 use crate::chart::workloads::worst_first;
 use crate::html::value_format::ValueFormat;
+use crate::html::view::Snapshot;
 use crate::html::{capital, lines, prose};
 use crate::style::Tone;
 use crate::text::orders::wrong;
@@ -11,13 +12,13 @@ use crate::text::verdict::{
 use crate::text::violation;
 use crate::units::{availability, count, milliseconds, rate};
 use maud::{Markup, html};
-use study::record::{ObjectiveRecord, RunRecord};
+use study::record::{Entry, ObjectiveRecord, RunRecord};
 
 /// The number of objectives that are not folded; the weakest are first.
 const SHOWN: usize = 6;
 
-/// The verdict, the most important figures, and the warnings.
-pub(super) fn draw(record: &RunRecord) -> Markup {
+/// The verdict, the most important figures, also as they were `before`, and the warnings.
+pub(crate) fn draw(record: &RunRecord, before: &Snapshot) -> Markup {
     let (words, tone) = headline(record);
     let mut objectives: Vec<&ObjectiveRecord> = record.slo.iter().collect();
     objectives.sort_by_key(|o| o.verdict().strength());
@@ -32,7 +33,7 @@ pub(super) fn draw(record: &RunRecord) -> Markup {
             (lines(&objectives, SHOWN))
         }
         (crate::assumptions::draw(record.assumptions.as_ref()))
-        (tiles(record))
+        (tiles(record, before))
         (notes(record))
     }
 }
@@ -53,34 +54,49 @@ fn line(objective: &ObjectiveRecord, is_without_data: bool) -> Markup {
 }
 
 /// Figures of the worst workload.
-fn tiles(record: &RunRecord) -> Markup {
+fn tiles(record: &RunRecord, before: &Snapshot) -> Markup {
     let Some(&name) = worst_first(record, record.workloads.keys()).first() else {
         return html! {};
     };
-    let w = &record.workloads[name];
-    let tile = |what: &str, value: String, more: String| {
-        html! { div.tile { span { (what) } b { (value) } small { (more) } } }
-    };
+    html! {
+        @if record.workloads.len() > 1 { p.about { "Figures of " b { (name) } ", the worst workload; all are in the \
+            tables." } }
+        div.tiles { @for (at, [what, value, more]) in figures(&record.workloads[name]).iter().enumerate() {
+            div.tile {
+                span { (what) } b { (value) } small { (more) }
+                @if let Some(old) = before.figure(name, at) { small.before { "before: " (old) } }
+            }
+        } }
+    }
+}
+
+/// The name, the value and a remark of each tile of a workload.
+pub(crate) fn figures(w: &Entry) -> [[String; 3]; 6] {
     let figure = |what: &str, key: &str, format: ValueFormat, text: fn(f64) -> String| {
         let figure = w.estimate(key);
         let half = figure.half_width().filter(|half| *half > 0.0);
         let half = half.map(|half| format!("± {}", format.width(half)));
         let value = figure.mean.map_or("–".to_owned(), text);
-        tile(what, value, half.unwrap_or_default())
+        [what.to_owned(), value, half.unwrap_or_default()]
     };
     let latency = |what, key| figure(what, key, ValueFormat::Milliseconds, milliseconds);
-    html! {
-        @if record.workloads.len() > 1 { p.about { "Figures of " b { (name) } ", the worst workload; all are in the \
-            tables." } }
-        div.tiles {
-            (figure("availability", "availability", ValueFormat::Share, availability))
-            (latency("p50", "latency_ms.p50"))
-            (latency("p99", "latency_ms.p99"))
-            (latency("p99.9", "latency_ms.p99_9"))
-            (figure("throughput", "throughput", ValueFormat::Rate, rate))
-            (tile("requests", count(w.count("issued")), format!("{} failed", count(w.failed()))))
-        }
-    }
+    [
+        figure(
+            "availability",
+            "availability",
+            ValueFormat::Share,
+            availability,
+        ),
+        latency("p50", "latency_ms.p50"),
+        latency("p99", "latency_ms.p99"),
+        latency("p99.9", "latency_ms.p99_9"),
+        figure("throughput", "throughput", ValueFormat::Rate, rate),
+        [
+            "requests".to_owned(),
+            count(w.count("issued")),
+            format!("{} failed", count(w.failed())),
+        ],
+    ]
 }
 
 fn notes(record: &RunRecord) -> Markup {

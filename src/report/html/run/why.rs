@@ -14,7 +14,7 @@ use study::record::RunRecord;
 const MAX_CHAINS: usize = 5;
 
 /// The explanation; `None` if every request got a full answer, and nothing else is wrong.
-pub(super) fn draw(record: &RunRecord) -> Option<Markup> {
+pub(crate) fn draw(record: &RunRecord) -> Option<Markup> {
     let it = explain(record);
     if it.bursts.is_empty()
         && it.background.failed == 0

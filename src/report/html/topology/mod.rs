@@ -75,10 +75,15 @@ pub(crate) struct Edge {
 
 /// The drawing and what its colours mean.
 pub(crate) fn draw(boxes: &[NodeBox], links: &[Edge]) -> Markup {
+    with_room_for("", boxes, links)
+}
+
+/// The same with boxes that are wide enough for this note, which a script may put there.
+pub(crate) fn with_room_for(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Markup {
     let arrows = merged(links);
     let ends: Vec<(usize, usize)> = arrows.iter().map(|arrow| (arrow.from, arrow.to)).collect();
-    let wide = box_width(boxes, &ends);
-    let spacing = spacing(boxes, &ends);
+    let wide = box_width(boxes, &ends).max((text_width(note, NOTE) + PADDING).ceil());
+    let spacing = spacing(boxes, &ends, wide);
     let drawn = layout(boxes.len(), &ends, spacing);
     let most = arrows.iter().map(|arrow| arrow.ended).max().unwrap_or(0);
     let width = (drawn.layers.max(1) - 1) as f64 * spacing.layer + wide + 2.0 * MARGIN;
@@ -144,11 +149,11 @@ fn box_width(boxes: &[NodeBox], ends: &[(usize, usize)]) -> f64 {
     (widest + 2.0 * PADDING).clamp(WIDTHS.0, most).ceil()
 }
 
-fn spacing(boxes: &[NodeBox], ends: &[(usize, usize)]) -> Spacing {
+fn spacing(boxes: &[NodeBox], ends: &[(usize, usize)], wide: f64) -> Spacing {
     let crowded = boxes.len() > CROWDED || ends.len() > CROWDED;
     let gap = if crowded { NARROW } else { GAP };
     Spacing {
-        layer: box_width(boxes, ends) + gap,
+        layer: wide + gap,
         node: HEIGHT + 14.0,
         edge: if crowded { 9.0 } else { 15.0 },
     }

@@ -1,0 +1,131 @@
+//! The timeout, the attempts and the breaker of a call: where they are in its policy, and where a missing one belongs.
+
+use super::document::Document;
+use super::tree::Node;
+use std::rc::Rc;
+
+/// A new breaker. It reacts sooner than the default, which needs 100 calls and then stays open for a minute.
+const BREAKER: &str = "{window: {count: 20}, minimum_calls: 20, failure_rate: 50%, open_for: 5s}";
+
+/// What can be changed in a policy, whether it has the layer or not.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Setting {
+    Timeout,
+    Attempts,
+    Breaker,
+}
+
+impl Setting {
+    pub(crate) const ALL: [Self; 3] = [Self::Timeout, Self::Attempts, Self::Breaker];
+
+    /// Its path within a policy.
+    pub(crate) fn path(self) -> &'static str {
+        match self {
+            Self::Timeout => "timeout",
+            Self::Attempts => "retry.attempts",
+            Self::Breaker => "circuit_breaker",
+        }
+    }
+
+    /// The key of its layer.
+    fn layer(self) -> &'static str {
+        self.path().split('.').next().unwrap_or_default()
+    }
+
+    /// The name between `group.` and the path of a setting, and that setting.
+    pub(super) fn of<'a>(id: &'a str, group: &str) -> Option<(&'a str, Self)> {
+        let id = id.strip_prefix(group)?.strip_prefix('.')?;
+        let name =
+            |setting: Self| Some((id.strip_suffix(setting.path())?.strip_suffix('.')?, setting));
+        Self::ALL.into_iter().find_map(name)
+    }
+}
+
+impl Document {
+    /// The keys of the layers of a policy, outermost first.
+    pub(super) fn layers(&self, policy: &str) -> Option<Vec<String>> {
+        let key = |(_, layer): (String, Rc<Node>)| match layer.children().into_iter().next() {
+            Some((key, _)) => key,
+            None => layer.word().to_owned(),
+        };
+        let layers = self.root.get("policies")?.get(policy)?.children();
+        Some(layers.into_iter().map(key).collect())
+    }
+
+    /// The path of the layer that has a setting; of several, the innermost.
+    pub(crate) fn layer_of(&self, policy: &str, setting: Setting) -> Option<String> {
+        let at = self
+            .layers(policy)?
+            .iter()
+            .rposition(|key| key == setting.layer())?;
+        Some(format!("policies.{policy}.{at}"))
+    }
+
+    /// Changes, adds or, with an empty value, removes a setting of a policy. A breaker may be just `on`.
+    pub(super) fn with_setting(self, policy: &str, setting: Setting, value: &str) -> Option<Self> {
+        match (self.layer_of(policy, setting), setting, value) {
+            (Some(layer), _, "") => self.remove(&layer),
+            (None, _, "") | (None, Setting::Attempts, "1") | (Some(_), Setting::Breaker, "on") => {
+                Some(self)
+            }
+            (Some(layer), Setting::Breaker, _) => {
+                self.set(&layer, &format!("{{circuit_breaker: {value}}}"))
+            }
+            (Some(layer), ..) => self.set(&format!("{layer}.{}", setting.path()), value),
+            (None, ..) => self.with_layer(policy, setting, value),
+        }
+    }
+
+    /// A retry goes inside of fallbacks, and a breaker around the timeouts that it is to count.
+    fn with_layer(self, policy: &str, setting: Setting, value: &str) -> Option<Self> {
+        let layers = self.layers(policy)?;
+        let (at, value) = match setting {
+            Setting::Timeout => (layers.len(), value.to_owned()),
+            Setting::Attempts => (
+                layers.iter().take_while(|key| *key == "fallback").count(),
+                format!("{{attempts: {value}, backoff: 100ms, jitter: full}}"),
+            ),
+            Setting::Breaker => {
+                let outer = layers
+                    .iter()
+                    .rposition(|key| key != "timeout" && key != "preset");
+                let value = if value == "on" { BREAKER } else { value };
+                (outer.map_or(0, |at| at + 1), value.to_owned())
+            }
+        };
+        let layer = format!("{}: {value}", setting.layer());
+        self.insert(&format!("policies.{policy}"), at, &layer)
+    }
+
+    /// Gives the calls `caller->service.endpoint` that have no policy a new, empty one; and returns its name.
+    pub(super) fn with_policy_for(self, call: &str) -> Option<(Self, String)> {
+        let (caller, target) = call.split_once("->")?;
+        let mut places = Vec::new();
+        for (path, key) in [
+            (format!("workloads.{caller}"), "target"),
+            (format!("services.{caller}.endpoints"), "call"),
+        ] {
+            if let Some(node) = self.get(&path) {
+                bare_calls(&node, &path, (key, target), &mut places);
+            }
+        }
+        places.first()?;
+        let stem = format!("{caller}_to_{}", target.split('.').next()?);
+        let numbered = (2..).map(|number| format!("{stem}_{number}"));
+        let mut names = std::iter::once(stem.clone()).chain(numbered);
+        let name = names.find(|name| self.layers(name).is_none())?;
+        let new = self.set(&format!("policies.{name}"), "[]")?;
+        let named = |new: Self, place: &String| new.set(&format!("{place}.policy"), &name);
+        Some((places.iter().try_fold(new, named)?, name))
+    }
+}
+
+/// Collects the paths of the maps that have this key and value, and no policy.
+fn bare_calls(node: &Node, path: &str, wanted: (&str, &str), found: &mut Vec<String>) {
+    if node.get(wanted.0).is_some_and(|it| it.word() == wanted.1) && node.get("policy").is_none() {
+        found.push(path.to_owned());
+    }
+    for (key, child) in node.children() {
+        bare_calls(&child, &format!("{path}.{key}"), wanted, found);
+    }
+}

@@ -1,0 +1,75 @@
+//! A run as an interactive page shows it.
+
+use super::outline::check_size;
+use crate::question::request;
+use crate::{Answer, Destination, Error, Job, Project, Question, Render, Style, limits};
+use report::view::{Snapshot, View};
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::Value as Json;
+use study::Options;
+use study::assumptions::{Assumed, Ranges};
+use study::record::RunRecord;
+
+request! {
+    /// Runs the model as it is assumed, and draws the result for an interactive page.
+    ViewRequest {
+        /// The number of replications, whatever the model says.
+        replications: u32 = 1,
+        /// The `snapshot` of an earlier view, which is then shown beside this one.
+        before: Option<Json>,
+    }
+}
+
+/// The verdict, the charts and the causes of failures as HTML, and the state of each part over time.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct ViewResult {
+    #[serde(flatten)]
+    #[schemars(with = "std::collections::BTreeMap<String, Json>")]
+    view: View,
+    #[serde(skip)]
+    record: RunRecord,
+}
+
+impl Question for ViewRequest {
+    type Result = ViewResult;
+
+    fn prepare(self, project: &Project) -> Result<Job<ViewResult>, Error> {
+        limits::check("replications", self.replications, limits::REPLICATIONS)?;
+        let before = self
+            .before
+            .map(serde_json::from_value::<Snapshot>)
+            .transpose();
+        let invalid =
+            |error| Error::input(format!("this is not a snapshot: {error}")).of_key("before");
+        let before = before.map_err(invalid)?.unwrap_or_default();
+        let input = project.input()?;
+        let loaded = input.model(&project.sets)?;
+        check_size(&loaded.model)?;
+        let assumed = Ranges::untried(&[Assumed::new(&input.template, &project.sets, &loaded)]);
+        let options = Options {
+            replications: Some(self.replications),
+            ..Options::default()
+        };
+        Ok(Job::new(
+            input.warnings(),
+            Destination::default(),
+            move |progress| {
+                let mut record = study::run(&loaded.model, &options, progress)?;
+                record.set_assumptions(assumed);
+                let (view, violations) = (View::new(&record, &before), record.violations.len());
+                Ok(Answer::new(
+                    violations as u64,
+                    true,
+                    ViewResult { view, record },
+                ))
+            },
+        ))
+    }
+}
+
+impl Render for ViewResult {
+    fn page(&self, style: &Style) -> String {
+        report::text::page(&self.record, style)
+    }
+}

@@ -1,0 +1,149 @@
+//! The charts of an interactive page: those of the report, each with a dashed curve of the setting before.
+
+use crate::availability::by_window;
+use crate::chart::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, measure, values};
+use crate::chart::workloads::{colored_workloads, worst_first};
+use crate::chart::{availability, latency, over_time, queues};
+use crate::html::run::verdict::figures;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use study::record::{RunRecord, WorkloadSeries};
+
+/// What a later view needs of a run to show it as the setting before. The default has nothing.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Snapshot {
+    window_s: f64,
+    /// Of all workloads together.
+    goodput: Values,
+    workloads: BTreeMap<String, Workload>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Workload {
+    /// The values of its tiles.
+    figures: Vec<String>,
+    availability: Values,
+    p99_ms: Values,
+}
+
+/// By window; `None` if nothing was measured.
+type Values = Vec<Option<f64>>;
+
+impl Snapshot {
+    pub(super) fn of(record: &RunRecord) -> Self {
+        let known = |values: &[f64]| {
+            values
+                .iter()
+                .map(|it| it.is_finite().then_some(*it))
+                .collect()
+        };
+        let workloads = record.series.workloads.iter().filter_map(|(name, series)| {
+            let workload = Workload {
+                figures: figures(record.workloads.get(name)?)
+                    .map(|[_, value, _]| value)
+                    .into(),
+                availability: known(&by_window(series)),
+                p99_ms: known(&series.p99_ms),
+            };
+            Some((name.clone(), workload))
+        });
+        Self {
+            window_s: record.series.window_s,
+            goodput: known(&total(record, |series| &series.goodput)),
+            workloads: workloads.collect(),
+        }
+    }
+
+    /// The value of a workload's tile.
+    pub(crate) fn figure(&self, workload: &str, tile: usize) -> Option<&String> {
+        self.workloads.get(workload)?.figures.get(tile)
+    }
+
+    /// Adds a dashed curve to a plot, as far as its time goes, and gives it an axis for all that it then has.
+    fn add_to(&self, plot: &mut Plot, name: &str, old: &Values, axis: fn(Vec<f64>) -> Axis) {
+        let times = (0..old.len()).map(|at| (at as f64 + 0.5) * self.window_s);
+        let times = Vec::from_iter(times.take_while(|time| (0.0..=plot.x.high).contains(time)));
+        let old = old
+            .iter()
+            .take(times.len())
+            .map(|it| it.unwrap_or(f64::NAN));
+        if !times.is_empty() {
+            let curve = Curve::new(name, Color::Grey, CurveKind::Dash, old.collect());
+            plot.curves.push(curve.at(times));
+        }
+        let objectives = plot.rules.iter().map(|rule| rule.y);
+        plot.y = axis(values(&plot.curves).chain(objectives).collect());
+    }
+}
+
+/// Availability, latency and throughput; and the backlog, if there are queues.
+pub(super) fn of(record: &RunRecord, before: &Snapshot) -> Vec<Plot> {
+    if over_time::windows(&record.series) == 0 {
+        return Vec::new();
+    }
+    let workloads = colored_workloads(record);
+    let mut shares = availability::plot(record, &workloads);
+    let mut times = latency::plot(record, &workloads);
+    let crowding = [measure::P90.name, measure::P95.name];
+    times
+        .curves
+        .retain(|curve| !crowding.contains(&&*curve.name));
+    let worst = worst_first(record, record.workloads.keys())
+        .first()
+        .copied();
+    if let Some((name, old)) = worst.and_then(|name| before.workloads.get_key_value(name)) {
+        let whose = if workloads.len() > 1 {
+            format!("{name} ")
+        } else {
+            String::new()
+        };
+        before.add_to(
+            &mut shares,
+            &format!("{whose}before"),
+            &old.availability,
+            |all| Axis::of_availability(all.into_iter()),
+        );
+        before.add_to(
+            &mut times,
+            &format!("{whose}p99 before"),
+            &old.p99_ms,
+            |all| Axis::of_latencies(all.into_iter()),
+        );
+    }
+    let mut plots = vec![shares, times, throughput(record, before)];
+    plots.extend((!record.series.queues.is_empty()).then(|| queues::backlog(&record.series)));
+    plots
+}
+
+fn throughput(record: &RunRecord, before: &Snapshot) -> Plot {
+    let curves = vec![
+        Curve::of(
+            measure::SUCCEEDED,
+            CurveKind::Area,
+            total(record, |it| &it.goodput),
+        ),
+        Curve::of(
+            measure::ISSUED,
+            CurveKind::Line,
+            total(record, |it| &it.issued),
+        ),
+    ];
+    let axis = |all: Vec<f64>| Axis::from_zero(ValueFormat::Rate, all.into_iter());
+    let mut plot = over_time::plot(
+        &record.series,
+        "Requests per second",
+        axis(Vec::new()),
+        curves,
+    );
+    before.add_to(&mut plot, "succeeded before", &before.goodput, axis);
+    plot
+}
+
+/// The sum over all workloads.
+fn total(record: &RunRecord, of: fn(&WorkloadSeries) -> &[f64]) -> Vec<f64> {
+    let mut sum = Vec::new();
+    for series in record.series.workloads.values() {
+        add(&mut sum, of(series));
+    }
+    sum
+}

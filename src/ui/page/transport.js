@@ -1,0 +1,125 @@
+// How the page reaches the engine: by HTTP at `stormglass ui`, or in workers if the page contains it.
+import { base64Of, failure, pack, unpack } from "./bytes.js";
+import { askWorker, hasEngine } from "./workers.js";
+
+/** @typedef {{signal?: AbortSignal, onProgress?: (fraction: number) => void}} AskOptions */
+/** @typedef {{name: string, text: string, files: Files, title: string | null}} Packed A model with all that it needs. */
+
+/** In bytes; the server has the same limit. */
+const MAX_MESSAGE = 64 << 20;
+/** The bytes of a model in a link, when it is unpacked. */
+const MAX_LINKED = 8 << 20;
+const LINK_START = "#model=";
+
+/** @param {string} id */
+const embedded = id => JSON.parse(document.getElementById(id)?.textContent ?? "null");
+/** @type {Packed | null} */
+const givenModel = embedded("start-model");
+/** The page before anything is shown in it. */
+const blankPage = /** @type {HTMLElement} */ (document.documentElement.cloneNode(true));
+/** What the page last knew to be in the file. */
+let textOnDisk = givenModel?.text;
+
+export const start = {
+  ...givenModel ?? { name: null, text: null, files: {}, title: null },
+  transport: hasEngine ? "wasm" : "server",
+  canSave: !hasEngine && givenModel !== null,
+  /** @type {{name: string, question: string, text: string, files: Files}[]} */
+  gallery: embedded("start-gallery"),
+};
+
+/**
+ * The server's response has lines of progress, and then the reply.
+ * @param {string} path
+ * @param {BodyInit} body
+ * @param {AskOptions} [options]
+ */
+async function post(path, body, { signal, onProgress } = {}) {
+  try {
+    // The query has the token.
+    const response = await fetch(path + location.search, { method: "POST", body, signal });
+    if (!response.ok || !response.body) return failure("system", await response.text());
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    let rest = "";
+    for (let read = await reader.read(); !read.done; read = await reader.read()) {
+      const lines = (rest + read.value).split("\n");
+      rest = lines.pop() ?? "";
+      if (lines.length) onProgress?.(Number(lines.at(-1)));
+    }
+    return JSON.parse(rest);
+  } catch {
+    signal?.throwIfAborted();
+    return failure("system", "the server does not answer", "download the model if you have changed it, and start `stormglass ui` again");
+  }
+}
+
+/**
+ * Rejects only if the signal aborts it, which also stops the work.
+ * @param {Message} message
+ * @param {AskOptions} [options]
+ * @returns {Promise<Reply>}
+ */
+export async function ask(message, options = {}) {
+  const bytes = new TextEncoder().encode(JSON.stringify(message));
+  if (bytes.length > MAX_MESSAGE) return failure("too_large", `the files are larger than ${MAX_MESSAGE >> 20} MiB`, "use the command line");
+  if (!hasEngine) return post("/ask", bytes, options);
+  return askWorker(bytes, options).catch(error => {
+    options.signal?.throwIfAborted();
+    return failure("system", `this browser cannot start the engine: ${error}`);
+  });
+}
+
+/**
+ * Writes the model's file, unless another program has changed it.
+ * @param {string} text
+ * @param {{force?: boolean}} [options]
+ * @returns {Promise<{saved: string} | {error: Failure}>}
+ */
+export async function save(text, { force } = {}) {
+  const reply = await post("/save", JSON.stringify({ text, expected: force ? null : textOnDisk }));
+  if (!reply.error) textOnDisk = text;
+  return reply;
+}
+
+/** @param {string} text that the user has taken over from the file after a conflict */
+export function acceptFile(text) {
+  textOnDisk = text;
+}
+
+/**
+ * The page with this model and the engine, as one file.
+ * @param {Packed} model
+ * @returns {Promise<{html: string} | {error: Failure}>}
+ */
+export async function exportPage(model) {
+  if (!hasEngine) return post("/export", JSON.stringify(model));
+  const page = /** @type {HTMLElement} */ (blankPage.cloneNode(true));
+  /** @type {Element} */ (page.querySelector("#start-model")).textContent = JSON.stringify(model).replaceAll("<", "\\u003c");
+  // eslint-disable-next-line no-restricted-properties -- it is only read
+  return { html: "<!DOCTYPE html>\n" + page.outerHTML };
+}
+
+/** @param {File} file */
+export const encodeFile = async file => ({ base64: await base64Of(file) });
+
+/**
+ * Browsers send the fragment of an address to no server.
+ * @param {Packed} model
+ */
+export async function toLink(model) {
+  const packedText = (await pack(JSON.stringify(model))).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  return location.href.split("#")[0] + LINK_START + packedText;
+}
+
+/** @returns {Promise<Packed | {error: Failure} | null>} the model in the address, if there is one */
+export async function fromLink() {
+  if (!location.hash.startsWith(LINK_START)) return null;
+  try {
+    const base64 = location.hash.slice(LINK_START.length).replaceAll("-", "+").replaceAll("_", "/");
+    const { name, text, files = {}, title = null } = JSON.parse(new TextDecoder().decode(await unpack(base64, MAX_LINKED)));
+    if ([name, text, title ?? "", ...Object.values(files)].every(it => typeof it === "string")) return { name, text, files, title };
+  } catch {
+    // The same message as for other content.
+  }
+  return failure("input", `it is cut off, or has no model of at most ${MAX_LINKED >> 20} MiB`, "ask for the whole link, or for the live page");
+}

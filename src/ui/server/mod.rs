@@ -1,0 +1,239 @@
+//! Serves the page on the loopback address, and answers its messages with the native engine.
+//!
+//! | request | body | response |
+//! | --- | --- | --- |
+//! | `GET /` | | the page |
+//! | `POST /ask` | a message of `api` | lines with the share that is done, then the reply; closing the connection stops the work |
+//! | `POST /save` | `{text, expected}` | `{saved}` or `{error}` |
+//! | `POST /export` | `{name, text, files, title}` | `{html}` or `{error}` |
+
+mod file;
+mod guard;
+mod http;
+
+use crate::{Error, Model, document};
+use api::{Progress, Project};
+use file::{ModelFile, Saved};
+use guard::Guard;
+use http::{Connection, Head, Refusal};
+use serde::Deserialize;
+use serde_json::{Value as Json, json};
+use std::fmt::Display;
+use std::io::{self, Read};
+use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::Path;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+use std::time::Duration;
+
+/// The connections that are served at a time; others wait.
+const MAX_CONNECTIONS: usize = 32;
+/// How often the progress is sent.
+const TICK: Duration = Duration::from_millis(100);
+/// That of a main thread, in bytes.
+const STACK: usize = 8 << 20;
+
+/// The local server of the page.
+pub struct Server {
+    listener: TcpListener,
+    guard: Guard,
+    project: Project,
+    file: Option<ModelFile>,
+}
+
+/// The body of `/save`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Save {
+    text: String,
+    /// The text that the page has last read or saved; `null` overwrites any.
+    #[serde(deserialize_with = "Option::deserialize")]
+    expected: Option<String>,
+}
+
+impl Server {
+    /// Listens on a port of 127.0.0.1; 0 is any free one. It can read only the folder of the model, and without a model
+    /// no file at all.
+    ///
+    /// # Errors
+    /// The model cannot be read, or the port is taken.
+    pub fn bind(port: u16, model: Option<&Path>) -> Result<Self, Error> {
+        let file = model.map(ModelFile::open).transpose()?;
+        let project = match (&file, model.and_then(Path::parent)) {
+            (Some(file), Some(folder)) => Project::in_folder(folder)?.with_main(&file.name),
+            _ => Project::default(),
+        };
+        let taken = |error| {
+            Error::System(format!(
+                "cannot listen on 127.0.0.1:{port}: {error}; choose another port"
+            ))
+        };
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(taken)?;
+        let guard = Guard::new(listener.local_addr().map_err(taken)?.port())
+            .map_err(|error| Error::System(format!("cannot make a token: {error}")))?;
+        Ok(Self {
+            listener,
+            guard,
+            project,
+            file,
+        })
+    }
+
+    /// The address of the page, with the token.
+    pub fn url(&self) -> String {
+        self.guard.url()
+    }
+
+    /// Serves until the process ends.
+    pub fn run(&self) -> ! {
+        let accept = || -> ! {
+            loop {
+                match self.listener.accept() {
+                    // A broken connection concerns only its client.
+                    Ok((stream, _)) => drop(catch_unwind(AssertUnwindSafe(|| self.serve(&stream)))),
+                    Err(_) => thread::sleep(TICK),
+                }
+            }
+        };
+        thread::scope(|scope| {
+            for _ in 1..MAX_CONNECTIONS {
+                // With fewer threads it still works.
+                let _ = thread::Builder::new()
+                    .stack_size(STACK)
+                    .spawn_scoped(scope, accept);
+            }
+            accept()
+        })
+    }
+
+    fn serve(&self, stream: &TcpStream) -> io::Result<()> {
+        let mut connection = Connection::new(stream)?;
+        let answered = connection.head().and_then(|head| match head {
+            Some(head) => self.route(&head, &mut connection),
+            None => Ok(Ok(())),
+        });
+        answered.unwrap_or_else(|refusal| {
+            connection.respond(refusal.status, "text/plain")?;
+            connection.write(&refusal.message)
+        })?;
+        connection.close()
+    }
+
+    /// The inner result is that of sending the response.
+    fn route(
+        &self,
+        head: &Head,
+        connection: &mut Connection<'_>,
+    ) -> Result<io::Result<()>, Refusal> {
+        self.guard.check(head)?;
+        let (content_type, content) = match (&*head.method, &*head.path) {
+            ("GET", "/") => ("text/html", self.page()?),
+            ("POST", "/ask") => {
+                let message = connection.body(head)?;
+                return Ok(self.ask(&message, connection));
+            }
+            ("POST", "/save") => {
+                let save = serde_json::from_str(&connection.body(head)?);
+                (
+                    "application/json",
+                    self.save(&save.map_err(Refusal::invalid)?).to_string(),
+                )
+            }
+            ("POST", "/export") => {
+                let model = serde_json::from_str(&connection.body(head)?);
+                let reply = match self.export(model.map_err(Refusal::invalid)?) {
+                    Ok(html) => json!({"html": html}),
+                    Err(Error::Model(error)) => json!({"error": error}),
+                    Err(error) => failure("system", error),
+                };
+                ("application/json", reply.to_string())
+            }
+            _ => return Err(Refusal::new("404 Not Found", "there is nothing here")),
+        };
+        let begun = connection.respond("200 OK", content_type);
+        Ok(begun.and_then(|()| connection.write(&content)))
+    }
+
+    /// With the file as it is now, so that reloading shows what an editor has changed.
+    fn page(&self) -> Result<String, Refusal> {
+        let model = |file: &ModelFile| {
+            let unreadable = |error| {
+                let message = format!("cannot read `{}`: {error}", file.name);
+                Refusal::new("500 Internal Server Error", message)
+            };
+            Ok(Model::new(&file.name, file.text().map_err(unreadable)?))
+        };
+        Ok(document::served(self.file.as_ref().map(model).transpose()?))
+    }
+
+    fn ask(&self, message: &str, connection: &Connection<'_>) -> io::Result<()> {
+        connection.respond("200 OK", "text/plain")?;
+        let mut stream = connection.stream;
+        stream.set_read_timeout(None)?;
+        let progress = &Progress::new();
+        let (sender, replies) = mpsc::channel();
+        thread::scope(|scope| {
+            scope.spawn(move || sender.send(self.answer(message, progress)));
+            scope.spawn(move || {
+                // The client sends nothing more: this returns when the connection ends.
+                let _ = stream.read(&mut [0]);
+                progress.stop();
+            });
+            let sent = (|| loop {
+                match replies.recv_timeout(TICK) {
+                    Ok(reply) => return connection.write(&reply),
+                    Err(RecvTimeoutError::Timeout) => {
+                        connection.write(&format!("{:.3}\n", progress.fraction()))?;
+                    }
+                    Err(RecvTimeoutError::Disconnected) => {
+                        let why = "the engine has crashed: this is a bug in stormglass; please report it with the model";
+                        return connection.write(&failure("bug", why).to_string());
+                    }
+                }
+            })();
+            sent.and(stream.shutdown(Shutdown::Both))
+        })
+    }
+
+    /// On threads of its own, so that a quick question does not wait for a search.
+    fn answer(&self, message: &str, progress: &Progress) -> String {
+        match rayon::ThreadPoolBuilder::new().stack_size(STACK).build() {
+            Ok(pool) => pool.install(|| self.project.ask_json(message, progress)),
+            Err(error) => failure("system", format!("cannot start threads: {error}")).to_string(),
+        }
+    }
+
+    fn save(&self, save: &Save) -> Json {
+        let Some(file) = &self.file else {
+            return failure("input", "this page was not opened with a file");
+        };
+        let name = &file.name;
+        match file.save(&save.text, save.expected.as_deref()) {
+            Ok(Saved::Yes) => json!({"saved": name}),
+            Ok(Saved::Conflict(text)) => {
+                let why = format!("`{name}` was changed by another program; nothing was written");
+                let mut reply = failure("conflict", why);
+                reply["error"]["text"] = text.into();
+                reply
+            }
+            Err(error) => failure("system", format!("cannot write `{name}`: {error}")),
+        }
+    }
+
+    fn export(&self, mut model: Model) -> Result<String, Error> {
+        let mut project = self.project.clone().with_main(&model.name);
+        for (name, text) in model.files.iter().chain([(&model.name, &model.text)]) {
+            project = project.with_file(name, &**text);
+        }
+        model.files = project.data_files()?;
+        document::standalone(Some(model))
+    }
+}
+
+/// A reply in the form of an error of `api`.
+fn failure(kind: &str, message: impl Display) -> Json {
+    let mut diagnostic = api::Diagnostic::default();
+    diagnostic.message = message.to_string();
+    json!({"error": {"kind": kind, "diagnostics": [diagnostic]}})
+}
