@@ -14,11 +14,8 @@ use crate::size::SizeArgs;
 use crate::stability::StabilityArgs;
 use crate::sweep::SweepArgs;
 use crate::trace::TraceArgs;
-<<<<<<< HEAD
 use crate::tune::TuneArgs;
-=======
 use crate::ui::UiArgs;
->>>>>>> 5ee9b2d4 (Serve the interactive page with `ui`, and write it as one file with `report --live`)
 use crate::validate::ValidateArgs;
 use clap::{Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;

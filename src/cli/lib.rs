@@ -26,11 +26,8 @@ mod stability;
 mod sweep;
 mod terminal;
 mod trace;
-<<<<<<< HEAD
 mod tune;
-=======
 mod ui;
->>>>>>> 5ee9b2d4 (Serve the interactive page with `ui`, and write it as one file with `report --live`)
 mod validate;
 mod work;
 

@@ -18,11 +18,8 @@ mod stability;
 mod sweep;
 mod table;
 mod topology;
-<<<<<<< HEAD
 mod tune;
-=======
 pub mod view;
->>>>>>> 5ee9b2d4 (Serve the interactive page with `ui`, and write it as one file with `report --live`)
 
 pub use size::size_html;
 pub use tune::tune_html;
