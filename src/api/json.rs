@@ -56,6 +56,7 @@ questions! {
     Capacity(CapacityRequest),
     Size(SizeRequest),
     Tune(TuneRequest),
+    Weakest(WeakestRequest),
     Stability(StabilityRequest),
     Fit(FitRequest),
     Validate(ValidateRequest),

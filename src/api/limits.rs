@@ -19,6 +19,8 @@ pub const TRACES: RangeInclusive<i64> = 0..=1000;
 pub const CURVE_POINTS: RangeInclusive<i64> = 0..=1000;
 /// Loads at which recovery is tried.
 pub const STABILITY_POINTS: RangeInclusive<i64> = 1..=1000;
+/// Faults that happen together.
+pub const FAULTS_IN_A_SET: RangeInclusive<i64> = 1..=6;
 /// Services of a synthetic model.
 pub const SERVICES: RangeInclusive<i64> = 1..=10_000;
 /// Workers of an imported service.

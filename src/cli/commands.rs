@@ -17,6 +17,7 @@ use crate::trace::TraceArgs;
 use crate::tune::TuneArgs;
 use crate::ui::UiArgs;
 use crate::validate::ValidateArgs;
+use crate::weakest::WeakestArgs;
 use clap::{Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 use std::path::PathBuf;
@@ -104,6 +105,11 @@ pub(crate) enum Command {
     /// Tries a part of its combinations, in all scenarios of the model. Prints the difference to today's setting on fresh
     /// seeds, and writes a patch of the model. With two goals, prints their front.
     Tune(TuneArgs),
+    /// Find the smallest sets of faults that hurt, and rank them.
+    ///
+    /// Tries the faults that the model implies, alone and together. Prints the sets that break an objective with their
+    /// causes and their bad minutes a year, and writes them as scenarios.
+    Weakest(WeakestArgs),
     /// Find the load above which the system does not recover from a fault.
     ///
     /// Runs the faults of the model at increasing loads. Prints the loads at which the system recovers
@@ -163,6 +169,8 @@ pub(crate) enum SchemaOf {
     Size,
     /// Output of `tune --format json`.
     Tune,
+    /// Output of `weakest --format json`.
+    Weakest,
     /// Output of `stability --format json`.
     Stability,
     /// Output of `trace --format json`.

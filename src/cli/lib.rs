@@ -29,6 +29,7 @@ mod trace;
 mod tune;
 mod ui;
 mod validate;
+mod weakest;
 mod work;
 
 use clap::FromArgMatches;
@@ -60,6 +61,7 @@ pub fn main(words: Vec<OsString>) -> u8 {
         Command::Capacity(args) => capacity::capacity(args),
         Command::Size(args) => size::size(args),
         Command::Tune(args) => tune::tune(args),
+        Command::Weakest(args) => weakest::weakest(args),
         Command::Stability(args) => stability::stability(args),
         Command::Validate(args) => validate::validate(&args),
         Command::Fit(args) => fit::fit(args),
@@ -92,6 +94,7 @@ fn schema(of: SchemaOf) -> Result<Exit, Exit> {
         SchemaOf::Capacity => study::schema_of::<study::capacity::Capacity>(),
         SchemaOf::Size => study::schema_of::<study::size::Size>(),
         SchemaOf::Tune => study::schema_of::<study::tune::Tune>(),
+        SchemaOf::Weakest => study::schema_of::<study::weakest::Weakest>(),
         SchemaOf::Stability => study::schema_of::<study::stability::Stability>(),
         SchemaOf::Trace => study::schema_of::<study::trace::record::Traces>(),
         SchemaOf::Fit => study::schema_of::<study::fit::Fit>(),

@@ -30,16 +30,18 @@ mod trace;
 mod tune;
 mod units;
 pub mod validation;
+mod weakest;
 
 pub use capacity::{capacity_files, capacity_page};
 pub use compare::{compare_files, compare_page};
-pub use html::{About, html, size_html, tune_html, view};
+pub use html::{About, html, size_html, tune_html, view, weakest_html};
 pub use size::{size_files, size_page};
 pub use stability::{stability_files, stability_page};
 pub use style::Style;
 pub use sweep::{sweep_files, sweep_page};
 pub use trace::{trace_files, trace_page};
 pub use tune::{tune_files, tune_page};
+pub use weakest::{weakest_files, weakest_page};
 
 use crate::chart::Chart;
 use study::record::RunRecord;

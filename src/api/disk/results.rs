@@ -8,6 +8,7 @@ use study::folder::{SavedResult, read, read_record, read_result, results};
 use study::size::Size;
 use study::sweep::{Cell, CellStore, Outline};
 use study::tune::Tune;
+use study::weakest::Weakest;
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
 
 /// The most tasks of a plan for schedulers, unless their number is given.
@@ -57,6 +58,10 @@ impl Saved for Size {
 
 impl Saved for Tune {
     const KIND: ResultKind = ResultKind::Tune;
+}
+
+impl Saved for Weakest {
+    const KIND: ResultKind = ResultKind::Weakest;
 }
 
 impl Saved for study::trace::record::Traces {
@@ -132,6 +137,7 @@ pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
     let report = match results(folder).first() {
         Some(&Size::KIND) => read_record::<Size>(folder, Size::KIND)?.report(title),
         Some(&Tune::KIND) => read_record::<Tune>(folder, Tune::KIND)?.report(title),
+        Some(&Weakest::KIND) => read_record::<Weakest>(folder, Weakest::KIND)?.report(title),
         _ => {
             let manifest = std::fs::read_to_string(folder.join("manifest.json")).ok();
             Some(crate::render::html(&read(folder)?, title, manifest))

@@ -18,6 +18,7 @@ mod trace;
 mod tune;
 mod validate;
 mod view;
+mod weakest;
 
 pub use capacity::{CapacityRequest, DEFAULT_WITHIN};
 pub use check::{AssumedValue, CheckRequest, CheckResult};
@@ -37,3 +38,4 @@ pub use trace::TraceRequest;
 pub use tune::TuneRequest;
 pub use validate::ValidateRequest;
 pub use view::{ViewRequest, ViewResult};
+pub use weakest::WeakestRequest;

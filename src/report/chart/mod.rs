@@ -27,6 +27,7 @@ mod sweep;
 pub(crate) mod tail;
 mod traffic;
 mod tune;
+mod weakest;
 pub(crate) mod workloads;
 
 use crate::{Error, File};
@@ -39,6 +40,7 @@ use study::size::Size;
 use study::stability::Stability;
 use study::sweep::{Outline, SweepRecord};
 use study::tune::Tune;
+use study::weakest::Weakest;
 
 /// The charts of a run, in the order in which people look for them. A chart without data is left out.
 const OF_A_RUN: [fn(&RunRecord) -> Option<Picture>; 9] = [
@@ -143,6 +145,14 @@ pub fn tune(record: &Tune) -> Result<Vec<Chart>, Error> {
     slides(&of_tune(record), "")
 }
 
+/// The chart of the weakest points, `weakest`: those with most bad minutes a year.
+///
+/// # Errors
+/// When it cannot be drawn, which is a defect of this crate.
+pub fn weakest(record: &Weakest) -> Result<Chart, Error> {
+    slide::draw(&of_weakest(record), "")
+}
+
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics
 /// `heatmap` against two or three, or `scatter` if settings were sampled. Empty if nothing was varied.
 ///
@@ -174,6 +184,7 @@ pub(crate) use size::picture as of_size;
 pub(crate) use stability::picture as of_stability;
 pub(crate) use sweep::pictures as of_sweep;
 pub(crate) use tune::pictures as of_tune;
+pub(crate) use weakest::picture as of_weakest;
 
 #[cfg(test)]
 mod tests;

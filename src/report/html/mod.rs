@@ -20,9 +20,11 @@ mod table;
 mod topology;
 mod tune;
 pub mod view;
+mod weakest;
 
 pub use size::size_html;
 pub use tune::tune_html;
+pub use weakest::weakest_html;
 
 use crate::chart::plot::value_format;
 use crate::units::count;

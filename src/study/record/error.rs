@@ -88,6 +88,12 @@ pub enum StudyError {
     /// A model that is not valid with the changes that a search has made.
     #[error("{0}")]
     InvalidModel(model::Report),
+    /// A model in which no fault can be tried.
+    #[error("there are no faults to try: {why}")]
+    NoFaults {
+        /// Why not.
+        why: String,
+    },
     /// A run that cannot be simulated in parts.
     #[error("the run cannot be split: {why}")]
     NoParts {

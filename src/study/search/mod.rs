@@ -6,6 +6,7 @@
 pub mod advice;
 pub mod assumptions;
 pub mod capacity;
+pub(crate) mod catalogue;
 pub mod compare;
 pub mod fit;
 pub(crate) mod hash;
@@ -16,6 +17,7 @@ pub mod stability;
 pub(crate) mod sweep;
 pub mod tune;
 pub mod validation;
+pub mod weakest;
 
 use crate::record::Verdict;
 use crate::trials::quantity::significant;

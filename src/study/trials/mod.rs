@@ -21,5 +21,5 @@ pub(crate) mod simulator;
 pub(crate) mod split;
 pub(crate) mod stopping;
 pub mod trace;
-mod trial;
+pub(crate) mod trial;
 pub(crate) mod variant;

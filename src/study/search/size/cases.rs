@@ -125,7 +125,7 @@ fn before_loss(model: &Model) -> (Model, Instant) {
 }
 
 /// Seconds after which all callers know of an instance that refuses connections.
-fn noticing(discovery: &Discovery) -> f64 {
+pub(crate) fn noticing(discovery: &Discovery) -> f64 {
     let seconds = Duration::as_secs_f64;
     match discovery {
         Discovery::Static => 0.0,

@@ -12,6 +12,7 @@ mod record;
 mod remedy;
 mod search;
 
+pub(crate) use cases::noticing;
 pub use dials::Varied;
 pub use record::{Fewer, Remedy, Size, SizeOutcome, SizedValue, Survive, Totals, Trial, Turn};
 

@@ -34,6 +34,8 @@ pub enum ResultKind {
     Size,
     /// From `stormglass tune`.
     Tune,
+    /// From `stormglass weakest`.
+    Weakest,
 }
 
 /// The result of a command in a folder.
@@ -49,7 +51,7 @@ pub(crate) struct ResultFiles {
 }
 
 impl ResultKind {
-    pub(crate) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::Run,
         Self::Sweep,
         Self::Comparison,
@@ -58,6 +60,7 @@ impl ResultKind {
         Self::Traces,
         Self::Size,
         Self::Tune,
+        Self::Weakest,
     ];
 
     /// The file that determines this kind of result.
@@ -71,6 +74,7 @@ impl ResultKind {
             Self::Traces => "traces.chrome.json",
             Self::Size => "size.json",
             Self::Tune => "tune.json",
+            Self::Weakest => "weakest.json",
         }
     }
 
@@ -85,6 +89,7 @@ impl ResultKind {
             Self::Traces => "trace",
             Self::Size => "size",
             Self::Tune => "tune",
+            Self::Weakest => "weakest",
         }
     }
 
@@ -130,6 +135,7 @@ impl ResultKind {
             Self::Traces => &["traces.chrome.json", "traces.otlp.json"],
             Self::Size => &["size.json", "size.csv", "size.svg", "size.png"],
             Self::Tune => &["tune.json", "tune.csv", "tune.svg", "tune.png"],
+            Self::Weakest => &["weakest.json", "weakest.csv"],
         }
     }
 

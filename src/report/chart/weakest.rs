@@ -1,0 +1,73 @@
+//! The weaknesses with most bad minutes a year, and the share of requests that each loses.
+
+use super::picture::{Body, Column, Interval, Intervals, Picture};
+use super::plot::{Axis, Color, ValueFormat};
+use crate::style::Tone;
+use crate::units::percent;
+use crate::weakest::{Group, few_digits, title};
+use study::weakest::Weakest;
+
+const ROWS: usize = 10;
+
+pub(crate) fn picture(record: &Weakest) -> Picture {
+    let groups = record.groups();
+    let rows = Vec::from_iter(groups.iter().take(ROWS).map(|group| Group(group)));
+    let column = |name: &str, format, cell: &dyn Fn(Group<'_>) -> ([f64; 3], String)| {
+        let cells = rows.iter().map(|group| {
+            let ([low, mean, high], text) = cell(*group);
+            let color = if group.tone() == Tone::Bad {
+                Color::Vermilion
+            } else {
+                Color::Blue
+            };
+            Some(Interval {
+                mean,
+                low,
+                high,
+                text,
+                color,
+                is_hollow: false,
+            })
+        });
+        let cells = Vec::from_iter(cells);
+        Column {
+            name: name.to_owned(),
+            axis: Axis::from_zero(format, cells.iter().flatten().map(|it| it.high)),
+            target: None,
+            cells,
+        }
+    };
+    let minutes = column("bad minutes a year", ValueFormat::Count, &|group| {
+        let [low, high] = [0, 1].map(|end| group.sum(|it| it.noise[end]));
+        ([low, group.minutes(), high], few_digits(group.minutes()))
+    });
+    let loss = column(
+        "bad requests while it lasts",
+        ValueFormat::Share,
+        &|group| ([group.first().loss; 3], percent(group.first().loss)),
+    );
+    let budget = record.budget_minutes_per_year;
+    let budget = budget.map(|minutes| format!(", with a budget of {}", few_digits(minutes)));
+    let is_assumed = record.rates.iter().any(|rate| rate.assumed);
+    Picture {
+        name: "weakest",
+        of: None,
+        title: format!(
+            "{}: {} bad minutes a year{}",
+            title(record),
+            few_digits(record.bad_minutes_per_year),
+            budget.unwrap_or_default()
+        ),
+        about: format!(
+            "at {} rates of failure · mean and 95 % interval · orange: above a quarter of the budget · (+N): with N \
+             mirror images",
+            if is_assumed { "assumed" } else { "the model's" }
+        ),
+        source: String::new(),
+        body: Body::Intervals(Intervals {
+            rows: rows.iter().map(|group| group.name()).collect(),
+            verdicts: vec![None; rows.len()],
+            columns: vec![minutes, loss],
+        }),
+    }
+}

@@ -1,0 +1,291 @@
+//! The weakest points in words, for the terminal and for HTML.
+
+use crate::capacity::bottleneck;
+use crate::size::measured;
+use crate::style::Tone;
+use crate::units::{NOTHING, count, listed, period, plural, seconds, significant, three_digits};
+use study::weakest::{Rate, Turn, Weakest, WeakestOutcome, Weakness};
+
+/// One risk that uses more of the error budget is too much, as in Google's risk analysis.
+const TOO_MUCH: f64 = 0.25;
+
+/// A weakness and its mirror images.
+#[derive(Clone, Copy)]
+pub(crate) struct Group<'a>(pub(crate) &'a [&'a Weakness]);
+
+impl<'a> Group<'a> {
+    pub(crate) fn first(self) -> &'a Weakness {
+        self.0[0]
+    }
+
+    pub(crate) fn name(self) -> String {
+        match self.0.len() - 1 {
+            0 => self.first().name.clone(),
+            more => format!("{} (+{more})", self.first().name),
+        }
+    }
+
+    pub(crate) fn sum(self, of: impl Fn(&Weakness) -> f64) -> f64 {
+        self.0.iter().map(|it| of(it)).sum()
+    }
+
+    pub(crate) fn minutes(self) -> f64 {
+        self.sum(|it| it.bad_minutes_per_year)
+    }
+
+    pub(crate) fn times_per_year(self) -> f64 {
+        self.sum(|it| it.times_per_year)
+    }
+
+    fn share(self) -> Option<f64> {
+        self.0.iter().map(|it| it.budget_share).sum()
+    }
+
+    pub(crate) fn share_in_words(self) -> String {
+        self.share().map_or(NOTHING.to_owned(), share)
+    }
+
+    pub(crate) fn tone(self) -> Tone {
+        if self.share().is_some_and(|share| share > TOO_MUCH) {
+            Tone::Bad
+        } else {
+            Tone::Plain
+        }
+    }
+
+    /// What it breaks and why, how small it can be, and how often it would use up the budget.
+    pub(crate) fn details(self, record: &Weakest) -> Vec<String> {
+        let first = self.first();
+        let mut lines = Vec::from_iter(listed(first.objectives.iter().map(measured), 2, ", "));
+        lines.extend(cause(first).map(|cause| format!("why: {cause}")));
+        let smallest = first.smallest.as_ref().filter(|name| **name != first.name);
+        lines.extend(smallest.map(|name| format!("hurts from {name}")));
+        match first.recovery_s {
+            None => {
+                let from = first
+                    .shortest_s
+                    .map(|s| format!(", if it lasts {} or more", seconds(s)));
+                lines.push(format!(
+                    "has not recovered {} after its end{}; counted with {} until a person steps in{}",
+                    seconds(record.awaited_s),
+                    from.unwrap_or_default(),
+                    seconds(record.manual_recovery_s),
+                    if record.manual_recovery_assumed { " (assumed)" } else { "" }
+                ));
+            }
+            Some(s) if s > 0.0 => lines.push(format!("recovers within {} of its end", seconds(s))),
+            Some(_) => {}
+        }
+        let times = self.times_per_year();
+        if let Some(share) = self.share().filter(|share| *share > 0.0) {
+            lines.push(format!(
+                "{} times a year{}; {} times would use up the budget",
+                few_digits(times),
+                if first.assumed { " (assumed)" } else { "" },
+                few_digits(times / share)
+            ));
+        }
+        let others = listed(self.0[1..].iter().map(|it| it.name.clone()), 5, ", ");
+        lines.extend(others.map(|names| format!("the same: {names}")));
+        lines
+    }
+}
+
+/// The way of most failures, or else the bottleneck.
+pub(crate) fn cause(weakness: &Weakness) -> Option<String> {
+    let short = weakness
+        .bottleneck
+        .as_ref()
+        .filter(|it| bottleneck::is_short(it));
+    let why = (!weakness.why.is_empty()).then(|| weakness.why.join(" → "));
+    why.or(short.map(bottleneck::words))
+}
+
+pub(crate) fn few_digits(value: f64) -> String {
+    if value > 0.0 && value < 0.001 {
+        "<0.001".to_owned()
+    } else if value < 0.1 {
+        significant(value, 2)
+    } else {
+        three_digits(value)
+    }
+}
+
+fn share(share: f64) -> String {
+    if share > 0.0 && share < 1e-4 {
+        "<0.01 %".to_owned()
+    } else {
+        format!("{} %", significant(100.0 * share, 2))
+    }
+}
+
+pub(crate) fn title(record: &Weakest) -> String {
+    format!("Weakest points of {}", record.model)
+}
+
+pub(crate) fn headline(record: &Weakest) -> (Tone, String) {
+    let (minutes, budget) = (record.bad_minutes_per_year, record.budget_minutes_per_year);
+    let sets = match record.weaknesses.len() {
+        0 => "none of the faults that were tried breaks an objective".to_owned(),
+        1 => "1 set of faults hurts".to_owned(),
+        sets => format!("{} sets of faults hurt", count(sets as u64)),
+    };
+    let of_budget = budget.map(|budget| match budget {
+        0.0 => ", and the objectives allow none".to_owned(),
+        _ => format!(
+            ", {} of the budget of {}",
+            share(minutes / budget),
+            three_digits(budget)
+        ),
+    });
+    let is_assumed = record.rates.iter().any(|rate| rate.assumed);
+    let text = format!(
+        "{sets}: {} bad minutes a year{}{}",
+        few_digits(minutes),
+        if is_assumed { " at assumed rates" } else { "" },
+        of_budget.unwrap_or_default()
+    );
+    let is_over = |minutes| budget.is_some_and(|budget| minutes > budget);
+    match record.outcome {
+        WeakestOutcome::MissedWithoutFaults => {
+            let text = "most requests fail even without faults; `stormglass run` says why";
+            (Tone::Bad, text.to_owned())
+        }
+        WeakestOutcome::Unfinished => (Tone::Warning, format!("so far, {text}")),
+        _ if is_over(minutes) => (Tone::Bad, text),
+        WeakestOutcome::NoneFound => (Tone::Good, text),
+        _ => (Tone::Warning, text),
+    }
+}
+
+/// All but the ranking: headings with their lines.
+pub(crate) fn sections(record: &Weakest) -> Vec<(&'static str, Vec<String>)> {
+    let mut sections = vec![
+        ("No weaknesses", others(record)),
+        ("How sure the total is", uncertainty(record)),
+        ("Assumed values", record.depends.iter().map(turn).collect()),
+    ];
+    sections.retain(|(_, lines)| !lines.is_empty());
+    sections
+}
+
+fn others(record: &Weakest) -> Vec<String> {
+    let thresholds = record.thresholds.iter();
+    let from = thresholds
+        .clone()
+        .filter_map(|it| Some(format!("{} x{}", it.name, it.factor?)));
+    let never = thresholds.filter(|it| it.factor.is_none());
+    let never = never.map(|it| format!("{} x{}", it.name, it.tried));
+    let tolerated = record.tolerated.iter();
+    let minutes = few_digits(tolerated.clone().map(|it| it.bad_minutes_per_year).sum());
+    let tolerated =
+        tolerated.map(|it| format!("{} ({})", it.name, few_digits(it.bad_minutes_per_year)));
+    let lines = [
+        ("hurt only from this size".to_owned(), listed(from, 8, ", ")),
+        (
+            "harmless even at this size".to_owned(),
+            listed(never, 4, ", "),
+        ),
+        (
+            format!(
+                "break no objective once callers have reacted, but cost {minutes} bad minutes a year"
+            ),
+            listed(tolerated, 3, ", "),
+        ),
+        (
+            "too close to call".to_owned(),
+            listed(record.unclear.iter().cloned(), 3, ", "),
+        ),
+    ];
+    let line = |(what, names): (String, Option<String>)| Some(format!("{what}: {}", names?));
+    lines.into_iter().filter_map(line).collect()
+}
+
+fn uncertainty(record: &Weakest) -> Vec<String> {
+    let range = |[low, high]: [f64; 2]| format!("{} to {}", few_digits(low), few_digits(high));
+    let coverage = record.coverage.iter().filter(|it| it.sets > 0).map(|it| {
+        let what = match it.faults {
+            1 => "single faults".to_owned(),
+            2 => "pairs".to_owned(),
+            faults => format!("sets of {faults}"),
+        };
+        if it.tried == it.sets {
+            format!("all {} {what}", count(it.sets))
+        } else {
+            format!("{} of {} {what}", count(it.tried), count(it.sets))
+        }
+    });
+    let is_partial = record
+        .coverage
+        .iter()
+        .any(|it| it.faults < 3 && it.tried < it.sets);
+    let assumed = record.rates.iter().filter(|rate| rate.assumed).count();
+    let advice = match assumed {
+        0 => "the model states them".to_owned(),
+        _ => format!(
+            "{assumed} of {} are assumed; state them under `failure_rates`",
+            record.rates.len()
+        ),
+    };
+    let uncertainty = &record.uncertainty;
+    vec![
+        format!(
+            "rates: {} bad minutes if faults are a third or three times as frequent; {advice}",
+            range(uncertainty.rates)
+        ),
+        format!(
+            "not run: about {} more if each such set stopped all requests; tried: {}{}",
+            few_digits(uncertainty.not_run),
+            listed(coverage, usize::MAX, ", ").unwrap_or_else(|| "nothing".to_owned()),
+            if is_partial {
+                "; more `effort` tries more"
+            } else {
+                ""
+            }
+        ),
+        format!("noise: {}", range(uncertainty.noise)),
+    ]
+}
+
+/// ``if `db.workers` is below 8 (tried 4): users surge x2 hurts, too``.
+fn turn(turn: &Turn) -> String {
+    let value = match (&turn.below, &turn.above) {
+        (Some(below), _) => format!("below {below} (tried {})", turn.at),
+        (_, Some(above)) => format!("above {above} (tried {})", turn.at),
+        _ => turn.at.clone(),
+    };
+    let names = |names: &[String]| listed(names.iter().cloned(), 3, ", ");
+    let changes = [
+        (turn.missed_without_faults).then(|| "the objectives are missed without faults".to_owned()),
+        names(&turn.adds).map(|names| format!("{names} would hurt, too")),
+        names(&turn.removes).map(|names| format!("{names} would not hurt")),
+        (turn.bad_minutes_per_year)
+            .map(|minutes| format!("{} bad minutes a year", few_digits(minutes))),
+    ];
+    let changes = Vec::from_iter(changes.into_iter().flatten());
+    format!("if `{}` is {value}: {}", turn.path, changes.join("; "))
+}
+
+/// Where a rate comes from.
+pub(crate) fn origin(rate: &Rate) -> String {
+    match &rate.source {
+        Some(source) => format!("assumed: {source}"),
+        None if rate.assumed => "assumed, without a source".to_owned(),
+        None => "the model".to_owned(),
+    }
+}
+
+/// `every 90 days for 30 min`.
+pub(crate) fn frequency(rate: &Rate) -> String {
+    format!("every {} for {}", period(rate.mtbf_s), seconds(rate.mttr_s))
+}
+
+pub(crate) fn facts(record: &Weakest) -> String {
+    format!(
+        "{} · judged for {}, from {} after a fault begins · (+N): with N mirror images · seed {}",
+        plural(record.runs.into(), "run"),
+        seconds(record.measured_s),
+        seconds(record.reaction_s),
+        record.seed
+    )
+}

@@ -1,0 +1,353 @@
+//! One thing that can go wrong, as plain data: its name, what it hits, and what it adds to a model.
+
+use super::rates::Rate;
+use crate::record::keywords::keywords;
+use crate::trials::quantity::significant;
+use clock::Duration;
+use model::{Model, Place, ServiceId, Step};
+use serde_json::{Value, json};
+
+keywords! {
+    /// A kind of fault in the catalogue.
+    #[non_exhaustive]
+    Kind {
+        /// Instances are down, and refuse connections.
+        Refusing = "refusing",
+        /// Instances are down, and do not answer.
+        Silent = "silent",
+        /// Work takes longer.
+        Slow = "slow",
+        /// Some requests fail.
+        Failing = "failing",
+        /// More requests come.
+        Surge = "surge",
+        /// A service is deployed without a change.
+        Restart = "restart",
+        /// A service is deployed with errors.
+        BadPush = "bad_push",
+        /// A fault, a deployment or a push that the model has.
+        Own = "own",
+    }
+}
+
+keywords! {
+    /// A kind of place that refuses, is silent, is slow or fails.
+    Scope {
+        /// One instance.
+        Instance = "instance",
+        /// All instances on a node.
+        Node = "node",
+        /// All instances in a zone.
+        Zone = "zone",
+        /// All instances of a service that another one uses.
+        Dependency = "dependency",
+    }
+}
+
+impl Kind {
+    const ALL: [Self; 8] = [
+        Self::Refusing,
+        Self::Silent,
+        Self::Slow,
+        Self::Failing,
+        Self::Surge,
+        Self::Restart,
+        Self::BadPush,
+        Self::Own,
+    ];
+}
+
+impl std::str::FromStr for Kind {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        one_of(&Self::ALL, Self::name, text)
+    }
+}
+
+impl std::str::FromStr for Scope {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let all = [Self::Instance, Self::Node, Self::Zone, Self::Dependency];
+        one_of(&all, Self::name, text)
+    }
+}
+
+fn one_of<T: Copy>(all: &[T], name: fn(T) -> &'static str, text: &str) -> Result<T, String> {
+    let names = Vec::from_iter(all.iter().map(|it| name(*it)));
+    let at = names.iter().position(|name| *name == text);
+    at.map(|at| all[at])
+        .ok_or_else(|| format!("expected one of `{}`", names.join("`, `")))
+}
+
+/// How a place fails.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) enum Way {
+    Refusing,
+    Silent,
+    /// By this factor.
+    Slow(f64),
+    /// For this share of requests.
+    Failing(f64),
+}
+
+/// How large a fault is.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) enum Size {
+    Factor(f64),
+    Ratio(f64),
+}
+
+impl Size {
+    /// On a logarithmic scale, on which 1 is this size and 0 is no fault: a factor of 1, or a thousandth of the ratio.
+    pub(crate) fn at(self, level: f64) -> Self {
+        match self {
+            Self::Factor(factor) => Self::Factor(significant(libm::pow(factor, level), 3)),
+            Self::Ratio(ratio) => Self::Ratio(significant(ratio * libm::pow(1e3, level - 1.0), 2)),
+        }
+    }
+
+    pub(crate) fn value(self) -> f64 {
+        let (Self::Factor(value) | Self::Ratio(value)) = self;
+        value
+    }
+
+    fn words(self) -> String {
+        match self {
+            Self::Factor(factor) => format!("x{factor}"),
+            Self::Ratio(ratio) => format!("{}%", significant(100.0 * ratio, 6)),
+        }
+    }
+}
+
+/// The lists of a model to which an entry can add.
+pub(crate) const FAULTS: &str = "faults";
+pub(crate) const DEPLOYMENTS: &str = "deployments";
+pub(crate) const PUSHES: &str = "config.pushes";
+
+/// An element of one of these lists, without its times.
+#[derive(Clone, Debug)]
+pub(super) struct Element {
+    pub(super) list: &'static str,
+    pub(super) keys: Value,
+    /// Where the entry's size stands in `keys`, as a JSON pointer.
+    pub(super) size_at: Option<&'static str>,
+    /// If what stands there is the time that a factor adds to this one.
+    pub(super) stretches: Option<Duration>,
+}
+
+impl Element {
+    pub(super) fn of(list: &'static str, keys: Value) -> Self {
+        Self {
+            list,
+            keys,
+            size_at: None,
+            stretches: None,
+        }
+    }
+
+    pub(super) fn sized(self, pointer: &'static str) -> Self {
+        let size_at = Some(pointer);
+        Self { size_at, ..self }
+    }
+}
+
+/// What a fault hits.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Hit {
+    Instance(ServiceId, u32),
+    Workload(usize),
+}
+
+/// One thing that can go wrong.
+#[derive(Clone, Debug)]
+pub(crate) struct Entry {
+    /// Without its size: `payment slow`.
+    pub(crate) name: String,
+    pub(crate) kind: Kind,
+    pub(crate) scope: Option<Scope>,
+    /// If it hits only one.
+    pub(crate) service: Option<ServiceId>,
+    pub(crate) size: Option<Size>,
+    /// What it does to all that it hits, without its size: the same word for the same effect.
+    pub(crate) effect: String,
+    /// In order; empty if that is not known.
+    pub(crate) hits: Vec<Hit>,
+    /// If it passes by itself, such as a pause or a restart: about how long it takes.
+    pub(crate) passes: Option<Duration>,
+    /// How often it happens; several if it has several causes.
+    pub(crate) rates: Vec<Rate>,
+    pub(super) elements: Vec<Element>,
+}
+
+impl Entry {
+    /// An entry that hits nothing known, and has no rate.
+    pub(super) fn new(name: String, kind: Kind, elements: Vec<Element>) -> Self {
+        Self {
+            effect: name.clone(),
+            name,
+            kind,
+            scope: None,
+            service: None,
+            size: None,
+            hits: Vec::new(),
+            passes: None,
+            rates: Vec::new(),
+            elements,
+        }
+    }
+
+    /// A place that fails in some way.
+    pub(crate) fn at(model: &Model, place: Place, way: Way) -> Self {
+        let label = place.label(model);
+        let (key, scope, service) = match place {
+            Place::Instance(service, _) => ("instance", Scope::Instance, Some(service)),
+            Place::Service(service) => ("service", Scope::Dependency, Some(service)),
+            Place::Node(..) => ("node", Scope::Node, None),
+            Place::Zone(_) | Place::Workload(_) => ("zone", Scope::Zone, None),
+        };
+        let name = label.rsplit(' ').next().unwrap_or_default();
+        let fault = |keys| Element::of(FAULTS, keys);
+        let (kind, size, element) = match way {
+            Way::Refusing => (Kind::Refusing, None, fault(json!({"crash": {key: name}}))),
+            Way::Silent => {
+                let keys = json!({"crash": {key: name, "mode": "blackhole"}});
+                (Kind::Silent, None, fault(keys))
+            }
+            Way::Slow(factor) => {
+                let stretches = service.and_then(|service| only_waits(model, service));
+                let element = if stretches.is_some() {
+                    let keys = json!({"latency": {"to": format!("{key}:{name}"), "add": 0}});
+                    fault(keys).sized("/latency/add")
+                } else {
+                    fault(json!({"slow": {key: name, "factor": 0}})).sized("/slow/factor")
+                };
+                let element = Element {
+                    stretches,
+                    ..element
+                };
+                (Kind::Slow, Some(Size::Factor(factor)), element)
+            }
+            Way::Failing(ratio) => {
+                let element = fault(json!({"errors": {key: name, "ratio": 0}}));
+                let size = Some(Size::Ratio(ratio));
+                (Kind::Failing, size, element.sized("/errors/ratio"))
+            }
+        };
+        Self {
+            scope: Some(scope),
+            service,
+            size,
+            effect: kind.name().to_owned(),
+            hits: instances(model, place),
+            ..Self::new(format!("{label} {}", kind.name()), kind, vec![element])
+        }
+    }
+
+    /// More requests of these workloads.
+    pub(crate) fn surge(model: &Model, workloads: &[usize], factor: f64) -> Self {
+        let name = |at: &usize| &model.workloads[*at].name;
+        let element = |at| {
+            let keys = json!({"surge": {"workload": name(at), "factor": 0}});
+            Element::of(FAULTS, keys).sized("/surge/factor")
+        };
+        let name = match workloads {
+            [one] => format!("{} surge", name(one)),
+            _ => "all workloads surge".to_owned(),
+        };
+        Self {
+            size: Some(Size::Factor(factor)),
+            effect: Kind::Surge.name().to_owned(),
+            hits: workloads.iter().copied().map(Hit::Workload).collect(),
+            ..Self::new(name, Kind::Surge, workloads.iter().map(element).collect())
+        }
+    }
+
+    /// `payment slow x2`.
+    pub(crate) fn label(&self) -> String {
+        match self.size {
+            Some(size) => format!("{} {}", self.name, size.words()),
+            None => self.name.clone(),
+        }
+    }
+
+    /// The same with its size at another [level](Size::at).
+    pub(crate) fn resized(&self, level: f64) -> Self {
+        let size = self.size.map(|size| size.at(level));
+        Self {
+            size,
+            ..self.clone()
+        }
+    }
+
+    /// What it adds to a list of a model, if it begins `at` a time and `lasts` so long, or to the end.
+    pub(crate) fn elements(&self, list: &str, at: Duration, lasts: Option<Duration>) -> Vec<Value> {
+        let timed = |element: &Element| {
+            let mut keys = element.keys.clone();
+            let slot = element.size_at.and_then(|at| keys.pointer_mut(at));
+            if let (Some(slot), Some(size)) = (slot, self.size) {
+                *slot = match (size, element.stretches) {
+                    (_, Some(time)) => {
+                        let added = time.mul_f64((size.value() - 1.0).max(0.0));
+                        added.to_string().into()
+                    }
+                    (Size::Factor(factor), None) if factor.fract() == 0.0 => (factor as u64).into(),
+                    (Size::Factor(factor), None) => factor.into(),
+                    (Size::Ratio(_), None) => size.words().into(),
+                };
+            }
+            keys["at"] = at.to_string().into();
+            if let (FAULTS, Some(lasts)) = (list, lasts) {
+                keys["for"] = lasts.to_string().into();
+            }
+            keys
+        };
+        let own = self.elements.iter().filter(|element| element.list == list);
+        own.map(timed).collect()
+    }
+
+    /// Whether it is made of faults, which have a length.
+    pub(crate) fn has_length(&self) -> bool {
+        self.elements.iter().all(|element| element.list == FAULTS)
+    }
+}
+
+/// The instances at a place, with those that an autoscaler may add.
+pub(super) fn instances(model: &Model, place: Place) -> Vec<Hit> {
+    let (zone, node) = match place {
+        Place::Instance(service, number) => return vec![Hit::Instance(service, number)],
+        Place::Service(service) => {
+            let numbers = 0..model.services[service].max_instances();
+            return numbers
+                .map(|number| Hit::Instance(service, number))
+                .collect();
+        }
+        Place::Workload(_) => return Vec::new(),
+        Place::Zone(zone) => (zone, None),
+        Place::Node(zone, node) => (zone, Some(node)),
+    };
+    let mut hits = Vec::new();
+    for (service, places) in model.places().into_iter().enumerate() {
+        for (number, place) in (0..).zip(places) {
+            if place.is_some_and(|(z, n)| z == zone && node.is_none_or(|node| node == n)) {
+                hits.push(Hit::Instance(service, number));
+            }
+        }
+    }
+    hits
+}
+
+/// The mean `wait` of a service without `compute`, on which `slow` would have no effect.
+fn only_waits(model: &Model, service: ServiceId) -> Option<Duration> {
+    let (mut waits, mut computes) = (Vec::new(), false);
+    for endpoint in &model.services[service].endpoints {
+        Step::walk(&endpoint.steps, &mut |step| match step {
+            Step::Wait(time) => waits.push(time.mean_ns()),
+            Step::Compute(_) => computes = true,
+            _ => {}
+        });
+    }
+    let mean = waits.iter().sum::<f64>() / waits.len() as f64;
+    (!computes && mean.is_finite()).then(|| Duration::from_nanos_f64(significant(mean, 3)))
+}

@@ -1,0 +1,239 @@
+//! What can go wrong in a model. An `Entry` is one such thing, `rates` say how often it happens, and a `Stage` is a
+//! short run in which entries are tried.
+//!
+//! A new kind of fault is a variant of `Kind`, a function here that lists its entries, and a row of defaults in `rates`.
+
+mod entry;
+mod own;
+mod rates;
+mod stage;
+mod yaml;
+
+pub(crate) use entry::{DEPLOYMENTS, Entry, FAULTS, Hit, PUSHES, Size, Way};
+pub use entry::{Kind, Scope};
+pub use rates::Rate;
+pub(crate) use rates::{SECTION, YEAR, manual_recovery};
+pub(crate) use stage::{Level, Stage};
+pub(crate) use yaml::yaml;
+
+use clock::Duration;
+use entry::{Element, instances};
+use model::{Discovery, Loaded, Model, Place, ServiceId, Source, Step};
+use rates::stated;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// The entries of the `wanted` kinds and scopes. Those that are the same, such as a zone and its only node, are one.
+pub(crate) fn catalogue(
+    loaded: &Loaded,
+    wanted: &dyn Fn(Kind, Option<Scope>) -> bool,
+) -> Vec<Entry> {
+    let implied = [places(loaded), surges(loaded), deployments(loaded)].concat();
+    let (mut entries, mut positions) = (Vec::<Entry>::new(), BTreeMap::new());
+    for entry in implied {
+        if !wanted(entry.kind, entry.scope) {
+            continue;
+        }
+        let at = *positions
+            .entry(identity(&loaded.model, &entry))
+            .or_insert(entries.len());
+        let Some(same) = entries.get_mut(at) else {
+            entries.push(entry);
+            continue;
+        };
+        // The default for a dependency is not about the only instance of a service, which has its own.
+        let is_alone = entry.scope == Some(Scope::Dependency);
+        let rates = entry.rates.into_iter();
+        (same.rates).extend(rates.filter(|rate| !(is_alone && rate.assumed)));
+    }
+    for (entry, recurs) in own::entries(loaded) {
+        match positions.get(&identity(&loaded.model, &entry)) {
+            Some(at) if recurs => {
+                let rates = &mut entries[*at].rates;
+                rates.retain(|rate| !rate.key.starts_with(SECTION));
+                rates.extend(entry.rates);
+            }
+            None if wanted(Kind::Own, None) => {
+                positions.insert(identity(&loaded.model, &entry), entries.len());
+                entries.push(entry);
+            }
+            _ => {}
+        }
+    }
+    entries
+}
+
+/// The same for entries that are the same.
+fn identity(model: &Model, entry: &Entry) -> (String, Option<Scope>, Vec<Hit>) {
+    let is_only_node = |hit: &Hit| {
+        let Hit::Instance(service, number) = *hit else {
+            return false;
+        };
+        let place = model.places()[service][number as usize];
+        place.is_some_and(|(zone, _)| model.zones[zone].nodes == Some(1))
+    };
+    let scope = match entry.scope {
+        Some(Scope::Dependency) if entry.hits.len() == 1 => Some(Scope::Instance),
+        Some(Scope::Node) if entry.hits.first().is_some_and(is_only_node) => Some(Scope::Zone),
+        other => other,
+    };
+    let effect = format!("{} {:?} {:?}", entry.effect, entry.size, entry.passes);
+    (effect, scope, entry.hits.clone())
+}
+
+/// The services that others use: all but those which only workloads call.
+pub(crate) fn dependencies(model: &Model) -> Vec<ServiceId> {
+    let mut is_used = vec![true; model.services.len()];
+    for workload in &model.workloads {
+        is_used[workload.target.service] = false;
+    }
+    for (caller, service) in model.services.iter().enumerate() {
+        for endpoint in &service.endpoints {
+            Step::walk(&endpoint.steps, &mut |step| match step {
+                Step::Call { target, .. } if target.service != caller => {
+                    is_used[target.service] = true;
+                }
+                _ => {}
+            });
+        }
+    }
+    (0..is_used.len()).filter(|at| is_used[*at]).collect()
+}
+
+fn inside(model: &Model) -> impl Iterator<Item = ServiceId> {
+    (0..model.services.len()).filter(|service| !model.is_external(*service))
+}
+
+/// Each place, in each way. A model without zones has no nodes but its instances.
+fn places(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
+    let mut groups: Vec<(Scope, Option<ServiceId>, Vec<Place>)> = Vec::new();
+    for service in inside(model) {
+        let numbers = 0..model.services[service].instances;
+        let places = numbers.map(|number| Place::Instance(service, number));
+        groups.push((Scope::Instance, Some(service), places.collect()));
+    }
+    let used = model.places().into_iter().flatten().flatten();
+    let mut nodes = Vec::from_iter(used.filter(|(zone, _)| model.zones[*zone].nodes.is_some()));
+    nodes.sort_unstable();
+    nodes.dedup();
+    let mut zones = Vec::from_iter(nodes.iter().map(|(zone, _)| Place::Zone(*zone)));
+    zones.dedup();
+    let nodes = nodes.iter().map(|(zone, node)| Place::Node(*zone, *node));
+    groups.extend([
+        (Scope::Zone, None, zones),
+        (Scope::Node, None, nodes.collect()),
+    ]);
+    for service in dependencies(model) {
+        groups.push((
+            Scope::Dependency,
+            Some(service),
+            vec![Place::Service(service)],
+        ));
+    }
+    let mut entries = Vec::new();
+    for (scope, service, places) in groups {
+        let service = service.map(|service| &*model.services[service].name);
+        for kind in [Kind::Refusing, Kind::Silent, Kind::Slow, Kind::Failing] {
+            let key = format!("{}.{}", scope.name(), kind.name());
+            let Some(stated) = stated(sources, service, &key) else {
+                continue;
+            };
+            let way = match kind {
+                Kind::Refusing => Way::Refusing,
+                Kind::Silent => Way::Silent,
+                Kind::Slow => Way::Slow(stated.factor),
+                _ => Way::Failing(stated.ratio),
+            };
+            entries.extend(places.iter().map(|place| Entry {
+                rates: vec![stated.rate.clone()],
+                ..Entry::at(model, *place, way)
+            }));
+        }
+    }
+    entries
+}
+
+/// Each workload, and all together.
+fn surges(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
+    let Some(stated) = stated(sources, None, Kind::Surge.name()) else {
+        return Vec::new();
+    };
+    let has_rate = |at: &usize| !matches!(model.workloads[*at].source, Source::Batch { .. });
+    let all = Vec::from_iter((0..model.workloads.len()).filter(has_rate));
+    let together = (all.len() > 1).then_some(&all[..]);
+    let surge = |workloads| Entry {
+        rates: vec![stated.rate.clone()],
+        ..Entry::surge(model, workloads, stated.factor)
+    };
+    together
+        .into_iter()
+        .chain(all.chunks(1))
+        .map(surge)
+        .collect()
+}
+
+/// A restart and a bad push of each service, with the strategy and the rollback of its deployments in the model.
+fn deployments(loaded: &Loaded) -> Vec<Entry> {
+    let Loaded { model, sources } = loaded;
+    let own = own::list(sources, DEPLOYMENTS);
+    let mut entries = Vec::new();
+    for service in inside(model) {
+        let name = &model.services[service].name;
+        let own_key = |key: &str| {
+            let mut own = own.iter().filter(|one| one["service"] == **name);
+            own.find_map(|one| one.get(key).cloned())
+        };
+        let strategy = own_key("strategy").unwrap_or_else(|| strategy(model, service));
+        let mut keys = json!({"service": name, "strategy": strategy});
+        let entry = |kind: Kind, element, rate| Entry {
+            service: Some(service),
+            effect: kind.name().to_owned(),
+            hits: instances(model, Place::Service(service)),
+            rates: vec![rate],
+            ..Entry::new(
+                format!("{name} {}", kind.name().replace('_', " ")),
+                kind,
+                vec![element],
+            )
+        };
+        if let Some(stated) = stated(sources, Some(name), Kind::Restart.name()) {
+            let element = Element::of(DEPLOYMENTS, keys.clone());
+            entries.push(Entry {
+                passes: Some(ROLLOUT),
+                ..entry(Kind::Restart, element, stated.rate)
+            });
+        }
+        if let Some(stated) = stated(sources, Some(name), Kind::BadPush.name()) {
+            // Without a rollback, the errors last until a person ends them.
+            let (element, passes) = if let Some(rollback) = own_key("rollback") {
+                (keys["rollback"], keys["change"]) = (rollback, json!({"errors": 0}));
+                let element = Element::of(DEPLOYMENTS, keys);
+                (element.sized("/change/errors"), Some(ROLLOUT))
+            } else {
+                let element = Element::of(FAULTS, json!({"errors": {"service": name, "ratio": 0}}));
+                (element.sized("/errors/ratio"), None)
+            };
+            entries.push(Entry {
+                size: Some(Size::Ratio(stated.ratio)),
+                passes,
+                ..entry(Kind::BadPush, element, stated.rate)
+            });
+        }
+    }
+    entries
+}
+
+/// About how long a deployment or a push takes.
+const ROLLOUT: Duration = Duration::from_secs(60);
+
+/// Kubernetes' default where that finds the instances and new ones can start beside them, else one at a time.
+fn strategy(model: &Model, at: ServiceId) -> Value {
+    let service = &model.services[at];
+    let is_fixed =
+        service.replication.is_some() || model.queues.iter().any(|queue| queue.broker == Some(at));
+    if matches!(service.discovery, Discovery::Kubernetes(_)) && !is_fixed {
+        json!({"rolling": {"max_surge": "25%"}})
+    } else {
+        json!({"rolling": {"batch": 1}})
+    }
+}

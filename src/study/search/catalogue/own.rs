@@ -1,0 +1,93 @@
+//! The faults, deployments and pushes that a model has, as entries of its catalogue.
+
+use super::ROLLOUT;
+use super::entry::{DEPLOYMENTS, Element, Entry, FAULTS, Kind, PUSHES, Way, instances};
+use super::rates::{Rate, is_assumed};
+use clock::Duration;
+use model::{CrashMode, Fault, FaultKind, Loaded, Model, Occurrence, Sources};
+use serde_json::Value;
+
+/// Each with whether it recurs, and so has a rate.
+pub(super) fn entries(Loaded { model, sources }: &Loaded) -> Vec<(Entry, bool)> {
+    let mut entries = Vec::new();
+    for (at, (fault, keys)) in model.faults.iter().zip(list(sources, FAULTS)).enumerate() {
+        let key = format!("{FAULTS}.{at}");
+        let rate = match &fault.when {
+            Occurrence::Once { .. } => None,
+            Occurrence::Renewal { mtbf, mttr } => {
+                let times = (mtbf.mean_ns() / 1e9, mttr.mean_ns() / 1e9);
+                let assumed =
+                    ["mtbf", "mttr"].map(|time| is_assumed(sources, &format!("{key}.{time}")));
+                Some(Rate::new(key.clone(), times, assumed.contains(&true)))
+            }
+        };
+        let recurs = rate.is_some();
+        let mut entry = of_fault(model, fault, keys);
+        entry.rates.push(rate.unwrap_or_else(|| Rate::guessed(key)));
+        entries.push((entry, recurs));
+    }
+    for path in [DEPLOYMENTS, PUSHES] {
+        for (at, keys) in list(sources, path).into_iter().enumerate() {
+            let key = format!("{path}.{at}");
+            let name = match (
+                keys["service"].as_str(),
+                keys.get("change"),
+                keys.get("set"),
+            ) {
+                (Some(service), Some(_), _) => format!("{service} deployment ({key})"),
+                (_, _, Some(_)) => format!("push ({key})"),
+                // Restarts are in the catalogue already, and going back is no fault.
+                _ => continue,
+            };
+            let mut entry = Entry::new(name, Kind::Own, vec![Element::of(path, keys)]);
+            (entry.passes, entry.rates) = (Some(ROLLOUT), vec![Rate::guessed(key)]);
+            entries.push((entry, false));
+        }
+    }
+    entries
+}
+
+/// The elements of a list of the model, without their times.
+pub(super) fn list(sources: &Sources, path: &str) -> Vec<Value> {
+    let Some(Value::Array(mut elements)) = sources.json(path) else {
+        return Vec::new();
+    };
+    for keys in elements.iter_mut().filter_map(Value::as_object_mut) {
+        keys.retain(|key, _| !["at", "for", "mtbf", "mttr"].contains(&key.as_str()));
+    }
+    elements
+}
+
+fn of_fault(model: &Model, fault: &Fault, keys: Value) -> Entry {
+    let other = || {
+        let elements = vec![Element::of(FAULTS, keys.clone())];
+        Entry::new(fault.kind.label(model), Kind::Own, elements)
+    };
+    match fault.kind {
+        FaultKind::Crash { place, mode } => match mode {
+            CrashMode::Refuse => Entry::at(model, place, Way::Refusing),
+            CrashMode::Blackhole => Entry::at(model, place, Way::Silent),
+        },
+        FaultKind::Slow { place, factor } if factor > 1.0 => {
+            Entry::at(model, place, Way::Slow(factor))
+        }
+        FaultKind::Errors { place, ratio } => Entry::at(model, place, Way::Failing(ratio)),
+        FaultKind::Surge { workload, factor } if factor > 1.0 => {
+            Entry::surge(model, &[workload], factor)
+        }
+        FaultKind::Pause { place } => {
+            let passes = match &fault.when {
+                Occurrence::Once { lasts, .. } => *lasts,
+                Occurrence::Renewal { mttr, .. } => Some(Duration::from_nanos_f64(mttr.mean_ns())),
+            };
+            let mut entry = other();
+            (entry.effect, entry.hits) = ("pause".to_owned(), instances(model, place));
+            entry.passes = passes.filter(|time| !time.is_zero() && *time <= ROLLOUT);
+            if let Some(time) = entry.passes {
+                entry.name += &format!(" for {time}");
+            }
+            entry
+        }
+        _ => other(),
+    }
+}

@@ -1,0 +1,156 @@
+//! Bad minutes a year: frequency × (onset + loss × duration + recovery), for faults that happen independently.
+
+use super::course::Course;
+use super::search::{Faults, Harm, Search};
+use crate::search::catalogue::{Entry, Rate, YEAR, manual_recovery};
+use model::Sources;
+use stats::Summary;
+use std::collections::BTreeSet;
+
+/// Faults that are there for a smaller share of the time hardly ever make two weaknesses overlap.
+const FREQUENT: f64 = 0.002;
+
+/// How often some faults are there at the same time.
+#[derive(Clone, Copy)]
+pub(super) struct Odds {
+    pub(super) per_year: f64,
+    /// Of all time.
+    pub(super) share: f64,
+}
+
+impl Odds {
+    /// If each happens `scale` times as often as its rates say. Two overlap λ₁λ₂(d₁ + d₂) times a year.
+    pub(super) fn of(entries: &[&Entry], scale: f64) -> Self {
+        let mut all = Self {
+            per_year: 0.0,
+            share: 1.0,
+        };
+        for entry in entries {
+            let per_year = scale * entry.rates.iter().map(Rate::per_year).sum::<f64>();
+            let share = match entry.passes {
+                Some(time) => per_year * time.as_secs_f64() / YEAR,
+                None => scale * entry.rates.iter().map(Rate::share).sum::<f64>(),
+            };
+            all.per_year = all.per_year * share.min(1.0) + per_year * all.share;
+            all.share *= share.min(1.0);
+        }
+        all
+    }
+}
+
+/// A mean with its 95 % interval.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Minutes {
+    pub(super) mean: f64,
+    pub(super) noise: [f64; 2],
+}
+
+/// Turns what a search has measured into bad minutes a year.
+pub(super) struct Ledger<'a> {
+    search: &'a Search<'a>,
+    entries: &'a [Entry],
+    weaknesses: BTreeSet<&'a Faults>,
+    /// The entries that are often there, with their shares of the time.
+    frequent: Vec<(usize, f64)>,
+    manual_recovery_s: f64,
+    scale: f64,
+}
+
+impl<'a> Ledger<'a> {
+    /// The `entries` are those of the search, or the same with other rates. `scale` multiplies all frequencies.
+    pub(super) fn new(
+        search: &'a Search<'a>,
+        entries: &'a [Entry],
+        sources: &Sources,
+        scale: f64,
+    ) -> Self {
+        let shares = entries.iter().map(|entry| Odds::of(&[entry], scale).share);
+        Self {
+            search,
+            entries,
+            weaknesses: search.minimal(Harm::Hurts).into_iter().flatten().collect(),
+            frequent: shares
+                .enumerate()
+                .filter(|(_, share)| *share >= FREQUENT)
+                .collect(),
+            manual_recovery_s: manual_recovery(sources).0,
+            scale,
+        }
+    }
+
+    pub(super) fn odds(&self, set: &[usize]) -> Odds {
+        Odds::of(
+            &Vec::from_iter(set.iter().map(|at| &self.entries[*at])),
+            self.scale,
+        )
+    }
+
+    fn courses(&self, set: &[usize]) -> &[Course] {
+        self.search
+            .finding(set)
+            .map_or(&[], |finding| &finding.courses)
+    }
+
+    /// Of several faults, only what they add to the cost of each.
+    pub(super) fn minutes(&self, set: &[usize]) -> Minutes {
+        let parts = set.iter().filter(|_| set.len() > 1);
+        let alone = Vec::from_iter(parts.map(|at| Course::mean(self.courses(&[*at]))));
+        let (odds, unshared) = (self.odds(set), self.unshared(set));
+        let lasts = set.iter().all(|at| self.entries[*at].passes.is_none());
+        let length = self.search.examiner.bench.stage.length().as_secs_f64();
+        let minutes = |course: &Course| {
+            let added = |of: fn(&Course) -> f64| of(course) - alone.iter().map(of).sum::<f64>();
+            let loss = if lasts { added(|it| it.loss) } else { 0.0 };
+            let once =
+                added(|it| it.bad_s) - loss * length + added(|it| it.left) * self.manual_recovery_s;
+            unshared * (odds.per_year * once + odds.share * YEAR * loss).clamp(0.0, YEAR) / 60.0
+        };
+        let all: Summary = self.courses(set).iter().map(minutes).collect();
+        let (mean, half) = (
+            all.mean().unwrap_or(0.0),
+            all.half_width(0.95).unwrap_or(0.0),
+        );
+        Minutes {
+            mean,
+            noise: [(mean - half).max(0.0), mean + half],
+        }
+    }
+
+    /// The share of a weakness's losses that count for it. While one more fault completes other weaknesses, all of them
+    /// share the loss.
+    fn unshared(&self, set: &[usize]) -> f64 {
+        let mut share = 1.0;
+        for (other, odds) in self
+            .frequent
+            .iter()
+            .filter(|(other, _)| !set.contains(other))
+        {
+            let parts = 0..1u32 << set.len();
+            let completed = parts.filter_map(|mask| {
+                let part = set.iter().enumerate().filter(|(at, _)| mask >> at & 1 == 1);
+                let mut with = Vec::from_iter(part.map(|(_, at)| *at).chain([*other]));
+                with.sort_unstable();
+                self.weaknesses
+                    .contains(&with)
+                    .then(|| Course::mean(self.courses(&with)).loss)
+            });
+            let losses = Vec::from_iter(completed);
+            let (count, loss) = (
+                losses.len() as f64,
+                losses.iter().copied().fold(0.0, f64::max),
+            );
+            share *= 1.0 - odds * loss * count / (count + 1.0);
+        }
+        share
+    }
+
+    /// Of all weaknesses, and of all other single faults.
+    pub(super) fn total(&self) -> Minutes {
+        let weaknesses = self.weaknesses.iter().map(|set| self.minutes(set));
+        let all = weaknesses.chain(self.search.tolerated().map(|at| self.minutes(&[at])));
+        all.fold(Minutes::default(), |sum, one| Minutes {
+            mean: sum.mean + one.mean,
+            noise: [0, 1].map(|end| sum.noise[end] + one.noise[end]),
+        })
+    }
+}

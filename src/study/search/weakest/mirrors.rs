@@ -1,0 +1,128 @@
+//! Tells which sets of faults are mirror images: they do the same to instances that only differ in their numbers.
+
+use crate::search::catalogue::{Entry, Hit, Kind};
+use model::{Discovery, Model, ServiceId, Sharing};
+use policy::config::BalancerConfig;
+use std::collections::BTreeMap;
+
+/// Zones count as alike if a message between them takes at most so many nanoseconds more, and is lost no more often.
+const NEAR: f64 = 2e6;
+const RELIABLE: f64 = 0.001;
+
+/// The same for mirror images.
+pub(super) type Shape = u64;
+
+/// The entries of a catalogue in numbers, from which shapes are quickly made.
+pub(super) struct Mirrors(Vec<Numbered>);
+
+struct Numbered {
+    effect: u64,
+    kind: Kind,
+    /// What it hits, each with the number that it shares with all that are like it.
+    hits: Vec<(u64, u64)>,
+}
+
+impl Mirrors {
+    pub(super) fn of(model: &Model, entries: &[Entry]) -> Self {
+        let (places, zones_differ) = (model.places(), zones_differ(model));
+        let alike = Vec::from_iter((0..model.services.len()).map(|at| are_alike(model, at)));
+        let mut effects = BTreeMap::new();
+        let numbers = |hit: &Hit| match *hit {
+            Hit::Workload(at) => (mix(0, at as u64), mix(0, at as u64)),
+            Hit::Instance(at, number) => {
+                let service = mix(1, at as u64);
+                let own = mix(service, number.into());
+                let zone = places[at][number as usize].filter(|_| zones_differ);
+                let zone = zone.map_or(0, |(zone, _)| zone as u64);
+                let runs_at_first = number < model.services[at].instances;
+                let shared = mix(mix(!service, zone), runs_at_first.into());
+                (own, if alike[at] { shared } else { own })
+            }
+        };
+        let numbered = |entry: &Entry| {
+            let effect = format!("{} {:?} {:?}", entry.effect, entry.size, entry.passes);
+            let next = mix(2, effects.len() as u64);
+            Numbered {
+                effect: *effects.entry(effect).or_insert(next),
+                kind: entry.kind,
+                hits: entry.hits.iter().map(numbers).collect(),
+            }
+        };
+        Self(entries.iter().map(numbered).collect())
+    }
+
+    /// A hash of what happens to each kind of instance, in which their order does not count.
+    pub(super) fn shape(&self, set: &[usize]) -> Shape {
+        let (mut shape, mut is_known, mut all) = (0u64, true, Vec::new());
+        for entry in set.iter().map(|at| &self.0[*at]) {
+            if entry.hits.is_empty() {
+                (shape, is_known) = (shape.wrapping_add(entry.effect), false);
+            }
+            for (own, shared) in &entry.hits {
+                all.push((*own, *shared, entry.kind, entry.effect));
+            }
+        }
+        all.sort_unstable();
+        all.dedup_by(|a, b| a == b && is_down(a.2));
+        for effects in all.chunk_by(|a, b| a.0 == b.0) {
+            let (own, shared, first, _) = effects[0];
+            let mut one = if is_known { shared } else { own };
+            for (.., kind, effect) in effects {
+                // An instance that is down is not slow as well.
+                if !(is_down(first) && matches!(kind, Kind::Slow | Kind::Failing)) {
+                    one = mix(one, *effect);
+                }
+            }
+            shape = shape.wrapping_add(one);
+        }
+        shape
+    }
+}
+
+/// These kinds come first in their order.
+fn is_down(kind: Kind) -> bool {
+    matches!(kind, Kind::Refusing | Kind::Silent)
+}
+
+/// The finalizer of SplitMix64.
+fn mix(a: u64, b: u64) -> u64 {
+    let mut x = a.wrapping_add(0x9e37_79b9_7f4a_7c15u64.wrapping_mul(b.wrapping_add(1)));
+    x = (x ^ (x >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    x = (x ^ (x >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+    x ^ (x >> 31)
+}
+
+fn zones_differ(model: &Model) -> bool {
+    let (within, between) = (&model.network.within_zone, &model.network.between_zones);
+    let mut services = model.services.iter();
+    between.latency.mean_ns() > within.latency.mean_ns() + NEAR
+        || between.loss > RELIABLE
+        || !model.network.links.is_empty()
+        || services.any(|it| {
+            it.priority.is_some() || matches!(it.balancer, BalancerConfig::ZoneAware { .. })
+        })
+}
+
+/// Whether no instance of a service has a role, a weight, keys or partitions of its own.
+fn are_alike(model: &Model, at: ServiceId) -> bool {
+    let service = &model.services[at];
+    let balancer = match &service.balancer {
+        BalancerConfig::ZoneAware { within, .. } => within,
+        other => other,
+    };
+    let has_partitions = model.queues.iter().any(|queue| {
+        let consumes = queue.consumers.iter().any(|target| target.service == at);
+        queue.broker == Some(at) || consumes && queue.sharing != Sharing::Competing
+    });
+    let mut discoveries = model.services.iter().map(|it| &it.discovery);
+    let is_registry =
+        discoveries.any(|it| matches!(it, Discovery::Lease(lease) if lease.registry == Some(at)));
+    let is_even = matches!(
+        balancer,
+        BalancerConfig::Random
+            | BalancerConfig::RoundRobin
+            | BalancerConfig::LeastRequests { .. }
+            | BalancerConfig::PeakEwma { .. }
+    );
+    is_even && service.replication.is_none() && !has_partitions && !is_registry
+}

@@ -1,0 +1,241 @@
+//! The smallest sets of faults that hurt, ranked by bad minutes a year.
+//!
+//! `search` decides which sets of the catalogue to try, and leaves out `mirrors`. The `bench` tests them against the
+//! model when it is `calm`, `course` measures what one incident costs, and `minutes` what a year does. `ranking` makes
+//! the record, with what `shrink` finds and with `scenarios`; `assumed` tries other assumed values.
+
+mod assumed;
+mod bench;
+mod calm;
+mod course;
+mod minutes;
+mod mirrors;
+mod ranking;
+mod record;
+mod scenarios;
+mod search;
+mod shrink;
+
+pub use crate::search::catalogue::{Kind, Rate, Scope};
+pub use record::{
+    Coverage, Part, Scenario, Threshold, Tolerated, Turn, Uncertainty, Weakest, WeakestOutcome,
+    Weakness,
+};
+
+use crate::StudyError;
+use crate::measure::objectives::objectives_of;
+use crate::search::advice::ModelFile;
+use crate::search::catalogue::{Entry, Level, Stage, YEAR, catalogue, manual_recovery};
+use crate::trials::progress::Progress;
+use crate::trials::run::Options;
+use bench::{Bench, Judged, Meter};
+use clock::Duration;
+use course::{Course, Scale};
+use mirrors::Mirrors;
+use model::{Loaded, Template};
+use ranking::Ranking;
+use search::{Examiner, Search};
+
+/// The settings of a search for the weakest points.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct WeakestPlan {
+    /// Only these kinds of faults; all if it is empty.
+    pub kinds: Vec<Kind>,
+    /// Only these kinds of places; all if it is empty. It does not affect faults without a place.
+    pub places: Vec<Scope>,
+    /// Only the faults with these [names](Part::name); all if it is empty.
+    pub names: Vec<String>,
+    /// The largest number of faults in a set.
+    pub max_faults: u32,
+    /// Multiplies the budgets of events.
+    pub effort: f64,
+    /// Replaces the seed of the model.
+    pub seed: Option<u64>,
+    /// Neither explains nor shrinks, and looks for no thresholds and at no assumptions.
+    pub rank_only: bool,
+    /// Does not try other values than the assumed ones.
+    pub as_assumed: bool,
+}
+
+impl Default for WeakestPlan {
+    fn default() -> Self {
+        Self {
+            kinds: Vec::new(),
+            places: Vec::new(),
+            names: Vec::new(),
+            max_faults: 3,
+            effort: 1.0,
+            seed: None,
+            rank_only: false,
+            as_assumed: false,
+        }
+    }
+}
+
+impl WeakestPlan {
+    fn catalogue(&self, loaded: &Loaded) -> Vec<Entry> {
+        let mut entries = catalogue(loaded, &|kind, scope| {
+            (self.kinds.is_empty() || self.kinds.contains(&kind))
+                && scope.is_none_or(|scope| self.places.is_empty() || self.places.contains(&scope))
+        });
+        entries.retain(|entry| self.names.is_empty() || self.names.contains(&entry.label()));
+        entries
+    }
+}
+
+/// Searches the model that a template has `loaded` with the sets of `file`.
+///
+/// The record is the same for any number of threads. If `progress` requests a stop, it has what was found so far.
+///
+/// # Errors
+/// [`StudyError::Stopped`] when it was stopped before the model was run without faults; [`StudyError::NoObjective`];
+/// [`StudyError::NoFaults`] if there is nothing to try.
+pub fn weakest(
+    template: &Template,
+    loaded: &Loaded,
+    file: ModelFile<'_>,
+    plan: &WeakestPlan,
+    progress: &Progress,
+) -> Result<Weakest, StudyError> {
+    let (model, entries) = (&loaded.model, plan.catalogue(loaded));
+    if objectives_of(model).is_empty() {
+        return Err(StudyError::NoObjective);
+    }
+    if entries.is_empty() {
+        let why = "the model has none of the chosen kinds at the chosen places, or `failure_rates` has turned them off";
+        return Err(StudyError::NoFaults {
+            why: why.to_owned(),
+        });
+    }
+    let (meter, before) = (Meter::default(), progress.finished());
+    let mut bench = Bench {
+        template,
+        sets: file.sets.to_vec(),
+        stage: Stage::of(loaded, Level::Peak),
+        options: Options::seeded(plan.seed),
+        progress,
+        meter: &meter,
+        effort: plan.effort,
+        usual_events: 0,
+    };
+    progress.reserve(bench.stage.end.saturating_mul(entries.len() as u64));
+    let mut warnings = Vec::new();
+    let calm = calm::settle(&mut bench, loaded, &mut warnings)?;
+    let mut record = blank(&bench, loaded, &entries, warnings);
+    if let Some(calm) = calm {
+        let mirrors = Mirrors::of(model, &entries);
+        let examiner = examiner(bench, entries, loaded, &calm)?;
+        record.budget_minutes_per_year = examiner.scale.allowed.map(|share| share * YEAR / 60.0);
+        match fill(
+            &mut record,
+            Search::new(examiner, mirrors),
+            loaded,
+            file,
+            plan,
+        ) {
+            Err(StudyError::Stopped) => {
+                record.outcome = WeakestOutcome::Unfinished;
+                record.warnings.push("stopped by the user".to_owned());
+            }
+            other => other?,
+        }
+    }
+    progress.reserve_at_most(Duration::ZERO);
+    record.runs = progress.finished() - before;
+    record.violations = meter.violations.into_inner();
+    Ok(record)
+}
+
+fn examiner<'a>(
+    bench: Bench<'a>,
+    entries: Vec<Entry>,
+    loaded: &Loaded,
+    calm: &Judged,
+) -> Result<Examiner<'a>, StudyError> {
+    let mut scale = Scale::of(&loaded.model, &calm.issued);
+    scale.usual = Course::mean(&scale.watch(&bench, &[], bench.stage.length(), 0..3)?).loss;
+    Ok(Examiner {
+        calm: bench.screen(&[], 1)?.unwrap_or_else(|| calm.clone()),
+        bench,
+        entries,
+        scale,
+    })
+}
+
+/// After an error, the record has what was found until then.
+fn fill(
+    record: &mut Weakest,
+    mut search: Search<'_>,
+    loaded: &Loaded,
+    file: ModelFile<'_>,
+    plan: &WeakestPlan,
+) -> Result<(), StudyError> {
+    let searched = search.run(plan.max_faults as usize);
+    let search = &search;
+    let ranking = Ranking {
+        search,
+        loaded,
+        file,
+    };
+    let sets = ranking.rank(record);
+    record.outcome = if sets.is_empty() {
+        WeakestOutcome::NoneFound
+    } else {
+        WeakestOutcome::Found
+    };
+    searched?;
+    if plan.rank_only {
+        return Ok(());
+    }
+    ranking.deepen(record, &sets)?;
+    ranking.thresholds(record)?;
+    assumed::turns(
+        search,
+        loaded,
+        plan,
+        (&mut record.depends, &mut record.warnings),
+    )
+}
+
+/// The record before any fault was tried.
+fn blank(bench: &Bench<'_>, loaded: &Loaded, entries: &[Entry], warnings: Vec<String>) -> Weakest {
+    let mut rates: Vec<Rate> = Vec::new();
+    for rate in entries.iter().flat_map(|entry| &entry.rates) {
+        if !rates.contains(rate) {
+            rates.push(rate.clone());
+        }
+    }
+    let (manual_recovery_s, manual_recovery_assumed) = manual_recovery(&loaded.sources);
+    let stage = &bench.stage;
+    Weakest {
+        outcome: WeakestOutcome::MissedWithoutFaults,
+        model: loaded.model.name.clone(),
+        weaknesses: Vec::new(),
+        bad_minutes_per_year: 0.0,
+        budget_minutes_per_year: None,
+        uncertainty: Uncertainty::default(),
+        tolerated: Vec::new(),
+        unclear: Vec::new(),
+        thresholds: Vec::new(),
+        coverage: Vec::new(),
+        rates,
+        manual_recovery_s,
+        manual_recovery_assumed,
+        depends: Vec::new(),
+        scenarios: None,
+        patch: None,
+        reaction_s: stage.settled.saturating_sub(stage.onset).as_secs_f64(),
+        measured_s: stage.measured().as_secs_f64(),
+        awaited_s: stage.awaited.as_secs_f64(),
+        seed: bench.options.seed_for(&loaded.model),
+        runs: 0,
+        warnings,
+        violations: 0,
+    }
+}
+
+/// `db slow x2 + users surge x2`.
+fn name<'e>(entries: impl IntoIterator<Item = &'e Entry>) -> String {
+    Vec::from_iter(entries.into_iter().map(Entry::label)).join(" + ")
+}

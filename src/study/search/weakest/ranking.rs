@@ -1,0 +1,294 @@
+//! Turns the findings of a search into ranked weaknesses, and explains and shrinks the worst of them.
+
+use super::course::Course;
+use super::minutes::Ledger;
+use super::scenarios::{self, scenario, shown};
+use super::search::{Faults, Harm, Search};
+use super::{Part, Tolerated, Uncertainty, Weakest, Weakness, name};
+use crate::StudyError;
+use crate::measure::explain::explain;
+use crate::measure::objectives::Verdict;
+use crate::search::advice::ModelFile;
+use crate::search::catalogue::{DEPLOYMENTS, FAULTS, Kind, PUSHES, Size, YEAR};
+use crate::trials::run::{Options, run};
+use model::Loaded;
+use std::collections::BTreeMap;
+
+/// The events for explanations, for shrinking, and for thresholds.
+const EXPLAINING: f64 = 20e6;
+const SHRINKING: f64 = 25e6;
+const THRESHOLDS: f64 = 40e6;
+/// A result lists no more weaknesses.
+const MAX_LISTED: usize = 1000;
+/// The rates may be off by this factor.
+const RATES_OFF: f64 = 3.0;
+
+pub(super) struct Ranking<'a> {
+    pub(super) search: &'a Search<'a>,
+    pub(super) loaded: &'a Loaded,
+    pub(super) file: ModelFile<'a>,
+}
+
+impl<'a> Ranking<'a> {
+    fn ledger(&self, scale: f64) -> Ledger<'a> {
+        Ledger::new(
+            self.search,
+            &self.search.examiner.entries,
+            &self.loaded.sources,
+            scale,
+        )
+    }
+
+    /// Fills in all that needs no further run. Returns the sets of the weaknesses, in their order.
+    pub(super) fn rank(&self, record: &mut Weakest) -> Vec<&'a Faults> {
+        let (search, ledger) = (self.search, self.ledger(1.0));
+        let name = |set: &[usize]| name(search.examiner.entries(set));
+        let mut ranked = Vec::new();
+        for (number, group) in search.minimal(Harm::Hurts).into_iter().enumerate() {
+            let figures = |set: &'a Faults| {
+                (
+                    ledger.minutes(set).mean,
+                    ledger.odds(set).share,
+                    number,
+                    set,
+                )
+            };
+            ranked.extend(group.into_iter().map(figures));
+        }
+        ranked.sort_by(|a, b| b.0.total_cmp(&a.0).then(b.1.total_cmp(&a.1)));
+        if ranked.len() > MAX_LISTED {
+            let more = ranked.len() - MAX_LISTED;
+            record.warnings.push(format!(
+                "{more} further weaknesses count in the total, and are not listed"
+            ));
+            ranked.truncate(MAX_LISTED);
+        }
+        let mut firsts = BTreeMap::new();
+        for (rank, (.., group, set)) in ranked.iter().enumerate() {
+            let first = *firsts.entry(group).or_insert(set);
+            let like = (first != set).then(|| name(first));
+            let budget = record
+                .budget_minutes_per_year
+                .filter(|budget| *budget > 0.0);
+            record
+                .weaknesses
+                .extend(self.weakness(&ledger, (set, rank + 1), like, budget));
+        }
+        let total = ledger.total();
+        record.bad_minutes_per_year = total.mean;
+        record.uncertainty = Uncertainty {
+            noise: total.noise,
+            not_run: search.not_run.min(1.0) * YEAR / 60.0,
+            rates: [1.0 / RATES_OFF, RATES_OFF].map(|scale| self.ledger(scale).total().mean),
+        };
+        let tolerated = search.tolerated().map(|at| Tolerated {
+            name: name(&[at]),
+            bad_minutes_per_year: ledger.minutes(&[at]).mean,
+        });
+        record.tolerated = tolerated
+            .filter(|it| it.bad_minutes_per_year > 0.0)
+            .collect();
+        (record.tolerated)
+            .sort_by(|a, b| b.bad_minutes_per_year.total_cmp(&a.bad_minutes_per_year));
+        record.unclear = search
+            .minimal(Harm::Unclear)
+            .iter()
+            .map(|group| name(group[0]))
+            .collect();
+        record.coverage.clone_from(&search.coverage);
+        let all = Vec::from_iter(
+            record
+                .weaknesses
+                .iter()
+                .filter_map(|it| it.scenario.as_ref()),
+        );
+        let known = self.loaded.sources.json("scenarios").unwrap_or_default();
+        record.patch = scenarios::patch(self.file, &|name| known.get(name).is_some(), &all);
+        record.scenarios = (!all.is_empty()).then(|| scenarios::section(&all));
+        ranked.into_iter().map(|(.., set)| set).collect()
+    }
+
+    fn weakness(
+        &self,
+        ledger: &Ledger<'_>,
+        (set, rank): (&Faults, usize),
+        like: Option<String>,
+        budget: Option<f64>,
+    ) -> Option<Weakness> {
+        let (examiner, finding) = (&self.search.examiner, self.search.finding(set)?);
+        let (bench, entries, judged) = (
+            &examiner.bench,
+            examiner.entries(set),
+            finding.judged.as_ref()?,
+        );
+        let (minutes, per_year) = (ledger.minutes(set), ledger.odds(set).per_year);
+        let (course, is_stuck) = (
+            Course::mean(&finding.courses),
+            Course::is_stuck(&finding.courses),
+        );
+        let mut missed = Vec::from_iter(
+            judged
+                .each
+                .iter()
+                .filter(|(_, one)| one.verdict == Verdict::Missed),
+        );
+        // Where requests fail, the latency of the others is beside the point.
+        missed.sort_by(|(a, one), (b, other)| {
+            let by_kind = other.objective.is_least().cmp(&one.objective.is_least());
+            by_kind.then(a.total_cmp(b))
+        });
+        let parts = entries.iter().map(|entry| Part {
+            name: entry.label(),
+            kind: entry.kind,
+            place: entry.scope,
+            service: entry
+                .service
+                .map(|at| self.loaded.model.services[at].name.clone()),
+        });
+        let name = name(entries.iter().copied());
+        let scenario = like.is_none().then(|| {
+            let shown = shown(bench, &entries, is_stuck);
+            scenario(bench, self.file, (&name, rank), shown, judged.replications)
+        });
+        let length = missed.is_empty().then(|| bench.stage.length());
+        let elements = |list| bench.stage.elements(&entries, list, length);
+        let budget_share = budget.map(|budget| minutes.mean / budget);
+        Some(Weakness {
+            name,
+            parts: parts.collect(),
+            faults: elements(FAULTS),
+            deployments: elements(DEPLOYMENTS),
+            pushes: elements(PUSHES),
+            bad_minutes_per_year: minutes.mean,
+            noise: minutes.noise,
+            budget_share,
+            times_per_year: per_year,
+            times_per_year_for_budget: budget_share
+                .filter(|share| *share > 0.0)
+                .map(|share| per_year / share),
+            assumed: entries
+                .iter()
+                .flat_map(|entry| &entry.rates)
+                .any(|rate| rate.assumed),
+            loss: course.loss,
+            recovery_s: (!is_stuck).then_some(course.recovery_s),
+            objectives: missed.into_iter().map(|(_, one)| one.clone()).collect(),
+            replications: judged.replications,
+            smallest: None,
+            shortest_s: None,
+            why: Vec::new(),
+            bottleneck: judged.bottleneck.clone(),
+            like,
+            scenario,
+        })
+    }
+
+    /// Explains and shrinks the weaknesses that were run, which have these `sets`, as far as the budgets go.
+    pub(super) fn deepen(&self, record: &mut Weakest, sets: &[&Faults]) -> Result<(), StudyError> {
+        let (examiner, all) = (&self.search.examiner, &record.weaknesses);
+        let position = |first: &Weakness| all.iter().position(|it| it.name == first.name);
+        let order = Vec::from_iter(
+            record
+                .groups()
+                .iter()
+                .filter_map(|group| position(group[0])),
+        );
+        let (bench, mut whys, mut shrunk) = (&examiner.bench, BTreeMap::new(), BTreeMap::new());
+        let why = |at: &usize| self.why(sets[*at], all[*at].objectives.is_empty());
+        let shrink = |at: &usize| {
+            let (weakness, entries) = (&all[*at], examiner.entries(sets[*at]));
+            let smallest = (!weakness.objectives.is_empty()).then(|| examiner.smallest(&entries));
+            let shortest = weakness
+                .recovery_s
+                .is_none()
+                .then(|| examiner.shortest(&entries));
+            Ok((
+                smallest.transpose()?.flatten(),
+                shortest.transpose()?.flatten(),
+            ))
+        };
+        let outcome = (bench.within((EXPLAINING, 1), &mut whys, &order, why))
+            .and_then(|()| bench.within((SHRINKING, 8), &mut shrunk, &order, shrink));
+        if whys.len().min(shrunk.len()) < order.len() {
+            let (explained, shrunk, all) = (whys.len(), shrunk.len(), order.len());
+            record.warnings.push(format!(
+                "of {all} different weaknesses, the first {explained} were explained and the first {shrunk} shrunk"
+            ));
+        }
+        for (at, why) in whys {
+            record.weaknesses[at].why = why;
+        }
+        for (at, (smallest, shortest_s)) in shrunk {
+            let weakness = &mut record.weaknesses[at];
+            (weakness.smallest, weakness.shortest_s) = (smallest, shortest_s);
+        }
+        outcome
+    }
+
+    fn why(&self, set: &[usize], only_afterwards: bool) -> Result<Vec<String>, StudyError> {
+        let examiner = &self.search.examiner;
+        let bench = &examiner.bench;
+        let Some(model) = bench.model(&shown(bench, &examiner.entries(set), only_afterwards))
+        else {
+            return Ok(Vec::new());
+        };
+        let options = Options {
+            replications: Some(1),
+            ..bench.options
+        };
+        let record = run(&model, &options, bench.progress)?;
+        if bench.progress.is_stopped() {
+            return Err(StudyError::Stopped);
+        }
+        bench
+            .meter
+            .add(record.events, record.violations.len() as u64);
+        let found = explain(&record);
+        let bursts = found
+            .bursts
+            .iter()
+            .filter(|burst| burst.to_s > found.warmup_s);
+        if let Some(burst) = bursts.max_by_key(|burst| burst.failed) {
+            return Ok(burst.path.iter().map(|step| step.words.clone()).collect());
+        }
+        let degraded = found.degraded.and_then(|it| it.roots.into_iter().next());
+        let degraded = degraded.map(|root| vec![root.label, "answers are degraded".to_owned()]);
+        let finding = found.findings.into_iter().next().map(|it| vec![it.words]);
+        Ok(finding.or(degraded).unwrap_or_default())
+    }
+
+    /// Finds the factors from which harmless surges hurt, and harmless slowness of a whole service.
+    pub(super) fn thresholds(&self, record: &mut Weakest) -> Result<(), StudyError> {
+        let (examiner, services) = (&self.search.examiner, &self.loaded.model.services);
+        let has_threshold = |at: &usize| {
+            let entry = &examiner.entries[*at];
+            let is_whole = |at: usize| services[at].max_instances() as usize == entry.hits.len();
+            matches!(entry.size, Some(Size::Factor(_)))
+                && (entry.kind == Kind::Surge || entry.service.is_some_and(is_whole))
+        };
+        let mut wanted = Vec::from_iter(self.search.tolerated().filter(has_threshold));
+        // The surge of all workloads comes first, those of single ones last.
+        wanted.sort_by_key(|at| {
+            let entry = &examiner.entries[*at];
+            (entry.kind == Kind::Surge)
+                .then_some(entry.hits.len())
+                .map_or(1, |hit| if hit > 1 { 0 } else { 2 })
+        });
+        let (mut found, work) = (BTreeMap::new(), |at: &usize| {
+            examiner.threshold(&examiner.entries[*at])
+        });
+        let outcome = (examiner.bench).within((THRESHOLDS, 12), &mut found, &wanted, work);
+        if found.len() < wanted.len() {
+            let (untried, all) = (wanted.len() - found.len(), wanted.len());
+            record
+                .warnings
+                .push(format!("{untried} of {all} thresholds were not searched"));
+        }
+        record.thresholds = found.into_values().collect();
+        let factor = |it: &super::Threshold| it.factor.unwrap_or(f64::MAX);
+        record
+            .thresholds
+            .sort_by(|a, b| factor(a).total_cmp(&factor(b)));
+        outcome
+    }
+}

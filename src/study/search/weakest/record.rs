@@ -1,0 +1,242 @@
+//! What a search for the weakest points has found.
+
+use crate::measure::objectives::ObjectiveVerdict;
+use crate::record::keywords::keywords;
+use crate::search::capacity::Bottleneck;
+use crate::search::catalogue::{Kind, Rate, Scope};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+keywords! {
+    /// Whether faults were found that hurt.
+    #[non_exhaustive]
+    WeakestOutcome {
+        /// At least one set does.
+        Found = "found",
+        /// None of the sets that were tried does.
+        NoneFound = "none_found",
+        /// Most requests fail even without faults, so none was tried.
+        MissedWithoutFaults = "missed_without_faults",
+        /// The search was stopped; the result has what was found so far.
+        Unfinished = "unfinished",
+    }
+}
+
+/// The smallest sets of faults that hurt. A bad minute is a minute in which all requests fail or are too slow, or two
+/// in which half of them do.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Weakest {
+    /// Whether there are any.
+    pub outcome: WeakestOutcome,
+    /// The model's name.
+    pub model: String,
+    /// The sets, the one with most bad minutes first.
+    pub weaknesses: Vec<Weakness>,
+    /// Of all weaknesses and all tolerated faults.
+    pub bad_minutes_per_year: f64,
+    /// The bad minutes that the objectives allow; null without an objective for availability or latency.
+    pub budget_minutes_per_year: Option<f64>,
+    /// How far off the total may be.
+    pub uncertainty: Uncertainty,
+    /// Single faults that cost requests, as until callers notice them, but after that break no objective.
+    pub tolerated: Vec<Tolerated>,
+    /// Sets that miss an objective on average, but not with 95 % confidence.
+    pub unclear: Vec<String>,
+    /// The sizes from which surges and slow services hurt that are harmless in the catalogue.
+    pub thresholds: Vec<Threshold>,
+    /// By the number of faults in a set: what was tried.
+    pub coverage: Vec<Coverage>,
+    /// The rates of the faults in the catalogue.
+    pub rates: Vec<Rate>,
+    /// The seconds that are charged for a failure that outlives its fault.
+    pub manual_recovery_s: f64,
+    /// Whether they are assumed.
+    pub manual_recovery_assumed: bool,
+    /// The assumed values on which the result depends.
+    pub depends: Vec<Turn>,
+    /// The scenarios of all weaknesses, as the section `scenarios` of a model; absent without any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scenarios: Option<String>,
+    /// A unified diff that adds them to the model file; absent if it cannot be edited in place.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub patch: Option<String>,
+    /// The seconds that callers and autoscalers get to react to a fault.
+    pub reaction_s: f64,
+    /// The seconds after that in which the objectives are judged.
+    pub measured_s: f64,
+    /// The seconds for which recovery is awaited.
+    pub awaited_s: f64,
+    /// The random seed.
+    pub seed: u64,
+    /// The number of replications in all.
+    pub runs: u32,
+    /// What else readers should know.
+    pub warnings: Vec<String>,
+    /// Broken invariants of the simulation.
+    pub violations: u64,
+}
+
+impl Weakest {
+    /// Each weakness with its mirror images, the group with most bad minutes first.
+    pub fn groups(&self) -> Vec<Vec<&Weakness>> {
+        let mut groups: Vec<Vec<&Weakness>> = Vec::new();
+        for weakness in &self.weaknesses {
+            let is_like =
+                |group: &&mut Vec<&Weakness>| weakness.like.as_ref() == Some(&group[0].name);
+            match groups.iter_mut().find(is_like) {
+                Some(group) => group.push(weakness),
+                None => groups.push(vec![weakness]),
+            }
+        }
+        let minutes =
+            |group: &[&Weakness]| group.iter().map(|it| it.bad_minutes_per_year).sum::<f64>();
+        groups.sort_by(|a, b| minutes(b).total_cmp(&minutes(a)));
+        groups
+    }
+}
+
+/// Faults that break an objective together, or leave a failure that outlives them. No smaller set of them does.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Weakness {
+    /// The names of its parts, joined by ` + `.
+    pub name: String,
+    /// The entries of the catalogue.
+    pub parts: Vec<Part>,
+    /// As in a model.
+    pub faults: Vec<Value>,
+    /// As in a model: restarts, and bad pushes with a rollback.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deployments: Vec<Value>,
+    /// As `config.pushes` in a model.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pushes: Vec<Value>,
+    /// For several faults: beyond what each costs alone.
+    pub bad_minutes_per_year: f64,
+    /// Their 95 % interval over replications.
+    pub noise: [f64; 2],
+    /// The share of the error budget that they use.
+    pub budget_share: Option<f64>,
+    /// How often all its faults are there at the same time.
+    pub times_per_year: f64,
+    /// How often that would use up the whole budget; null if it costs no bad minutes.
+    pub times_per_year_for_budget: Option<f64>,
+    /// Whether the rate of any part is assumed.
+    pub assumed: bool,
+    /// The share of requests that fail or are too slow while it lasts, beyond those without faults.
+    pub loss: f64,
+    /// Seconds from its end until requests are good again; null if they were still bad after `awaited_s`.
+    pub recovery_s: Option<f64>,
+    /// The objectives that it breaks, on replications that the search has not seen; the worst first.
+    pub objectives: Vec<ObjectiveVerdict>,
+    /// The number of those replications.
+    pub replications: u32,
+    /// The name with the smallest sizes that still hurt; null without sizes, and if it was not shrunk.
+    pub smallest: Option<String>,
+    /// If it does not recover: the shortest length in seconds after which it does not; null if it was not shrunk.
+    pub shortest_s: Option<f64>,
+    /// The way of most failures, from the cause to the user; empty if no request fails, or it was not explained.
+    pub why: Vec<String>,
+    /// What is closest to its limit.
+    pub bottleneck: Option<Bottleneck>,
+    /// The name of the weakness of which it is a mirror image. It was not run, and has the figures of that one.
+    pub like: Option<String>,
+    /// How to run it; null for a mirror image.
+    pub scenario: Option<Scenario>,
+}
+
+/// An entry of the catalogue.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Part {
+    /// Such as `payment-1 slow x2`.
+    pub name: String,
+    /// Its kind.
+    pub kind: Kind,
+    /// The kind of its place, if it has one.
+    pub place: Option<Scope>,
+    /// The service, if it hits only one.
+    pub service: Option<String>,
+}
+
+/// A run that shows a weakness.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Scenario {
+    /// Its name under `scenarios`.
+    pub name: String,
+    /// Its keys there, as YAML.
+    pub yaml: String,
+    /// The command that runs it with the model file as it is.
+    pub command: String,
+}
+
+/// Three reasons why the total may be off, in bad minutes a year.
+#[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Uncertainty {
+    /// The total if all 95 % intervals are at their low ends, and at their high ends.
+    pub noise: [f64; 2],
+    /// What the sets that were not run would add if each stopped all requests while it lasts.
+    pub not_run: f64,
+    /// The total if all faults happen a third as often, and three times as often.
+    pub rates: [f64; 2],
+}
+
+/// A single fault that is no weakness, and still costs requests.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Tolerated {
+    /// Its name.
+    pub name: String,
+    /// What it costs.
+    pub bad_minutes_per_year: f64,
+}
+
+/// The factor from which a fault hurts alone.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Threshold {
+    /// The fault, without its size.
+    pub name: String,
+    /// Null if it is harmless up to `tried`.
+    pub factor: Option<f64>,
+    /// The highest factor that was tried.
+    pub tried: f64,
+}
+
+/// What was tried of the sets of some size.
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Coverage {
+    /// The number of faults in each set.
+    pub faults: u32,
+    /// The number of such sets of which no part is known to hurt.
+    pub sets: u64,
+    /// Those that were run, or a mirror image of them.
+    pub tried: u64,
+}
+
+/// An assumed value with which the result would be another.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Turn {
+    /// The assumption.
+    pub path: String,
+    /// The end of its range, or the alternative, that was tried.
+    pub at: String,
+    /// The first of the changes happens below this value.
+    pub below: Option<String>,
+    /// Or above this one.
+    pub above: Option<String>,
+    /// Whether the objectives are missed there even without faults.
+    pub missed_without_faults: bool,
+    /// The sets that hurt only there.
+    pub adds: Vec<String>,
+    /// The weaknesses that are harmless there.
+    pub removes: Vec<String>,
+    /// For a rate: the total there.
+    pub bad_minutes_per_year: Option<f64>,
+}

@@ -1,0 +1,121 @@
+//! Weaknesses as scenarios: commands, YAML for a model, and a patch of its file.
+
+use super::Scenario;
+use super::bench::Bench;
+use crate::search::advice::ModelFile;
+use crate::search::catalogue::{Entry, FAULTS, yaml};
+use crate::search::shell::run_command;
+use model::{Set, Template};
+use policy::custom::Registry;
+use serde_json::Value;
+use similar::TextDiff;
+use std::path::Path;
+
+/// The letters of a name; a model allows 100.
+const MAX_NAME: usize = 90;
+const SECTION: &str = "scenarios:";
+
+/// The changes with which a run shows a weakness. If it does not recover, the faults end, and the run goes on.
+pub(super) fn shown(bench: &Bench<'_>, entries: &[&Entry], is_stuck: bool) -> Vec<Set> {
+    let stage = &bench.stage;
+    if is_stuck {
+        let duration = stage.end.saturating_add(stage.awaited);
+        stage.sets_for(entries, Some(stage.length()), duration)
+    } else {
+        stage.sets(entries)
+    }
+}
+
+/// `number` tells it from others whose names are cut to the same.
+pub(super) fn scenario(
+    bench: &Bench<'_>,
+    file: ModelFile<'_>,
+    (name, number): (&str, usize),
+    shown: Vec<Set>,
+    replications: u32,
+) -> Scenario {
+    let seed = bench
+        .options
+        .seed
+        .map(|seed| Set::new("run.seed", seed.to_string()));
+    let count = Set::new("run.replications", replications.to_string());
+    let asked = file
+        .sets
+        .iter()
+        .filter(|set| !set.path.starts_with("scenarios") && set.path != "name");
+    let mut sets: Vec<Set> = Vec::new();
+    for set in asked.cloned().chain(shown).chain(seed).chain([count]) {
+        sets.retain(|earlier| earlier.path != set.path);
+        sets.push(set);
+    }
+    let (mut values, mut faults) = (String::new(), String::new());
+    for Set { path, value } in &sets {
+        let is_added = path == FAULTS && value != "[]";
+        if is_added {
+            faults = format!("{FAULTS}: {value}\n");
+        }
+        // The faults of a scenario add to those of the model.
+        let value = if is_added { "[]" } else { value };
+        values += &format!(
+            "  {}: {}\n",
+            yaml(&path.as_str().into()),
+            value.replace('\n', "\n    ")
+        );
+    }
+    let mut short: String = name.chars().take(MAX_NAME).collect();
+    if short != name {
+        short += &format!(" {number}");
+    }
+    Scenario {
+        name: short,
+        yaml: format!("set:\n{values}{faults}"),
+        command: run_command(file.name, &sets, &[]),
+    }
+}
+
+/// The section `scenarios` with these.
+pub(super) fn section(scenarios: &[&Scenario]) -> String {
+    format!("{SECTION}\n{}", entries(scenarios, "  "))
+}
+
+fn entries(scenarios: &[&Scenario], indent: &str) -> String {
+    let mut text = String::new();
+    for scenario in scenarios {
+        text += &format!("{indent}{}:\n", yaml(&Value::from(&*scenario.name)));
+        for line in scenario.yaml.lines() {
+            text += &format!("{indent}  {line}\n");
+        }
+    }
+    text
+}
+
+/// A diff that adds those which the file does not have; `None` if that is none, or would not be valid YAML.
+pub(super) fn patch(
+    file: ModelFile<'_>,
+    has: &dyn Fn(&str) -> bool,
+    scenarios: &[&Scenario],
+) -> Option<String> {
+    let new = Vec::from_iter(scenarios.iter().copied().filter(|it| !has(&it.name)));
+    let mut lines = Vec::from_iter(file.text.split_inclusive('\n'));
+    let (at, added) = match lines.iter().position(|line| line.starts_with(SECTION)) {
+        Some(at) => {
+            let is_entry =
+                |line: &&&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
+            let first = lines[at + 1..].iter().find(is_entry)?;
+            let indent = &first[..first.len() - first.trim_start().len()];
+            (at + 1, entries(&new, indent))
+        }
+        None if file.text.ends_with('\n') => (lines.len(), section(&new)),
+        None => (lines.len(), format!("\n{}", section(&new))),
+    };
+    let added = if file.text.contains("\r\n") {
+        added.replace('\n', "\r\n")
+    } else {
+        added
+    };
+    lines.insert(at, &added);
+    let text = lines.concat();
+    Template::of_text(text.clone(), Path::new(file.name), &Registry::new()).ok()?;
+    let diff = TextDiff::from_lines(file.text, &text);
+    (!new.is_empty()).then(|| diff.unified_diff().header(file.name, file.name).to_string())
+}

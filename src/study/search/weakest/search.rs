@@ -1,0 +1,305 @@
+//! Tries single faults, then pairs of harmless ones, then larger sets; the likeliest first, and within a budget.
+//!
+//! Nothing is concluded from a larger or smaller fault, because faults can mask each other.
+
+use super::Coverage;
+use super::bench::{Bench, Judged};
+use super::course::{Course, Scale};
+use super::minutes::Odds;
+use super::mirrors::{Mirrors, Shape};
+use crate::StudyError;
+use crate::measure::objectives::Verdict;
+use crate::search::catalogue::Entry;
+use std::collections::BTreeMap;
+
+/// The events for single faults, for pairs, and for each larger size.
+const BUDGETS: [f64; 3] = [300e6, 120e6, 15e6];
+/// No more sets of one size are looked at.
+const MAX_SETS: f64 = 12_000.0;
+/// A set is confirmed if it leaves less than this of an objective, and this much less than is left without faults.
+const SUSPECT: (f64, f64) = (0.25, 0.1);
+/// With this margin, it misses so clearly that few replications are enough.
+const FAR_MISSED: f64 = -5.0;
+/// A part of a weakness that leaves less than this is confirmed to be harmless.
+const CLOSE: f64 = 0.6;
+
+/// Positions in the catalogue, rising.
+pub(super) type Faults = Vec<usize>;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Harm {
+    None,
+    Unclear,
+    Hurts,
+}
+
+/// What a set and its mirror images do.
+#[derive(Clone, Debug)]
+pub(super) struct Finding {
+    pub(super) harm: Harm,
+    /// `None` if these faults cannot happen together.
+    pub(super) judged: Option<Judged>,
+    is_confirmed: bool,
+    /// Of single faults, and of sets that hurt.
+    pub(super) courses: Vec<Course>,
+}
+
+/// Examines sets of faults.
+pub(super) struct Examiner<'a> {
+    pub(super) bench: Bench<'a>,
+    pub(super) entries: Vec<Entry>,
+    pub(super) scale: Scale,
+    /// The search's replication without faults.
+    pub(super) calm: Judged,
+}
+
+impl Examiner<'_> {
+    pub(super) fn entries(&self, set: &[usize]) -> Vec<&Entry> {
+        set.iter().map(|at| &self.entries[*at]).collect()
+    }
+
+    fn examine(&self, set: &[usize], must_confirm: bool) -> Result<Finding, StudyError> {
+        let (bench, entries) = (&self.bench, self.entries(set));
+        let mut judged = bench.screen(&entries, 1)?;
+        let mut margins = judged
+            .iter()
+            .flat_map(|it| it.each.iter().zip(&self.calm.each));
+        let is_suspect =
+            margins.any(|((own, _), (calm, _))| *own < SUSPECT.0.min(calm - SUSPECT.1));
+        let is_far = judged.as_ref().is_some_and(|it| it.margin() <= FAR_MISSED);
+        let is_confirmed = is_suspect || must_confirm;
+        let mut harm = Harm::None;
+        if is_confirmed {
+            judged = bench.confirm(&entries, if is_far { 1 } else { 2 })?;
+            harm = judged.as_ref().map_or(Harm::None, harm_of);
+        }
+        let watch =
+            |replications| (self.scale).watch(bench, &entries, bench.stage.length(), replications);
+        let mut courses = Vec::new();
+        if set.len() == 1 || harm == Harm::Hurts {
+            courses = watch(0..1)?;
+            if courses.iter().any(|it| it.bad_s > 0.0 || it.left > 0.0) {
+                courses.extend(watch(1..if is_far { 2 } else { 3 })?);
+            }
+            if Course::is_stuck(&courses) {
+                harm = Harm::Hurts;
+            }
+        }
+        Ok(Finding {
+            harm,
+            judged,
+            is_confirmed,
+            courses,
+        })
+    }
+}
+
+pub(super) fn harm_of(confirmed: &Judged) -> Harm {
+    match confirmed.verdict {
+        Verdict::Missed => Harm::Hurts,
+        _ if confirmed.margin() < 0.0 => Harm::Unclear,
+        _ => Harm::None,
+    }
+}
+
+/// The state of a search.
+pub(super) struct Search<'a> {
+    pub(super) examiner: Examiner<'a>,
+    mirrors: Mirrors,
+    findings: BTreeMap<Shape, Finding>,
+    /// All that were looked at, also those for which the budget did not last.
+    sets: BTreeMap<Faults, Shape>,
+    pub(super) coverage: Vec<Coverage>,
+    /// The share of time in which a set is there that was not run.
+    pub(super) not_run: f64,
+}
+
+impl<'a> Search<'a> {
+    pub(super) fn new(examiner: Examiner<'a>, mirrors: Mirrors) -> Self {
+        Self {
+            examiner,
+            mirrors,
+            findings: BTreeMap::new(),
+            sets: BTreeMap::new(),
+            coverage: Vec::new(),
+            not_run: 0.0,
+        }
+    }
+
+    /// After an error, it has what was found until then.
+    pub(super) fn run(&mut self, max_faults: usize) -> Result<(), StudyError> {
+        let entries = &self.examiner.entries;
+        let shares = Vec::from_iter(entries.iter().map(|entry| Odds::of(&[entry], 1.0).share));
+        let mut parts = Vec::from_iter(0..entries.len());
+        parts.sort_by(|a, b| shares[*b].total_cmp(&shares[*a]));
+        let (mut outcome, mut is_complete) = (Ok(()), true);
+        for size in 1..=max_faults + 1 {
+            let is_wanted = size <= max_faults && outcome.is_ok() && (is_complete || size == 2);
+            let pool = if !is_wanted {
+                0
+            } else if size == 1 {
+                parts.len()
+            } else {
+                pool(parts.len(), size)
+            };
+            let mut sets = subsets(&parts[..pool], size);
+            sets.retain(|set| self.may_be_minimal(set));
+            let share = |set: &Faults| set.iter().map(|at| shares[*at]).product::<f64>();
+            if !sets.is_empty() {
+                outcome = self.try_all(&sets, &share);
+            }
+            let untried = Vec::from_iter(sets.iter().filter(|set| self.finding(set).is_none()));
+            is_complete = is_wanted && untried.is_empty();
+            let outside = |of: &dyn Fn(usize) -> f64| {
+                let sum = |parts: &[usize]| sum_of_products(parts.iter().map(|at| of(*at)), size);
+                (sum(&parts) - sum(&parts[..pool])).max(0.0)
+            };
+            self.not_run +=
+                untried.iter().map(|set| share(set)).sum::<f64>() + outside(&|at| shares[at]);
+            if size <= max_faults {
+                self.coverage.push(Coverage {
+                    faults: size as u32,
+                    sets: (sets.len() as u64).saturating_add(outside(&|_| 1.0) as u64),
+                    tried: (sets.len() - untried.len()) as u64,
+                });
+            }
+            parts.retain(|at| self.finding(&[*at]).is_none_or(|it| it.harm == Harm::None));
+        }
+        outcome
+    }
+
+    /// Whether all its parts are harmless, and none only repeats a part of another.
+    fn may_be_minimal(&self, set: &[usize]) -> bool {
+        if let [a, b] = set {
+            let (a, b) = (&self.examiner.entries[*a], &self.examiner.entries[*b]);
+            let within =
+                |a: &Entry, b: &Entry| a.hits.iter().all(|hit| b.hits.binary_search(hit).is_ok());
+            if a.effect == b.effect && (within(a, b) || within(b, a)) {
+                return false;
+            }
+        }
+        let is_harmless =
+            |part: &Faults| self.finding(part).is_some_and(|it| it.harm == Harm::None);
+        set.len() == 1 || subsets(set, set.len() - 1).iter().all(is_harmless)
+    }
+
+    fn try_all(
+        &mut self,
+        sets: &[Faults],
+        share: &dyn Fn(&Faults) -> f64,
+    ) -> Result<(), StudyError> {
+        let mut shapes: BTreeMap<Shape, (&Faults, f64)> = BTreeMap::new();
+        for set in sets {
+            let shape = self.mirrors.shape(set);
+            self.sets.insert(set.clone(), shape);
+            let (first, sum) = shapes.entry(shape).or_insert((set, 0.0));
+            (*first, *sum) = ((*first).min(set), *sum + share(set));
+        }
+        let mut order = Vec::from_iter(shapes.keys().copied());
+        order.sort_by(|a, b| shapes[b].1.total_cmp(&shapes[a].1));
+        let (examiner, size) = (&self.examiner, sets[0].len());
+        let work = (
+            BUDGETS[size.min(BUDGETS.len()) - 1],
+            if size == 1 { 6 } else { 1 },
+        );
+        let examine = |shape: &Shape| examiner.examine(shapes[shape].0, false);
+        (examiner.bench).within(work, &mut self.findings, &order, examine)?;
+
+        // A part that only looked harmless by chance would make many false weaknesses.
+        let mut close = BTreeMap::new();
+        for set in sets
+            .iter()
+            .filter(|set| size > 1 && self.harm(set) == Some(Harm::Hurts))
+        {
+            for part in subsets(set, size - 1) {
+                let judged = self.finding(&part).filter(|it| !it.is_confirmed);
+                if judged
+                    .and_then(|it| it.judged.as_ref())
+                    .is_some_and(|it| it.margin() < CLOSE)
+                {
+                    close.entry(self.sets[&part]).or_insert(part);
+                }
+            }
+        }
+        let (shapes, mut again) = (Vec::from_iter(close.keys().copied()), BTreeMap::new());
+        let examine = |shape: &Shape| examiner.examine(&close[shape], true);
+        let outcome = (examiner.bench).within((work.0, 6), &mut again, &shapes, examine);
+        self.findings.append(&mut again);
+        outcome
+    }
+
+    pub(super) fn finding(&self, set: &[usize]) -> Option<&Finding> {
+        self.findings.get(self.sets.get(set)?)
+    }
+
+    fn harm(&self, set: &[usize]) -> Option<Harm> {
+        self.finding(set).map(|finding| finding.harm)
+    }
+
+    /// The sets with this harm of which no part does any, in groups of mirror images. The first of each was run.
+    pub(super) fn minimal(&self, harm: Harm) -> Vec<Vec<&Faults>> {
+        let mut groups: BTreeMap<(usize, Shape), Vec<&Faults>> = BTreeMap::new();
+        for (set, shape) in self
+            .sets
+            .iter()
+            .filter(|(set, _)| self.harm(set) == Some(harm))
+        {
+            let mut parts = (1..set.len()).flat_map(|size| subsets(set, size));
+            if parts.all(|part| self.harm(&part) == Some(Harm::None)) {
+                groups.entry((set.len(), *shape)).or_default().push(set);
+            }
+        }
+        let mut groups = Vec::from_iter(groups.into_values());
+        groups.sort();
+        groups
+    }
+
+    /// The single faults that were tried, and are no weakness.
+    pub(super) fn tolerated(&self) -> impl Iterator<Item = usize> {
+        let all = 0..self.examiner.entries.len();
+        all.filter(|at| self.harm(&[*at]).is_some_and(|harm| harm != Harm::Hurts))
+    }
+
+    /// One of each group of mirror images among them.
+    pub(super) fn distinct_tolerated(&self) -> Vec<usize> {
+        let mut shapes = std::collections::BTreeSet::new();
+        let is_first = |at: &usize| shapes.insert(self.sets[&[*at][..]]);
+        self.tolerated().filter(is_first).collect()
+    }
+}
+
+/// How many of so many parts can be combined into all sets of a size.
+fn pool(parts: usize, size: usize) -> usize {
+    let sets = |parts: usize| sum_of_products(std::iter::repeat_n(1.0, parts), size);
+    (0..=parts)
+        .take_while(|parts| sets(*parts) <= MAX_SETS)
+        .last()
+        .unwrap_or(0)
+}
+
+/// All subsets of a size, each rising.
+fn subsets(parts: &[usize], size: usize) -> Vec<Faults> {
+    if size == 0 {
+        return vec![Vec::new()];
+    }
+    let mut all = Vec::new();
+    for (at, last) in parts.iter().enumerate() {
+        for mut set in subsets(&parts[..at], size - 1) {
+            set.insert(set.partition_point(|part| part < last), *last);
+            all.push(set);
+        }
+    }
+    all
+}
+
+/// The sum, over all subsets of a size, of the product of their values.
+fn sum_of_products(values: impl Iterator<Item = f64>, size: usize) -> f64 {
+    let mut sums = vec![0.0; size + 1];
+    sums[0] = 1.0;
+    for value in values {
+        for at in (1..=size).rev() {
+            sums[at] += sums[at - 1] * value;
+        }
+    }
+    sums[size]
+}

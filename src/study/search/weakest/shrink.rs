@@ -1,0 +1,114 @@
+//! How small and how short faults can be and still hurt, and how large harmless ones must become.
+
+use super::Threshold;
+use super::course::Course;
+use super::search::Examiner;
+use crate::StudyError;
+use crate::search::catalogue::{Entry, Kind, Size};
+use crate::trials::quantity::significant;
+use clock::Duration;
+
+/// A range is halved so often, or less often if its runs are long.
+const STEPS: u32 = 7;
+const MIN_STEPS: u32 = 4;
+/// The events of one step, for which up to so many replications are run.
+const STEP_EVENTS: u64 = 400_000;
+const MAX_REPLICATIONS: u64 = 4;
+/// No shorter fault is tried, as a share of the whole.
+const SHORTEST: f64 = 0.01;
+/// A run that awaits a recovery is about so many times as heavy as others.
+const LONG: f64 = 4.0;
+/// Factors are doubled up to 2 to these powers.
+const MAX_SURGE: u32 = 4;
+const MAX_SLOW: u32 = 6;
+
+impl Examiner<'_> {
+    /// The name of a set with the smallest sizes that break an objective, all shrunk alike; `None` if it has no size.
+    pub(super) fn smallest(&self, entries: &[&Entry]) -> Result<Option<String>, StudyError> {
+        if entries.iter().all(|entry| entry.size.is_none()) {
+            return Ok(None);
+        }
+        let at = |level| Vec::from_iter(entries.iter().map(|entry| entry.resized(level)));
+        let level = self.bisect(1.0, &|level| self.breaks(&at(level), 1.0))?;
+        Ok(Some(super::name(&at(level))))
+    }
+
+    /// The seconds of the shortest faults after which it does not recover; `None` for deployments.
+    pub(super) fn shortest(&self, entries: &[&Entry]) -> Result<Option<f64>, StudyError> {
+        if !entries.iter().all(|entry| entry.has_length()) {
+            return Ok(None);
+        }
+        let whole = self.bench.stage.length();
+        let lengths = entries.iter().map(|entry| entry.passes.unwrap_or(whole));
+        let longest = lengths.fold(Duration::ZERO, Duration::max).as_secs_f64();
+        let seconds = |level: f64| significant(longest * libm::pow(SHORTEST, 1.0 - level), 2);
+        let is_stuck = |level| {
+            let length = Duration::from_secs_f64(seconds(level));
+            let courses = self.scale.watch(&self.bench, entries, length, 0..1)?;
+            Ok(Course::is_stuck(&courses))
+        };
+        Ok(Some(seconds(self.bisect(LONG, &is_stuck)?)))
+    }
+
+    /// For a harmless entry with a factor.
+    pub(super) fn threshold(&self, entry: &Entry) -> Result<Threshold, StudyError> {
+        let with = |factor: f64| {
+            let mut entry = entry.clone();
+            entry.size = Some(Size::Factor(significant(factor, 3)));
+            [entry]
+        };
+        let is_surge = entry.kind == Kind::Surge;
+        let highest = f64::from(1 << if is_surge { MAX_SURGE } else { MAX_SLOW });
+        let (mut tried, mut factor) = (entry.size.map_or(1.0, Size::value), None);
+        while factor.is_none() && tried < highest {
+            let low = tried;
+            tried = (2.0 * low).min(highest);
+            if self.breaks(&with(tried), f64::INFINITY)? {
+                let at = |level| low * libm::pow(tried / low, level);
+                let load = if is_surge { tried } else { 1.0 };
+                let level = self.bisect(load, &|level| self.breaks(&with(at(level)), load))?;
+                factor = Some(significant(at(level), 3));
+            }
+        }
+        Ok(Threshold {
+            name: entry.name.clone(),
+            factor,
+            tried,
+        })
+    }
+
+    /// How many runs fit into a step, if they are `weight` times as heavy as usual.
+    fn affordable(&self, weight: f64) -> u64 {
+        (STEP_EVENTS as f64 / (weight * self.bench.usual_events.max(1) as f64)) as u64
+    }
+
+    /// By the mean of a few replications.
+    fn breaks(&self, entries: &[Entry], weight: f64) -> Result<bool, StudyError> {
+        let count = self.affordable(weight).clamp(1, MAX_REPLICATIONS) as u32;
+        let judged = self.bench.screen(&Vec::from_iter(entries), count)?;
+        Ok(judged.is_some_and(|judged| judged.margin() < 0.0))
+    }
+
+    /// The lowest level from 0 to 1 that was seen to hurt, given that 1 does.
+    fn bisect(
+        &self,
+        weight: f64,
+        hurts: &dyn Fn(f64) -> Result<bool, StudyError>,
+    ) -> Result<f64, StudyError> {
+        let steps = if self.affordable(weight) > 0 {
+            STEPS
+        } else {
+            MIN_STEPS
+        };
+        let (mut low, mut high) = (0.0, 1.0);
+        for _ in 0..steps {
+            let middle = f64::midpoint(low, high);
+            if hurts(middle)? {
+                high = middle;
+            } else {
+                low = middle;
+            }
+        }
+        Ok(high)
+    }
+}
