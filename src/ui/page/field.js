@@ -27,17 +27,20 @@ function stepped(kind, value, isUp) {
   return String(count > SMALL_COUNT ? Math.max(SMALL_COUNT, Math.round(count / 2)) : Math.max(1, count - 1));
 }
 
+/** @param {Control} control */
+function inputOf({ kind, optional, options }) {
+  if (kind === "choice") return make("select", {}, ...options.map(value => new Option(value)));
+  if (kind === "switch") return make("input", { type: "checkbox", role: "switch" });
+  return make("input", { type: "text", placeholder: optional ? "none" : "", autocomplete: "off" });
+}
+
 /**
  * @param {Control} control
  * @param {(value: string) => void} onChange
  * @returns {{row: HTMLElement, show: (control: Control) => void}}
  */
 export function fieldOf(control, onChange) {
-  const { kind, label, optional, options } = control, id = `field-${label.replace(/\W/g, "-")}`;
-  const input = kind === "choice"
-    ? make("select", { id }, ...options.map(value => make("option", { value }, value)))
-    : make("input", kind === "switch" ? { id, type: "checkbox", role: "switch" }
-      : { id, type: "text", placeholder: optional ? "none" : "", inputMode: kind === "count" ? "numeric" : "text", autocomplete: "off" });
+  const { kind, label } = control, input = inputOf(control), id = input.id = `field-${label.replace(/\W/g, "-")}`;
   const checkbox = kind === "switch" && input instanceof HTMLInputElement ? input : undefined;
   let isTyping = false;
   const commit = () => {

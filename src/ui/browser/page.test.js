@@ -1,0 +1,261 @@
+// The page as a user works with it, on each transport.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { answered, change, launch, stormglass, TRANSPORTS, withPage } from "./support.js";
+
+const SHOP = `# <img src=x onerror="document.title='taken'"> </script>
+name: shop
+run: {duration: 60s, seed: 3}
+slo: {availability: 99%, latency: {p99: 1s}}
+policies:
+  client:
+    - circuit_breaker: {window: {count: 20}, minimum_calls: 10, open_for: 2s}
+    - timeout: 100ms   # too short?
+services:
+  front:
+    workers: {assumed: 64, between: [16, 200]}
+    endpoints: {get: [{compute: 1ms}, {call: back.get, policy: client}]}
+  back:
+    instances: 3   # one for each zone
+    workers: 1
+    endpoints: {get: [{compute: {exponential: {mean: 5ms}}}]}
+workloads:
+  users: {target: front.get, arrivals: {poisson: {rate: 50/s}}}
+faults:
+  - {at: 20s, for: 10s, slow: {service: back, factor: 50}}
+`;
+
+const MANIFEST = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: cart}
+spec:
+  replicas: 3
+  selector: {matchLabels: {app: cart}}
+  template:
+    metadata: {labels: {app: cart}}
+    spec: {containers: [{name: cart, image: cart}]}
+`;
+
+/** In Zipkin's format: `web` calls `cart`. */
+const TRACES = JSON.stringify(Array.from({ length: 200 }, (_, n) => {
+  const id = part => (3 * n + part).toString(16).padStart(16, "0"), timestamp = 1.7e15 + n * 50_000;
+  const span = (part, kind, serviceName, duration) => ({
+    traceId: id(1), id: id(part), parentId: part > 1 ? id(part - 1) : undefined, kind, name: "get",
+    timestamp: timestamp + part * 500, duration, localEndpoint: { serviceName },
+  });
+  return [span(1, "SERVER", "web", 9000), span(2, "CLIENT", "web", 5000), span(3, "SERVER", "cart", 4000)];
+}).flat());
+
+const browser = await launch();
+after(() => browser.close());
+
+const press = (page, name) => page.getByRole("button", { name }).first().click();
+const sees = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+const field = (page, label) => page.locator("#fields .row", { hasText: label }).first().locator("input, select");
+
+async function enter(page, label, value) {
+  await field(page, label).fill(value);
+  await field(page, label).press("Enter");
+}
+
+/** Clicks the middle of an arrow, whose box may have no height. */
+async function clickArrow(page, name) {
+  const { x, y } = await page.getByRole("button", { name }).locator(".edge").evaluate(path =>
+    DOMPoint.fromPoint(path.getPointAtLength(path.getTotalLength() / 2)).matrixTransform(path.getScreenCTM()).toJSON());
+  await page.mouse.click(x, y);
+}
+
+async function share(page, name) {
+  await press(page, "Share");
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, name)]);
+  return readFileSync(await download.path(), "utf8");
+}
+
+async function drop(page, files) {
+  const dataTransfer = await page.evaluateHandle(all => {
+    const transfer = new DataTransfer();
+    for (const [name, text] of Object.entries(all)) transfer.items.add(new File([text], name));
+    return transfer;
+  }, files);
+  await page.dispatchEvent("body", "drop", { dataTransfer });
+}
+
+for (const transport of TRANSPORTS) {
+  const scenario = (name, options, use) => test(`${transport}: ${name}`, { timeout: 300_000 }, () => withPage(browser, { transport, ...options }, use));
+  const inShop = (name, use) => scenario(name, { text: SHOP }, async (page, more) => {
+    await answered(page);
+    await use(page, more);
+  });
+
+  scenario("a new user cures `metastable`, and sends the result on", {}, async (page, { folder, context }) => {
+    await press(page, /not recover from a short fault/);
+    await sees(page, "#verdict .bad", "missed");
+    await page.press("#scrubber", "End");
+    await sees(page, "#moment", "100 % fail");
+    await sees(page, "#diagram .node", /db.*waiting/s);
+    await clickArrow(page, "call from users to db");
+    await change(page, () => press(page, /lower attempts/i));
+    await sees(page, "#moment", "none fail");
+    await sees(page, "#judgement", /gains .* of availability/);
+    assert.match(await page.inputValue("#text"), /attempts: 1/);
+    assert.match(await share(page, "Download a report"), /attempts: 1/);
+    if (!TRANSPORTS.includes("wasm")) return;
+    const sent = join(folder, "sent.html");
+    writeFileSync(sent, await share(page, "Download a live page"));
+    await page.close();
+    const colleague = await context.newPage();
+    await colleague.goto(pathToFileURL(sent).href);
+    await sees(colleague, "#judgement", /gains .* of availability/);
+  });
+
+  inShop("the figures are those of the command", async (page, { folder }) => {
+    await sees(page, "#ran", "16 replications");
+    const { fingerprint } = JSON.parse(stormglass(folder, "run", "model.yaml", "--replications", "16", "--as-assumed", "--json"));
+    assert.equal(await page.getAttribute("#result", "data-fingerprint"), fingerprint);
+    assert.match(await page.textContent("#figures"), /±/);
+    await sees(page, "#why", "back slow");
+    assert.equal(await page.locator("img").count(), 0);
+  });
+
+  inShop("the timeline shows an open breaker only during the fault, and plays", async page => {
+    const open = page.locator("#diagram .breaker.open"), { width } = await page.locator("#scrubber").boundingBox();
+    await page.click("#scrubber", { position: { x: width * 26 / 60, y: 10 } });
+    assert.equal(await open.count(), 1);
+    await page.press("#scrubber", "Home");
+    assert.equal(await open.count(), 0);
+    await press(page, "Play");
+    await open.waitFor();
+    await press(page, "Pause");
+  });
+
+  inShop("controls write the text and keep its comments, and the text sets the controls", async page => {
+    await press(page, "service back");
+    await change(page, () => press(page, /raise instances/i));
+    assert.equal(await page.inputValue("#text"), SHOP.replace("instances: 3", "instances: 4"));
+    await sees(page, "#changes", "3 → 4");
+    await sees(page, "#charts .key", "before");
+    await enter(page, "workers", "many");
+    await sees(page, "#rejected", "many");
+    assert.equal(await field(page, "workers").inputValue(), "1");
+    await change(page, () => press(page, "Undo"));
+    assert.equal(await page.inputValue("#text"), SHOP);
+    await change(page, () => page.fill("#text", SHOP.replace("workers: 1", "workers: 7")));
+    assert.equal(await field(page, "workers").inputValue(), "7");
+    await change(page, () => press(page, /^Crash/));
+    await sees(page, "#strip .bands", "crash");
+    await clickArrow(page, "call from front to back");
+    await change(page, () => enter(page, "timeout", "2s"));
+    assert.match(await page.inputValue("#text"), /timeout: 2s {3}# too short\?/);
+    await change(page, () => field(page, "breaker").click());
+    assert.doesNotMatch(await page.inputValue("#text"), /circuit_breaker/);
+  });
+
+  inShop("a drag of the load is one change, and a change without an effect is no difference", async page => {
+    const { x, y, width, height } = await page.locator("#load").boundingBox();
+    await page.mouse.move(x + width / 3, y + height / 2);
+    await page.mouse.down();
+    await page.mouse.move(x + width + 20, y + height / 2, { steps: 8 });
+    await page.mouse.up();
+    await sees(page, "#changes", "load 50/s → 500/s");
+    assert.match(await page.inputValue("#text"), /load: 10x/);
+    await change(page, () => press(page, "Undo"));
+    assert.equal(await page.inputValue("#text"), SHOP);
+    await press(page, "service front");
+    await sees(page, "#fields .guess", "assumed: 16 to 200");
+    await change(page, () => enter(page, "workers", "65"));
+    await sees(page, "#judgement", "no significant difference");
+  });
+
+  inShop("the keyboard reaches a call, and the editor marks and completes", async page => {
+    await page.getByRole("button", { name: "call from front to back" }).press("Enter");
+    await sees(page, "#kind", "call");
+    await sees(page, "#lines .guess", "assumed: 64");
+    await page.fill("#text", SHOP.replace("workers: 1", "wrkers: 1"));
+    await sees(page, "#lines .bad", "wrkers");
+    await sees(page, "#trouble", "line 15");
+    await press(page, "line 15");
+    await page.keyboard.press("Shift+End");
+    await page.keyboard.type("thre");
+    await sees(page, "#words", "threading");
+    await page.keyboard.press("Enter");
+    await page.keyboard.press("Control+Space");
+    await page.locator("#words li", { hasText: "async" }).click();
+    await answered(page);
+    assert.equal(await page.inputValue("#text"), SHOP.replace("workers: 1", "threading: async"));
+  });
+
+  inShop("searches can be cancelled, show their reports, and their advice applies", async page => {
+    await change(page, () => page.fill("#text", SHOP.replace("60s", "20m")));
+    await press(page, "Capacity");
+    await press(page, "Cancel");
+    await sees(page, "#capacity", "Cancelled");
+    await change(page, () => page.fill("#text", SHOP.replace(/\{assumed.*\}/, "64")));
+    for (const name of ["Capacity", "Weakest", "Size"]) {
+      await press(page, name);
+      await page.locator(`#${name.toLowerCase()} .verdict`).first().waitFor();
+    }
+    await change(page, () => press(page, "Apply to the model"));
+    assert.match(await page.inputValue("#text"), /instances: [12] {3}# one for each zone/);
+  });
+
+  scenario("dropped traces and manifests become a model, and other files a message", {}, async page => {
+    await sees(page, "#gallery", "Questions");
+    await drop(page, { "<img src=x>.bin": "neither" });
+    await sees(page, "#notice .bad", "Nothing was imported");
+    await drop(page, { "cart.yaml": MANIFEST, "traces.json": TRACES });
+    await answered(page);
+    await press(page, "service cart");
+    assert.equal(await field(page, "instances").inputValue(), "3");
+    assert.equal(await page.isVisible("#save"), false);
+    await drop(page, { "<img src=x>.yaml": SHOP });
+    await sees(page, "#title", "<img src=x>.yaml");
+    assert.equal(await page.locator("img").count(), 0);
+  });
+
+  inShop("a model that is too large gets a message, and the page goes on", async page => {
+    await page.fill("#text", SHOP.replace("60s", "300d").replace("50/s", "100000/s"));
+    await sees(page, "#trouble", "too large");
+    await change(page, () => page.fill("#text", SHOP));
+    assert.equal(await page.textContent("#trouble"), "");
+  });
+
+  scenario("a narrow, dark page does not scroll sideways", { text: SHOP, colorScheme: "dark", viewport: { width: 400, height: 800 } }, async page => {
+    await answered(page);
+    assert.equal(await page.getAttribute("html", "data-theme"), "dark");
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+  });
+
+  if (transport === "server") {
+    const text = SHOP.replaceAll("\n", "\r\n");
+    scenario("the file is written only on request, and not over the changes of an editor", { text }, async (page, { file }) => {
+      await answered(page);
+      await change(page, () => page.fill("#text", SHOP + "# more\n"));
+      assert.equal(readFileSync(file, "utf8"), text);
+      await press(page, "Save");
+      await sees(page, "#save", "Saved");
+      assert.equal(readFileSync(file, "utf8"), text + "# more\r\n");
+      writeFileSync(file, SHOP + "# theirs\n");
+      await change(page, () => page.fill("#text", SHOP + "# mine\n"));
+      await press(page, "Save");
+      await change(page, () => press(page, "Load the file"));
+      assert.equal(await page.inputValue("#text"), SHOP + "# theirs\n");
+    });
+  } else {
+    inShop("a link carries the model, and a broken one gets a message", async (page, { context }) => {
+      await change(page, () => page.press("#load", "ArrowRight"));
+      await press(page, "Share");
+      await press(page, "Copy a link");
+      await page.waitForURL(/#./);
+      const colleague = await context.newPage();
+      await colleague.goto(page.url());
+      await answered(colleague);
+      assert.equal(await colleague.inputValue("#text"), await page.inputValue("#text"));
+      assert.equal(await colleague.locator("img").count(), 0);
+      await colleague.goto(page.url().slice(0, -40));
+      await sees(colleague, "#notice", "The link cannot be opened");
+    });
+  }
+}
