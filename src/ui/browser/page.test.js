@@ -91,7 +91,7 @@ for (const transport of TRANSPORTS) {
   });
 
   scenario("a new user cures `metastable`, and sends the result on", {}, async (page, { folder, context }) => {
-    await press(page, /not recover from a short fault/);
+    await press(page, /metastable/);
     await sees(page, "#verdict .bad", "missed");
     await page.press("#scrubber", "End");
     await sees(page, "#moment", "100 % fail");
