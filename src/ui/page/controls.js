@@ -8,7 +8,7 @@ import { editModel, isEditing, outlined, refused } from "./session.js";
 /** @typedef {import("./parts.js").Part} Part */
 
 /** More related parts than this are only in the list of all. */
-const MAX_CHIPS = 6;
+const MAX_CHIPS = 5;
 
 const partList = /** @type {HTMLSelectElement} */ (one("#part"));
 /** @type {Part | undefined} */
@@ -86,7 +86,9 @@ function showPart(part) {
   });
   rebuild(one("#actions"), [name, actions], () =>
     actions.map(action => button(action.label, () => applyChange(action, `${name}: ${action.label.toLowerCase()}`))));
-  const calls = parts.filter(other => near.includes(other.key)), faults = groups.get("fault") ?? [];
+  const calls = parts.filter(other => near.includes(other.key))
+    .map(call => ({ ...call, name: ` ${call.name}`.replace(` ${name} → `, "→ ").replace(`→ ${name}.`, "→ ").trim() }));
+  const faults = groups.get("fault") ?? [];
   rebuild(one("#calls"), names(calls), () => chips("Calls", calls));
   rebuild(one("#faults"), names(faults), () => chips("Faults", faults));
   showValues();

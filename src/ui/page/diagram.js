@@ -4,12 +4,10 @@ import { formatted } from "../../report/html/assets/figures.js";
 import { drawn, parsed } from "./elements.js";
 import { keyOfCall, keyOfNode, select, selected } from "./parts.js";
 import { opened, outlined } from "./session.js";
-import { framed } from "./timeline.js";
+import { framed, LONG_QUEUE } from "./timeline.js";
 
 /** The shares of failed calls from which the colours `e1` to `e4` apply, as in reports. */
 const FAILURE_STEPS = [Number.MIN_VALUE, .001, .01, .1];
-/** A bar for a queue is full at this length or the longest of the run. */
-const LONG_QUEUE = 100;
 
 /** @typedef {(timeline: Timeline, at: number) => void} Painter */
 
@@ -25,9 +23,14 @@ const wholePercent = share => `${Math.round(share * 100)} %`;
 function drawSystem(outline) {
   if (outline.diagram === drawing.markup) return;
   const focused = drawing.targets.find(({ group }) => group === document.activeElement)?.keys[0];
+  const { scrollLeft = 0, scrollTop = 0 } = document.querySelector("#diagram .topology") ?? {};
   drawing = { markup: outline.diagram, painters: [], targets: [] };
   one("#diagram").replaceChildren(...all(":scope > :not(.legend)", parsed(outline.diagram)));
-  one("#diagram").querySelector("svg")?.setAttribute("role", "group");
+  const svg = one("#diagram").querySelector("svg");
+  if (!svg) return;
+  svg.role = "group";
+  svg.style.setProperty("--ratio", String(svg.viewBox.baseVal.width / svg.viewBox.baseVal.height));
+  svg.style.setProperty("--width", svg.viewBox.baseVal.width + "px");
   const labels = drawn("g", { class: "labels" });
   for (const group of /** @type {SVGGElement[]} */ (all("#diagram g.link", document))) {
     const from = Number(group.dataset.from), to = Number(group.dataset.to);
@@ -40,7 +43,9 @@ function drawSystem(outline) {
     drawing.painters.push(nodePainter(group, node));
     addTarget(group, `${node.kind} ${node.name}`, [keyOfNode(node)]);
   }
-  one("#diagram").querySelector("svg")?.append(labels);
+  svg.append(labels);
+  one("#diagram .topology").scrollTo(scrollLeft, scrollTop);
+  offerWhole();
   drawing.targets.find(({ keys }) => keys[0] === focused)?.group.focus();
 }
 
@@ -70,9 +75,9 @@ function nodePainter(group, node) {
   const box = /** @type {SVGGraphicsElement} */ (one(".box", group)), note = one("text.small", group);
   const { x, y, width, height } = box.getBBox();
   const fill = drawn("rect", { class: "busy", x: x + 1, y: y + 1, width: 0, height: height - 2, rx: 4 });
-  const waiting = drawn("rect", { class: "waiting", x, y: y + height + 2, width: 0, height: 5, rx: 2 });
+  const waiting = drawn("rect", { class: "waiting", x: x + 4, y: y + height - 3, width: 0, height: 6, rx: 3 });
   box.after(fill, waiting);
-  box.before(drawn("rect", { class: "halo", x: x - 4, y: y - 4, width: width + 8, height: height + 8, rx: node.kind === "workload" ? 24 : 8 }));
+  box.before(drawn("rect", { class: "halo", x: x - 2, y: y - 2, width: width + 4, height: height + 4, rx: node.kind === "workload" ? 22 : 7 }));
   group.append(Object.assign(drawn("text", { class: "guess", x: x + width - 2, y: y - 3, "text-anchor": "end" }), { textContent: "assumed" }));
   return (timeline, at) => {
     const series = timeline.nodes[Number(group.dataset.node)];
@@ -80,7 +85,7 @@ function nodePainter(group, node) {
     const longest = Math.max(LONG_QUEUE, ...series.queue.map(Number));
     fill.setAttribute("class", busy < .9 ? "busy" : "hot");
     fill.setAttribute("width", String((width - 2) * Math.min(busy, 1)));
-    waiting.setAttribute("width", String(queue < .5 ? 0 : width * Math.sqrt(queue / longest)));
+    waiting.setAttribute("width", String(queue < .5 ? 0 : (width - 8) * Math.sqrt(queue / longest)));
     box.setAttribute("class", `box ${failureClass(failing)}${down > .005 ? " down" : ""}`);
     const first = down > .005 ? `${wholePercent(down)} down`
       : series.busy.length ? `${wholePercent(busy)} busy` : series.rate.length ? formatted("rate", rate) : "";
@@ -97,8 +102,9 @@ function nodePainter(group, node) {
 function linkPainter(group, labels) {
   const edge = /** @type {SVGPathElement} */ (one("path.edge", group)), tip = one("path.tip", group);
   const from = Number(group.dataset.from), to = Number(group.dataset.to), aside = edge.classList.contains("aside") ? " aside" : "";
+  const isCrowded = group.classList.contains("crowded");
   // Arrows from one box part early, so their labels are apart behind the middle.
-  const { x, y } = edge.getPointAtLength(Math.max(edge.getTotalLength() / 2, edge.getTotalLength() - 34));
+  const { x, y } = edge.getPointAtLength(Math.max(edge.getTotalLength() / 2, edge.getTotalLength() - (isCrowded ? 24 : 34)));
   const [above, below] = [y - 9, y + 17].map(level => drawn("text", { class: "share", x, y: level, "text-anchor": "middle" }));
   const breaker = drawn("path", { class: "breaker" });
   edge.before(drawn("path", { class: "halo", d: edge.getAttribute("d") ?? "" }));
@@ -111,15 +117,33 @@ function linkPainter(group, labels) {
     edge.setAttribute("class", `edge ${failureClass(failing)}${aside}`);
     edge.setAttribute("stroke-width", String(Math.min(6, 1.2 + .45 * Math.log1p(attempts))));
     tip.setAttribute("class", `tip ${failureClass(failing)}`);
-    above.textContent = failing >= .01 ? `${wholePercent(failing)} fail` : "";
-    below.textContent = isOpen ? "breaker open" : tries >= 1.1 ? `${tries.toFixed(1)} tries` : "";
+    above.textContent = failing >= .01 ? wholePercent(failing) + (isCrowded ? "" : " fail") : "";
+    below.textContent = isOpen ? "open" : tries >= 1.1 && !isCrowded ? `${tries.toFixed(1)} tries` : "";
     breaker.classList.toggle("open", isOpen);
     const lever = `M${x - 7} ${y}a7 7 0 1 0 14 0a7 7 0 1 0 -14 0m3 ${isOpen ? "2l7 -5" : "0h8"}`;
     breaker.setAttribute("d", link.open.length ? lever : "");
   };
 }
 
+function offerWhole() {
+  const frame = document.querySelector("#diagram .topology");
+  const isCut = frame && (frame.scrollWidth > frame.clientWidth + 8 || frame.scrollHeight > frame.clientHeight + 8);
+  one("#whole").hidden = !isCut && one("#whole").ariaPressed !== "true";
+}
+
+/**
+ * Scrolls the drawing, but not the page, if a box or an arrow is out of sight.
+ * @param {SVGGElement} group
+ */
+function bringIntoSight(group) {
+  const frame = one("#diagram .topology"), outer = frame.getBoundingClientRect(), inner = group.getBoundingClientRect();
+  if (inner.right > outer.left && inner.left < outer.right && inner.bottom > outer.top && inner.top < outer.bottom) return;
+  frame.scrollBy((inner.left + inner.right - outer.left - outer.right) / 2, (inner.top + inner.bottom - outer.top - outer.bottom) / 2);
+}
+
 export function enableDiagram() {
+  one("#whole").onclick = () => one("#whole").ariaPressed = String(one("#diagram").classList.toggle("whole"));
+  addEventListener("resize", offerWhole);
   opened.listen(() => {
     drawing = { markup: "", painters: [], targets: [] };
     one("#diagram").replaceChildren();
@@ -134,6 +158,9 @@ export function enableDiagram() {
     if (outline.diagram === drawing.markup) drawing.painters.forEach(paint => paint(timeline, at));
   });
   selected.listen(({ part }) => {
-    for (const { group, keys } of drawing.targets) group.classList.toggle("selected", keys.includes(part?.key ?? ""));
+    for (const { group, keys } of drawing.targets) {
+      const wasSelected = group.classList.contains("selected");
+      if (group.classList.toggle("selected", keys.includes(part?.key ?? "")) && !wasSelected) bringIntoSight(group);
+    }
   });
 }

@@ -1,7 +1,7 @@
 // The text of the model: a text area over a copy of its visible lines, which has the colours and the marks.
 import { make, one } from "../../report/html/assets/dom.js";
 import { selected } from "./parts.js";
-import { changed, endGesture, model, opened, setText } from "./session.js";
+import { changed, endGesture, model, opened, outlined, setText } from "./session.js";
 
 /** As in `side.css`. */
 export const LINE_HEIGHT = 19;
@@ -95,7 +95,14 @@ function showText(gesture) {
 }
 
 export function enableEditor() {
+  let isNew = false;
+  // A model opens below its first comment, once the controls have taken their room.
+  outlined.listen(() => {
+    if (isNew && document.activeElement !== textArea) textArea.scrollTop = textLines.findIndex(line => !line.startsWith("#")) * LINE_HEIGHT;
+    isNew = false;
+  });
   opened.listen(() => {
+    isNew = true;
     textLines = [];
     lineMarks = new Map();
     textArea.scrollTo(0, 0);

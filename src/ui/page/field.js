@@ -27,7 +27,10 @@ function stepped(kind, value, isUp) {
   return String(count > SMALL_COUNT ? Math.max(SMALL_COUNT, Math.round(count / 2)) : Math.max(1, count - 1));
 }
 
-/** @param {Control} control */
+/**
+ * @param {Control} control
+ * @returns {HTMLElement & {value: string}}
+ */
 function inputOf({ kind, optional, options }) {
   if (kind === "choice") return make("select", {}, ...options.map(value => new Option(value)));
   if (kind === "switch") return make("input", { type: "checkbox", role: "switch" });
@@ -41,7 +44,7 @@ function inputOf({ kind, optional, options }) {
  */
 export function fieldOf(control, onChange) {
   const { kind, label } = control, input = inputOf(control), id = input.id = `field-${label.replace(/\W/g, "-")}`;
-  const checkbox = kind === "switch" && input instanceof HTMLInputElement ? input : undefined;
+  const checkbox = kind === "switch" ? /** @type {HTMLInputElement} */ (input) : undefined;
   let isTyping = false;
   const commit = () => {
     isTyping = false;

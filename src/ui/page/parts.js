@@ -1,5 +1,4 @@
 // The services, calls and faults of the model, and which of them is selected.
-import { all } from "../../report/html/assets/dom.js";
 import { button } from "./elements.js";
 import { Topic } from "./events.js";
 import { viewed } from "./runs.js";
@@ -58,15 +57,12 @@ export function select(key, isByUser = true) {
 }
 
 /**
- * Turns the keys that an explanation advises to change into buttons that show their controls.
- * @param {HTMLElement} explanation
+ * A button that shows the control of a path in the model, if there is one.
+ * @param {string} path
  */
-export function linkAdvice(explanation) {
-  for (const code of all("dd > div > code:first-child", explanation)) {
-    const path = code.textContent;
-    const part = parts.find(({ controls }) => controls.some(({ id }) => id === path || id.startsWith(path + ".")));
-    if (part) code.replaceChildren(button(path, () => select(part.key), { className: "link", title: `Show the controls of ${part.name}` }));
-  }
+export function controlLink(path) {
+  const part = parts.find(({ controls }) => controls.some(({ id }) => id === path || id.startsWith(path + ".")));
+  return part && button(path, () => select(part.key), { className: "link", title: `Show the controls of ${part.name}` });
 }
 
 export function enableParts() {

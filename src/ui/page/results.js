@@ -1,12 +1,15 @@
-// The verdict, the difference from the setting before, the charts, and why requests failed.
+// The verdict, the charts, and why requests failed.
 import { enableCharts, readAt, zoom } from "../../report/html/assets/charts.js";
 import { all, make, one } from "../../report/html/assets/dom.js";
 import { enableTables } from "../../report/html/assets/tables.js";
 import { explained, parsed, plural } from "./elements.js";
-import { linkAdvice } from "./parts.js";
-import { compared, compareWithOpened, runFailed, runMore, stopRuns, viewed, working } from "./runs.js";
+import { controlLink } from "./parts.js";
+import { runFailed, runMore, stopRuns, viewed, working } from "./runs.js";
 import { changed, model, opened, refused } from "./session.js";
 import { scrubbed } from "./timeline.js";
+
+/** The weakest come first. The others are folded, so that the charts are on the first screen. */
+const SHOWN_OBJECTIVES = 3;
 
 /** @type {import("../../report/html/assets/charts.js").Plot[]} */
 let shownPlots = [];
@@ -16,20 +19,22 @@ let shownSetting;
 /** @param {{view: View, setting: import("./runs.js").Setting}} run */
 function showView({ view, setting }) {
   const [old] = shownPlots, focused = shownPlots.findIndex(plot => plot.figure.contains(document.activeElement));
-  const unfolded = all("#result details").map(details => details.hasAttribute("open"));
+  const unfolded = all("#result details:not(#difference *)").map(details => details.hasAttribute("open"));
   const verdict = parsed(view.verdict);
+  foldObjectives(one(".verdict", verdict));
   one("#verdict").replaceChildren(...all(":scope > .verdict", verdict).slice(0, 1));
   one("#figures").replaceChildren(...verdict.children);
   one("#charts").replaceChildren(...all("figure", parsed(view.charts)));
   one("#why").replaceChildren(...view.why ? parsed(view.why).children : [make("p", { className: "soft" }, "No request failed.")]);
   enableTables(one("#why"));
-  linkAdvice(one("#why"));
+  for (const code of all("#why dd > div > code:first-child")) code.replaceChildren(controlLink(code.textContent) ?? code.textContent);
+  one("#verdict").firstElementChild?.append(...lastBurst(one("#why")));
+  all("#charts figcaption small").forEach(about => { about.title = about.textContent; });
   shownPlots = enableCharts(one("#charts"), view.plots);
   // More replications, or another setting, leave the reader where they were.
   if (old && old.x !== old.spec.x && old.spec.x.hi === shownPlots[0]?.spec.x.hi) zoom(shownPlots[0], old.x);
   shownPlots[focused]?.figure.focus({ preventScroll: true });
-  if (setting === shownSetting) all("#result details").forEach((details, at) => details.toggleAttribute("open", Boolean(unfolded[at])));
-  else announceDifference(setting);
+  if (setting === shownSetting) all("#result details:not(#difference *)").forEach((details, at) => details.toggleAttribute("open", Boolean(unfolded[at])));
   shownSetting = setting;
   one("#ran").textContent = plural(view.replications, "replication");
   one("#ran").title = `fingerprint ${view.fingerprint}`;
@@ -38,35 +43,26 @@ function showView({ view, setting }) {
   setStale(setting.text !== model.text);
 }
 
-/** @param {import("./runs.js").Setting} setting */
-function announceDifference({ before, changes }) {
-  one("#difference").hidden = !before;
-  one("#changes").textContent = changes.join(" · ");
-  one("#against").hidden = model.steps.length < 2;
-  showJudgement("", "Not judged yet", make("p", { className: "soft" }, "After one run of each, a difference may be chance."));
+/** @param {HTMLElement} verdict */
+function foldObjectives(verdict) {
+  const rest = all("li", verdict).slice(SHOWN_OBJECTIVES);
+  verdict.querySelector("details")?.remove();
+  if (rest.length) verdict.append(make("details", {}, make("summary", {}, `${rest.length} more`), make("ul", {}, ...rest)));
 }
 
 /**
- * @param {string} classes
- * @param {string} headline
- * @param {Element[]} lines
+ * For the verdict: how the last burst of failures ended, and what its explanation advises to change.
+ * @param {HTMLElement} why
  */
-function showJudgement(classes, headline, ...lines) {
-  one("#difference").className = classes || "verdict";
-  one("#judgement strong").textContent = headline;
-  one("#judgement div").replaceChildren(...lines);
-}
-
-/** @param {{report: string, replications: number} | {error: Failure}} comparison */
-function showComparison(comparison) {
-  if ("error" in comparison) {
-    showJudgement("", "Cannot be compared", ...comparison.error.diagnostics.map(reason => make("p", {}, explained(reason))));
-    return;
-  }
-  const head = one("header.top", parsed(comparison.report)), verdict = one(".verdict", head);
-  const method = make("p", { className: "about" }, `${comparison.replications} pairs of runs on the same random numbers`);
-  const headline = one("strong", verdict).textContent.replace(/^now/, "Now");
-  showJudgement(verdict.className, headline, ...all(":scope > :is(ul, details)", verdict), ...all(".note", head), method);
+function lastBurst(why) {
+  const end = all("dt", why).findLast(term => term.textContent === "end")?.nextElementSibling;
+  if (!end?.parentElement) return [];
+  const times = end.parentElement.previousElementSibling?.textContent.split(": ")[0];
+  const advice = all("dd > div > code:first-child", end.parentElement).flatMap(code => controlLink(code.textContent) ?? []);
+  return [
+    make("p", {}, `Failures at ${times}: `, make("b", {}, end.textContent)),
+    ...advice.length ? [make("p", { className: "chips" }, make("span", {}, "Try to change"), ...advice.slice(0, 2))] : [],
+  ];
 }
 
 /** @param {Failure} failure */
@@ -98,7 +94,6 @@ function setStale(isStale) {
 
 function clearResults() {
   all("#verdict, #figures, #charts, #why, #ran, #trouble").forEach(part => part.replaceChildren());
-  one("#difference").hidden = true;
   delete one("#result").dataset.fingerprint;
   shownPlots = [];
   shownSetting = undefined;
@@ -108,7 +103,6 @@ export function enableResults() {
   opened.listen(clearResults);
   changed.listen(() => setStale(true));
   viewed.listen(showView);
-  compared.listen(showComparison);
   refused.listen(failure => {
     stopRuns();
     showTrouble(failure);
@@ -116,6 +110,4 @@ export function enableResults() {
   runFailed.listen(showTrouble);
   working.listen(showWork);
   scrubbed.listen(seconds => shownPlots[0] && readAt(shownPlots[0], seconds));
-  const against = /** @type {HTMLSelectElement} */ (one("#against"));
-  against.onchange = () => compareWithOpened(against.value === "opened");
 }

@@ -16,7 +16,7 @@ const QUICK_MS = 600;
 const REST_MS = 300;
 const MAX_SNAPSHOTS = 32;
 
-/** @type {Topic<{view: View, setting: Setting}>} */
+/** @type {Topic<{view: View, setting: Setting, before?: Timeline}>} */
 export const viewed = new Topic();
 /** @type {Topic<{report: string, replications: number} | {error: Failure}>} */
 export const compared = new Topic();
@@ -25,7 +25,7 @@ export const runFailed = new Topic();
 /** @type {Topic<{replications: number, fraction: number} | null>} What is being run, if anything. */
 export const working = new Topic();
 
-/** @type {Map<string, unknown>} The curves of recent runs, by their replications and text. */
+/** @type {Map<string, Pick<View, "snapshot" | "timeline">>} The curves of recent runs, by their replications and text. */
 const snapshots = new Map();
 /** @type {Setting | undefined} */
 let wanted;
@@ -42,7 +42,8 @@ async function viewOf(setting, text, request, signal) {
   const { replications } = request;
   const reply = await askAbout("view", request, { ...setting, text }, reporting(replications, signal));
   if (reply.error) return reply;
-  snapshots.set(`${replications} ${text}`, reply.result.snapshot);
+  const { snapshot, timeline } = reply.result;
+  snapshots.set(`${replications} ${text}`, { snapshot, timeline });
   if (snapshots.size > MAX_SNAPSHOTS) snapshots.delete([...snapshots.keys()][0]);
   return reply;
 }
@@ -68,8 +69,8 @@ function reporting(replications, signal) {
 async function showRun(setting, replications, signal) {
   const key = `${replications} ${setting.before}`;
   if (setting.before && !snapshots.has(key)) await viewOf(setting, setting.before, { replications }, signal);
-  const began = performance.now();
-  const reply = await viewOf(setting, setting.text, { replications, before: snapshots.get(key) }, signal);
+  const began = performance.now(), before = snapshots.get(key);
+  const reply = await viewOf(setting, setting.text, { replications, before: before?.snapshot }, signal);
   signal.throwIfAborted();
   if (reply.error) {
     runFailed.send(reply.error);
@@ -77,7 +78,7 @@ async function showRun(setting, replications, signal) {
   }
   if (replications === 1) runMs = performance.now() - began;
   shownReplications = replications;
-  viewed.send({ view: reply.result, setting });
+  viewed.send({ view: reply.result, setting, before: before?.timeline });
   return true;
 }
 

@@ -9,6 +9,8 @@ import { opened } from "./session.js";
 
 /** The time in which a whole run is played. */
 const PLAY_MS = 15_000;
+/** Queues are drawn against this length, or against the longest of the run if that is longer. */
+export const LONG_QUEUE = 100;
 
 /** @type {Topic<{timeline: Timeline, outline: Outline, at: number}>} The window that is shown. */
 export const framed = new Topic();
@@ -26,10 +28,10 @@ let player;
 /**
  * By window, the share of the requests of all workloads that failed.
  * @param {Timeline} timeline
- * @param {Outline} outline
  */
-function failedShares({ windows, nodes }, outline) {
-  const workloads = nodes.filter((_, at) => outline.nodes[at].kind === "workload");
+function failedShares({ windows, nodes }) {
+  // Only workloads have requests and no queue.
+  const workloads = nodes.filter(({ queue }) => !queue.length);
   return Array.from({ length: windows }, (_, at) => {
     let failed = 0, total = 0;
     for (const { rate, failing } of workloads) {
@@ -40,18 +42,33 @@ function failedShares({ windows, nodes }, outline) {
   });
 }
 
-/** @param {{view: View, setting: {outline: Outline}}} run */
-function showStrip({ view: { timeline }, setting: { outline } }) {
-  const { windows, window_s, faults } = timeline, failing = failedShares(timeline, outline);
+/**
+ * By window, the requests and messages that wait anywhere.
+ * @param {Timeline} timeline
+ */
+const waitingTotals = ({ windows, nodes }) =>
+  Array.from({ length: windows }, (_, at) => nodes.reduce((sum, { queue }) => sum + (queue[at] ?? 0), 0));
+
+/**
+ * The shares as steps over seconds. The root keeps small shares visible.
+ * @param {Timeline} timeline
+ */
+const failureSteps = timeline =>
+  "M0 1" + failedShares(timeline).map((share, at) => `V${1 - Math.sqrt(share)}H${(at + 1) * timeline.window_s}`).join("");
+
+/** @param {{view: View, setting: {outline: Outline}, before?: Timeline}} run */
+function showStrip({ view: { timeline }, setting: { outline }, before }) {
+  const { windows, window_s, faults } = timeline, failing = failedShares(timeline), seconds = windows * window_s;
   shownRun = { timeline, outline, failing };
   one("#timeline").hidden = !windows;
   if (!windows) return;
-  // The root keeps small shares visible.
-  const steps = failing.map((share, at) => `V${1 - Math.sqrt(share)}H${at + 1}`).join("");
-  const bands = faults.map(({ from_s, to_s }) =>
-    drawn("rect", { x: from_s / window_s, width: Math.max((to_s - from_s) / window_s, windows / 500), height: 1 }));
-  one("#strip svg").setAttribute("viewBox", `0 0 ${windows} 1`);
-  one("#strip svg").replaceChildren(...bands, drawn("path", { d: `M0 1${steps}V1Z` }));
+  const waiting = waitingTotals(timeline), longest = Math.max(LONG_QUEUE, ...waiting);
+  one("#strip svg").setAttribute("viewBox", `0 -.25 ${seconds} 1.25`);
+  one("#strip svg").replaceChildren(
+    ...faults.map(({ from_s, to_s }) => drawn("rect", { x: from_s, y: -.25, width: Math.max(to_s - from_s, seconds / 300), height: .17 })),
+    drawn("path", { d: failureSteps(timeline) + "V1Z" }),
+    drawn("path", { class: "waiting", d: "M" + waiting.map((count, at) => `${(at + .5) * window_s} ${1 - count / longest}`).join("L") }),
+    ...before ? [drawn("path", { class: "before", d: failureSteps(before) })] : []);
   const firsts = faults.filter((fault, at) => faults.findIndex(other => other.label === fault.label) === at);
   one("#strip .bands").replaceChildren(...firsts.map(({ label, from_s }) => {
     const name = make("span", {}, label);
@@ -60,12 +77,10 @@ function showStrip({ view: { timeline }, setting: { outline } }) {
   }));
   layOutStrip();
   scrubber.max = String(windows - 1);
-  scrubber.valueAsNumber = chosenSecond === undefined ? worstWindow(failing) : Math.floor(chosenSecond / window_s);
+  const worst = failing.some(Boolean) ? failing : waiting;
+  scrubber.valueAsNumber = chosenSecond === undefined ? worst.lastIndexOf(Math.max(...worst)) : Math.floor(chosenSecond / window_s);
   showFrame();
 }
-
-/** @param {number[]} failing */
-const worstWindow = failing => failing.lastIndexOf(Math.max(...failing));
 
 function layOutStrip() {
   if (!shownRun?.timeline.windows) return;

@@ -59,8 +59,7 @@ fn tiles(record: &RunRecord, before: &Snapshot) -> Markup {
         return html! {};
     };
     html! {
-        @if record.workloads.len() > 1 { p.about { "Figures of " b { (name) } ", the worst workload; all are in the \
-            tables." } }
+        @if record.workloads.len() > 1 { p.about { "Figures of " b { (name) } ", the worst workload." } }
         div.tiles { @for (at, [what, value, more]) in figures(&record.workloads[name]).iter().enumerate() {
             div.tile {
                 span { (what) } b { (value) } small { (more) }

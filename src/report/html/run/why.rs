@@ -1,6 +1,7 @@
 //! Why requests failed: for each burst of failures the root cause, how it reached the users, what was affected,
 //! and how much work was wasted at its peak. [`study::explain`] finds all of that.
 
+use crate::html::prose;
 use crate::html::table::{Cell, HtmlTable};
 use crate::html::value_format::ValueFormat;
 use crate::style::Tone;
@@ -38,7 +39,7 @@ pub(crate) fn draw(record: &RunRecord) -> Option<Markup> {
 fn changes(advice: Vec<&Advice>) -> Markup {
     html! { @if !advice.is_empty() {
         dt { "change" }
-        dd { @for one in advice { div { code { (one.key) } ": " (one.words) } } }
+        dd { @for one in advice { div { code { (one.key) } ": " (prose(&one.words)) } } }
     } }
 }
 
