@@ -22,6 +22,8 @@ const ERROR: f64 = 0.025;
 /// twice as much is used.
 const WELL_MET: f64 = 0.5;
 const FAR_MISSED: f64 = -1.0;
+/// Fewer failures than these may be bad luck, however few requests there were.
+const MANY_FAILURES: f64 = 5.0;
 /// The margin of an objective of which nothing was measured because no request was answered.
 const WORST: f64 = -1e6;
 /// The runs that the progress expects after the current ones.
@@ -69,7 +71,10 @@ impl Bench<'_> {
         let Some(model) = (self.model_with)(sets) else {
             return Ok(None);
         };
-        let model = self.conditions.apply(model);
+        let model = match effort {
+            Effort::Quick => self.conditions.apply_quickly(model),
+            Effort::Thorough => self.conditions.apply(model),
+        };
         (self.progress).reserve_at_least(model.run.duration.saturating_mul(RUNS_AHEAD));
         let mut hardest = cases(model, self.survive, demand)?;
         let others = hardest.split_off(1);
@@ -94,9 +99,13 @@ impl Bench<'_> {
     }
 
     /// Doubles the replications of the cases until each is decided, or one fails. Returns the decided ones.
+    ///
+    /// Beyond the replications of a quick test the cases go one by one. Once one stays unclear, so does the whole test,
+    /// and it is enough that the others hold on average.
     fn run(&self, cases: Vec<Case>, effort: Effort, first: u32) -> Result<Vec<Tested>, StudyError> {
+        let few = (self.max_replications / 4).max(2);
         let (first_replication, most) = match effort {
-            Effort::Quick => (1 << 31, (self.max_replications / 4).max(2)),
+            Effort::Quick => (1 << 31, few),
             Effort::Thorough => (0, self.max_replications),
         };
         let mut open = Vec::new();
@@ -105,10 +114,13 @@ impl Bench<'_> {
             variant.first = first_replication;
             open.push((case.without, variant));
         }
-        let (mut decided, mut count) = (Vec::<Tested>::new(), first);
+        let mut decided = Vec::<Tested>::new();
         while !open.is_empty() && decided.iter().all(|tested| tested.trial.holds) {
+            let done = open[0].1.runs.len() as u32;
+            let count = (2 * done).clamp(first, most);
+            let going = if done < few { open.len() } else { 1 };
             // Cases with a loss have the same times; the whole system is the last case.
-            for alike in open.chunk_by_mut(|a, b| a.0.is_some() == b.0.is_some()) {
+            for alike in open[..going].chunk_by_mut(|a, b| a.0.is_some() == b.0.is_some()) {
                 let period = Period::of(&alike[0].1.model, alike[0].1.metrics());
                 let wanted = alike.iter_mut().map(|(_, variant)| (variant, count));
                 run_variants(
@@ -121,8 +133,10 @@ impl Bench<'_> {
                 )?;
             }
             for (without, variant) in std::mem::take(&mut open) {
-                let judged = self.judge(&variant);
-                if count >= most || judged.is_clear(effort) {
+                let (judged, done) = (self.judge(&variant), variant.runs.len() as u32);
+                let is_unclear = (decided.iter()).any(|it| it.trial.verdict == Verdict::Unclear);
+                let is_enough = is_unclear && done >= few && judged.margin() >= 0.0;
+                if done >= most || is_enough || judged.is_clear(effort) {
                     let found = violations(&variant.runs);
                     self.violations.set(self.violations.get() + found);
                     decided.push(judged.tested(without.as_ref(), &variant)?);
@@ -130,14 +144,14 @@ impl Bench<'_> {
                     open.push((without, variant));
                 }
             }
-            count = (2 * count).min(most);
         }
         Ok(decided)
     }
 
     fn judge(&self, variant: &Variant<'_>) -> Judged {
         let objectives = Objectives::lasting(&variant.model, variant.metrics());
-        let judgement = objectives.judge(&variant.sample(), variant.is_finished(), ERROR);
+        let sample = variant.sample();
+        let judgement = objectives.judge(&sample, variant.is_finished(), ERROR);
         let mut each = Vec::from_iter(judgement.margins.into_iter().zip(judgement.each));
         each.retain(|(_, one)| {
             let mut added = self.conditions.degraded.iter();
@@ -152,7 +166,19 @@ impl Bench<'_> {
             certain => Some(certain),
         };
         let verdict = verdict.unwrap_or(Verdict::Unclear);
-        Judged { verdict, each }
+        let is_far_missed = each.iter().any(|(margin, one)| {
+            let is_bad_luck = || {
+                let at = find_metric(variant.metrics(), &one.objective.metric())?;
+                let failures = (1.0 - one.value.mean?) * sample.tally.trials(at) as f64;
+                Some(one.objective.is_least() && failures < MANY_FAILURES)
+            };
+            *margin <= FAR_MISSED && is_bad_luck() != Some(true)
+        });
+        Judged {
+            verdict,
+            each,
+            is_far_missed,
+        }
     }
 }
 
@@ -160,6 +186,7 @@ impl Bench<'_> {
 struct Judged {
     verdict: Verdict,
     each: Vec<(f64, ObjectiveVerdict)>,
+    is_far_missed: bool,
 }
 
 impl Judged {
@@ -167,7 +194,7 @@ impl Judged {
         let is_well_met = |(margin, one): &(f64, ObjectiveVerdict)| {
             one.verdict == Verdict::Met || *margin >= WELL_MET
         };
-        let is_far = self.margin() <= FAR_MISSED || self.each.iter().all(is_well_met);
+        let is_far = self.is_far_missed || self.each.iter().all(is_well_met);
         self.verdict != Verdict::Unclear || effort == Effort::Quick && is_far
     }
 

@@ -7,13 +7,15 @@ use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
-use model::{Model, RateProfile, RateSegment, Source, Warmup, Workload};
+use model::{Model, RateProfile, RateSegment, Source, Step, Warmup, Workload};
 use std::borrow::Cow;
 
 /// A run with more events is long. It is held at its peak for the second number of events, and at least for a minute.
 const LONG: f64 = 4e6;
-const SHORT: f64 = 1e6;
+const SHORT: f64 = 7e5;
 const MIN_SECONDS: f64 = 60.0;
+/// Such a run warms up for a tenth of that time, and at least for this long.
+const MIN_WARMUP: Duration = Duration::from_secs(10);
 /// The share of degraded answers may rise by this much: a single run does not show today's more exactly.
 const MORE_DEGRADED: f64 = 0.01;
 /// From this share on, users are told that today's degraded answers are accepted.
@@ -78,12 +80,15 @@ impl Conditions {
 
     /// The model under these conditions. Its warm-up is fixed, so that all numbers are measured over the same time.
     pub(super) fn apply(&self, mut model: Model) -> Model {
-        let warmup = warmup(&model);
-        model.run.warmup = Warmup::Fixed(warmup);
+        let mut warmup = warmup(&model);
         if let Some(measured) = self.peak {
+            if !warms_slowly(&model) {
+                warmup = warmup.min(measured.mul_f64(0.1).max(MIN_WARMUP));
+            }
             model.run.duration = warmup.saturating_add(measured);
             model.workloads.iter_mut().for_each(hold_at_peak);
         }
+        model.run.warmup = Warmup::Fixed(warmup);
         for (name, limit) in &self.degraded {
             if let Some(at) = model.workloads.iter().position(|it| it.name == *name) {
                 let mut slo = model.slo.of_workload(at);
@@ -92,6 +97,14 @@ impl Conditions {
                 model.slo.workloads.push((at, slo));
             }
         }
+        model
+    }
+
+    /// The same for a quick test: a load that is held is measured for half as long.
+    pub(super) fn apply_quickly(&self, model: Model) -> Model {
+        let mut model = self.apply(model);
+        let saved = self.peak.unwrap_or_default().mul_f64(0.5);
+        model.run.duration = model.run.duration.saturating_sub(saved);
         model
     }
 }
@@ -123,6 +136,17 @@ fn only_load_varies(model: &Model) -> bool {
         && model.deployments.is_empty()
         && model.config.is_none()
         && model.services.iter().all(|it| it.autoscale.is_none())
+}
+
+/// Whether more than its queues have to fill before a run is steady.
+fn warms_slowly(model: &Model) -> bool {
+    let mut has_cache = false;
+    for endpoint in model.services.iter().flat_map(|it| &it.endpoints) {
+        let mut visit = |step: &Step| has_cache |= matches!(step, Step::Cache(_));
+        Step::walk(&endpoint.steps, &mut visit);
+    }
+    let mut services = model.services.iter();
+    has_cache || services.any(|it| it.warm_up.is_some() || it.slow_start.is_some())
 }
 
 fn hold_at_peak(workload: &mut Workload) {

@@ -22,6 +22,8 @@ const TOP: f64 = 16.0;
 /// A shortfall is smaller if it falls to this share; a margin is wider by this much.
 pub(super) const SMALLER: f64 = 0.9;
 const WIDER: f64 = 0.01;
+/// A number with which a margin is below this is too low, whatever the others are.
+const HOPELESS: f64 = -20.0;
 /// The number of dials that give in trades, and of those that take.
 const TRADERS: usize = 4;
 
@@ -35,6 +37,8 @@ pub(super) struct Search<'a> {
     /// `None` if the model is not valid there.
     tried: BTreeMap<Point, Option<Tested>>,
     confirmed: BTreeSet<Point>,
+    /// By dial: lower counts were hopeless, and only the last step tries them again.
+    floors: Point,
     /// By service, with ample instances.
     pub(super) demand: Vec<f64>,
 }
@@ -47,6 +51,7 @@ impl<'a> Search<'a> {
             changes,
             tried: BTreeMap::new(),
             confirmed: BTreeSet::new(),
+            floors: dials.iter().map(|dial| dial.low).collect(),
             demand: Vec::new(),
         }
     }
@@ -64,6 +69,7 @@ impl<'a> Search<'a> {
                 if let Some(fewer) = self.fewer(&best, at)
                     && self.confirm(&fewer)?
                 {
+                    self.floors[at] = self.dials[at].low;
                     best = self.improve(fewer)?;
                     continue 'search;
                 }
@@ -213,13 +219,17 @@ impl<'a> Search<'a> {
     /// Lowers these dials one after the other, in steps that grow while the objectives hold.
     fn lower(&mut self, mut point: Point, dials: &[usize]) -> Found<Point> {
         for &at in dials {
-            let (mut step, mut lowest) = (1, self.dials[at].low);
+            let (mut step, mut lowest) = (1, self.floors[at]);
             while point[at] > lowest {
                 let count = point[at] - step.min((point[at] - lowest).div_ceil(2));
-                if self.holds(&with(&point, at, count))? {
+                let lower = with(&point, at, count);
+                if self.holds(&lower)? {
                     (point[at], step) = (count, step.saturating_mul(4));
                 } else {
                     lowest = count + 1;
+                    if self.result(&lower).is_some_and(|it| it.margin < HOPELESS) {
+                        self.floors[at] = lowest;
+                    }
                 }
             }
         }
@@ -228,7 +238,7 @@ impl<'a> Search<'a> {
 
     /// A better point with fewer of one number and more of another.
     fn trade(&mut self, best: &Point, dials: &[usize]) -> Found<Option<Point>> {
-        let spare = |at: &usize| best[*at].saturating_sub(self.rung(*at, 1.0));
+        let spare = |at: &usize| best[*at].saturating_sub(self.rung(*at, 1.0).max(self.floors[*at]));
         let mut givers = Vec::from_iter(dials.iter().copied().filter(|at| spare(at) > 0));
         givers.sort_by_key(|at| std::cmp::Reverse(spare(at)));
         givers.truncate(TRADERS);
