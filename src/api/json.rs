@@ -52,6 +52,7 @@ questions! {
     Explain(ExplainRequest),
     Trace(TraceRequest),
     Compare(CompareRequest),
+    Change(ChangeRequest),
     Sweep(SweepRequest),
     Capacity(CapacityRequest),
     Size(SizeRequest),

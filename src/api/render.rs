@@ -15,6 +15,11 @@ pub trait Render {
     /// A summary as text: what the command prints.
     fn page(&self, style: &Style) -> String;
 
+    /// The summary as Markdown, for a pull request; `None` if this kind of result has none.
+    fn markdown(&self) -> Option<String> {
+        None
+    }
+
     /// Its tables (CSV, Parquet) and charts (SVG, PNG).
     ///
     /// # Errors
@@ -36,11 +41,15 @@ pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<S
 
 /// The results of searches, which have a page, files and a report.
 macro_rules! searches {
-    ($($result:ident: $page:ident, $files:ident;)*) => {$(
+    ($($result:ident: $page:ident, $files:ident $(, $markdown:ident)?;)*) => {$(
         impl Render for $result {
             fn page(&self, style: &Style) -> String {
                 report::$page(self, style)
             }
+
+            $(fn markdown(&self) -> Option<String> {
+                Some(report::$markdown(self))
+            })?
 
             fn files(&self) -> Result<Vec<File>, Error> {
                 Ok(report::$files(self)?)
@@ -54,7 +63,7 @@ macro_rules! searches {
 }
 
 searches! {
-    Comparison: compare_page, compare_files;
+    Comparison: compare_page, compare_files, compare_markdown;
     Capacity: capacity_page, capacity_files;
     Stability: stability_page, stability_files;
 }

@@ -34,7 +34,7 @@ Examples:
   stormglass run shop/model.yaml
 
 Exit codes: 0 success, 1 stormglass or the machine failed, 2 bad input, 3 the objectives are not met \
-under `--fail-on`, 4 the requested precision was not reached, 130 interrupted, 143 terminated."
+under `--fail-on` or a change is a regression, 4 the requested precision was not reached, 130 interrupted, 143 terminated."
 )]
 pub(crate) struct Args {
     #[command(subcommand)]
@@ -80,7 +80,8 @@ pub(crate) enum Command {
     Trace(TraceArgs),
     /// Compare models or settings, and tell real differences from chance.
     ///
-    /// All settings get the same requests. Prints each difference with its confidence interval.
+    /// All settings get the same requests. Prints each difference with its confidence interval. With
+    /// `--under-faults`, gives a verdict on one change, for a pull request.
     Compare(CompareArgs),
     /// Run a model with many combinations of settings.
     ///
@@ -163,6 +164,8 @@ pub(crate) enum SchemaOf {
     Results,
     /// Output of `compare --format json`.
     Comparison,
+    /// Output of `compare --under-faults --format json`.
+    Change,
     /// Output of `capacity --format json`.
     Capacity,
     /// Output of `size --format json`.

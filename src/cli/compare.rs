@@ -1,17 +1,22 @@
 //! `stormglass compare`: several settings under the same random numbers, and what differs.
 
-use crate::args::{Assumptions, Changes, Output, Threads, input_file, number};
+use crate::args::{Assumptions, Changes, Format, Output, Threads, input_file, number};
 use crate::exit::Exit;
-use api::{CompareRequest, Variant, Written, limits};
-use clap::ValueEnum;
+use crate::terminal;
+use api::disk::Saved;
+use api::{Answer, ChangeRequest, CompareRequest, Question, Render, Variant, Written, limits};
+use clap::{ArgGroup, ValueEnum};
 use std::path::PathBuf;
+use study::change::ChangeOutcome;
 use study::compare::{Correction, Precision};
 
 /// Options of `compare`.
 #[derive(clap::Args, Debug)]
+#[command(group(ArgGroup::new("grows").args(["precision", "under_faults"])))]
 #[command(after_help = "\
 Examples:
   stormglass compare shop.yaml shop-with-hedges.yaml
+  stormglass compare old.yaml new.yaml --under-faults --format markdown
   stormglass compare shop.yaml --with policies.pay.retry.attempts=1
   stormglass compare shop.yaml --with 'none: policies.pay.retry.attempts=1' \\
       --with 'many: policies.pay.retry.attempts=5; policies.pay.timeout=1s'")]
@@ -24,6 +29,15 @@ pub(crate) struct CompareArgs {
     /// repeated.
     #[arg(long = "with", value_name = "[NAME:] PATH=VALUE")]
     with: Vec<Written<Variant>>,
+
+    /// Give a verdict on one change: in calm, at twice the load, in the model's scenarios, and while single services
+    /// fail. Exits with code 3 if it is worse in any of them.
+    #[arg(long, conflicts_with_all = ["replications", "metrics", "correction"])]
+    under_faults: bool,
+
+    /// With `--under-faults`: multiply the differences that count as the same.
+    #[arg(long, value_name = "FACTOR", default_value_t = ChangeRequest::default().tolerance, requires = "under_faults")]
+    tolerance: f64,
 
     #[command(flatten)]
     changes: Changes,
@@ -43,10 +57,9 @@ pub(crate) struct CompareArgs {
     #[arg(long, value_name = "METRIC=HALF-WIDTH")]
     precision: Option<Written<Precision>>,
 
-    /// Maximum number of replications with `--precision`.
-    #[arg(long, value_name = "N", default_value_t = CompareRequest::default().max_replications, requires = "precision",
-          value_parser = number(limits::REPLICATIONS_FOR_INTERVAL))]
-    max_replications: u32,
+    /// Maximum number of replications [default: 200 with `--precision`, 32 of each case with `--under-faults`].
+    #[arg(long, value_name = "N", requires = "grows", value_parser = number(limits::REPLICATIONS_FOR_INTERVAL))]
+    max_replications: Option<u32>,
 
     /// Correction for multiple comparisons; keeps the overall error rate at 5 %.
     #[arg(long, value_enum, default_value_t = CompareRequest::default().correction.into())]
@@ -58,8 +71,24 @@ pub(crate) struct CompareArgs {
     #[command(flatten)]
     threads: Threads,
 
-    #[command(flatten)]
-    output: Output,
+    /// What to print; with `json` and `markdown`, files are written only with `--out`.
+    #[arg(long, value_enum, default_value_t = Printed::Text)]
+    format: Printed,
+
+    /// Output folder [default: a folder in `output`, named after the models].
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+}
+
+/// What is printed.
+#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+enum Printed {
+    /// A summary for the terminal.
+    Text,
+    /// One JSON object; see `stormglass schema`.
+    Json,
+    /// A few lines for a pull request.
+    Markdown,
 }
 
 /// The correction for several tests.
@@ -81,20 +110,55 @@ impl From<Correction> for CorrectionArg {
 }
 
 /// Reads the models, compares them, prints and saves the result.
-pub(crate) fn compare(args: CompareArgs) -> Result<Exit, Exit> {
+pub(crate) fn compare(args: &CompareArgs) -> Result<Exit, Exit> {
+    if args.under_faults {
+        return judge(args);
+    }
     let mut request = CompareRequest::default();
     request.others = args.files[1..].to_vec();
-    request.with = args.with;
+    request.with = args.with.clone();
     request.seed = args.changes.seed;
     request.replications = args.replications;
-    request.metrics = args.metrics;
-    request.precision = args.precision;
-    request.max_replications = args.max_replications;
+    request.metrics = args.metrics.clone();
+    request.precision = args.precision.clone();
+    request.max_replications = args.max_replications.unwrap_or(request.max_replications);
     request.correction = match args.correction {
         CorrectionArg::Holm => Correction::Holm,
         CorrectionArg::Bonferroni => Correction::Bonferroni,
     };
     request.as_assumed = args.assumptions.as_assumed;
+    Ok(Exit::after(&answer(args, request)?))
+}
+
+/// The same for the verdict on a change.
+fn judge(args: &CompareArgs) -> Result<Exit, Exit> {
+    let mut request = ChangeRequest::default();
+    request.others = args.files[1..].to_vec();
+    request.with = args.with.clone();
+    request.seed = args.changes.seed;
+    request.max_replications = args.max_replications.unwrap_or(request.max_replications);
+    request.tolerance = args.tolerance;
+    request.as_assumed = args.assumptions.as_assumed;
+    let answer = answer(args, request)?;
+    Ok(match Exit::after(&answer) {
+        Exit::Done if answer.result.outcome == ChangeOutcome::Worse => Exit::ObjectiveMissed,
+        other => other,
+    })
+}
+
+fn answer<Q: Question<Result: Saved + Send + 'static>>(
+    args: &CompareArgs,
+    request: Q,
+) -> Result<Answer<Q::Result>, Exit> {
+    let format = match args.format {
+        Printed::Text => Format::Text,
+        Printed::Json | Printed::Markdown => Format::Json,
+    };
+    let print = |result: &Q::Result| match result.markdown() {
+        Some(text) if args.format == Printed::Markdown => terminal::print_data(&text),
+        _ => format.print(result),
+    };
     let project = args.changes.values.project(&args.files[0]);
-    args.output.deliver(&project, request, args.threads.threads)
+    let out = args.out.clone();
+    Output { format, out }.answer(&project, request, args.threads.threads, print)
 }

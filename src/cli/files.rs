@@ -5,7 +5,7 @@ use crate::args::{Format, Output};
 use crate::exit::Exit;
 use crate::{interrupt, terminal, work};
 use api::disk::Saved;
-use api::{Destination, File, Job, Project, Question, Render};
+use api::{Answer, Destination, File, Job, Project, Question, Render};
 use std::fs;
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
@@ -19,14 +19,26 @@ impl Output {
         request: Q,
         threads: Option<u16>,
     ) -> Result<Exit, Exit> {
+        let print = |result: &Q::Result| self.format.print(result);
+        Ok(Exit::after(&self.answer(project, request, threads, print)?))
+    }
+
+    /// The same for a command that prints the result itself, or whose exit code depends on it.
+    pub(crate) fn answer<Q: Question<Result: Saved + Send + 'static>>(
+        &self,
+        project: &Project,
+        request: Q,
+        threads: Option<u16>,
+        print: impl FnOnce(&Q::Result),
+    ) -> Result<Answer<Q::Result>, Exit> {
         let job = work::prepare(project, request)?;
         let out_dir = self.open(&job)?;
         let answer = work::answer(job, threads)?;
-        self.format.print(&answer.result);
+        print(&answer.result);
         if let Some(out_dir) = &out_dir {
             save(&answer.result, answer.result.files()?, out_dir, self.format)?;
         }
-        Ok(Exit::after(&answer))
+        Ok(answer)
     }
 
     /// With JSON, files are written only with `--out`.

@@ -6,6 +6,7 @@
 pub mod assumptions;
 mod availability;
 mod capacity;
+mod change;
 pub mod chart;
 mod columns;
 mod compare;
@@ -16,6 +17,7 @@ pub mod fit;
 mod fixture;
 mod html;
 mod interval;
+mod markdown;
 mod page;
 mod parquet_table;
 mod shorten;
@@ -33,8 +35,9 @@ pub mod validation;
 mod weakest;
 
 pub use capacity::{capacity_files, capacity_page};
-pub use compare::{compare_files, compare_page};
-pub use html::{About, html, size_html, tune_html, view, weakest_html};
+pub use change::{change_files, change_markdown, change_page};
+pub use compare::{compare_files, compare_markdown, compare_page};
+pub use html::{About, change_html, html, size_html, tune_html, view, weakest_html};
 pub use size::{size_files, size_page};
 pub use stability::{stability_files, stability_page};
 pub use style::Style;

@@ -4,6 +4,7 @@ use crate::{Answer, Destination, Error, ErrorKind, File, PlannedSweep};
 use crate::{Progress, Render, RunResult, Set, SweepResult};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
+use study::change::Change;
 use study::folder::{SavedResult, read, read_record, read_result, results};
 use study::size::Size;
 use study::sweep::{Cell, CellStore, Outline};
@@ -42,6 +43,10 @@ pub trait Saved: Render + Serialize + Sized {
 
 impl Saved for study::compare::Comparison {
     const KIND: ResultKind = ResultKind::Comparison;
+}
+
+impl Saved for Change {
+    const KIND: ResultKind = ResultKind::Change;
 }
 
 impl Saved for study::capacity::Capacity {
@@ -135,6 +140,7 @@ impl Destination {
 /// It has none, or a broken one.
 pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
     let report = match results(folder).first() {
+        Some(&Change::KIND) => read_record::<Change>(folder, Change::KIND)?.report(title),
         Some(&Size::KIND) => read_record::<Size>(folder, Size::KIND)?.report(title),
         Some(&Tune::KIND) => read_record::<Tune>(folder, Tune::KIND)?.report(title),
         Some(&Weakest::KIND) => read_record::<Weakest>(folder, Weakest::KIND)?.report(title),

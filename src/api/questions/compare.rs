@@ -71,12 +71,7 @@ impl CompareRequest {
             metrics: self.metrics,
             correction: self.correction,
         };
-        let files = inputs.iter().map(|input| input.file.display().to_string());
-        let destination = Destination {
-            name: folder_name(&wanted),
-            from: files.collect(),
-            model: None,
-        };
+        let destination = destination(&inputs, &wanted);
         let warnings = inputs.iter().flat_map(Input::warnings).collect();
         Ok(Job::new(warnings, destination, move |progress| {
             let (mut settings, mut assumed) = (Vec::new(), Vec::new());
@@ -101,15 +96,15 @@ impl CompareRequest {
 }
 
 /// A setting before its model is made.
-struct Wanted {
-    name: String,
+pub(super) struct Wanted {
+    pub(super) name: String,
     /// The position of its file.
-    input: usize,
-    sets: Vec<Set>,
+    pub(super) input: usize,
+    pub(super) sets: Vec<Set>,
 }
 
 /// The first file, the other files, the variants of the first.
-fn wanted(inputs: &[Input], sets: &[Set], variants: Vec<Variant>) -> Vec<Wanted> {
+pub(super) fn wanted(inputs: &[Input], sets: &[Set], variants: Vec<Variant>) -> Vec<Wanted> {
     let stems: Vec<String> = inputs.iter().map(|input| stem(&input.file)).collect();
     let files = stems.iter().enumerate().map(|(input, stem)| Wanted {
         name: if stems.iter().filter(|other| *other == stem).count() == 1 {
@@ -129,7 +124,7 @@ fn wanted(inputs: &[Input], sets: &[Set], variants: Vec<Variant>) -> Vec<Wanted>
     files.chain(variants).collect()
 }
 
-fn check_names(wanted: &[Wanted]) -> Result<(), Error> {
+pub(super) fn check_names(wanted: &[Wanted]) -> Result<(), Error> {
     if wanted.len() < 2 {
         let error = Error::new(
             ErrorKind::NothingToCompare,
@@ -159,12 +154,18 @@ fn default_name(index: usize) -> String {
     }
 }
 
-/// `OTHER-against-FIRST`; where there are several others, only their number.
-fn folder_name(settings: &[Wanted]) -> String {
+/// Its name is `OTHER-against-FIRST`; where there are several others, it has only their number.
+pub(super) fn destination(inputs: &[Input], settings: &[Wanted]) -> Destination {
     let first = &settings[0].name;
-    match settings {
+    let name = match settings {
         [_, one] => format!("{}-against-{first}", one.name),
         all => format!("{}-settings-against-{first}", all.len() - 1),
+    };
+    let files = inputs.iter().map(|input| input.file.display().to_string());
+    Destination {
+        name,
+        from: files.collect(),
+        model: None,
     }
 }
 

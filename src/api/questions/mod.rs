@@ -1,6 +1,7 @@
 //! The questions, each with its request. `json.rs` lists them.
 
 mod capacity;
+mod change;
 mod check;
 mod compare;
 mod complete;
@@ -21,6 +22,7 @@ mod view;
 mod weakest;
 
 pub use capacity::{CapacityRequest, DEFAULT_WITHIN};
+pub use change::ChangeRequest;
 pub use check::{AssumedValue, CheckRequest, CheckResult};
 pub use compare::CompareRequest;
 pub use complete::{CompleteRequest, Completion, Completions};

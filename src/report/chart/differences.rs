@@ -111,13 +111,17 @@ fn interval(record: &Comparison, d: &Difference) -> Option<Interval> {
     })
 }
 
-/// An axis with zero in its middle that includes all intervals, with marks in the unit of the difference.
+/// An axis that includes all intervals.
 fn axis(differences: &[Option<&Difference>]) -> Axis {
     let known = || differences.iter().flatten();
     let ends = known().flat_map(|d| [d.mean, d.low, d.high]).flatten();
     let ends = ends.filter(|end| end.is_finite());
     let far = ends.fold(0.0, |far: f64, end| far.max(end.abs()));
-    let unit = known().next().map_or(Unit::Count, |d| d.unit);
+    around_zero(known().next().map_or(Unit::Count, |d| d.unit), far)
+}
+
+/// An axis that reaches so `far` to both sides of zero, with marks in the unit of a difference.
+pub(super) fn around_zero(unit: Unit, far: f64) -> Axis {
     let (factor, unit_name) = scale(unit, far);
     if far == 0.0 {
         return Axis::linear(unit.into(), -1.0, 1.0).marked(vec![(0.0, "0".to_owned())]);

@@ -9,6 +9,7 @@ mod anatomy;
 pub(crate) mod availability;
 mod capacity;
 mod cascade;
+mod change;
 mod differences;
 pub(crate) mod failures;
 mod graph;
@@ -34,6 +35,7 @@ use crate::{Error, File};
 pub(crate) use picture::Picture;
 use rayon::prelude::*;
 use study::capacity::Capacity;
+use study::change::Change;
 use study::compare::Comparison;
 use study::record::RunRecord;
 use study::size::Size;
@@ -129,6 +131,14 @@ pub fn stability(record: &Stability) -> Result<Chart, Error> {
     slide::draw(&of_stability(record), &alarm::of_stability(record))
 }
 
+/// The chart of a change, `change`: its differences in the cases in which they are largest.
+///
+/// # Errors
+/// When it cannot be drawn, which is a defect of this crate.
+pub fn change(record: &Change) -> Result<Chart, Error> {
+    slide::draw(&of_change(record), "")
+}
+
 /// The chart of a size, `size`: the objectives with the numbers that were found, and with one fewer of each.
 ///
 /// # Errors
@@ -179,6 +189,7 @@ pub(crate) fn of_run(record: &RunRecord) -> Vec<Picture> {
 }
 
 pub(crate) use capacity::pictures as of_capacity;
+pub(crate) use change::picture as of_change;
 pub(crate) use differences::picture as of_comparison;
 pub(crate) use size::picture as of_size;
 pub(crate) use stability::picture as of_stability;

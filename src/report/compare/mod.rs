@@ -3,10 +3,10 @@
 mod page;
 pub(crate) mod sentences;
 
-pub use page::compare_page;
 pub(crate) use page::{
     by_importance, changes, differences, mark, method, open_objectives, warnings,
 };
+pub use page::{compare_markdown, compare_page};
 
 use crate::columns::DataTable;
 use crate::{Error, File, chart};

@@ -3,11 +3,11 @@
 use super::sentences::{
     is_doubtful, is_significant, metric, p_value, repeated_call, several, signed, verdict,
 };
-use crate::Style;
 use crate::page::Page;
 use crate::style::{Tone, verdict_mark};
 use crate::table::Table;
 use crate::units::{NOTHING, bound, figure, plural, three_digits};
+use crate::{Style, markdown};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::objectives::{self, ObjectiveVerdict};
 
@@ -58,6 +58,24 @@ pub fn compare_page(record: &Comparison, style: &Style) -> String {
             page.item(Tone::Faint, 2, &text);
         }
     })
+}
+
+/// The verdicts alone, as Markdown.
+pub fn compare_markdown(record: &Comparison) -> String {
+    let (first, rest) = (&record.settings[0], &record.settings[1..]);
+    let item = |text: String| format!("- {}\n", markdown::text(&text));
+    let mut parts = Vec::new();
+    for setting in rest {
+        let title = markdown::text(&format!("{} against {}", setting.name, first.name));
+        let verdicts = by_importance(record, setting).into_iter().map(|d| {
+            let words = verdict(record, d, several(record));
+            item(format!("{} {words}", mark(record, d).0))
+        });
+        parts.push(format!("**{title}**\n\n{}", String::from_iter(verdicts)));
+    }
+    let warnings = record.stopped.iter().cloned().chain(warnings(record));
+    parts.extend(warnings.map(|text| markdown::text(&text.replace('`', "")) + "\n"));
+    parts.join("\n")
 }
 
 pub(crate) fn warnings(record: &Comparison) -> Vec<String> {

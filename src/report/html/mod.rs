@@ -5,6 +5,7 @@
 //! record gives the same bytes.
 
 mod capacity;
+mod change;
 mod compare;
 mod layered;
 mod picture;
@@ -22,6 +23,7 @@ mod tune;
 pub mod view;
 mod weakest;
 
+pub use change::change_html;
 pub use size::size_html;
 pub use tune::tune_html;
 pub use weakest::weakest_html;

@@ -7,6 +7,7 @@ pub mod advice;
 pub mod assumptions;
 pub mod capacity;
 pub(crate) mod catalogue;
+pub mod change;
 pub mod compare;
 pub mod fit;
 pub(crate) mod hash;

@@ -7,6 +7,7 @@ mod assumptions;
 #[cfg(unix)]
 mod browser;
 mod capacity;
+mod change;
 mod compare;
 mod explain;
 mod fit;

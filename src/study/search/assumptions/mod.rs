@@ -59,6 +59,11 @@ impl<'a> Assumed<'a> {
     }
 }
 
+/// The warning of a search that has not tried so many of all assumed values.
+pub(crate) fn untried(count: usize, all: usize) -> String {
+    format!("the answer may depend on assumed values that were not tried ({count} of {all})")
+}
+
 /// Whether two models assume the same thing.
 fn is_same(a: &Assumption, b: &Assumption) -> bool {
     let shares_a_path = a.paths.iter().any(|path| b.paths.contains(path));

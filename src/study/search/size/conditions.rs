@@ -109,7 +109,8 @@ impl Conditions {
     }
 }
 
-pub(super) fn warmup(model: &Model) -> Duration {
+/// The model's own, or a tenth of the run.
+pub(crate) fn warmup(model: &Model) -> Duration {
     match model.run.warmup {
         Warmup::Fixed(length) => length,
         Warmup::Auto => model.run.duration.mul_f64(0.1),

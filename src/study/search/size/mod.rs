@@ -13,6 +13,7 @@ mod remedy;
 mod search;
 
 pub(crate) use cases::noticing;
+pub(crate) use conditions::warmup;
 pub use dials::Varied;
 pub use record::{Fewer, Remedy, Size, SizeOutcome, SizedValue, Survive, Totals, Trial, Turn};
 
@@ -175,10 +176,8 @@ impl Sizing<'_> {
             assumed::turns(self.bench, self.dials, answer, &assumptions, turns)?
         };
         if untried > 0 {
-            record.warnings.push(format!(
-                "the answer may depend on assumed values that were not tried ({untried} of {})",
-                assumptions.len()
-            ));
+            let warning = crate::search::assumptions::untried(untried, assumptions.len());
+            record.warnings.push(warning);
         }
         Ok(())
     }

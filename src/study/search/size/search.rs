@@ -238,7 +238,8 @@ impl<'a> Search<'a> {
 
     /// A better point with fewer of one number and more of another.
     fn trade(&mut self, best: &Point, dials: &[usize]) -> Found<Option<Point>> {
-        let spare = |at: &usize| best[*at].saturating_sub(self.rung(*at, 1.0).max(self.floors[*at]));
+        let spare =
+            |at: &usize| best[*at].saturating_sub(self.rung(*at, 1.0).max(self.floors[*at]));
         let mut givers = Vec::from_iter(dials.iter().copied().filter(|at| spare(at) > 0));
         givers.sort_by_key(|at| std::cmp::Reverse(spare(at)));
         givers.truncate(TRADERS);

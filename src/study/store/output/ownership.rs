@@ -24,6 +24,8 @@ pub enum ResultKind {
     Sweep,
     /// From `stormglass compare`.
     Comparison,
+    /// From `stormglass compare --under-faults`.
+    Change,
     /// From `stormglass capacity`.
     Capacity,
     /// From `stormglass stability`.
@@ -51,10 +53,11 @@ pub(crate) struct ResultFiles {
 }
 
 impl ResultKind {
-    pub(crate) const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 10] = [
         Self::Run,
         Self::Sweep,
         Self::Comparison,
+        Self::Change,
         Self::Capacity,
         Self::Stability,
         Self::Traces,
@@ -69,6 +72,7 @@ impl ResultKind {
             Self::Run => "result.json",
             Self::Sweep => "sweep.json",
             Self::Comparison => "comparison.json",
+            Self::Change => "change.json",
             Self::Capacity => "capacity.json",
             Self::Stability => "stability.json",
             Self::Traces => "traces.chrome.json",
@@ -84,6 +88,7 @@ impl ResultKind {
             Self::Run => "run",
             Self::Sweep => "sweep",
             Self::Comparison => "compare",
+            Self::Change => "compare --under-faults",
             Self::Capacity => "capacity",
             Self::Stability => "stability",
             Self::Traces => "trace",
@@ -125,6 +130,7 @@ impl ResultKind {
                 "differences.svg",
                 "differences.png",
             ],
+            Self::Change => &["change.json", "change.csv", "change.md"],
             Self::Capacity => &["capacity.json", "capacity.csv"],
             Self::Stability => &[
                 "stability.json",

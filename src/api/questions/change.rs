@@ -1,0 +1,94 @@
+//! The verdict on a change of a model, in calm and under faults.
+
+use super::compare::{check_names, destination, wanted};
+use crate::project::Input;
+use crate::question::request;
+use crate::values::values;
+use crate::{Answer, Error, File, Job, Project, Question, Render, Style, Variant, Written, limits};
+use report::About;
+use std::path::PathBuf;
+use study::change::{Change, ChangePlan, Version};
+
+request! {
+    /// Tells whether a change of the model is better, worse or the same: in calm, at twice the load, in its scenarios,
+    /// and while single services fail.
+    ChangeRequest {
+        /// The file of the changed model, as the only element. The project's changes apply to it, too.
+        others: Vec<PathBuf>,
+        /// Or the change itself, as the only element: `[NAME:] PATH=VALUE; PATH=VALUE`.
+        with: Vec<Written<Variant>>,
+        /// The random seed of both models; by default the first one's.
+        seed: Option<u64>,
+        /// The maximum number of pairs of replications of each case.
+        max_replications: u32 = 32,
+        /// Multiplies the differences that count as the same.
+        tolerance: f64 = 1.0,
+        /// Does not try the ranges of assumed values.
+        as_assumed: bool,
+    }
+}
+
+impl Question for ChangeRequest {
+    type Result = Change;
+
+    fn prepare(self, project: &Project) -> Result<Job<Change>, Error> {
+        let enough = limits::REPLICATIONS_FOR_INTERVAL;
+        limits::check("max_replications", self.max_replications, enough)?;
+        if !(0.01..=100.0).contains(&self.tolerance) {
+            let why = format!(
+                "`tolerance` is {}; it must be from 0.01 to 100",
+                self.tolerance
+            );
+            return Err(Error::input(why).of_key("tolerance"));
+        }
+        let files = std::iter::once(&project.file).chain(&self.others);
+        let inputs = Error::collect(files.map(|file| project.input_of(file)))?;
+        let wanted = wanted(&inputs, &project.sets, values(&self.with));
+        if wanted.len() > 2 {
+            return Err(Error::input(format!(
+                "a verdict is about one change, but there are {}; judge them one by one",
+                wanted.len() - 1
+            )));
+        }
+        let loaded = Error::collect(wanted.iter().map(|one| inputs[one.input].model(&one.sets)))?;
+        check_names(&wanted)?;
+        let scenarios = inputs[wanted[1].input].template.scenarios(&loaded[1])?;
+        let mut plan = ChangePlan::default();
+        plan.seed = self.seed;
+        plan.max_replications = self.max_replications;
+        plan.tolerance = self.tolerance;
+        plan.as_assumed = self.as_assumed;
+        let mut destination = destination(&inputs, &wanted);
+        destination.name += "-under-faults";
+        let warnings = inputs.iter().flat_map(Input::warnings).collect();
+        let files = destination.from.clone();
+        Ok(Job::new(warnings, destination, move |progress| {
+            let versions = [0, 1].map(|side| {
+                let (one, input) = (&wanted[side], wanted[side].input);
+                let template = &inputs[input].template;
+                Version::new(&one.name, &files[input], template, &one.sets, &loaded[side])
+            });
+            let record = study::change::change(versions, &scenarios, &plan, progress)?;
+            Ok(Answer::new(record.violations, true, record))
+        }))
+    }
+}
+
+impl Render for Change {
+    fn page(&self, style: &Style) -> String {
+        report::change_page(self, style)
+    }
+
+    fn markdown(&self) -> Option<String> {
+        Some(report::change_markdown(self))
+    }
+
+    fn files(&self) -> Result<Vec<File>, Error> {
+        Ok(report::change_files(self)?)
+    }
+
+    fn report(&self, title: Option<&str>) -> Option<String> {
+        let (title, manifest) = (title.map(str::to_owned), None);
+        Some(report::change_html(self, &About { title, manifest }))
+    }
+}

@@ -1,0 +1,60 @@
+//! What a change does to shares and to times, in the cases in which it does most.
+
+use super::differences::around_zero;
+use super::picture::{Body, Column, Interval, Intervals, Picture};
+use super::plot::{Color, measure};
+use crate::change::{difference, headline, title};
+use study::Unit;
+use study::change::{Change, ChangeOutcome, ChangedFigure};
+
+/// The most cases that are shown.
+const ROWS: usize = 10;
+
+pub(crate) fn picture(record: &Change) -> Picture {
+    let cases = &record.cases[..record.cases.len().min(ROWS)];
+    let column = |(name, unit): (&str, Unit)| {
+        let deciding = cases
+            .iter()
+            .map(|case| case.figures.iter().find(|it| it.unit == unit));
+        let cells = Vec::from_iter(deciding.map(|one| one.map(interval)));
+        let ends = cells.iter().flatten().flat_map(|it| [it.low, it.high]);
+        let far = ends.map(f64::abs).reduce(f64::max)?;
+        Some(Column {
+            name: name.to_owned(),
+            axis: around_zero(unit, far),
+            target: None,
+            cells,
+        })
+    };
+    let columns = [("answered", Unit::Ratio), ("latency", Unit::Milliseconds)];
+    Picture {
+        name: "change",
+        of: None,
+        title: format!("{}: {}", title(record), headline(record)),
+        about: "the share and the percentile that decide · difference and its 95 % interval · green: better, orange: \
+                worse, hollow: unclear"
+            .to_owned(),
+        source: String::new(),
+        body: Body::Intervals(Intervals {
+            rows: cases.iter().map(|case| case.name.clone()).collect(),
+            verdicts: vec![None; cases.len()],
+            columns: columns.into_iter().filter_map(column).collect(),
+        }),
+    }
+}
+
+fn interval(one: &ChangedFigure) -> Interval {
+    let mean = one.new - one.old;
+    Interval {
+        mean,
+        low: mean - one.half_width,
+        high: mean + one.half_width,
+        text: difference(one),
+        color: match one.outcome {
+            ChangeOutcome::Better => measure::SUCCEEDED.color,
+            ChangeOutcome::Worse => measure::FAILED.color,
+            ChangeOutcome::Unclear | ChangeOutcome::Same => Color::Grey,
+        },
+        is_hollow: one.outcome == ChangeOutcome::Unclear,
+    }
+}

@@ -1,0 +1,329 @@
+//! The verdict on a change of a model: better, worse or the same, in calm and under faults.
+//!
+//! Both models run all `cases` with the same random numbers. A case gets more replications until the `judge` can tell,
+//! as long as the work lasts.
+
+mod cases;
+mod judge;
+mod record;
+
+pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, OtherOutcome};
+
+use crate::StudyError;
+use crate::record::replication::violations;
+use crate::search::shell::run_command;
+use crate::search::size::warmup;
+use crate::trials::progress::Progress;
+use crate::trials::run::Options;
+use crate::trials::variant::{Variant, run_variants};
+use cases::{Case, OVERLOAD, cases};
+use clock::Duration;
+use judge::{Rules, figures};
+use model::{Alternatives, Loaded, Scenario, Set, Template, Warmup};
+use std::borrow::Cow;
+
+/// The events after which no further case begins, no case gets more replications, and no more assumed values are tried.
+const FOR_CASES: u64 = 60_000_000;
+const FOR_REPLICATIONS: u64 = 100_000_000;
+const FOR_ASSUMPTIONS: u64 = 140_000_000;
+/// The pairs of replications with which a case begins.
+const FIRST: u32 = 4;
+/// The probability that any figure of any case is called better or worse by chance.
+const ERROR: f64 = 0.05;
+
+/// A model before or after a change.
+#[derive(Clone, Copy)]
+pub struct Version<'a> {
+    name: &'a str,
+    file: &'a str,
+    template: &'a Template,
+    sets: &'a [Set],
+    loaded: &'a Loaded,
+}
+
+impl<'a> Version<'a> {
+    /// The model that the template of a file has `loaded` with these sets.
+    pub fn new(
+        name: &'a str,
+        file: &'a str,
+        template: &'a Template,
+        sets: &'a [Set],
+        loaded: &'a Loaded,
+    ) -> Self {
+        Self {
+            name,
+            file,
+            template,
+            sets,
+            loaded,
+        }
+    }
+}
+
+/// How a change is judged.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct ChangePlan {
+    /// The seed of both models; that of the old one if absent.
+    pub seed: Option<u64>,
+    /// The maximum number of pairs of replications of a case; at least 2.
+    pub max_replications: u32,
+    /// Multiplies the tolerances; above 0.
+    pub tolerance: f64,
+    /// Does not try other values than the assumed ones.
+    pub as_assumed: bool,
+}
+
+/// Judges the change from the first version to the second, which has these `scenarios`.
+///
+/// The record is the same for any number of threads. If `progress` requests a stop, it has the cases that were run.
+///
+/// # Errors
+/// [`StudyError::Stopped`] if there is none.
+pub fn change(
+    versions: [Version<'_>; 2],
+    scenarios: &[Scenario],
+    plan: &ChangePlan,
+    progress: &Progress,
+) -> Result<Change, StudyError> {
+    let (cases, before) = (cases(&versions, scenarios), progress.finished());
+    let seed = plan.seed.unwrap_or(versions[0].loaded.model.run.seed);
+    let looks = 1 + plan
+        .max_replications
+        .div_ceil(FIRST)
+        .next_power_of_two()
+        .ilog2();
+    let model = &versions[1].loaded.model;
+    let tests = cases.len() * (4 * model.workloads.len() + model.queues.len());
+    let mut study = Study {
+        versions,
+        plan,
+        options: Options::seeded(Some(seed)),
+        progress,
+        error: ERROR / (tests as f64 * f64::from(looks)),
+        events: 0,
+        violations: 0,
+        tried: Vec::new(),
+        depends: Vec::new(),
+        warnings: Vec::new(),
+    };
+    let mut waiting = &cases[..];
+    match study.run(&mut waiting) {
+        Err(StudyError::Stopped) if !study.tried.is_empty() => {
+            study.warnings.push("stopped by the user".to_owned());
+        }
+        other => other?,
+    }
+    progress.reserve_at_most(Duration::ZERO);
+    study.sort();
+    let found = Vec::from_iter(study.tried.iter().map(|it| study.record(it)));
+    let outcome = found
+        .first()
+        .map_or(ChangeOutcome::Unclear, |it| it.outcome);
+    let is_short = progress.is_stopped() && outcome != ChangeOutcome::Worse;
+    Ok(Change {
+        outcome: if is_short {
+            ChangeOutcome::Unclear
+        } else {
+            outcome
+        },
+        old: versions[0].name.to_owned(),
+        new: versions[1].name.to_owned(),
+        cases: found,
+        not_run: waiting.iter().map(|case| case.name.clone()).collect(),
+        depends: study.depends,
+        seed,
+        runs: progress.finished() - before,
+        warnings: study.warnings,
+        violations: study.violations,
+    })
+}
+
+struct Study<'a> {
+    versions: [Version<'a>; 2],
+    plan: &'a ChangePlan,
+    options: Options,
+    progress: &'a Progress,
+    error: f64,
+    events: u64,
+    violations: u64,
+    tried: Vec<Tried<'a>>,
+    depends: Vec<OtherOutcome>,
+    warnings: Vec<String>,
+}
+
+/// A case, and what its replications so far show.
+struct Tried<'a> {
+    case: Case,
+    both: [Variant<'a>; 2],
+    figures: Vec<ChangedFigure>,
+}
+
+impl Tried<'_> {
+    fn outcome(&self) -> ChangeOutcome {
+        (self.figures.first()).map_or(ChangeOutcome::Unclear, |it| it.outcome)
+    }
+
+    fn pairs(&self) -> u32 {
+        self.both[0].runs.len().min(self.both[1].runs.len()) as u32
+    }
+
+    /// The largest loss among the unclear figures, in tolerances; `None` if more replications cannot change the verdict.
+    fn doubt(&self) -> Option<f64> {
+        let figures = self.figures.iter();
+        let unclear = figures.filter(|it| it.outcome == ChangeOutcome::Unclear);
+        let doubt = unclear.map(ChangedFigure::loss).reduce(f64::max);
+        doubt.filter(|_| self.outcome() != ChangeOutcome::Worse)
+    }
+}
+
+impl<'a> Study<'a> {
+    /// Takes from `waiting` the cases that it has run.
+    fn run(&mut self, waiting: &mut &[Case]) -> Result<(), StudyError> {
+        while let [case, rest @ ..] = *waiting
+            && (case.is_required || self.events < FOR_CASES)
+        {
+            match self.begin(case, rest.len())? {
+                Some(tried) => {
+                    if !tried.both.iter().all(Variant::is_finished) {
+                        let name = &case.name;
+                        self.warnings
+                            .push(format!("{name}: a limit ended a run early"));
+                    }
+                    self.tried.push(tried);
+                }
+                None => self.warnings.push(format!(
+                    "{} was not run: it does not fit both models",
+                    case.name
+                )),
+            }
+            *waiting = rest;
+        }
+        while self.events < FOR_REPLICATIONS
+            && let Some(at) = self.most_doubtful()
+        {
+            let mut tried = self.tried.remove(at);
+            let count = 2 * tried.pairs();
+            let result = self.extend(&mut tried, count);
+            self.tried.insert(at, tried);
+            result?;
+        }
+        self.sort();
+        self.try_assumptions()
+    }
+
+    fn most_doubtful(&self) -> Option<usize> {
+        let open = self.tried.iter().enumerate();
+        let open = open.filter(|(_, it)| it.pairs() < self.plan.max_replications);
+        let open = open.filter_map(|(at, it)| Some((at, it.doubt()?)));
+        open.max_by(|a, b| a.1.total_cmp(&b.1)).map(|(at, _)| at)
+    }
+
+    /// `None` if a model is not valid in this case. About so many cases are still `ahead`.
+    fn begin(&mut self, case: &Case, ahead: usize) -> Result<Option<Tried<'a>>, StudyError> {
+        let model = |side: usize| {
+            let version = self.versions[side];
+            (version.template).assuming(&[version.sets, &case.sets[side]].concat())
+        };
+        let (Some(mut old), Some(mut new)) = (model(0), model(1)) else {
+            return Ok(None);
+        };
+        new.run.warmup = Warmup::Fixed(warmup(&new));
+        old.run.warmup = new.run.warmup;
+        let runs = u64::from(2 * FIRST) * (1 + ahead as u64);
+        (self.progress).reserve_at_least(new.run.duration.saturating_mul(runs));
+        let variant = |model| Variant::of(Cow::Owned(model), &self.options, self.progress);
+        let mut tried = Tried {
+            case: case.clone(),
+            both: [variant(old)?, variant(new)?],
+            figures: Vec::new(),
+        };
+        self.extend(&mut tried, FIRST)?;
+        Ok(Some(tried))
+    }
+
+    fn extend(&mut self, tried: &mut Tried<'a>, count: u32) -> Result<(), StudyError> {
+        let (count, done) = (
+            count.min(self.plan.max_replications),
+            tried.pairs() as usize,
+        );
+        run_variants(tried.both.iter_mut().map(|it| (it, count)).collect(), None)?;
+        for new in tried.both.iter().map(|it| &it.runs[done..]) {
+            self.events += new.iter().map(|run| run.events).sum::<u64>();
+            self.violations += violations(new);
+        }
+        let rules = Rules {
+            error: self.error,
+            tolerance: self.plan.tolerance,
+            is_calm: tried.case.is_calm,
+        };
+        tried.figures = figures(&tried.both, rules);
+        Ok(())
+    }
+
+    fn sort(&mut self) {
+        self.tried
+            .sort_by(|a, b| match (a.figures.first(), b.figures.first()) {
+                (Some(a), Some(b)) => a.order(b),
+                _ => a
+                    .outcome()
+                    .cmp(&b.outcome())
+                    .then(b.figures.len().cmp(&a.figures.len())),
+            });
+    }
+
+    /// Runs the case that decides with the ends of each assumed value. If all are the same, that is the overload.
+    fn try_assumptions(&mut self) -> Result<(), StudyError> {
+        let decides =
+            |it: &&Tried<'_>| it.outcome() != ChangeOutcome::Same || it.case.name == OVERLOAD;
+        let Some(deciding) = self.tried.iter().find(decides).or(self.tried.first()) else {
+            return Ok(());
+        };
+        let (case, outcome) = (deciding.case.clone(), deciding.outcome());
+        let [old, new] = self.versions.map(|it| it.loaded.sources.assumptions());
+        let mut untried = new.len();
+        for assumption in new {
+            if self.plan.as_assumed || self.events >= FOR_ASSUMPTIONS {
+                break;
+            }
+            let ends = match &assumption.range {
+                Alternatives::Between(low, high) => vec![low, high],
+                Alternatives::Or(others) => others.iter().collect(),
+            };
+            for value in ends.into_iter().filter(|it| **it != assumption.assumed) {
+                let mut case = case.clone();
+                let before = old.iter().filter(|it| it.path() == assumption.path());
+                case.sets[0].extend(before.flat_map(|it| it.sets(value)));
+                case.sets[1].extend(assumption.sets(value));
+                let other = self.begin(&case, untried)?.map(|it| it.outcome());
+                if let Some(other) =
+                    other.filter(|it| ![outcome, ChangeOutcome::Unclear].contains(it))
+                {
+                    self.depends.push(OtherOutcome {
+                        path: assumption.path().to_owned(),
+                        value: value.clone(),
+                        case: case.name,
+                        outcome: other,
+                    });
+                }
+            }
+            untried -= 1;
+        }
+        if untried > 0 {
+            self.warnings
+                .push(crate::search::assumptions::untried(untried, new.len()));
+        }
+        Ok(())
+    }
+
+    fn record(&self, tried: &Tried<'_>) -> ChangeCase {
+        let new = self.versions[1];
+        ChangeCase {
+            name: tried.case.name.clone(),
+            outcome: tried.outcome(),
+            replications: tried.pairs(),
+            figures: tried.figures.clone(),
+            command: run_command(new.file, &[new.sets, &tried.case.sets[1]].concat(), &[]),
+        }
+    }
+}

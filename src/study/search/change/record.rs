@@ -1,0 +1,116 @@
+//! The verdict on a change, from which its JSON, page and chart are made.
+//!
+//! Shares are 0..=1 and times are milliseconds, as in the results of a run.
+
+use crate::measure::metrics::Unit;
+use crate::record::keywords::keywords;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+keywords! {
+    /// What a change does. Of several, the first in this order counts.
+    ChangeOutcome {
+        /// Certainly worse, and on average by more than the tolerance.
+        Worse = "worse",
+        /// The same in the other direction.
+        Better = "better",
+        /// The runs do not show whether it stays within the tolerance.
+        Unclear = "unclear",
+        /// It stays within the tolerance.
+        Same = "same",
+    }
+}
+
+/// A model before and after a change, with and without faults.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Change {
+    /// The verdict over all cases.
+    pub outcome: ChangeOutcome,
+    /// The name of the model before the change.
+    pub old: String,
+    /// Its name after the change.
+    pub new: String,
+    /// The cases that were run, the worst first.
+    pub cases: Vec<ChangeCase>,
+    /// The names of cases that were not run, for lack of time.
+    pub not_run: Vec<String>,
+    /// Other assumed values with which a case has another verdict.
+    pub depends: Vec<OtherOutcome>,
+    /// The seed of both models.
+    pub seed: u64,
+    /// The number of replications in all.
+    pub runs: u32,
+    /// Warnings about the figures.
+    pub warnings: Vec<String>,
+    /// Violated invariants of stormglass itself; 0 in sound runs.
+    pub violations: u64,
+}
+
+/// One load or fault.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ChangeCase {
+    /// Such as `calm` or `shipping refusing`.
+    pub name: String,
+    /// The verdict over its figures.
+    pub outcome: ChangeOutcome,
+    /// The number of pairs of replications.
+    pub replications: u32,
+    /// The one that decides is the first.
+    pub figures: Vec<ChangedFigure>,
+    /// The command that runs the changed model in this case.
+    pub command: String,
+}
+
+/// A figure before and after the change.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct ChangedFigure {
+    /// Such as `shoppers.latency.p99`. `WORKLOAD.full_answers` is the availability without degraded answers.
+    pub metric: String,
+    /// The unit of all following values.
+    pub unit: Unit,
+    /// The mean before.
+    pub old: f64,
+    /// The mean after.
+    pub new: f64,
+    /// Half of the width of the 95 % interval of the difference, for this figure alone.
+    pub half_width: f64,
+    /// The largest difference that counts as the same.
+    pub tolerance: f64,
+    /// The verdict.
+    pub outcome: ChangeOutcome,
+}
+
+/// The verdict on a case with another assumed value.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct OtherOutcome {
+    /// The path of the value.
+    pub path: String,
+    /// The other value.
+    pub value: String,
+    /// The name of the case.
+    pub case: String,
+    /// Its verdict then.
+    pub outcome: ChangeOutcome,
+}
+
+impl ChangedFigure {
+    /// The difference in tolerances; above 0 if the figure got worse.
+    pub fn loss(&self) -> f64 {
+        let rise = (self.new - self.old) / self.tolerance;
+        if self.unit == Unit::Ratio {
+            -rise
+        } else {
+            rise
+        }
+    }
+
+    /// Sorts the figure that matters most to the front.
+    pub(super) fn order(&self, other: &Self) -> std::cmp::Ordering {
+        let size = other.loss().abs().total_cmp(&self.loss().abs());
+        self.outcome.cmp(&other.outcome).then(size)
+    }
+}
