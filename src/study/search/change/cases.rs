@@ -3,6 +3,7 @@
 use super::Version;
 use crate::search::catalogue::{DEPLOYMENTS, Entry, FAULTS, Level, PUSHES, Stage, Way};
 use crate::search::catalogue::{dependencies, yaml};
+use crate::trials::load::Load;
 use clock::Duration;
 use model::{Model, Place, Scenario, ServiceId, Set, Source, Step};
 use serde_json::Value;
@@ -11,6 +12,11 @@ const SURGE: f64 = 2.0;
 const OF_A_SERVICE: [Way; 4] = [Way::Refusing, Way::Silent, SLOW, Way::Failing(0.2)];
 const OF_AN_INSTANCE: [Way; 2] = [Way::Refusing, Way::Silent];
 const SLOW: Way = Way::Slow(5.0);
+
+/// A fault to which nothing has to react lasts for about so many requests, and at least for so many seconds.
+const BRIEF: (f64, f64) = (4_000.0, 6.0);
+/// So many faults of changed services are run however long that takes.
+const REQUIRED: usize = 12;
 
 /// The name of the case with more load.
 pub(super) const OVERLOAD: &str = "twice the load";
@@ -31,13 +37,17 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
     let [old, new] = versions.each_ref().map(|it| &it.loaded.model);
     let stages = |level| versions.each_ref().map(|it| Stage::of(it.loaded, level));
     let (mean, peak) = (stages(Level::Mean), stages(Level::Peak));
-    let mut cases = vec![staged("calm", &mean, [None, None])];
+    let seconds = Load::of(new, None).map(|load| (BRIEF.0 / load.own()).max(BRIEF.1).ceil());
+    let brief = seconds.map_or(Duration::MAX, Duration::from_secs_f64);
+    let scales = (old.services.iter().chain(&new.services)).any(|it| it.autoscale.is_some());
+    let brief = if scales { Duration::MAX } else { brief };
+    let mut cases = vec![staged("calm", &mean, [None, None], brief)];
     if peak.iter().any(|stage| stage.is_held) {
-        cases.push(staged("peak load", &peak, [None, None]));
+        cases.push(staged("peak load", &peak, [None, None], brief));
     }
     let surges = [old, new].map(surge);
     if surges.iter().all(Option::is_some) {
-        cases.push(staged(OVERLOAD, &peak, surges));
+        cases.push(staged(OVERLOAD, &peak, surges, brief));
     }
     cases.extend(written(&versions[1], scenarios));
 
@@ -54,35 +64,42 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
         } else {
             &[SLOW]
         };
-        let mut add = |place: fn(ServiceId) -> Place, way: &Way| {
+        let mut add = |place: fn(ServiceId) -> Place, way: &Way, longest| {
             let entry = Entry::at(new, place(service), *way);
             let name = entry.label();
             let entries = [
                 before.map(|it| Entry::at(old, place(it), *way)),
                 Some(entry),
             ];
-            faults.push((!is_changed, staged(&name, &peak, entries)));
+            faults.push((
+                (!is_changed, longest),
+                staged(&name, &peak, entries, longest),
+            ));
         };
-        whole.iter().for_each(|way| add(Place::Service, way));
+        whole.iter().for_each(|way| add(Place::Service, way, brief));
         let instances = before.map_or(0, |before| old.services[before].instances);
         if instances.max(new.services[service].instances) > 1 {
             let first = |service| Place::Instance(service, 0);
-            OF_AN_INSTANCE.iter().for_each(|way| add(first, way));
+            OF_AN_INSTANCE
+                .iter()
+                .for_each(|way| add(first, way, Duration::MAX));
         }
     }
-    faults.sort_by_key(|(is_unchanged, _)| *is_unchanged);
-    let is_required = false;
-    cases.extend((faults.into_iter()).map(|(_, case)| Case {
-        is_required,
-        ..case
-    }));
+    faults.sort_by_key(|(order, _)| *order);
+    for (at, ((is_unchanged, _), case)) in faults.into_iter().enumerate() {
+        let is_required = !is_unchanged && at < REQUIRED;
+        cases.push(Case {
+            is_required,
+            ..case
+        });
+    }
     cases
 }
 
 /// A short run, of which the fault takes the first two thirds: the rest shows whether the system recovers.
-fn staged(name: &str, stages: &[Stage; 2], entries: [Option<Entry>; 2]) -> Case {
+fn staged(name: &str, stages: &[Stage; 2], entries: [Option<Entry>; 2], longest: Duration) -> Case {
     let longer = |time: fn(&Stage) -> Duration| time(&stages[0]).max(time(&stages[1]));
-    let (onset, length) = (longer(|it| it.onset), longer(Stage::length));
+    let (onset, length) = (longer(|it| it.onset), longer(Stage::length).min(longest));
     let end = onset.saturating_add(length.mul_f64(1.5));
     let sets = [0, 1].map(|side| {
         let mut sets = stages[side].calm.clone();

@@ -22,12 +22,13 @@ use judge::{Rules, figures};
 use model::{Alternatives, Loaded, Scenario, Set, Template, Warmup};
 use std::borrow::Cow;
 
-/// The events after which no further case begins, no case gets more replications, and no more assumed values are tried.
+/// The events for cases, then for more replications of them, then for other assumed values.
 const FOR_CASES: u64 = 60_000_000;
-const FOR_REPLICATIONS: u64 = 100_000_000;
-const FOR_ASSUMPTIONS: u64 = 140_000_000;
-/// The pairs of replications with which a case begins.
-const FIRST: u32 = 4;
+const FOR_REPLICATIONS: u64 = 40_000_000;
+const FOR_ASSUMPTIONS: u64 = 30_000_000;
+/// The pairs of replications with which a case begins, and those for another assumed value.
+const FIRST: u32 = 2;
+const WITH_OTHER_VALUE: u32 = 6;
 /// The probability that any figure of any case is called better or worse by chance.
 const ERROR: f64 = 0.05;
 
@@ -145,6 +146,7 @@ struct Study<'a> {
     options: Options,
     progress: &'a Progress,
     error: f64,
+    /// Of the current step.
     events: u64,
     violations: u64,
     tried: Vec<Tried<'a>>,
@@ -183,7 +185,7 @@ impl<'a> Study<'a> {
         while let [case, rest @ ..] = *waiting
             && (case.is_required || self.events < FOR_CASES)
         {
-            match self.begin(case, rest.len())? {
+            match self.begin(case, FIRST, rest.len())? {
                 Some(tried) => {
                     if !tried.both.iter().all(Variant::is_finished) {
                         let name = &case.name;
@@ -199,6 +201,7 @@ impl<'a> Study<'a> {
             }
             *waiting = rest;
         }
+        self.events = 0;
         while self.events < FOR_REPLICATIONS
             && let Some(at) = self.most_doubtful()
         {
@@ -208,6 +211,7 @@ impl<'a> Study<'a> {
             self.tried.insert(at, tried);
             result?;
         }
+        self.events = 0;
         self.sort();
         self.try_assumptions()
     }
@@ -220,7 +224,12 @@ impl<'a> Study<'a> {
     }
 
     /// `None` if a model is not valid in this case. About so many cases are still `ahead`.
-    fn begin(&mut self, case: &Case, ahead: usize) -> Result<Option<Tried<'a>>, StudyError> {
+    fn begin(
+        &mut self,
+        case: &Case,
+        pairs: u32,
+        ahead: usize,
+    ) -> Result<Option<Tried<'a>>, StudyError> {
         let model = |side: usize| {
             let version = self.versions[side];
             (version.template).assuming(&[version.sets, &case.sets[side]].concat())
@@ -230,7 +239,7 @@ impl<'a> Study<'a> {
         };
         new.run.warmup = Warmup::Fixed(warmup(&new));
         old.run.warmup = new.run.warmup;
-        let runs = u64::from(2 * FIRST) * (1 + ahead as u64);
+        let runs = u64::from(2 * pairs) * (1 + ahead as u64);
         (self.progress).reserve_at_least(new.run.duration.saturating_mul(runs));
         let variant = |model| Variant::of(Cow::Owned(model), &self.options, self.progress);
         let mut tried = Tried {
@@ -238,7 +247,7 @@ impl<'a> Study<'a> {
             both: [variant(old)?, variant(new)?],
             figures: Vec::new(),
         };
-        self.extend(&mut tried, FIRST)?;
+        self.extend(&mut tried, pairs)?;
         Ok(Some(tried))
     }
 
@@ -295,7 +304,9 @@ impl<'a> Study<'a> {
                 let before = old.iter().filter(|it| it.path() == assumption.path());
                 case.sets[0].extend(before.flat_map(|it| it.sets(value)));
                 case.sets[1].extend(assumption.sets(value));
-                let other = self.begin(&case, untried)?.map(|it| it.outcome());
+                let other = self
+                    .begin(&case, WITH_OTHER_VALUE, untried)?
+                    .map(|it| it.outcome());
                 if let Some(other) =
                     other.filter(|it| ![outcome, ChangeOutcome::Unclear].contains(it))
                 {
