@@ -58,6 +58,7 @@ questions! {
     Size(SizeRequest),
     Tune(TuneRequest),
     Weakest(WeakestRequest),
+    Review(ReviewRequest),
     Stability(StabilityRequest),
     Fit(FitRequest),
     Validate(ValidateRequest),

@@ -9,6 +9,7 @@ use crate::import::ImportArgs;
 use crate::merge::MergeArgs;
 use crate::new::NewArgs;
 use crate::report::ReportArgs;
+use crate::review::ReviewArgs;
 use crate::run::RunArgs;
 use crate::size::SizeArgs;
 use crate::stability::StabilityArgs;
@@ -111,6 +112,11 @@ pub(crate) enum Command {
     /// Tries the faults that the model implies, alone and together. Prints the sets that break an objective with their
     /// causes and their bad minutes a year, and writes them as scenarios.
     Weakest(WeakestArgs),
+    /// Write a capacity review: headroom, risks, and the changes that help.
+    ///
+    /// Prints a summary. Writes one HTML file for a meeting, its charts as slides, and a patch of the model. Each change
+    /// that it recommends was tried, and is given with its gain and its price.
+    Review(ReviewArgs),
     /// Find the load above which the system does not recover from a fault.
     ///
     /// Runs the faults of the model at increasing loads. Prints the loads at which the system recovers
@@ -174,6 +180,8 @@ pub(crate) enum SchemaOf {
     Tune,
     /// Output of `weakest --format json`.
     Weakest,
+    /// Output of `review --format json`.
+    Review,
     /// Output of `stability --format json`.
     Stability,
     /// Output of `trace --format json`.

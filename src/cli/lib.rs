@@ -19,6 +19,7 @@ mod new;
 mod program;
 mod progress;
 mod report;
+mod review;
 mod run;
 mod shard;
 mod size;
@@ -62,6 +63,7 @@ pub fn main(words: Vec<OsString>) -> u8 {
         Command::Size(args) => size::size(args),
         Command::Tune(args) => tune::tune(args),
         Command::Weakest(args) => weakest::weakest(args),
+        Command::Review(args) => review::review(args),
         Command::Stability(args) => stability::stability(args),
         Command::Validate(args) => validate::validate(&args),
         Command::Fit(args) => fit::fit(args),
@@ -96,6 +98,7 @@ fn schema(of: SchemaOf) -> Result<Exit, Exit> {
         SchemaOf::Size => study::schema_of::<study::size::Size>(),
         SchemaOf::Tune => study::schema_of::<study::tune::Tune>(),
         SchemaOf::Weakest => study::schema_of::<study::weakest::Weakest>(),
+        SchemaOf::Review => study::schema_of::<study::review::Review>(),
         SchemaOf::Stability => study::schema_of::<study::stability::Stability>(),
         SchemaOf::Trace => study::schema_of::<study::trace::record::Traces>(),
         SchemaOf::Fit => study::schema_of::<study::fit::Fit>(),

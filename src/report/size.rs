@@ -13,7 +13,7 @@ use study::objectives::{Objective, ObjectiveVerdict, Verdict};
 use study::size::{Remedy, Size, SizeOutcome, SizedValue, Trial, Turn};
 
 /// The name of the patch in a result folder.
-const PATCH: &str = "model.patch";
+pub(crate) const PATCH: &str = "model.patch";
 
 /// The answer, why fewer fail, and how to apply it.
 pub fn size_page(record: &Size, style: &Style) -> String {
@@ -198,7 +198,7 @@ pub(crate) fn fewer(value: &SizedValue) -> Option<String> {
 }
 
 /// The objective with the smallest margin, in which case, and the cause if it is missed.
-fn what(trial: &Trial) -> String {
+pub(crate) fn what(trial: &Trial) -> String {
     let mut text = trial.objectives.first().map(measured).unwrap_or_default();
     if let Some(place) = &trial.without {
         text += &format!(" without {}", place.replacen(':', " ", 1));

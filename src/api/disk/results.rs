@@ -6,6 +6,7 @@ use serde::Serialize;
 use std::path::{Path, PathBuf};
 use study::change::Change;
 use study::folder::{SavedResult, read, read_record, read_result, results};
+use study::review::Review;
 use study::size::Size;
 use study::sweep::{Cell, CellStore, Outline};
 use study::tune::Tune;
@@ -63,6 +64,10 @@ impl Saved for Size {
 
 impl Saved for Tune {
     const KIND: ResultKind = ResultKind::Tune;
+}
+
+impl Saved for Review {
+    const KIND: ResultKind = ResultKind::Review;
 }
 
 impl Saved for Weakest {
@@ -144,6 +149,7 @@ pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
         Some(&Size::KIND) => read_record::<Size>(folder, Size::KIND)?.report(title),
         Some(&Tune::KIND) => read_record::<Tune>(folder, Tune::KIND)?.report(title),
         Some(&Weakest::KIND) => read_record::<Weakest>(folder, Weakest::KIND)?.report(title),
+        Some(&Review::KIND) => read_record::<Review>(folder, Review::KIND)?.report(title),
         _ => {
             let manifest = std::fs::read_to_string(folder.join("manifest.json")).ok();
             Some(crate::render::html(&read(folder)?, title, manifest))

@@ -20,6 +20,7 @@ pub(crate) mod picture;
 pub(crate) mod plot;
 pub(crate) mod queues;
 mod retries;
+pub(crate) mod review;
 mod round;
 mod size;
 pub(crate) mod slide;
@@ -38,6 +39,7 @@ use study::capacity::Capacity;
 use study::change::Change;
 use study::compare::Comparison;
 use study::record::RunRecord;
+use study::review::Review;
 use study::size::Size;
 use study::stability::Stability;
 use study::sweep::{Outline, SweepRecord};
@@ -161,6 +163,14 @@ pub fn tune(record: &Tune) -> Result<Vec<Chart>, Error> {
 /// When it cannot be drawn, which is a defect of this crate.
 pub fn weakest(record: &Weakest) -> Result<Chart, Error> {
     slide::draw(&of_weakest(record), "")
+}
+
+/// The charts of a review: `objectives`, `headroom`, `dependencies`, `overload`, and those of its capacity and its risks.
+///
+/// # Errors
+/// When one cannot be drawn, which is a defect of this crate.
+pub fn review(record: &Review) -> Result<Vec<Chart>, Error> {
+    slides(&review::pictures(record), "")
 }
 
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics

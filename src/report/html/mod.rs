@@ -10,6 +10,7 @@ mod compare;
 mod layered;
 mod picture;
 mod plot;
+mod review;
 mod run;
 mod script;
 mod shell;
@@ -24,6 +25,7 @@ pub mod view;
 mod weakest;
 
 pub use change::change_html;
+pub use review::review_html;
 pub use size::size_html;
 pub use tune::tune_html;
 pub use weakest::weakest_html;

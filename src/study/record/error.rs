@@ -94,6 +94,12 @@ pub enum StudyError {
         /// Why not.
         why: String,
     },
+    /// A model that is not valid under the conditions of a review.
+    #[error("the model cannot be reviewed: {why}")]
+    NoReview {
+        /// Why not.
+        why: String,
+    },
     /// A run that cannot be simulated in parts.
     #[error("the run cannot be split: {why}")]
     NoParts {

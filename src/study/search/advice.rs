@@ -59,12 +59,15 @@ impl Advice {
         Self {
             settings: settings(all),
             command: (!changes.is_empty()).then(|| run_command(file.name, &sets, &[])),
-            patch: edited.map(|text| {
-                let diff = TextDiff::from_lines(file.text, &text);
-                diff.unified_diff().header(file.name, file.name).to_string()
-            }),
+            patch: edited.map(|text| diff(file, &text)),
         }
     }
+}
+
+/// The patch that gives a file this text.
+pub(crate) fn diff(file: ModelFile<'_>, text: &str) -> String {
+    let diff = TextDiff::from_lines(file.text, text);
+    diff.unified_diff().header(file.name, file.name).to_string()
 }
 
 /// Later sets win.

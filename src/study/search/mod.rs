@@ -11,6 +11,7 @@ pub mod change;
 pub mod compare;
 pub mod fit;
 pub(crate) mod hash;
+pub mod review;
 pub(crate) mod saved;
 pub(crate) mod shell;
 pub mod size;

@@ -166,6 +166,13 @@ impl Progress {
         self.release(self.reserved().saturating_sub(time));
     }
 
+    /// Drops the reserve, and makes so much of the time that was [expected](Self::expect) the new one. A search that is
+    /// part of a longer study cannot release what the later parts need.
+    pub(crate) fn begin_part(&self, time: Duration) {
+        self.reserve_at_most(Duration::ZERO);
+        add(&self.reserved, time);
+    }
+
     fn reserved(&self) -> Duration {
         Duration::from_nanos(self.reserved.load(Relaxed))
     }

@@ -31,6 +31,7 @@ mod quantities;
 mod replay;
 mod report;
 #[cfg(unix)]
+mod review;
 mod scale;
 mod scenarios;
 mod shards;

@@ -7,7 +7,7 @@ use std::path::Path;
 use tempfile::TempDir;
 
 /// A folder with `model.yaml`, imported from the calm traces of a system; and what `import` has printed.
-fn imported(system: &str, rate: &str) -> (TempDir, String) {
+pub(crate) fn imported(system: &str, rate: &str) -> (TempDir, String) {
     let dir = folder(&[]);
     let from = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../../benches/prediction")

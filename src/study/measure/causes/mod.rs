@@ -6,6 +6,8 @@
 mod names;
 mod settings;
 
+pub(crate) use settings::calls;
+
 use crate::measure::combine::Combined;
 use crate::measure::windows::window_at;
 use crate::record::{Cause, CauseCount, Causes, FaultSpan, UNANSWERED};

@@ -61,7 +61,8 @@ fn events(model: &Model) -> BTreeMap<String, String> {
     events
 }
 
-fn calls(model: &Model) -> BTreeMap<String, CallSettings> {
+/// By `caller->service.endpoint`.
+pub(crate) fn calls(model: &Model) -> BTreeMap<String, CallSettings> {
     let mut calls: BTreeMap<String, CallSettings> = BTreeMap::new();
     let mut add = |caller: &str, target: Target, policy, key: &str, is_at_startup: bool| {
         let edge = format!("{caller}->{}", model.target_name(target));

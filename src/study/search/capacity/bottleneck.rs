@@ -49,12 +49,26 @@ impl Candidate {
     }
 }
 
-/// `None` if no service did anything.
-pub(crate) fn bottleneck(
+/// All resources, each with the share that is taken as `busy`.
+pub(crate) fn resources(
     model: &Model,
     metrics: &[Metric],
     runs: &[ReplicationResult],
-) -> Option<Bottleneck> {
+) -> Vec<Bottleneck> {
+    let all = candidates(model, metrics, runs).into_iter().flatten();
+    let taken = all.map(|it| Bottleneck {
+        busy: it.taken,
+        ..it.found
+    });
+    taken.collect()
+}
+
+/// Those of the services, and all others.
+fn candidates(
+    model: &Model,
+    metrics: &[Metric],
+    runs: &[ReplicationResult],
+) -> [Vec<Candidate>; 2] {
     let positions = BTreeMap::from_iter(metrics.iter().map(|metric| &*metric.name).zip(0..));
     let mean = |name: &str| summary(runs, *positions.get(name)?).mean();
     let services = Vec::from_iter(
@@ -67,7 +81,17 @@ pub(crate) fn bottleneck(
     let queues = queues.filter_map(|(queue, at_once)| of_queue(model, queue, at_once, mean));
     let pools = metrics.iter();
     let pools = pools.filter_map(|metric| of_pool(metric, mean).or_else(|| of_locks(metric, mean)));
-    let pools = Vec::from_iter(pools.chain(queues));
+    [services, pools.chain(queues).collect()]
+}
+
+/// `None` if no service did anything.
+pub(crate) fn bottleneck(
+    model: &Model,
+    metrics: &[Metric],
+    runs: &[ReplicationResult],
+) -> Option<Bottleneck> {
+    let [services, mut pools] = candidates(model, metrics, runs);
+    pools.retain(|pool| pool.is_short);
     let worst = services.iter().max_by(|a, b| a.weight.total_cmp(&b.weight));
     let worst = worst.filter(|it| it.found.busy > 0.0 || it.found.waiting > 0.0);
     // Requests wait for a connection although every service has workers that compute nothing.
@@ -140,7 +164,7 @@ fn of_service(service: &Service, mean: impl Fn(&str) -> Option<f64>) -> Candidat
     }
 }
 
-/// The `bulkhead` or the pool whose utilization a metric is, if requests had to wait for it or were refused.
+/// The `bulkhead` or the pool whose utilization a metric is. It is short if requests had to wait for it or were refused.
 fn of_pool(metric: &Metric, mean: impl Fn(&str) -> Option<f64>) -> Option<Candidate> {
     let of = metric.name.strip_suffix(".utilization")?;
     let (service, call, pool) = match of.split_once('.')? {
@@ -156,8 +180,9 @@ fn of_pool(metric: &Metric, mean: impl Fn(&str) -> Option<f64>) -> Option<Candid
     };
     let held_up = ["waited", "refused"].map(|what| mean(&format!("{of}.{what}")));
     let busy = mean(&metric.name).unwrap_or(0.0);
-    (held_up.into_iter().flatten().sum::<f64>() > 0.0).then(|| {
-        Candidate::of_slots(Bottleneck {
+    Some(Candidate {
+        is_short: held_up.into_iter().flatten().sum::<f64>() > 0.0,
+        ..Candidate::of_slots(Bottleneck {
             call: call.map(str::to_owned),
             pool: pool.map(str::to_owned),
             ..Bottleneck::new(service, Resource::Connections, busy)

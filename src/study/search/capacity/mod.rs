@@ -18,13 +18,14 @@ mod record;
 mod runner;
 mod saturation;
 
-pub(super) use bottleneck::bottleneck;
+pub(super) use bottleneck::{bottleneck, resources};
 pub(super) use losses::{gone, unaware};
 pub(super) use period::Period;
 pub use ranges::ranges;
 pub use record::{
     Bottleneck, Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome, Resource,
 };
+pub(super) use saturation::derived;
 
 use crate::StudyError;
 use crate::measure::metrics::Metric;

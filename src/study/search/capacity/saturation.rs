@@ -31,7 +31,7 @@ pub(super) const NOTE: &str = "the model has no objectives, so this is the load 
                                `slo`";
 
 /// The objectives of the workloads that get answers at a low load; `None` if the model has its own.
-pub(super) fn derived(
+pub(crate) fn derived(
     model: &Model,
     options: &Options,
     progress: &Progress,

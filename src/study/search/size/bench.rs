@@ -12,7 +12,7 @@ use crate::trials::loss::Loss;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::variant::{Variant, run_variants};
-use model::Set;
+use model::{Model, Set};
 use std::borrow::Cow;
 use std::cell::Cell;
 
@@ -180,6 +180,27 @@ impl Bench<'_> {
             is_far_missed,
         }
     }
+}
+
+/// Tests one model thoroughly. Returns also the smallest margin, and the number of violations.
+pub(crate) fn test(
+    model: &Model,
+    survive: Option<Survive>,
+    max_replications: u32,
+    progress: &Progress,
+) -> Result<(Trial, f64, u64), StudyError> {
+    let bench = Bench {
+        model_with: &|_| Some(model.clone()),
+        conditions: Conditions::default(),
+        survive,
+        max_replications,
+        options: Options::default(),
+        progress,
+        violations: 0.into(),
+    };
+    let tested = bench.test(&[], Effort::Thorough, &[])?;
+    let tested = tested.expect("there is a model, and so a case");
+    Ok((tested.trial, tested.margin, bench.violations.get()))
 }
 
 /// The objectives of a case with their margins, the smallest first.

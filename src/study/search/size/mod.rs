@@ -12,6 +12,7 @@ mod record;
 mod remedy;
 mod search;
 
+pub(crate) use bench::test;
 pub(crate) use cases::noticing;
 pub(crate) use conditions::warmup;
 pub use dials::Varied;

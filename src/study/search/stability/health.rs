@@ -15,11 +15,11 @@ use std::ops::Range;
 
 /// The requirements for a window.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Health {
+pub(crate) struct Health {
     /// The minimum share of requests that are answered.
-    pub(super) share: f64,
+    pub(crate) share: f64,
     /// The maximum median latency.
-    pub(super) slowest: Option<Duration>,
+    pub(crate) slowest: Option<Duration>,
 }
 
 /// The part of the time after the trigger that is judged at the end.
@@ -86,7 +86,7 @@ impl Sum for Degraded {
 impl Health {
     /// The time from `from` to the end of the window after which a workload was healthy; `None` if it was not
     /// before `end`.
-    pub(super) fn recovery(
+    pub(crate) fn recovery(
         &self,
         windows: &Windows,
         workload: usize,

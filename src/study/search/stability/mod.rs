@@ -14,6 +14,7 @@ mod record;
 mod runner;
 mod trigger;
 
+pub(super) use health::Health;
 pub use record::{Boundary, Cell, Outcome, SettingRecord, Stability, State, TriggerRecord};
 
 use crate::StudyError;

@@ -38,6 +38,8 @@ pub enum ResultKind {
     Tune,
     /// From `stormglass weakest`.
     Weakest,
+    /// From `stormglass review`.
+    Review,
 }
 
 /// The result of a command in a folder.
@@ -53,7 +55,7 @@ pub(crate) struct ResultFiles {
 }
 
 impl ResultKind {
-    pub(crate) const ALL: [Self; 10] = [
+    pub(crate) const ALL: [Self; 11] = [
         Self::Run,
         Self::Sweep,
         Self::Comparison,
@@ -64,6 +66,7 @@ impl ResultKind {
         Self::Size,
         Self::Tune,
         Self::Weakest,
+        Self::Review,
     ];
 
     /// The file that determines this kind of result.
@@ -79,6 +82,7 @@ impl ResultKind {
             Self::Size => "size.json",
             Self::Tune => "tune.json",
             Self::Weakest => "weakest.json",
+            Self::Review => "review.json",
         }
     }
 
@@ -95,6 +99,7 @@ impl ResultKind {
             Self::Size => "size",
             Self::Tune => "tune",
             Self::Weakest => "weakest",
+            Self::Review => "review",
         }
     }
 
@@ -142,6 +147,7 @@ impl ResultKind {
             Self::Size => &["size.json", "size.csv", "size.svg", "size.png"],
             Self::Tune => &["tune.json", "tune.csv", "tune.svg", "tune.png"],
             Self::Weakest => &["weakest.json", "weakest.csv"],
+            Self::Review => &["review.json", "review.html", "recommendations.csv"],
         }
     }
 

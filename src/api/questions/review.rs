@@ -1,0 +1,84 @@
+//! A capacity review of a model.
+
+use crate::measured::traced;
+use crate::question::request;
+use crate::{Agreement, Answer, Destination, Error, File, Job, Project, Question, Render};
+use crate::{Set, Style, Written};
+use report::About;
+use std::path::PathBuf;
+use study::advice::ModelFile;
+use study::review::{Growth, Measurements, Review, ReviewPlan};
+
+const MAX_EFFORT: f64 = 100.0;
+
+request! {
+    /// Reviews a model: whether it holds, its headroom, its risks, and the changes that help.
+    ReviewRequest {
+        /// How fast the load grows, such as `5%/month`.
+        growth: Option<Written<Growth>>,
+        /// Traces of the real system, with which the model is compared.
+        against: Vec<PathBuf>,
+        /// Multiplies the length of the runs; 1 by default.
+        effort: Option<f64>,
+        /// The random seed; by default the model's.
+        seed: Option<u64>,
+        /// Does not try the ranges of assumed values.
+        as_assumed: bool,
+    }
+}
+
+impl Question for ReviewRequest {
+    type Result = Review;
+
+    fn prepare(self, project: &Project) -> Result<Job<Review>, Error> {
+        if let Some(effort) = self.effort.filter(|it| !(*it > 0.0 && *it <= MAX_EFFORT)) {
+            let why = format!("must be above 0 and at most {MAX_EFFORT}, not {effort}");
+            return Err(Error::input(why).of_key("effort"));
+        }
+        let input = project.input()?;
+        let sets = project.sets_and(self.seed.map(|seed| Set::new("run.seed", seed.to_string())));
+        let loaded = input.model(&sets)?;
+        let mut measured = None;
+        if !self.against.is_empty() {
+            // The traces are of the model's own load.
+            let own = Vec::from_iter(sets.iter().filter(|set| set.path != "run.load").cloned());
+            let model = input.model(&own)?.model;
+            measured = Some((traced(&model, project, &self.against)?, model));
+        }
+        let mut plan = ReviewPlan::default();
+        plan.growth = self.growth.map(|growth| (*growth, growth.to_string()));
+        plan.against = Vec::from_iter(self.against.iter().map(|it| it.display().to_string()));
+        plan.effort = self.effort;
+        plan.as_assumed = self.as_assumed;
+        let destination = Destination::new(format!("{}-review", loaded.model.name), &input.file);
+        Ok(Job::new(input.warnings(), destination, move |progress| {
+            let located = |error| Error::located(error, &input.file, &loaded);
+            let agreement = measured.map(|(traced, model)| Agreement::of(model, &traced, progress));
+            let agreement = agreement.transpose().map_err(located)?;
+            let file = ModelFile {
+                name: &input.file.display().to_string(),
+                text: loaded.sources.text(),
+                sets: &sets,
+            };
+            let mut record = study::review::review(&input.template, &loaded, file, &plan, progress)
+                .map_err(located)?;
+            record.measurements = agreement.map(|it| Measurements::new(&it.figures, it.undecided));
+            Ok(Answer::new(record.violations, true, record))
+        }))
+    }
+}
+
+impl Render for Review {
+    fn page(&self, style: &Style) -> String {
+        report::review_page(self, style)
+    }
+
+    fn files(&self) -> Result<Vec<File>, Error> {
+        Ok(report::review_files(self)?)
+    }
+
+    fn report(&self, title: Option<&str>) -> Option<String> {
+        let (title, manifest) = (title.map(str::to_owned), None);
+        Some(report::review_html(self, &About { title, manifest }))
+    }
+}

@@ -1,0 +1,347 @@
+//! The first screen of a review, in words for those who do not know the model.
+
+use super::words::{comes_back, gain, load, minutes, months, price, resource, whole_percent};
+use crate::style::Tone;
+use crate::units::{listed, plural, significant};
+use study::capacity::Outcome;
+use study::objectives::Verdict;
+use study::review::{Concern, Level, Review, ReviewOutcome};
+use study::weakest::{Kind, Scope, Weakest, Weakness};
+
+/// The risks and the changes on the first screen.
+const SHOWN: usize = 3;
+
+/// A figure, and what it means.
+pub(crate) struct Tile {
+    pub(crate) name: &'static str,
+    pub(crate) value: String,
+    pub(crate) notes: Vec<String>,
+    pub(crate) tone: Tone,
+}
+
+/// A risk or a change, with its figures.
+pub(crate) type Item = (String, Vec<String>);
+
+pub(crate) fn title(record: &Review) -> String {
+    format!("Capacity review of {}", record.model)
+}
+
+pub(crate) fn headline(record: &Review) -> (Tone, String) {
+    let at = match record.peak() {
+        Some(row) if row.level == Level::Peak => "at its peak",
+        _ => "at today's load",
+    };
+    let (holds, misses) = if record.has_objectives {
+        ("meets its objectives", "misses its objectives")
+    } else {
+        ("keeps up", "does not keep up")
+    };
+    match record.outcome {
+        ReviewOutcome::Holds => (Tone::Good, format!("the system {holds} {at}")),
+        ReviewOutcome::AtRisk => (
+            Tone::Warning,
+            format!("the system {holds} {at}, but is at risk"),
+        ),
+        ReviewOutcome::Misses => (Tone::Bad, format!("the system {misses} {at}")),
+        ReviewOutcome::Unclear => (
+            Tone::Warning,
+            format!("it is not clear whether the system {holds} {at}"),
+        ),
+        ReviewOutcome::Unfinished => (
+            Tone::Warning,
+            "the review was stopped: it has only the parts that were finished".to_owned(),
+        ),
+    }
+}
+
+/// A sentence for each thing that is wrong.
+pub(crate) fn concerns(record: &Review) -> Vec<String> {
+    let calm = record.peak().and_then(|row| row.cells.first());
+    let depends = record
+        .assumptions
+        .iter()
+        .flat_map(|it| &it.depends)
+        .flat_map(|it| &it.depends_on);
+    let depends = listed(depends.map(|it| format!("`{}`", it.path)), 2, ", ");
+    let depends =
+        depends.map(|paths| format!("That depends on values that were assumed: {paths}."));
+    let each = record.concerns.iter().filter_map(|concern| {
+        Some(match concern {
+            Concern::Capacity => match calm.filter(|it| !it.trial.holds) {
+                Some(calm) => format!("With everything up: {}.", crate::size::what(&calm.trial)),
+                None => format!(
+                    "At this growth, the capacity is used up {}.",
+                    months(record.headroom.as_ref()?.months?)
+                ),
+            },
+            Concern::Outages => {
+                let risks = record.risks.as_ref()?;
+                let times = risks.bad_minutes_per_year / risks.budget_minutes_per_year?;
+                if times.is_finite() {
+                    format!(
+                        "Failures would cost {} times the downtime that the objectives allow.",
+                        significant(times, 2)
+                    )
+                } else {
+                    "Failures would cost downtime, and the objectives allow none.".to_owned()
+                }
+            }
+            Concern::Overload => {
+                "After a short overload it does not come back by itself.".to_owned()
+            }
+            Concern::OwnFaults => {
+                let causes = listed(record.own_faults.as_ref()?.causes.iter().cloned(), 2, "; ");
+                let causes = causes
+                    .map(|causes| format!(" ({causes})"))
+                    .unwrap_or_default();
+                format!("It misses them under the faults that the model describes{causes}.")
+            }
+            Concern::Deployments => "It misses them while new versions are deployed.".to_owned(),
+        })
+    });
+    depends.into_iter().chain(each).collect()
+}
+
+/// The parts that were finished, each as one figure.
+pub(crate) fn tiles(record: &Review) -> Vec<Tile> {
+    let all = [
+        today(record),
+        headroom(record),
+        outages(record),
+        overload(record),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+fn tone(record: &Review, concern: Concern) -> Tone {
+    if record.concerns.contains(&concern) {
+        Tone::Bad
+    } else {
+        Tone::Good
+    }
+}
+
+fn today(record: &Review) -> Option<Tile> {
+    let row = record.peak()?;
+    let (calm, losses) = row.cells.split_first()?;
+    let names = |holds: bool| {
+        let cells = losses.iter().filter(|it| it.trial.holds == holds);
+        listed(
+            cells.map(|it| super::words::case(it.case).to_owned()),
+            usize::MAX,
+            ", ",
+        )
+    };
+    let (value, tone) = match calm.trial.verdict {
+        Verdict::Met => ("holds", Tone::Good),
+        Verdict::Unclear if calm.trial.holds => ("likely holds", Tone::Warning),
+        Verdict::Unclear => ("likely fails", Tone::Bad),
+        Verdict::Missed => ("fails", Tone::Bad),
+    };
+    let notes = [
+        Some(row.load.map_or("with everything up".to_owned(), |it| {
+            format!("at {} with everything up", load(it))
+        })),
+        names(true).map(|names| format!("also with {names}")),
+        names(false)
+            .filter(|_| calm.trial.holds)
+            .map(|names| format!("not with {names}")),
+    ];
+    let name = if row.level == Level::Peak {
+        "At the peak"
+    } else {
+        "Today"
+    };
+    Some(Tile {
+        name,
+        value: value.to_owned(),
+        notes: notes.into_iter().flatten().collect(),
+        tone,
+    })
+}
+
+fn headroom(record: &Review) -> Option<Tile> {
+    let headroom = record.headroom.as_ref()?;
+    let (name, case) = ("Room to grow", headroom.capacity.cases.first()?);
+    let Some(limit) = headroom.limit() else {
+        let notes = vec!["no load clearly meets the objectives".to_owned()];
+        return Some(Tile {
+            name,
+            value: "none".to_owned(),
+            notes,
+            tone: Tone::Bad,
+        });
+    };
+    let times = limit / headroom.capacity.own_load;
+    let is_open = case.outcome != Outcome::Found;
+    let value = match times {
+        _ if is_open => format!("over {} times", significant(times, 2)),
+        ..1.0 => "none".to_owned(),
+        ..2.0 => format!("{} % more", significant(100.0 * (times - 1.0), 2)),
+        _ => format!("{} times", significant(times, 2)),
+    };
+    let mut ranges = record.assumptions.iter().flat_map(|it| &it.figures);
+    let range = ranges
+        .find(|it| it.matters)
+        .and_then(|it| it.low.zip(it.high));
+    let date = headroom
+        .months
+        .filter(|_| !is_open && times > 1.0)
+        .zip(record.growth.as_ref());
+    let notes = [
+        Some(if is_open {
+            format!("no limit up to {}", load(limit))
+        } else {
+            format!("up to {}", load(limit))
+        }),
+        range.map(|(low, high)| format!("{} to {} with other assumptions", load(low), load(high))),
+        date.map(|(left, growth)| format!("reached {} at {growth}", months(left))),
+        case.bottleneck
+            .as_ref()
+            .filter(|_| !is_open)
+            .map(|it| format!("first to fill: {}", resource(it))),
+    ];
+    Some(Tile {
+        name,
+        value,
+        notes: notes.into_iter().flatten().collect(),
+        tone: tone(record, Concern::Capacity),
+    })
+}
+
+fn outages(record: &Review) -> Option<Tile> {
+    let risks = record.risks.as_ref()?;
+    let budget = risks.budget_minutes_per_year;
+    let [low, high] = risks.uncertainty.rates.map(minutes);
+    let mut notes = vec![budget.map_or("no budget is set".to_owned(), |it| {
+        format!("the objectives allow {}", minutes(it))
+    })];
+    if risks.rates.iter().any(|rate| rate.assumed) {
+        notes.push(format!(
+            "a guess from assumed rates of failure: {low} to {high}"
+        ));
+    }
+    Some(Tile {
+        name: "Bad minutes a year",
+        value: minutes(risks.bad_minutes_per_year),
+        notes,
+        tone: budget.map_or(Tone::Plain, |_| tone(record, Concern::Outages)),
+    })
+}
+
+fn overload(record: &Review) -> Option<Tile> {
+    let (first, last) = record.overloads.first().zip(record.overloads.last())?;
+    let (value, tone) = match (first.comes_back(), last.comes_back()) {
+        (false, _) => ("stays down", Tone::Bad),
+        (true, false) => ("comes back, for now", Tone::Warning),
+        (true, true) => ("comes back", Tone::Good),
+    };
+    let each = record.overloads.iter();
+    let notes = each.map(|it| format!("from {}: {}", load(it.load), comes_back(it)));
+    Some(Tile {
+        name: "After twice the load",
+        value: value.to_owned(),
+        notes: notes.collect(),
+        tone,
+    })
+}
+
+/// The weaknesses by the kind of event, the most costly first.
+pub(crate) fn events(risks: &Weakest) -> Vec<(&'static str, Vec<&Weakness>)> {
+    let mut events: Vec<(&str, Vec<&Weakness>)> = Vec::new();
+    for weakness in &risks.weaknesses {
+        let event = match weakness.parts.first().map(|part| (part.kind, part.place)) {
+            Some((_, Some(Scope::Instance))) => "one instance fails",
+            Some((_, Some(Scope::Node))) => "a node fails",
+            Some((_, Some(Scope::Zone))) => "a zone fails",
+            Some((Kind::Slow, Some(_))) => "a whole service is slow",
+            Some((_, Some(_))) => "a whole service fails",
+            Some((Kind::BadPush, _)) => "a bad version is released",
+            Some((Kind::Restart, _)) => "a service is restarted",
+            Some((Kind::Surge, _)) => "the load surges",
+            _ => "a fault that the model describes",
+        };
+        match events.iter_mut().find(|(known, _)| *known == event) {
+            Some((_, all)) => all.push(weakness),
+            None => events.push((event, vec![weakness])),
+        }
+    }
+    events.sort_by(|a, b| total(&b.1).total_cmp(&total(&a.1)));
+    events
+}
+
+pub(crate) fn total(weaknesses: &[&Weakness]) -> f64 {
+    weaknesses.iter().map(|it| it.bad_minutes_per_year).sum()
+}
+
+pub(crate) fn risks(record: &Review) -> Vec<Item> {
+    let Some(risks) = &record.risks else {
+        return Vec::new();
+    };
+    let each = events(risks)
+        .into_iter()
+        .filter(|(_, all)| total(all) > 0.0)
+        .map(|(event, all)| {
+            let mut places: Vec<String> = Vec::new();
+            for part in all.iter().flat_map(|it| &it.parts) {
+                let place = part.service.as_ref().map(|name| format!("`{name}`"));
+                places.extend(place.filter(|it| !places.contains(it)));
+            }
+            let share = whole_percent(total(&all) / risks.bad_minutes_per_year);
+            let size = format!(
+                "{} bad minutes a year, {share} of all",
+                minutes(total(&all))
+            );
+            let places = listed(places, SHOWN, ", ").map(|names| format!("mostly {names}"));
+            (event.to_owned(), [size].into_iter().chain(places).collect())
+        });
+    each.take(SHOWN).collect()
+}
+
+pub(crate) fn changes(record: &Review) -> Vec<Item> {
+    let mut items: Vec<Item> = Vec::new();
+    for one in &record.recommendations {
+        if items.len() < SHOWN && items.iter().all(|(known, _)| *known != one.change) {
+            let price = price(one.instances, one.cost, one.drawback.as_deref());
+            items.push((
+                one.change.clone(),
+                vec![
+                    format!("gain: {}", gain(record, one)),
+                    format!("price: {price}"),
+                ],
+            ));
+        }
+    }
+    items
+}
+
+/// What all changes do together.
+pub(crate) fn together(record: &Review) -> Option<String> {
+    let all = record
+        .together
+        .as_ref()
+        .filter(|_| record.recommendations.len() > 1)?;
+    let figures = [
+        all.capacity
+            .filter(|it| *it > 0.0)
+            .map(|it| format!("a capacity of {}", load(it))),
+        all.bad_minutes_per_year
+            .map(|it| format!("{} bad minutes a year", minutes(it))),
+        Some(price(all.instances, all.cost, None)),
+    ];
+    let changes = plural(record.recommendations.len() as u64, "recommendation");
+    Some(format!(
+        "With all {changes}: {}.",
+        listed(figures.into_iter().flatten(), usize::MAX, ", ")?
+    ))
+}
+
+/// What is missing, in a line.
+pub(crate) fn lacks(record: &Review) -> Option<String> {
+    let names = record
+        .lacks
+        .iter()
+        .filter_map(|it| Some(it.split_once(':')?.0.to_owned()));
+    let names = listed(names, usize::MAX, ", ")?;
+    Some(format!("this review lacks {names}"))
+}

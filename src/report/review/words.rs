@@ -1,0 +1,199 @@
+//! The figures of a review in words. They have few digits, because a meeting needs no more.
+
+use crate::units::{amount, plural, seconds, significant};
+use study::capacity::{Bottleneck, Resource};
+use study::review::{
+    Case, Concern, Effect, Level, LoadRow, NotRecommended, Overload, Recommendation, Rejection,
+    Review,
+};
+
+pub(crate) use crate::units::rate as load;
+
+/// A smaller share of requests is noise, and so is a smaller factor of a latency.
+const MIN_SHARE: f64 = 0.01;
+const MIN_SLOWER: f64 = 1.5;
+
+pub(crate) fn minutes(minutes: f64) -> String {
+    if minutes > 0.0 && minutes < 0.1 {
+        "<0.1".to_owned()
+    } else {
+        significant(minutes, if minutes < 100.0 { 2 } else { 3 })
+    }
+}
+
+pub(crate) fn whole_percent(share: f64) -> String {
+    format!(
+        "{} %",
+        significant(100.0 * share, if share < 0.995 { 2 } else { 3 })
+    )
+}
+
+/// `in 14 months`.
+pub(crate) fn months(months: f64) -> String {
+    match months {
+        ..=0.0 => "now".to_owned(),
+        ..1.0 => "within a month".to_owned(),
+        ..60.0 => format!("in {}", plural(months as u64, "month")),
+        _ => "in over 5 years".to_owned(),
+    }
+}
+
+/// `peak, 36/s`.
+pub(crate) fn level(record: &Review, row: &LoadRow) -> String {
+    let name = match row.level {
+        Level::Today => "today",
+        Level::Mean => "mean",
+        Level::Peak => "peak",
+        Level::Grown => "in a year",
+        Level::More if record.peak().is_some_and(|it| it.level == Level::Peak) => "peak + 50 %",
+        Level::More => "50 % more",
+    };
+    row.load
+        .map_or(name.to_owned(), |it| format!("{name}, {}", load(it)))
+}
+
+pub(crate) fn case(case: Case) -> &'static str {
+    match case {
+        Case::AllUp => "everything up",
+        Case::Instance => "an instance lost",
+        Case::Node => "a node lost",
+        Case::Zone => "a zone lost",
+        Case::Deployment => "a deployment",
+    }
+}
+
+/// ``the workers of `catalog` ``.
+pub(crate) fn resource(it: &Bottleneck) -> String {
+    let queue = it.queue.as_ref().unwrap_or(&it.service);
+    let (what, of) = match (it.resource, &it.pool, &it.call) {
+        (Resource::Workers, ..) => ("workers", &it.service),
+        (Resource::Cores, ..) => ("cores", &it.service),
+        (Resource::Connections, Some(pool), _) => {
+            return format!("the pool `{pool}` of `{}`", it.service);
+        }
+        (Resource::Connections, _, call) => ("bulkhead", call.as_ref().unwrap_or(&it.service)),
+        (Resource::Partition, ..) => ("partitions", queue),
+        (Resource::Prefetch, ..) => ("prefetch", queue),
+        (Resource::Locks, ..) => ("locks", it.transaction.as_ref().unwrap_or(&it.service)),
+    };
+    format!("the {what} of `{of}`")
+}
+
+/// How bad an effect is, from 0 for none to 3, and what it is.
+pub(crate) fn effect(it: &Effect) -> (usize, String) {
+    let slower = it.slower.filter(|times| *times >= MIN_SLOWER);
+    if it.failed >= MIN_SHARE {
+        (
+            if it.failed >= 0.5 { 3 } else { 2 },
+            format!("{} fail", whole_percent(it.failed)),
+        )
+    } else if let Some(times) = slower {
+        (1, format!("{}× slower", significant(times, 2)))
+    } else if it.degraded >= MIN_SHARE {
+        (1, "degraded".to_owned())
+    } else {
+        (0, "·".to_owned())
+    }
+}
+
+/// `back in 12 s`.
+pub(crate) fn comes_back(it: &Overload) -> String {
+    let watched = seconds(it.watched_s);
+    match it.recovery_s {
+        Some(..=0.0) if it.comes_back() && it.lost < MIN_SHARE => "no harm".to_owned(),
+        Some(..=0.0) if it.comes_back() => "back at once".to_owned(),
+        Some(s) if it.comes_back() => format!("back in {}", seconds(s.ceil())),
+        Some(_) => format!(
+            "back within {watched} in only {} of {} runs",
+            it.recovered, it.replications
+        ),
+        None => format!("still down after {watched}"),
+    }
+}
+
+/// What a change does to the figure of a concern.
+fn change(record: &Review, against: Concern, before: f64, after: f64) -> String {
+    let during = match against {
+        Concern::Capacity => {
+            return format!("a capacity of {} instead of {}", load(after), load(before));
+        }
+        Concern::Outages if after < before => {
+            return format!("{} fewer bad minutes a year", minutes(before - after));
+        }
+        Concern::Outages => return "no fewer bad minutes".to_owned(),
+        Concern::Overload => {
+            let from = record
+                .overloads
+                .last()
+                .map(|it| format!(" from {}", load(it.load)));
+            format!("in a surge{}", from.unwrap_or_default())
+        }
+        Concern::OwnFaults => "under the model's own faults".to_owned(),
+        Concern::Deployments => "during deployments".to_owned(),
+    };
+    let [before, after] = [before, after].map(whole_percent);
+    format!("{during}, {after} of the requests are lost instead of {before}")
+}
+
+pub(crate) fn gain(record: &Review, it: &Recommendation) -> String {
+    let text = change(record, it.against, it.before, it.after);
+    let was_stuck = record.overloads.last().is_some_and(|it| !it.comes_back());
+    match &it.overload {
+        Some(after) if was_stuck && after.comes_back() => {
+            format!("{text}, and the system comes back")
+        }
+        Some(_) if was_stuck => format!("{text}; alone it does not bring the system back"),
+        _ => text,
+    }
+}
+
+/// The 95 % interval of a gain.
+pub(crate) fn interval(it: &Recommendation) -> String {
+    let written = |value: f64| match it.against {
+        Concern::Capacity => load(value),
+        Concern::Outages => minutes(value),
+        _ => significant(100.0 * value, 2),
+    };
+    let unit = match it.against {
+        Concern::Capacity => "more",
+        Concern::Outages => "minutes",
+        _ => "points",
+    };
+    let [low, high] = [it.gain.low, it.gain.high].map(|end| written(end.unwrap_or(f64::NAN)));
+    format!("{low} to {high} {unit}")
+}
+
+pub(crate) fn price(instances: u32, cost: Option<f64>, drawback: Option<&str>) -> String {
+    let count = match instances {
+        0 => "no more instances".to_owned(),
+        1 => "1 more instance".to_owned(),
+        more => format!("{more} more instances"),
+    };
+    let cost = cost
+        .filter(|it| *it > 0.0)
+        .map(|it| format!(" at a cost of {}", amount(it)));
+    let drawback = drawback.map(|text| format!("; {text}"));
+    format!(
+        "{count}{}{}",
+        cost.unwrap_or_default(),
+        drawback.unwrap_or_default()
+    )
+}
+
+pub(crate) fn rejection(record: &Review, it: &NotRecommended) -> String {
+    let why = match it.why {
+        Rejection::NoGain => "gains too little",
+        Rejection::NotConfirmed => "not certain on fresh seeds",
+        Rejection::Harmful => "does harm while everything is up",
+        Rejection::Alternative => "helps, too",
+    };
+    format!("{why}: {}", change(record, it.against, it.before, it.after))
+}
+
+pub(crate) fn facts(record: &Review) -> String {
+    format!(
+        "simulated in {} · seed {}",
+        plural(record.runs.into(), "run"),
+        record.seed
+    )
+}

@@ -1,0 +1,293 @@
+//! The conditions of all runs of a review: none of the model's own faults, a steady load, and a length that suits the
+//! size of the model. They are all sets, so that a command can repeat any run.
+
+use crate::StudyError;
+use crate::measure::metrics::find_metric;
+use crate::measure::objectives::objectives_of;
+use crate::record::replication::{summary, violations};
+use crate::record::unit::Unit;
+use crate::search::advice::ModelFile;
+use crate::search::capacity::derived;
+use crate::search::catalogue::{DEPLOYMENTS, Level, Stage};
+use crate::search::shell::run_command;
+use crate::search::size::{Survive, Trial, test};
+use crate::trials::load::Load;
+use crate::trials::memory_limit::check_memory;
+use crate::trials::progress::Progress;
+use crate::trials::quantity::{significant, written};
+use crate::trials::run::Options;
+use crate::trials::variant::Variant;
+use model::{Dimension, Loaded, Model, ScaleMetric, Set, Slo, Source, Template};
+use std::borrow::Cow;
+use std::cell::Cell;
+use std::ops::Range;
+
+/// A run is measured for about this many events, within these seconds; longer only if the model's own run is.
+const EVENTS: f64 = 300_000.0;
+const MIN_SECONDS: f64 = 20.0;
+const MAX_SECONDS: f64 = 600.0;
+/// It is also measured for this many times the longest time that an objective allows.
+const OBJECTIVES: f64 = 5.0;
+/// The most replications of a case or of a load.
+pub(super) const MAX_REPLICATIONS: u32 = 16;
+
+/// Makes and runs the models of a review.
+pub(super) struct Bench<'a> {
+    pub(super) template: &'a Template,
+    pub(super) file: ModelFile<'a>,
+    /// What makes the model calm and steady.
+    steady: Vec<Set>,
+    /// The model with those, at its peak.
+    pub(super) model: Model,
+    /// The requests per second of the peak; `None` if no workload has a rate.
+    pub(super) peak: Option<f64>,
+    /// The objectives of a model that has none.
+    derived: Option<Set>,
+    /// By service: the instances that its autoscaler wants at the peak, not rounded.
+    wanted: Vec<f64>,
+    /// In a simulated second at the peak.
+    events: f64,
+    pub(super) warmup_s: f64,
+    /// The times of runs with a fault that lasts.
+    pub(super) stage: Stage,
+    /// Multiplies the length of the runs.
+    pub(super) effort: f64,
+    pub(super) progress: &'a Progress,
+    pub(super) violations: Cell<u64>,
+}
+
+impl<'a> Bench<'a> {
+    /// Runs the model once, to see how much work a run is.
+    pub(super) fn new(
+        template: &'a Template,
+        loaded: &Loaded,
+        file: ModelFile<'a>,
+        effort: f64,
+        progress: &'a Progress,
+    ) -> Result<Self, StudyError> {
+        let own = &loaded.model;
+        let stage = Stage::of(loaded, Level::Peak);
+        let mut steady = stage.calm.clone();
+        // The objectives keep their period, and each run says which deployments it has.
+        steady.retain(|set| set.path != "slo.period" && set.path != DEPLOYMENTS);
+        let mut bench = Self {
+            template,
+            file,
+            steady,
+            model: own.clone(),
+            peak: None,
+            derived: None,
+            wanted: Vec::new(),
+            events: f64::INFINITY,
+            warmup_s: stage.onset.as_secs_f64(),
+            stage,
+            effort,
+            progress,
+            violations: 0.into(),
+        };
+        bench.model = bench.valid(&[])?;
+        bench.peak = Load::of(&bench.model, None).ok().map(|load| load.own());
+        let pilot = bench.valid(&[bench.timed(1.0), scaled_out(&bench.model)].concat())?;
+        let pilot = bench.run(pilot, 0..1)?;
+        bench.events = pilot.events() as f64 / pilot.model.run.duration.as_secs_f64();
+        bench.wanted = wanted(&pilot);
+        let timed = bench.valid(&bench.timed(1.0))?;
+        if let Some(slo) = derived(&timed, &Options::default(), progress)? {
+            bench.derived = Some(objectives(&timed, &slo));
+            bench.model = bench.valid(&[])?;
+        }
+        if objectives_of(&bench.model).is_empty() {
+            return Err(StudyError::NoObjective);
+        }
+        Ok(bench)
+    }
+
+    /// All sets of a run with these changes.
+    pub(super) fn sets(&self, changes: &[Set]) -> Vec<Set> {
+        self.as_written(&[&self.steady, changes].concat())
+    }
+
+    /// The same with the model's own faults, load and length.
+    pub(super) fn as_written(&self, changes: &[Set]) -> Vec<Set> {
+        [self.file.sets, self.derived.as_slice(), changes].concat()
+    }
+
+    /// Whether the objectives are not the model's own.
+    pub(super) fn is_derived(&self) -> bool {
+        self.derived.is_some()
+    }
+
+    /// The steady model with these changes; `None` if it is not valid with them.
+    pub(super) fn model(&self, changes: &[Set]) -> Option<Model> {
+        let model = self.template.assuming(&self.sets(changes));
+        model.filter(|model| check_memory(model).is_ok())
+    }
+
+    /// The same for changes that every model allows.
+    pub(super) fn valid(&self, changes: &[Set]) -> Result<Model, StudyError> {
+        self.model(changes).ok_or_else(|| StudyError::NoReview {
+            why: format!("the model is not valid in `{}`", self.command(changes)),
+        })
+    }
+
+    pub(super) fn command(&self, changes: &[Set]) -> String {
+        run_command(self.file.name, &self.sets(changes), &[])
+    }
+
+    /// The changes of a run at this multiple of the peak.
+    pub(super) fn at(&self, factor: f64, changes: &[Set]) -> Vec<Set> {
+        [changes, &self.timed(factor), &self.loaded(factor, changes)].concat()
+    }
+
+    /// This multiple of the peak, with the instances that autoscalers then want.
+    pub(super) fn loaded(&self, factor: f64, changes: &[Set]) -> Vec<Set> {
+        let load = self.peak.filter(|_| factor != 1.0);
+        let load = load.map(|peak| written(Dimension::Rate, factor * peak, 4));
+        let mut sets = Vec::from_iter(load.map(|load| Set::new("run.load", load)));
+        let changed = self.model(changes);
+        let services = &changed.as_ref().unwrap_or(&self.model).services;
+        for (service, wanted) in services.iter().zip(&self.wanted) {
+            let most = service.max_instances();
+            let count = ((factor * wanted).ceil() as u32).min(most);
+            if count > service.instances {
+                let path = format!("services.{}.instances", service.name);
+                sets.push(Set::new(path, count.to_string()));
+            }
+        }
+        sets
+    }
+
+    /// The length of a run at this multiple of the peak.
+    pub(super) fn timed(&self, factor: f64) -> Vec<Set> {
+        self.lasting(self.seconds(factor))
+    }
+
+    /// A run without deployments that is measured for so many seconds.
+    pub(super) fn lasting(&self, seconds: f64) -> Vec<Set> {
+        vec![
+            Set::new(DEPLOYMENTS, "[]"),
+            Set::new("run.duration", time(self.warmup_s + seconds)),
+            Set::new("run.warmup", time(self.warmup_s)),
+        ]
+    }
+
+    /// How long a run at this multiple of the peak is measured.
+    pub(super) fn seconds(&self, factor: f64) -> f64 {
+        let own = self.model.run.duration.as_secs_f64();
+        let mut sources = self.model.workloads.iter().map(|it| &it.source);
+        if sources.any(|it| matches!(it, Source::Batch { .. })) {
+            return own + self.stage.length().as_secs_f64();
+        }
+        let objectives = objectives_of(&self.model).into_iter();
+        let times = objectives.filter(|it| it.unit == Unit::Milliseconds);
+        let longest = times.map(|it| it.target / 1e3).fold(0.0, f64::max);
+        let least = MIN_SECONDS.max(own.min(OBJECTIVES * longest));
+        let seconds = EVENTS / (self.events * factor);
+        significant(
+            least.max(self.effort * seconds.min(MAX_SECONDS.max(own))),
+            2,
+        )
+    }
+
+    /// Runs these replications of a model.
+    pub(super) fn run(&self, model: Model, numbers: Range<u32>) -> Result<Variant<'a>, StudyError> {
+        let mut variant = self.variant(model, numbers.start)?;
+        variant.run_up_to(numbers.len() as u32)?;
+        self.count(violations(&variant.runs));
+        Ok(variant)
+    }
+
+    /// Prepares a model, whose replications begin with this one.
+    pub(super) fn variant(&self, model: Model, first: u32) -> Result<Variant<'a>, StudyError> {
+        let mut variant = Variant::of(Cow::Owned(model), &Options::default(), self.progress)?;
+        variant.first = first;
+        Ok(variant)
+    }
+
+    /// Tests the objectives as `size` does; with the smallest margin.
+    pub(super) fn test(
+        &self,
+        model: &Model,
+        survive: Option<Survive>,
+    ) -> Result<(Trial, f64), StudyError> {
+        let (trial, margin, violations) = test(model, survive, MAX_REPLICATIONS, self.progress)?;
+        self.count(violations);
+        Ok((trial, margin))
+    }
+
+    pub(super) fn count(&self, violations: u64) {
+        self.violations.set(self.violations.get() + violations);
+    }
+
+    /// For after a search that returns what it has when it is stopped.
+    pub(super) fn goes_on(&self) -> Result<(), StudyError> {
+        if self.progress.is_stopped() {
+            return Err(StudyError::Stopped);
+        }
+        Ok(())
+    }
+}
+
+/// The mean of a metric over the replications so far.
+pub(super) fn mean(variant: &Variant<'_>, metric: &str) -> Option<f64> {
+    summary(&variant.runs, find_metric(variant.metrics(), metric)?).mean()
+}
+
+/// Seconds as a model writes them.
+pub(super) fn time(seconds: f64) -> String {
+    written(Dimension::Duration, seconds * 1e3, 6)
+}
+
+/// Whether a model has faults, deployments or pushes.
+pub(super) fn has_own_faults(model: &Model) -> bool {
+    let has_pushes = model
+        .config
+        .as_ref()
+        .is_some_and(|it| !it.pushes.is_empty());
+    !model.faults.is_empty() || !model.deployments.is_empty() || has_pushes
+}
+
+/// Keeps each autoscaler at its maximum.
+pub(super) fn scaled_out(model: &Model) -> Vec<Set> {
+    let scaled = model.services.iter().filter(|it| it.autoscale.is_some());
+    let sets = scaled.flat_map(|service| {
+        ["instances", "autoscale.min"].map(|key| {
+            let path = format!("services.{}.{key}", service.name);
+            Set::new(path, service.max_instances().to_string())
+        })
+    });
+    sets.collect()
+}
+
+/// By service: the instances at which its utilization is the autoscaler's target; 0 without such a target.
+fn wanted(pilot: &Variant<'_>) -> Vec<f64> {
+    let wanted = pilot.model.services.iter().map(|service| {
+        let mut targets = service.autoscale.iter().flat_map(|it| &it.metrics);
+        let target = targets.find(|it| it.metric == ScaleMetric::Utilization)?;
+        let busy = mean(pilot, &format!("services.{}.utilization", service.name))?;
+        Some(busy * f64::from(service.instances) / target.target)
+    });
+    wanted.map(Option::unwrap_or_default).collect()
+}
+
+/// The objectives that were derived for a model, as a set.
+fn objectives(model: &Model, slo: &Slo) -> Set {
+    let each = slo.workloads.iter().map(|(at, own)| {
+        let percent = written(
+            Dimension::Number,
+            100.0 * own.availability.unwrap_or(1.0),
+            4,
+        );
+        let limits = own.latency.iter();
+        let limits = limits.map(|(quantile, limit)| format!("{}: {limit}", quantile.name()));
+        format!(
+            "{}: {{availability: {percent}%, latency: {{{}}}}}",
+            model.workloads[*at].name,
+            Vec::from_iter(limits).join(", ")
+        )
+    });
+    Set::new(
+        "slo",
+        format!("{{workloads: {{{}}}}}", Vec::from_iter(each).join(", ")),
+    )
+}

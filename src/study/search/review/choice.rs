@@ -1,0 +1,195 @@
+//! Chooses among the changes against one concern: each is tried alone, and the best of each kind is confirmed on fresh
+//! seeds.
+
+use super::bench::Bench;
+use super::changes::{Change, Kind};
+use super::{Concern, NotRecommended, Rejection};
+use crate::StudyError;
+use crate::measure::objectives::ObjectiveVerdict;
+use crate::record::Estimate;
+use model::Set;
+
+/// A change must improve a figure by this share of it.
+const MIN_GAIN: f64 = 0.05;
+/// Of one kind, the change that was proposed first is chosen if it has this share of the best gain.
+const NEARLY: f64 = 0.75;
+/// A change is harmful if this share of a workload's requests fails because of it, with everything up.
+const HARM: f64 = 0.002;
+
+/// Measures a concern with some changes; `None` if the model is not valid with them.
+pub(super) trait Gauge {
+    /// The figure, on the seeds of the search.
+    fn look(&self, changes: &[Set]) -> Result<Option<f64>, StudyError>;
+
+    /// The figure without the changes and with them, on fresh seeds.
+    fn confirm(&self, changes: &[Set]) -> Result<Option<Gain>, StudyError>;
+}
+
+/// What a change does to the figure of a concern.
+pub(super) struct Gain {
+    pub(super) before: f64,
+    pub(super) after: f64,
+    /// The 95 % interval of the improvement.
+    pub(super) low: f64,
+    pub(super) high: f64,
+}
+
+impl Gain {
+    pub(super) fn estimate(&self) -> Estimate {
+        Estimate {
+            mean: Some((self.before - self.after).abs()),
+            low: Some(self.low),
+            high: Some(self.high),
+        }
+    }
+}
+
+/// A change that was confirmed.
+pub(super) struct Chosen {
+    pub(super) against: Concern,
+    pub(super) change: Change,
+    pub(super) gain: Gain,
+    pub(super) not_if: Vec<String>,
+}
+
+/// Tries changes, and keeps what it has found.
+pub(super) struct Choice<'a> {
+    bench: &'a Bench<'a>,
+    /// The objectives at the peak, with everything up.
+    calm: Vec<ObjectiveVerdict>,
+    /// The other values of assumptions with which a gain is checked.
+    doubts: Vec<Vec<Set>>,
+    pub(super) chosen: Vec<Chosen>,
+    pub(super) rejected: Vec<NotRecommended>,
+}
+
+impl<'a> Choice<'a> {
+    pub(super) fn new(bench: &'a Bench<'a>, doubts: Vec<Vec<Set>>) -> Result<Self, StudyError> {
+        let calm = calm(bench, &[])?;
+        Ok(Self {
+            bench,
+            calm,
+            doubts,
+            chosen: Vec::new(),
+            rejected: Vec::new(),
+        })
+    }
+
+    /// Adds the changes that help, the one with the largest gain first. Fewer retries come before them, because they
+    /// remove a cause.
+    pub(super) fn among(
+        &mut self,
+        against: Concern,
+        changes: Vec<Change>,
+        gauge: &dyn Gauge,
+    ) -> Result<(), StudyError> {
+        let Some(before) = changes.first().map_or(Ok(None), |_| gauge.look(&[]))? else {
+            return Ok(());
+        };
+        let mut looked = Vec::new();
+        for change in changes {
+            looked.extend(gauge.look(&change.sets)?.map(|after| (change, after)));
+        }
+        let gain = |after: f64| improvement(against, before, after);
+        let best = |kind: Kind| {
+            let of_kind = looked.iter().filter(|(it, _)| it.kind == kind);
+            of_kind.map(|(_, after)| gain(*after)).fold(0.0, f64::max)
+        };
+        let (first, others): (Vec<_>, Vec<_>) = looked
+            .iter()
+            .partition(|(it, after)| gain(*after) >= NEARLY * best(it.kind));
+        let start = self.chosen.len();
+        for (change, after) in first.into_iter().chain(others) {
+            let why = if gain(*after) <= MIN_GAIN * before {
+                Rejection::NoGain
+            } else if self.is_harmful(change)? {
+                Rejection::Harmful
+            } else if self.chosen[start..]
+                .iter()
+                .any(|it| it.change.kind == change.kind)
+            {
+                Rejection::Alternative
+            } else if let Some(confirmed) = gauge.confirm(&change.sets)?.filter(|it| it.low > 0.0) {
+                let not_if = self.not_if(against, change, gauge, gain(*after))?;
+                self.chosen.push(Chosen {
+                    against,
+                    change: change.clone(),
+                    gain: confirmed,
+                    not_if,
+                });
+                continue;
+            } else {
+                Rejection::NotConfirmed
+            };
+            self.rejected.push(NotRecommended {
+                against,
+                change: change.words.clone(),
+                why,
+                before,
+                after: *after,
+            });
+        }
+        self.chosen[start..].sort_by(|a, b| {
+            let order = |it: &Chosen| {
+                (
+                    it.change.kind != Kind::FewerRetries,
+                    it.change.kind == Kind::Fallback,
+                )
+            };
+            let gain = |it: &Chosen| improvement(against, it.gain.before, it.gain.after);
+            order(a).cmp(&order(b)).then(gain(b).total_cmp(&gain(a)))
+        });
+        Ok(())
+    }
+
+    fn is_harmful(&self, change: &Change) -> Result<bool, StudyError> {
+        let changed = calm(self.bench, &change.sets)?;
+        Ok(self.calm.iter().zip(changed).any(|(before, after)| {
+            let objective = &before.objective;
+            before.value.mean.is_some_and(|before| {
+                after.value.mean.is_none_or(|after| {
+                    let is_broken = objective.is_met_by(before) && !objective.is_met_by(after);
+                    is_broken || objective.is_least() && after < before - HARM
+                })
+            })
+        }))
+    }
+
+    /// The assumed values with which a change has less than half of its `usual` gain.
+    fn not_if(
+        &self,
+        against: Concern,
+        change: &Change,
+        gauge: &dyn Gauge,
+        usual: f64,
+    ) -> Result<Vec<String>, StudyError> {
+        let mut found = Vec::new();
+        for doubt in &self.doubts {
+            let both = gauge
+                .look(doubt)?
+                .zip(gauge.look(&[&doubt[..], &change.sets].concat())?);
+            if both.is_some_and(|(before, after)| improvement(against, before, after) < usual / 2.0)
+            {
+                found.push(Vec::from_iter(doubt.iter().map(Set::to_string)).join(" and "));
+            }
+        }
+        Ok(found)
+    }
+}
+
+/// A capacity improves by rising, all other figures by falling.
+fn improvement(against: Concern, before: f64, after: f64) -> f64 {
+    if against == Concern::Capacity {
+        after - before
+    } else {
+        before - after
+    }
+}
+
+fn calm(bench: &Bench<'_>, changes: &[Set]) -> Result<Vec<ObjectiveVerdict>, StudyError> {
+    let variant = bench.run(bench.valid(&bench.at(1.0, changes))?, 0..4)?;
+    Ok(variant
+        .compliance()
+        .map(|all| all.objectives)
+        .unwrap_or_default())
+}

@@ -1,0 +1,87 @@
+//! What each workload loses while a service that others call is down, silent or slow.
+
+use super::bench::{Bench, mean};
+use super::{Dependency, Effect, Trouble};
+use crate::StudyError;
+use crate::record::replication::violations;
+use crate::search::catalogue::{self, Entry, Way};
+use crate::trials::variant::{Variant, run_variants};
+use model::Place;
+
+/// The most dependencies that are tried: those with the most calls.
+const MAX_DEPENDENCIES: usize = 40;
+/// A slow dependency takes this many times as long.
+pub const SLOWER: f64 = 10.0;
+
+/// The dependencies, the most harmful first, and the number of those that were not tried.
+pub(super) fn dependencies(bench: &Bench<'_>) -> Result<(Vec<Dependency>, usize), StudyError> {
+    let loaded = bench.loaded(1.0, &[]);
+    let model =
+        |entries: &[&Entry]| bench.valid(&[&bench.stage.sets(entries)[..], &loaded].concat());
+    let calm = bench.run(model(&[])?, 0..1)?;
+    let name = |at: usize| &bench.model.services[at].name;
+    let requests =
+        |at: &usize| mean(&calm, &format!("services.{}.arrivals", name(*at))).unwrap_or(0.0);
+    let mut used = catalogue::dependencies(&bench.model);
+    used.sort_by(|a, b| requests(b).total_cmp(&requests(a)));
+    let untried = used.split_off(used.len().min(MAX_DEPENDENCIES)).len();
+    let mut all = Vec::new();
+    for at in used {
+        let mut variants = Vec::new();
+        for trouble in Trouble::ALL {
+            let way = match trouble {
+                Trouble::Down => Way::Refusing,
+                Trouble::Silent => Way::Silent,
+                Trouble::Slow => Way::Slow(SLOWER),
+            };
+            let entry = Entry::at(&bench.model, Place::Service(at), way);
+            variants.push(bench.variant(model(&[&entry])?, 0)?);
+        }
+        run_variants(variants.iter_mut().map(|it| (it, 1)).collect(), None)?;
+        let mut effects = Vec::new();
+        for (trouble, variant) in Trouble::ALL.into_iter().zip(&variants) {
+            bench.count(violations(&variant.runs));
+            let workloads = bench.model.workloads.iter();
+            effects.extend(workloads.filter_map(|it| effect(trouble, &it.name, &calm, variant)));
+        }
+        all.push(Dependency {
+            service: name(at).clone(),
+            effects,
+        });
+    }
+    let harm = |it: &Dependency| -> f64 {
+        it.effects
+            .iter()
+            .map(|it| it.failed + it.degraded / 100.0)
+            .sum()
+    };
+    all.sort_by(|a, b| harm(b).total_cmp(&harm(a)));
+    Ok((all, untried))
+}
+
+/// Both runs have the same requests. `None` for a workload without any.
+fn effect(
+    trouble: Trouble,
+    workload: &str,
+    calm: &Variant<'_>,
+    hit: &Variant<'_>,
+) -> Option<Effect> {
+    let both = |figure: &str| {
+        let metric = format!("{workload}.{figure}");
+        Some((mean(calm, &metric)?, mean(hit, &metric)))
+    };
+    let (before, after) = both("availability")?;
+    let degraded = both("degraded").and_then(|(before, after)| Some(after? - before));
+    Some(Effect {
+        trouble,
+        workload: workload.to_owned(),
+        failed: if before > 0.0 {
+            (1.0 - after.unwrap_or(0.0) / before).max(0.0)
+        } else {
+            0.0
+        },
+        degraded: degraded.unwrap_or(0.0).max(0.0),
+        slower: both("latency.p50")
+            .and_then(|(before, after)| (before > 0.0).then_some(after? / before)),
+    })
+}

@@ -1,0 +1,149 @@
+//! Runs in which something happens: how many requests are lost, and whether the system comes back.
+
+use super::Retries;
+use super::bench::{Bench, mean};
+use crate::StudyError;
+use crate::measure::causes::calls;
+use crate::measure::counters::succeeded;
+use crate::measure::schedule::Schedule;
+use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
+use crate::record::replication::{ReplicationResult, violations};
+use crate::search::capacity::{Bottleneck, bottleneck};
+use crate::search::stability::Health;
+use crate::trials::variant::{Variant, run_variants};
+use clock::{Duration, Instant};
+use model::{LatencyQuantile, Model};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::{Mutex, PoisonError};
+
+/// A system has come back when it answers this share of its requests, or as many as its objective asks.
+const HEALTHY: f64 = 0.9;
+/// Calls with fewer attempts each are not worth a look.
+const MIN_ATTEMPTS: f64 = 1.01;
+
+/// The replications of a run in which something happens.
+pub(super) struct Episode {
+    pub(super) courses: Vec<Course>,
+    pub(super) window_s: f64,
+    pub(super) bottleneck: Option<Bottleneck>,
+    /// The requests per second that one of its instances has served.
+    pub(super) served: f64,
+    /// The calls that are retried, the one with the most attempts first.
+    pub(super) retries: Vec<Retries>,
+}
+
+/// One replication.
+pub(super) struct Course {
+    /// By window: the requests that came, and those that were answered in time.
+    pub(super) offered: Vec<f64>,
+    pub(super) good: Vec<f64>,
+    /// The share of the requests after the warm-up that failed or were late.
+    pub(super) lost: f64,
+    /// The time until it was healthy again; `None` if it was not.
+    pub(super) recovery: Option<Duration>,
+}
+
+/// Runs these replications of a model, whose trouble is `over` at some time.
+pub(super) fn episode(
+    bench: &Bench<'_>,
+    model: Model,
+    over: Instant,
+    numbers: Range<u32>,
+) -> Result<Episode, StudyError> {
+    let healths = Vec::from_iter((0..model.workloads.len()).map(|at| health(&model, at)));
+    let mut variant = bench.variant(model, numbers.start)?;
+    let courses = Mutex::new(BTreeMap::new());
+    let read = |run: &mut ReplicationResult, windows: &Windows, schedule: &Schedule| {
+        let course = course(windows, schedule, &healths, over);
+        let mut all = courses.lock().unwrap_or_else(PoisonError::into_inner);
+        all.insert(run.replication, course);
+    };
+    run_variants(vec![(&mut variant, numbers.len() as u32)], Some(&read))?;
+    bench.count(violations(&variant.runs));
+    let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let bottleneck = bottleneck(&variant.model, variant.metrics(), &variant.runs);
+    let mut services = variant.model.services.iter();
+    let full = services.find(|it| {
+        bottleneck
+            .as_ref()
+            .is_some_and(|full| full.service == it.name)
+    });
+    let served = full.and_then(|it| {
+        let completed = mean(&variant, &format!("services.{}.completed", it.name))?;
+        Some(completed / variant.measured_seconds() / f64::from(it.instances))
+    });
+    Ok(Episode {
+        served: served.unwrap_or(0.0),
+        courses: courses.into_values().collect(),
+        window_s: Schedule::of(&variant.model, variant.warmup())
+            .window
+            .as_secs_f64(),
+        bottleneck,
+        retries: retries(&variant),
+    })
+}
+
+/// An answer is late if it takes longer than the objective for the slowest requests allows. That for the median says
+/// nothing about a single one.
+fn health(model: &Model, workload: usize) -> Health {
+    let slo = model.slo.of_workload(workload);
+    let limits = slo
+        .latency
+        .iter()
+        .filter(|(it, _)| *it != LatencyQuantile::P50);
+    Health {
+        share: slo.availability.unwrap_or(HEALTHY).min(HEALTHY),
+        slowest: limits.map(|(_, limit)| *limit).max(),
+    }
+}
+
+fn course(windows: &Windows, schedule: &Schedule, healths: &[Health], over: Instant) -> Course {
+    let (mut offered, mut good) = (vec![0.0; schedule.windows()], vec![0.0; schedule.windows()]);
+    for (rows, health) in windows.workloads.iter().zip(healths) {
+        for ((row, offered), good) in rows.iter().zip(&mut offered).zip(&mut good) {
+            *offered += row.issued as f64;
+            *good += in_time(row, health.slowest);
+        }
+    }
+    let first = (schedule.warmup_end.as_nanos() / schedule.window.as_nanos()) as usize;
+    let [all, answered] = [&offered, &good].map(|counts| counts.iter().skip(first).sum::<f64>());
+    let recoveries = healths.iter().enumerate();
+    let mut recoveries =
+        recoveries.map(|(at, it)| it.recovery(windows, at, schedule.window, (over, schedule.end)));
+    Course {
+        lost: (1.0 - answered / all.max(1.0)).max(0.0),
+        recovery: recoveries.try_fold(Duration::ZERO, |longest, next| Some(longest.max(next?))),
+        offered,
+        good,
+    }
+}
+
+/// The answers of a window that came within a limit, as far as its quantiles tell.
+fn in_time(row: &WorkloadWindow, limit: Option<Duration>) -> f64 {
+    let limit = limit.map_or(u128::MAX, |limit| limit.as_nanos().into());
+    let share = match row.quantiles.iter().filter(|it| **it <= limit).count() {
+        0 => 0.0,
+        all if all == QUANTILES.len() => 1.0,
+        some => QUANTILES[some - 1],
+    };
+    share * succeeded(&row.ended) as f64
+}
+
+fn retries(variant: &Variant<'_>) -> Vec<Retries> {
+    let retried = calls(&variant.model)
+        .into_iter()
+        .filter_map(|(call, settings)| {
+            settings.layers.iter().find(|layer| *layer == "retry")?;
+            let attempts = mean(variant, &format!("calls.{call}.amplification"))?;
+            let policy = settings.policy?;
+            (attempts >= MIN_ATTEMPTS).then_some(Retries {
+                call,
+                policy,
+                attempts,
+            })
+        });
+    let mut retried = Vec::from_iter(retried);
+    retried.sort_by(|a, b| b.attempts.total_cmp(&a.attempts));
+    retried
+}

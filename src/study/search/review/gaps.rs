@@ -1,0 +1,147 @@
+//! What a review cannot say: what the model lacks for it, what it does not cover, and the commands that go further.
+
+use super::{Command, Level, Review, ReviewPlan};
+use crate::search::advice::ModelFile;
+use crate::search::shell::shell_line;
+use crate::trials::load::Load;
+use model::{Loaded, Set};
+
+/// What the model or the question lacks, and how to add it.
+pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<String> {
+    let model = &own.model;
+    let has_rate = record.loads.iter().all(|row| row.load.is_some());
+    let has_budget = record.has_objectives && record.objectives.iter().any(|it| it.is_least());
+    let has_price = |name: &str| {
+        own.sources
+            .value(&format!("services.{name}.price"))
+            .is_some()
+    };
+    let all = [
+        (
+            !record.has_objectives,
+            "objectives: the review only tells whether the system is saturated, and has no error budget. Add `slo`",
+        ),
+        (
+            record.has_objectives && !has_budget,
+            "an objective for availability, and so an error budget. Add `slo.availability`",
+        ),
+        (
+            model.zones.len() < 2,
+            "zones: the loss of one was not tried. Add `zones`",
+        ),
+        (
+            !model.services.iter().any(|it| has_price(&it.name)),
+            "prices: costs are given in instances. Add `price` to the services",
+        ),
+        (
+            plan.against.is_empty(),
+            "measurements: the model was not compared with the real system. Give traces with `--against`",
+        ),
+        (
+            !has_rate,
+            "a rate of requests: there is no headroom, growth or overload. Give a workload `arrivals` with a rate",
+        ),
+        (
+            has_rate
+                && record
+                    .loads
+                    .first()
+                    .is_some_and(|it| it.level == Level::Today),
+            "a peak: the load is steady, and counts as the peak. If the real one is higher, set it with `--load`",
+        ),
+        (
+            has_rate && plan.growth.is_none(),
+            "growth: there are no dates. Give it as in `--growth 5%/month`",
+        ),
+    ];
+    true_ones(all)
+}
+
+/// What the review says nothing about. `untried` dependencies were left out.
+pub(super) fn not_covered(own: &Loaded, untried: usize, repeats_own: bool) -> Vec<String> {
+    let model = &own.model;
+    let dependencies = format!("the {untried} dependencies with the fewest requests");
+    true_ones([
+        (true, "several faults at once; `weakest` tries them"),
+        (
+            true,
+            "what the model leaves out, such as memory, disks, bandwidth, the capacity of nodes and the quotas of providers",
+        ),
+        (
+            true,
+            "growth of data, and another mix of requests: all workloads grow in proportion",
+        ),
+        (
+            true,
+            "better values for the changes: they are first values that help; `size` and `tune` search for the best",
+        ),
+        (
+            model.services.iter().any(|it| it.autoscale.is_some()),
+            "how fast autoscalers follow a rising load: each load begins with the instances that it needs",
+        ),
+        (
+            own.sources
+                .text()
+                .lines()
+                .any(|line| line.starts_with("scenarios:")),
+            "the model's `scenarios`; `run --scenario all` runs them",
+        ),
+        (untried > 0, &dependencies),
+        (
+            !repeats_own,
+            "changes against the model's own faults: its run is too long to repeat so often",
+        ),
+    ])
+}
+
+/// The command that repeats the review, and those that look closer.
+pub(super) fn commands(
+    file: ModelFile<'_>,
+    own: &Loaded,
+    record: &Review,
+    plan: &ReviewPlan,
+) -> Vec<Command> {
+    let sets = Vec::from_iter(file.sets.iter().map(Set::to_string));
+    let command = |purpose: &str, name, options: &[&str]| {
+        let sets = sets.iter().flat_map(|set| ["--set", set]);
+        let words = ["stormglass", name, file.name].into_iter().chain(sets);
+        Command {
+            purpose: purpose.to_owned(),
+            line: shell_line(words.chain(options.iter().copied())),
+        }
+    };
+    let mut options = Vec::from_iter(plan.growth.iter().flat_map(|(_, text)| ["--growth", text]));
+    options.extend(plan.against.iter().flat_map(|file| ["--against", file]));
+    let effort = plan.effort.map(|it| it.to_string());
+    options.extend(effort.iter().flat_map(|it| ["--effort", it]));
+    options.extend(plan.as_assumed.then_some("--as-assumed"));
+    let place = if own.model.zones.len() > 1 {
+        "zone"
+    } else {
+        "instance"
+    };
+    let calm = Vec::from_iter((!own.model.faults.is_empty()).then_some("--calm"));
+    let mut commands = vec![command("this review", "review", &options)];
+    if Load::of(&own.model, None).is_ok() {
+        commands.push(command("the capacity, more exactly", "capacity", &calm));
+    }
+    if record.has_objectives {
+        let purpose = format!("the fewest instances that survive the loss of any {place}");
+        commands.push(command(
+            &purpose,
+            "size",
+            &[&calm[..], &["--survive", place]].concat(),
+        ));
+        commands.push(command(
+            "the risks, also of several faults at once",
+            "weakest",
+            &[],
+        ));
+    }
+    commands
+}
+
+fn true_ones<const N: usize>(all: [(bool, &str); N]) -> Vec<String> {
+    let kept = all.into_iter().filter(|(is_true, _)| *is_true);
+    kept.map(|(_, text)| text.to_owned()).collect()
+}

@@ -1,0 +1,98 @@
+//! Whether the objectives hold at today's load, at the peak and after growth, in each case of a loss or a deployment.
+
+use super::bench::Bench;
+use super::{Case, Cell, Growth, Level, LoadRow};
+use crate::StudyError;
+use crate::search::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
+use crate::search::size::Survive;
+use crate::trials::load::Load;
+use crate::trials::quantity::significant;
+use clock::Duration;
+use model::{Loaded, Model, Set};
+
+/// The months ahead that a review looks.
+const MONTHS: f64 = 12.0;
+/// Without a growth, it looks at this multiple of the peak.
+const MORE: f64 = 1.5;
+/// The mean load has a row of its own below this share of the peak.
+const LOWER: f64 = 0.9;
+
+/// The loads of the table, as multiples of the peak.
+pub(super) fn levels(bench: &Bench<'_>, own: &Loaded, growth: Option<Growth>) -> Vec<(Level, f64)> {
+    let Some(peak) = bench.peak else {
+        return vec![(Level::Today, 1.0)];
+    };
+    let mean = bench.model(&Stage::of(own, catalogue::Level::Mean).calm);
+    let mean = mean.and_then(|model| Load::of(&model, None).ok());
+    let mean = mean.map_or(1.0, |load| load.own() / peak);
+    let mut levels = if mean < LOWER {
+        vec![(Level::Mean, mean), (Level::Peak, 1.0)]
+    } else {
+        vec![(Level::Today, 1.0)]
+    };
+    levels.push(growth.map_or((Level::More, MORE), |it| (Level::Grown, it.after(MONTHS))));
+    levels
+}
+
+/// The cases that differ in a model. Without nodes, each instance has its own.
+fn cases(model: &Model) -> Vec<Case> {
+    let has_nodes = model.zones.iter().any(|zone| zone.nodes.is_some());
+    let cases = [
+        (Case::AllUp, true),
+        (
+            Case::Instance,
+            model.places().iter().flatten().any(Option::is_some),
+        ),
+        (Case::Node, has_nodes),
+        (Case::Zone, model.zones.len() > 1),
+        (Case::Deployment, true),
+    ];
+    let cases = cases.into_iter().filter(|(_, differs)| *differs);
+    cases.map(|(case, _)| case).collect()
+}
+
+/// Tests the model with these changes at a multiple of the peak.
+pub(super) fn row(
+    bench: &Bench<'_>,
+    own: &Loaded,
+    (level, factor): (Level, f64),
+    changes: &[Set],
+) -> Result<LoadRow, StudyError> {
+    let sets = bench.at(factor, changes);
+    let model = bench.valid(&sets)?;
+    let mut cells = Vec::new();
+    for case in cases(&model) {
+        let (trial, margin) = match case {
+            Case::AllUp => bench.test(&model, None)?,
+            Case::Instance => bench.test(&model, Some(Survive::Instance))?,
+            Case::Node => bench.test(&model, Some(Survive::Node))?,
+            Case::Zone => bench.test(&model, Some(Survive::Zone))?,
+            Case::Deployment => match bench.model(&deploying(bench, own, factor, changes)) {
+                Some(model) if !model.deployments.is_empty() => bench.test(&model, None)?,
+                _ => continue,
+            },
+        };
+        cells.push(Cell {
+            case,
+            margin,
+            trial,
+        });
+    }
+    let load = bench.peak.map(|peak| factor * peak);
+    Ok(LoadRow { level, load, cells })
+}
+
+/// The changes of a run in which each service is restarted once, one after the other.
+pub(super) fn deploying(bench: &Bench<'_>, own: &Loaded, factor: f64, changes: &[Set]) -> Vec<Set> {
+    let changed = bench.template.loaded(&bench.as_written(changes)).ok();
+    let restarts = catalogue(changed.as_ref().unwrap_or(own), &|kind, _| {
+        kind == Kind::Restart
+    });
+    let gap = bench.seconds(factor) / (restarts.len() + 1) as f64;
+    let each = restarts.iter().zip(0..).flat_map(|(restart, turn)| {
+        let at = significant(bench.warmup_s + gap * (f64::from(turn) + 0.5), 4);
+        restart.elements(DEPLOYMENTS, Duration::from_secs_f64(at), None)
+    });
+    let deployments = Set::new(DEPLOYMENTS, yaml(&each.collect()));
+    [bench.at(factor, changes), vec![deployments]].concat()
+}

@@ -1,0 +1,308 @@
+//! A capacity review: whether a model holds, how far its load can grow, what will hurt it, and what to change.
+//!
+//! All parts run on one `bench`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
+//! `dependencies` and `overload` have runs of their own. Then `recommend` picks `changes` by what these have found,
+//! `choice` tries and confirms them with the `gauges`, and `patch` writes them down. `gaps` says what is left open.
+
+mod bench;
+mod changes;
+mod choice;
+mod dependencies;
+mod episode;
+mod gaps;
+mod gauges;
+mod growth;
+mod headroom;
+mod loads;
+mod overload;
+mod patch;
+mod recommend;
+mod record;
+mod risks;
+
+pub use dependencies::SLOWER;
+pub use growth::Growth;
+pub use overload::SURGE;
+pub use record::*;
+
+use crate::StudyError;
+use crate::measure::explain::explain;
+use crate::measure::objectives::{Verdict, objectives_of};
+use crate::search::advice::{Advice, ModelFile};
+use crate::search::assumptions::{Assumed, Ranges, of_run};
+use crate::trials::progress::Progress;
+use crate::trials::run::{Options, run};
+use bench::{Bench, has_own_faults, mean};
+use clock::Duration;
+use model::{Loaded, Template};
+use overload::Surge;
+use recommend::Adviser;
+
+/// The runs that the progress expects of the parts, in their order: the loads, the headroom, the dependencies, the
+/// risks, the overloads and the recommendations.
+const USUAL_RUNS: [u64; 6] = [150, 60, 20, 100, 10, 500];
+/// Changes are tried against the model's own faults if its run has at most this many events.
+const MAX_OWN_EVENTS: u64 = 5_000_000;
+/// An unclear verdict with a smaller margin makes that of the review unclear.
+const CLOSE: f64 = 0.1;
+
+/// The settings of a review.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct ReviewPlan {
+    /// Multiplies the length of the runs; 1 without one.
+    pub effort: Option<f64>,
+    /// How fast the load grows, and how that was written.
+    pub growth: Option<(Growth, String)>,
+    /// The traces from which the host adds [`Review::measurements`].
+    pub against: Vec<String>,
+    /// Does not try other values than the assumed ones.
+    pub as_assumed: bool,
+}
+
+/// Reviews the model that a template has `loaded` with the sets of `file`.
+///
+/// The record is the same for any number of threads. If `progress` requests a stop, it has the parts that were finished.
+///
+/// # Errors
+/// [`StudyError::Stopped`] when it was stopped before the first part; [`StudyError::NoObjective`] for a model without
+/// `slo` that answers nothing.
+pub fn review(
+    template: &Template,
+    loaded: &Loaded,
+    file: ModelFile<'_>,
+    plan: &ReviewPlan,
+    progress: &Progress,
+) -> Result<Review, StudyError> {
+    let before = progress.finished();
+    let bench = Bench::new(template, loaded, file, plan.effort.unwrap_or(1.0), progress)?;
+    let mut record = Review {
+        outcome: ReviewOutcome::Unfinished,
+        concerns: Vec::new(),
+        advice: Advice::default(),
+        model: loaded.model.name.clone(),
+        growth: plan.growth.as_ref().map(|(_, text)| text.clone()),
+        objectives: objectives_of(&bench.model),
+        has_objectives: !bench.is_derived(),
+        workloads: workloads(&bench)?,
+        assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
+        measurements: None,
+        loads: Vec::new(),
+        own_faults: None,
+        headroom: None,
+        dependencies: Vec::new(),
+        risks: None,
+        overloads: Vec::new(),
+        recommendations: Vec::new(),
+        not_recommended: Vec::new(),
+        together: None,
+        lacks: Vec::new(),
+        not_covered: Vec::new(),
+        commands: Vec::new(),
+        seed: loaded.model.run.seed,
+        runs: 0,
+        violations: 0,
+    };
+    match fill(&mut record, &bench, loaded, plan) {
+        Ok(()) => record.outcome = outcome(&record),
+        Err(StudyError::Stopped) => record.concerns = concerns(&record),
+        Err(error) => return Err(error),
+    }
+    record.lacks = gaps::lacks(loaded, &record, plan);
+    record.commands = gaps::commands(file, loaded, &record, plan);
+    record.runs = progress.finished() - before;
+    record.violations = bench.violations.get();
+    Ok(record)
+}
+
+/// Adds part after part.
+fn fill(
+    record: &mut Review,
+    bench: &Bench<'_>,
+    own: &Loaded,
+    plan: &ReviewPlan,
+) -> Result<(), StudyError> {
+    let (progress, growth) = (bench.progress, plan.growth.as_ref().map(|it| it.0));
+    let once = Duration::from_secs_f64(bench.warmup_s + bench.seconds(1.0));
+    progress.expect(once.saturating_mul(USUAL_RUNS.iter().sum()));
+    let mut parts = USUAL_RUNS.into_iter();
+    let mut next_part = || progress.begin_part(once.saturating_mul(parts.next().unwrap_or(0)));
+
+    next_part();
+    for level in loads::levels(bench, own, growth) {
+        record.loads.push(loads::row(bench, own, level, &[])?);
+    }
+    let mut repeats_own = true;
+    if has_own_faults(&own.model) {
+        let (found, events) = own_faults(bench)?;
+        (record.own_faults, repeats_own) = (found, events <= MAX_OWN_EVENTS);
+    }
+    next_part();
+    record.headroom = bench
+        .peak
+        .map(|peak| headroom::headroom(bench, peak, growth))
+        .transpose()?;
+    if record.assumptions.is_some() && !plan.as_assumed {
+        record.assumptions =
+            assumptions(bench, own, record.headroom.as_ref())?.or(record.assumptions.take());
+        bench.goes_on()?;
+    }
+    next_part();
+    let (dependencies, untried) = dependencies::dependencies(bench)?;
+    record.dependencies = dependencies;
+    record.not_covered = gaps::not_covered(own, untried, repeats_own);
+    next_part();
+    record.risks = risks::risks(bench)?;
+    next_part();
+    let surges = record
+        .headroom
+        .as_ref()
+        .map(|it| Surge::all(bench, it))
+        .unwrap_or_default();
+    for surge in &surges {
+        record.overloads.extend(surge.overload(bench, &[])?);
+    }
+    next_part();
+    record.concerns = concerns(record);
+    let (surge, as_assumed) = (surges.last().copied(), plan.as_assumed);
+    Adviser {
+        bench,
+        own,
+        surge,
+        repeats_own,
+        as_assumed,
+    }
+    .fill(record)?;
+    next_part();
+    Ok(())
+}
+
+fn workloads(bench: &Bench<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
+    let variant = bench.run(bench.valid(&bench.at(1.0, &[]))?, 0..4)?;
+    let each = variant.model.workloads.iter().map(|workload| {
+        let figure = |name: &str| mean(&variant, &format!("{}.{name}", workload.name));
+        let issued = figure("issued").unwrap_or(0.0) / variant.measured_seconds();
+        WorkloadAtPeak {
+            name: workload.name.clone(),
+            load: workload.source.rate().unwrap_or(issued),
+            availability: figure("availability"),
+            p50: figure("latency.p50"),
+            p99: figure("latency.p99"),
+        }
+    });
+    Ok(each.collect())
+}
+
+/// Runs the model as it is written; with the number of events.
+fn own_faults(bench: &Bench<'_>) -> Result<(Option<OwnFaults>, u64), StudyError> {
+    let Some(model) = bench.template.assuming(&bench.as_written(&[])) else {
+        return Ok((None, 0));
+    };
+    let record = run(&model, &Options::default(), bench.progress)?;
+    bench.count(record.violations.len() as u64);
+    bench.goes_on()?;
+    let mut roots = Vec::from_iter(
+        explain(&record)
+            .bursts
+            .into_iter()
+            .flat_map(|it| it.roots.into_iter().next()),
+    );
+    roots.sort_by_key(|root| std::cmp::Reverse(root.failed));
+    let mut causes = Vec::new();
+    for root in roots {
+        causes.extend((!causes.contains(&root.label)).then_some(root.label));
+    }
+    let missed = record
+        .slo
+        .iter()
+        .filter(|it| it.verdict() == Verdict::Missed);
+    let missed = missed
+        .map(|it| format!("{}.{}", it.workload, it.objective))
+        .collect();
+    Ok((
+        Some(OwnFaults { missed, causes }),
+        record.events / u64::from(record.replications),
+    ))
+}
+
+/// What the capacity owes to the assumed values; without one, what the objectives do.
+fn assumptions(
+    bench: &Bench<'_>,
+    own: &Loaded,
+    headroom: Option<&Headroom>,
+) -> Result<Option<Ranges>, StudyError> {
+    if let Some(headroom) = headroom {
+        return Ok(headroom::over_assumptions(bench, own, headroom));
+    }
+    let changes = bench.at(1.0, &[]);
+    let record = run(&bench.valid(&changes)?, &Options::default(), bench.progress)?;
+    let assumed = Assumed::new(bench.template, &bench.sets(&changes), own);
+    Ok(of_run(&assumed, &record, bench.progress))
+}
+
+fn concerns(record: &Review) -> Vec<Concern> {
+    let misses = |row: &LoadRow, case| {
+        row.cells
+            .iter()
+            .any(|it| it.case == case && !it.trial.holds)
+    };
+    let mut expected = record.loads.iter().filter(|row| row.level != Level::More);
+    let highest = expected
+        .clone()
+        .filter_map(|row| row.load)
+        .fold(0.0, f64::max);
+    let holds = record.peak().filter(|row| !misses(row, Case::AllUp));
+    let budget = record
+        .risks
+        .as_ref()
+        .and_then(|it| Some(it.budget_minutes_per_year? - it.bad_minutes_per_year));
+    let all = [
+        (
+            Concern::Capacity,
+            expected.any(|row| misses(row, Case::AllUp)),
+        ),
+        (Concern::Outages, budget.is_some_and(|left| left < 0.0)),
+        (
+            Concern::Overload,
+            record
+                .overloads
+                .iter()
+                .any(|it| it.load <= highest && !it.comes_back()),
+        ),
+        (
+            Concern::OwnFaults,
+            holds.is_some()
+                && record
+                    .own_faults
+                    .as_ref()
+                    .is_some_and(|it| !it.missed.is_empty()),
+        ),
+        (
+            Concern::Deployments,
+            holds.is_some_and(|row| misses(row, Case::Deployment)),
+        ),
+    ];
+    all.into_iter()
+        .filter(|(_, is_true)| *is_true)
+        .map(|(it, _)| it)
+        .collect()
+}
+
+fn outcome(record: &Review) -> ReviewOutcome {
+    let Some(calm) = record.peak().and_then(|row| row.cells.first()) else {
+        return ReviewOutcome::Unfinished;
+    };
+    let depends = record
+        .assumptions
+        .as_ref()
+        .is_some_and(|it| !it.depends.is_empty());
+    if depends || calm.trial.verdict == Verdict::Unclear && calm.margin < CLOSE {
+        ReviewOutcome::Unclear
+    } else if !calm.trial.holds {
+        ReviewOutcome::Misses
+    } else if record.concerns.is_empty() {
+        ReviewOutcome::Holds
+    } else {
+        ReviewOutcome::AtRisk
+    }
+}

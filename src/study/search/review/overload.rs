@@ -1,0 +1,125 @@
+//! What is served while the load is twice as high, and whether the system comes back afterwards.
+
+use super::bench::{Bench, time};
+use super::episode::{Course, Episode, episode};
+use super::{Headroom, Overload};
+use crate::StudyError;
+use crate::trials::quantity::significant;
+use clock::{Duration, Instant};
+use model::Set;
+use std::ops::Range;
+
+/// The factor of the surge.
+pub const SURGE: f64 = 2.0;
+/// A second surge begins at this share of the capacity, if that is clearly above the peak.
+const BUSY: f64 = 0.8;
+const CLEARLY: f64 = 1.2;
+/// The longest surge, in seconds, unless the objectives need a longer run.
+const MAX_SECONDS: f64 = 30.0;
+/// The time before a surge and after it, as multiples of its length.
+const BEFORE: f64 = 0.5;
+const AFTER: f64 = 5.0;
+const REPLICATIONS: u32 = 4;
+
+/// A surge of all workloads.
+#[derive(Clone, Copy)]
+pub(super) struct Surge {
+    /// The load before it, as a multiple of the peak.
+    factor: f64,
+    from_s: f64,
+    lasts_s: f64,
+}
+
+impl Surge {
+    /// One from the peak, and one from near the capacity.
+    pub(super) fn all(bench: &Bench<'_>, headroom: &Headroom) -> Vec<Self> {
+        let found = headroom.capacity.cases[0].capacity;
+        let busy = found.map(|it| significant(BUSY * it, 2) / headroom.capacity.own_load);
+        let factors = [1.0].into_iter().chain(busy.filter(|it| *it > CLEARLY));
+        let surge = |factor| {
+            let lasts_s = bench
+                .seconds(f64::INFINITY)
+                .max(bench.seconds(factor).min(MAX_SECONDS));
+            Self {
+                factor,
+                from_s: bench.warmup_s + BEFORE * lasts_s,
+                lasts_s,
+            }
+        };
+        factors.map(surge).collect()
+    }
+
+    fn sets(self, bench: &Bench<'_>, changes: &[Set]) -> Vec<Set> {
+        let (at, lasts) = (time(self.from_s), time(self.lasts_s));
+        let each = bench.model.workloads.iter().map(|it| {
+            format!(
+                "{{at: {at}, for: {lasts}, surge: {{workload: {}, factor: {SURGE}}}}}",
+                it.name
+            )
+        });
+        let faults = Set::new("faults", format!("[{}]", Vec::from_iter(each).join(", ")));
+        let lasting = bench.lasting((BEFORE + 1.0 + AFTER) * self.lasts_s);
+        [
+            changes,
+            &lasting,
+            &bench.loaded(self.factor, changes),
+            &[faults],
+        ]
+        .concat()
+    }
+
+    /// `None` if the changes are not valid.
+    pub(super) fn run(
+        self,
+        bench: &Bench<'_>,
+        changes: &[Set],
+        numbers: Range<u32>,
+    ) -> Result<Option<Episode>, StudyError> {
+        let over = Instant::ZERO + Duration::from_secs_f64(self.from_s + self.lasts_s);
+        let model = bench.model(&self.sets(bench, changes));
+        model
+            .map(|model| episode(bench, model, over, numbers))
+            .transpose()
+    }
+
+    /// What it does to the model with these changes.
+    pub(super) fn overload(
+        self,
+        bench: &Bench<'_>,
+        changes: &[Set],
+    ) -> Result<Option<Overload>, StudyError> {
+        let Some(episode) = self.run(bench, changes, 0..REPLICATIONS)? else {
+            return Ok(None);
+        };
+        let (courses, window_s) = (&episode.courses, episode.window_s);
+        let count = f64::from(REPLICATIONS);
+        // The last window may be cut by the end of the run.
+        let rates = |of: fn(&Course) -> &[f64]| {
+            let windows = 0..courses[0].good.len() - 1;
+            let sums = windows.map(|at| courses.iter().map(|it| of(it)[at]).sum::<f64>());
+            Vec::from_iter(sums.map(|sum| significant(sum / count / window_s, 4)))
+        };
+        let (offered, answered) = (rates(|it| &it.offered), rates(|it| &it.good));
+        // In its second half, when queues have filled.
+        let [from, to] =
+            [0.5, 1.0].map(|part| ((self.from_s + part * self.lasts_s) / window_s) as usize);
+        let recoveries = Vec::from_iter(courses.iter().filter_map(|it| it.recovery));
+        Ok(Some(Overload {
+            load: self.factor * bench.peak.unwrap_or_default(),
+            from_s: self.from_s,
+            lasts_s: self.lasts_s,
+            watched_s: AFTER * self.lasts_s,
+            goodput: answered[from..to].iter().sum::<f64>() / (to - from).max(1) as f64,
+            lost: courses.iter().map(|it| it.lost).sum::<f64>() / count,
+            replications: REPLICATIONS,
+            recovered: recoveries.len() as u32,
+            recovery_s: recoveries.into_iter().max().map(Duration::as_secs_f64),
+            window_s,
+            offered,
+            answered,
+            bottleneck: episode.bottleneck,
+            retries: episode.retries,
+            command: bench.command(&self.sets(bench, changes)),
+        }))
+    }
+}

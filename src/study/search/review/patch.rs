@@ -1,0 +1,84 @@
+//! Changes as advice: several of them as one, also with a policy that the model does not have.
+
+use super::changes::NEW_POLICY;
+use super::choice::Chosen;
+use crate::search::advice::{Advice, ModelFile, diff};
+use crate::search::catalogue::DEPLOYMENTS;
+use crate::trials::quantity::number;
+use model::{Set, edited};
+
+/// The sets of all changes. Of two values for one path the higher counts, or else the more urgent one. What replaces a
+/// map or a list comes before what changes it.
+pub(super) fn merged(chosen: &[Chosen]) -> Vec<Set> {
+    let mut all: Vec<Set> = Vec::new();
+    for set in chosen.iter().flat_map(|it| &it.change.sets) {
+        match all.iter_mut().find(|known| known.path == set.path) {
+            Some(known) if number(&set.value) > number(&known.value) => *known = set.clone(),
+            Some(_) => {}
+            None => all.push(set.clone()),
+        }
+    }
+    all.sort_by_key(|set| set.path.matches('.').count().min(2));
+    all
+}
+
+pub(super) fn advice(file: ModelFile<'_>, sets: &[Set]) -> Advice {
+    let mut advice = Advice::new(file, sets, |_| true);
+    if advice.patch.is_none() || sets.iter().any(|set| set.path == "policies") {
+        let edit = |text: String, set: &Set| {
+            let edited =
+                with_policy(&text, set).or_else(|| edited(&text, std::slice::from_ref(set)));
+            edited.or_else(|| with_deployments(&text, set))
+        };
+        let text = sets.iter().try_fold(file.text.to_owned(), edit);
+        advice.patch = text
+            .filter(|text| text != file.text)
+            .map(|text| diff(file, &text));
+    }
+    advice
+}
+
+/// Adds the new policy of a set of all `policies` as a line, so that the others keep their comments. `None` for another
+/// set, and if the policies are not a block.
+fn with_policy(text: &str, set: &Set) -> Option<String> {
+    let (_, layers) = set
+        .value
+        .rsplit_once(NEW_POLICY)
+        .filter(|_| set.path == "policies")?;
+    let entry = format!("{NEW_POLICY}{}", layers.strip_suffix('}')?);
+    let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
+    let mut lines = Vec::from_iter(text.split_inclusive('\n').map(str::to_owned));
+    let key = |key: &str| lines.iter().position(|line| line.starts_with(key));
+    let content = |line: &str| line.split('#').next().unwrap_or_default().trim().to_owned();
+    match key("policies:") {
+        Some(at) if content(&lines[at]) == "policies:" => {
+            let next = lines[at + 1..]
+                .iter()
+                .find(|line| !content(line).is_empty())?;
+            let indent = &next[..next.len() - next.trim_start().len()];
+            lines.insert(at + 1, format!("{indent}{entry}{newline}"));
+        }
+        Some(_) => return None,
+        None => lines.insert(
+            key("services:")?,
+            format!("policies:{newline}  {entry}{newline}"),
+        ),
+    }
+    Some(lines.concat())
+}
+
+/// Adds `deployments` to a model without any, each on its own line.
+fn with_deployments(text: &str, set: &Set) -> Option<String> {
+    let is_new = set.path == DEPLOYMENTS && !text.lines().any(|line| line.starts_with(DEPLOYMENTS));
+    let list = set
+        .value
+        .strip_prefix('[')?
+        .strip_suffix(']')
+        .filter(|_| is_new)?;
+    let lines = format!(
+        "\n{DEPLOYMENTS}:\n  - {}\n",
+        list.replace("}, {", "}\n  - {")
+    );
+    let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
+    Some(format!("{text}{}", lines.replace('\n', newline)))
+}

@@ -1,0 +1,349 @@
+//! The recommendations: which changes are tried against which concern, and what all confirmed ones do together.
+
+use super::bench::Bench;
+use super::changes::{Change, Changes, short};
+use super::choice::{Choice, Chosen, Gauge};
+use super::episode::{Episode, episode};
+use super::gauges::{OfCapacity, OfEpisode, OfOutages};
+use super::overload::Surge;
+use super::patch::{advice, merged};
+use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads, risks};
+use crate::StudyError;
+use crate::search::capacity::Outcome;
+use crate::trials::quantity::{number, significant};
+use clock::Instant;
+use model::{Loaded, Model, Set};
+use std::ops::Range;
+
+/// A change aims at a capacity of this many times the load of the last row.
+const RESERVE: f64 = 1.2;
+/// If no more is needed: what fills within this factor of the bottleneck is enlarged with it.
+const CLOSE: f64 = 1.15;
+/// An overload that loses fewer requests needs no change.
+const MIN_LOST: f64 = 0.02;
+/// A timeout is this many times the slowest p99 of a workload, and requests may wait for the second factor of it.
+const TIMEOUT: f64 = 3.0;
+const WAIT: f64 = 0.5;
+/// The most dependencies for which a fallback is tried.
+const MAX_FALLBACKS: usize = 2;
+/// The most other values of assumptions with which a gain is checked.
+const MAX_DOUBTS: usize = 4;
+
+/// Finds the recommendations for what a review has found.
+pub(super) struct Adviser<'a> {
+    pub(super) bench: &'a Bench<'a>,
+    pub(super) own: &'a Loaded,
+    /// The hardest one.
+    pub(super) surge: Option<Surge>,
+    /// Whether the model as it is written is short enough to be run often.
+    pub(super) repeats_own: bool,
+    pub(super) as_assumed: bool,
+}
+
+impl Adviser<'_> {
+    /// After an error, the record has what was confirmed until then.
+    pub(super) fn fill(&self, record: &mut Review) -> Result<(), StudyError> {
+        let mut choice = Choice::new(self.bench, self.doubts(record))?;
+        let outages = record
+            .risks
+            .as_ref()
+            .map(|it| OfOutages::new(self.bench, it));
+        let capacity = record.headroom.as_ref().map(|it| {
+            let likely = 1.5 * it.limit().unwrap_or(1.0) / it.capacity.own_load;
+            OfCapacity::new(self.bench, &it.capacity, likely)
+        });
+        let searched = self.search(record, &mut choice, capacity.as_ref(), outages.as_ref());
+        let mut chosen = choice.chosen;
+        in_turns(&mut chosen, &record.concerns);
+        record.not_recommended = choice.rejected;
+        record.recommendations = chosen.iter().map(|it| self.recommendation(it)).collect();
+        let all = merged(&chosen);
+        record.advice = advice(self.bench.file, &all);
+        searched?;
+        for (recommended, chosen) in record.recommendations.iter_mut().zip(&chosen) {
+            if let Some(surge) = self.surge.filter(|_| chosen.against == Concern::Overload) {
+                recommended.overload = surge.overload(self.bench, &chosen.change.sets)?;
+            }
+        }
+        if let Some(peak) = record
+            .peak()
+            .filter(|_| !all.is_empty() && self.bench.model(&all).is_some())
+        {
+            let (instances, cost) = self.price(&all);
+            let risks = outages.map(|it| it.with(&all)).transpose()?.flatten();
+            record.together = Some(Together {
+                peak: loads::row(self.bench, self.own, (peak.level, 1.0), &all)?,
+                capacity: capacity.map(|it| it.look(&all)).transpose()?.flatten(),
+                bad_minutes_per_year: risks.map(|it| it.bad_minutes_per_year),
+                overload: self
+                    .surge
+                    .map(|it| it.overload(self.bench, &all))
+                    .transpose()?
+                    .flatten(),
+                instances,
+                cost,
+            });
+        }
+        Ok(())
+    }
+
+    fn search(
+        &self,
+        record: &Review,
+        choice: &mut Choice<'_>,
+        capacity: Option<&OfCapacity<'_>>,
+        outages: Option<&OfOutages<'_>>,
+    ) -> Result<(), StudyError> {
+        let (bench, changes) = (self.bench, Changes::of(self.own));
+        if let Some((headroom, gauge)) = record.headroom.as_ref().zip(capacity) {
+            choice.among(
+                Concern::Capacity,
+                self.for_capacity(record, headroom),
+                gauge,
+            )?;
+        }
+        let is_worth = record
+            .overloads
+            .last()
+            .is_some_and(|it| it.lost >= MIN_LOST);
+        if let Some(surge) = self.surge.filter(|_| is_worth) {
+            let run = |sets: &[Set], numbers: Range<u32>| surge.run(bench, sets, numbers);
+            let proposed = run(&[], 0..1)?.map(|it| self.for_overload(record, &it));
+            choice.among(
+                Concern::Overload,
+                proposed.unwrap_or_default(),
+                &OfEpisode::new(&run),
+            )?;
+        }
+        if let Some(gauge) = outages {
+            choice.among(Concern::Outages, self.for_outages(record), gauge)?;
+        }
+        let run = |model: Option<Model>, numbers| {
+            model
+                .map(|it| episode(bench, it, Instant::ZERO, numbers))
+                .transpose()
+        };
+        let all = Vec::from_iter(self.own.model.services.iter().map(|it| &*it.name));
+        if record.concerns.contains(&Concern::OwnFaults) && self.repeats_own {
+            let run = |sets: &[Set], numbers: Range<u32>| {
+                run(bench.template.assuming(&bench.as_written(sets)), numbers)
+            };
+            let mut proposed = Vec::new();
+            if let Some(seen) = run(&[], 0..1)? {
+                proposed = self.for_overload(record, &seen);
+                let short = Vec::from_iter(seen.bottleneck.iter().map(|it| (it, 2.0)));
+                let others = [
+                    changes.larger(&short),
+                    changes.more(&short),
+                    changes.health_checks(),
+                    changes.second_instances(&all),
+                    changes.pre_stop(),
+                ];
+                proposed.extend(others.into_iter().flatten());
+            }
+            choice.among(Concern::OwnFaults, proposed, &OfEpisode::new(&run))?;
+        }
+        if record.concerns.contains(&Concern::Deployments) {
+            let run = |sets: &[Set], numbers: Range<u32>| {
+                run(
+                    bench.model(&loads::deploying(bench, self.own, 1.0, sets)),
+                    numbers,
+                )
+            };
+            let proposed = [
+                changes.pre_stop(),
+                changes.health_checks(),
+                changes.second_instances(&all),
+            ];
+            choice.among(
+                Concern::Deployments,
+                proposed.into_iter().flatten().collect(),
+                &OfEpisode::new(&run),
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Twice the bottleneck, or as much as the last row needs: in larger instances, or in more.
+    fn for_capacity(&self, record: &Review, headroom: &Headroom) -> Vec<Change> {
+        let case = &headroom.capacity.cases[0];
+        let first = case
+            .bottleneck
+            .as_ref()
+            .filter(|_| case.outcome == Outcome::Found);
+        let (Some(first), Some(limit)) = (first, headroom.limit()) else {
+            return Vec::new();
+        };
+        let rows = record.loads.iter().filter(|row| row.level != Level::More);
+        let needed = rows.filter_map(|row| row.load).fold(0.0, f64::max);
+        let short = short(
+            first,
+            &headroom.fills,
+            (RESERVE * needed / limit).max(CLOSE),
+        );
+        let changes = Changes::of(self.own);
+        [changes.larger(&short), changes.more(&short)]
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+
+    fn for_overload(&self, record: &Review, seen: &Episode) -> Vec<Change> {
+        let changes = Changes::of(self.own);
+        let most = seen.retries.first().map_or(1.0, |it| it.attempts);
+        let retried = seen
+            .retries
+            .iter()
+            .take_while(|it| it.attempts - 1.0 >= (most - 1.0) / 2.0);
+        let mut proposed = changes.fewer_retries(&seen.retries[..retried.count()]);
+        if let Some(full) = &seen.bottleneck {
+            proposed.extend(changes.shedding(&full.service, seen.served, WAIT * slowest_s(record)));
+        }
+        proposed
+    }
+
+    fn for_outages(&self, record: &Review) -> Vec<Change> {
+        let changes = Changes::of(self.own);
+        let mut hurt = record
+            .risks
+            .as_ref()
+            .map(risks::services)
+            .unwrap_or_default();
+        let cells = Vec::from_iter(record.peak().into_iter().flat_map(|row| &row.cells));
+        hurt.extend(
+            cells
+                .iter()
+                .flat_map(|it| &it.trial.lost)
+                .map(String::as_str)
+                .filter(|it| !hurt.contains(it))
+                .collect::<Vec<_>>(),
+        );
+        // What is left after a loss may be too little.
+        let losses = cells
+            .iter()
+            .filter(|it| matches!(it.case, Case::Instance | Case::Node | Case::Zone));
+        let trials = losses
+            .map(|it| &it.trial)
+            .filter(|it| !it.holds && it.lost.is_empty());
+        let short = Vec::from_iter(
+            trials
+                .filter_map(|it| Some((it.bottleneck.as_ref().filter(|it| it.busy >= 0.7)?, 1.5))),
+        );
+        let proposed = [
+            changes.health_checks(),
+            changes.second_instances(&hurt),
+            changes.more(&short),
+            changes.rollback(&hurt),
+            changes.timeouts(&hurt, significant(TIMEOUT * slowest_s(record), 1)),
+        ];
+        let fallbacks = hurt
+            .iter()
+            .filter_map(|it| changes.fallback(it))
+            .take(MAX_FALLBACKS);
+        proposed
+            .into_iter()
+            .flatten()
+            .chain(changes.avoidance(&hurt))
+            .chain(fallbacks)
+            .collect()
+    }
+
+    /// The assumed values that change the capacity most, and then the alternatives.
+    fn doubts(&self, record: &Review) -> Vec<Vec<Set>> {
+        let values = record
+            .assumptions
+            .iter()
+            .filter(|_| !self.as_assumed)
+            .flat_map(|it| &it.values);
+        let others = values.filter_map(|value| {
+            let mut all = self.own.sources.assumptions().iter();
+            let assumption = all.find(|it| it.path() == value.path)?;
+            let other = value
+                .effect
+                .as_ref()
+                .map(|it| &it.at)
+                .or(value.or.first())?;
+            let with = value.effect.iter().flat_map(|it| &it.with);
+            Some(
+                assumption
+                    .sets(other)
+                    .chain(with.filter_map(|it| it.parse().ok()))
+                    .collect::<Vec<Set>>(),
+            )
+        });
+        let mut doubts: Vec<Vec<Set>> = Vec::new();
+        for mut sets in others {
+            sets.sort_by(|a, b| a.path.cmp(&b.path));
+            doubts.extend((doubts.len() < MAX_DOUBTS && !doubts.contains(&sets)).then_some(sets));
+        }
+        doubts
+    }
+
+    fn recommendation(&self, chosen: &Chosen) -> Recommendation {
+        let Chosen {
+            against,
+            change,
+            gain,
+            not_if,
+        } = chosen;
+        let (instances, cost) = self.price(&change.sets);
+        Recommendation {
+            against: *against,
+            change: change.words.clone(),
+            advice: advice(self.bench.file, &change.sets),
+            before: gain.before,
+            after: gain.after,
+            gain: gain.estimate(),
+            instances,
+            cost,
+            drawback: change.drawback.clone(),
+            overload: None,
+            not_if: not_if.clone(),
+        }
+    }
+
+    /// The instances that changes add, and what they cost.
+    fn price(&self, changes: &[Set]) -> (u32, Option<f64>) {
+        let changed = self
+            .bench
+            .model(changes)
+            .map(|it| it.services)
+            .unwrap_or_default();
+        let (mut instances, mut cost) = (0, Some(0.0));
+        for (before, after) in self.own.model.services.iter().zip(changed) {
+            let added = after.max_instances().saturating_sub(before.max_instances());
+            let added = added.max(after.instances.saturating_sub(before.instances));
+            if added > 0 {
+                let price = self
+                    .own
+                    .sources
+                    .value(&format!("services.{}.price", before.name));
+                instances += added;
+                cost = cost
+                    .zip(price.as_deref().and_then(number))
+                    .map(|(sum, one)| sum + one * f64::from(added));
+            }
+        }
+        (instances, cost)
+    }
+}
+
+/// The highest p99 of a workload at the peak.
+fn slowest_s(record: &Review) -> f64 {
+    let times = record.workloads.iter().filter_map(|it| it.p99);
+    times.fold(1.0, f64::max) / 1e3
+}
+
+/// The best change against each concern comes before the second best of any; `concerns` come before what is fine.
+fn in_turns(chosen: &mut Vec<Chosen>, concerns: &[Concern]) {
+    let turn = |at: usize| {
+        chosen[..at]
+            .iter()
+            .filter(|it| it.against == chosen[at].against)
+            .count()
+    };
+    let turns = Vec::from_iter((0..chosen.len()).map(turn));
+    let mut all = Vec::from_iter(turns.into_iter().zip(chosen.drain(..)));
+    all.sort_by_key(|(turn, it)| (*turn, !concerns.contains(&it.against), it.against));
+    chosen.extend(all.into_iter().map(|(_, it)| it));
+}

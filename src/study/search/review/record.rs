@@ -1,0 +1,460 @@
+//! What a review has found. Loads are requests per second, and shares 0..=1.
+
+use crate::measure::objectives::Objective;
+use crate::record::Estimate;
+use crate::record::keywords::keywords;
+use crate::record::unit::Unit;
+use crate::search::advice::Advice;
+use crate::search::assumptions::Ranges;
+use crate::search::capacity::{Bottleneck, Capacity};
+use crate::search::size::Trial;
+use crate::search::validation::CheckedFigure;
+use crate::search::weakest::Weakest;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+keywords! {
+    /// The verdict of a review.
+    ReviewOutcome {
+        /// The objectives hold at the peak, and there is no concern.
+        Holds = "holds",
+        /// They hold at the peak, but there are `concerns`.
+        AtRisk = "at_risk",
+        /// They are missed at the peak, with everything up.
+        Misses = "misses",
+        /// Whether they hold at the peak is too close to call, or depends on assumed values.
+        Unclear = "unclear",
+        /// The review was stopped; it has the parts that were finished.
+        Unfinished = "unfinished",
+    }
+}
+
+keywords! {
+    /// What is wrong, or what a change is for. The most urgent comes first.
+    Concern {
+        /// The load is beyond the capacity, or will be within a year of the growth.
+        Capacity = "capacity",
+        /// Faults cost more bad minutes than the error budget has.
+        Outages = "outages",
+        /// The system does not come back after an overload.
+        Overload = "overload",
+        /// The objectives are missed under the model's own faults, deployments and pushes.
+        OwnFaults = "own_faults",
+        /// They are missed while the services are deployed.
+        Deployments = "deployments",
+    }
+}
+
+keywords! {
+    /// A load at which the objectives are tested.
+    Level {
+        /// That of the model, which does not vary.
+        Today = "today",
+        /// The mean of a load that varies.
+        Mean = "mean",
+        /// Each workload at its highest rate.
+        Peak = "peak",
+        /// The peak after a year of the growth.
+        Grown = "grown",
+        /// One and a half times the peak, if no growth was given.
+        More = "more",
+    }
+}
+
+keywords! {
+    /// What happens while the objectives are tested.
+    Case {
+        /// Nothing.
+        AllUp = "all_up",
+        /// Any one instance is lost.
+        Instance = "instance",
+        /// Any one node is lost.
+        Node = "node",
+        /// Any one zone is lost.
+        Zone = "zone",
+        /// Each service is restarted once.
+        Deployment = "deployment",
+    }
+}
+
+keywords! {
+    /// What is wrong with a dependency.
+    Trouble {
+        /// It refuses connections.
+        Down = "down",
+        /// It does not answer.
+        Silent = "silent",
+        /// It takes ten times as long.
+        Slow = "slow",
+    }
+}
+
+impl Trouble {
+    /// All of them.
+    pub const ALL: [Self; 3] = [Self::Down, Self::Silent, Self::Slow];
+}
+
+/// A capacity review of a model.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Review {
+    /// The verdict.
+    pub outcome: ReviewOutcome,
+    /// What is wrong, the most urgent first.
+    pub concerns: Vec<Concern>,
+    /// All recommended changes together, and how to apply them.
+    #[serde(flatten)]
+    pub advice: Advice,
+    /// The model's name.
+    pub model: String,
+    /// The growth of the load, as it was given.
+    pub growth: Option<String>,
+    /// The objectives by which the model is judged.
+    pub objectives: Vec<Objective>,
+    /// False if the model has none, so that they only tell whether it is saturated.
+    pub has_objectives: bool,
+    /// What the workloads get at the peak, with everything up.
+    pub workloads: Vec<WorkloadAtPeak>,
+    /// What depends on the values that the model assumes; null if it assumes none.
+    pub assumptions: Option<Ranges>,
+    /// How well the model agrees with traces; null if none were given.
+    pub measurements: Option<Measurements>,
+    /// The objectives at each load, in each case.
+    pub loads: Vec<LoadRow>,
+    /// The model as it is written; null if it has no faults, deployments or pushes.
+    pub own_faults: Option<OwnFaults>,
+    /// How far the load can grow; null if no workload has a rate.
+    pub headroom: Option<Headroom>,
+    /// What the loss of each dependency does, the most harmful first.
+    pub dependencies: Vec<Dependency>,
+    /// What single faults cost in a year; null if the model fails without any.
+    pub risks: Option<Weakest>,
+    /// A surge from the peak, and one from near the capacity.
+    pub overloads: Vec<Overload>,
+    /// The changes whose gain was confirmed on fresh seeds, the most urgent first. Each was tried alone.
+    pub recommendations: Vec<Recommendation>,
+    /// The other changes that were tried.
+    pub not_recommended: Vec<NotRecommended>,
+    /// The model with all recommended changes; null without any.
+    pub together: Option<Together>,
+    /// What the model or the question lacks, and how to add it.
+    pub lacks: Vec<String>,
+    /// What the review says nothing about.
+    pub not_covered: Vec<String>,
+    /// The command that repeats the review, and those that look closer.
+    pub commands: Vec<Command>,
+    /// The random seed.
+    pub seed: u64,
+    /// The number of replications in all.
+    pub runs: u32,
+    /// Broken invariants of the simulation.
+    pub violations: u64,
+}
+
+impl Review {
+    /// The row of the peak, which is today's load if that does not vary.
+    pub fn peak(&self) -> Option<&LoadRow> {
+        let mut rows = self.loads.iter();
+        rows.find(|row| matches!(row.level, Level::Today | Level::Peak))
+    }
+}
+
+/// A workload at the peak.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct WorkloadAtPeak {
+    /// Its name.
+    pub name: String,
+    /// Its requests per second.
+    pub load: f64,
+    /// The share of them that succeeds.
+    pub availability: Option<f64>,
+    /// Their median latency in milliseconds.
+    pub p50: Option<f64>,
+    /// Their 99th percentile.
+    pub p99: Option<f64>,
+}
+
+/// Figures of traces beside those of the model.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Measurements {
+    /// Those that can be judged.
+    pub figures: Vec<MeasuredFigure>,
+    /// The median of their relative errors.
+    pub median_error: Option<f64>,
+    /// For each figure that cannot be judged, the reason.
+    pub undecided: Vec<String>,
+}
+
+impl Measurements {
+    /// Keeps what a review shows of these figures.
+    pub fn new(figures: &[CheckedFigure], undecided: Vec<String>) -> Self {
+        let kept = figures.iter().map(|it| MeasuredFigure {
+            what: it.known.what.clone(),
+            unit: it.unit,
+            measured: it.known.expected,
+            simulated: it.simulated,
+            agrees: it.agrees(),
+        });
+        Self {
+            figures: kept.collect(),
+            median_error: crate::search::validation::median_error(figures),
+            undecided,
+        }
+    }
+}
+
+/// A figure of traces.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct MeasuredFigure {
+    /// Its name.
+    pub what: String,
+    /// Its unit.
+    pub unit: Unit,
+    /// In the traces.
+    pub measured: f64,
+    /// In the model.
+    pub simulated: Option<f64>,
+    /// Whether they agree, as `validate` judges it.
+    pub agrees: bool,
+}
+
+/// The objectives at one load.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct LoadRow {
+    /// Which load it is.
+    pub level: Level,
+    /// Of all workloads with a rate; null if there is none.
+    pub load: Option<f64>,
+    /// The cases that the model has, with everything up first.
+    pub cells: Vec<Cell>,
+}
+
+/// The objectives in one case.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Cell {
+    /// The case.
+    pub case: Case,
+    /// The share of what the closest objective allows that is left; below 0 if it is missed.
+    pub margin: f64,
+    /// The verdict, and why.
+    #[serde(flatten)]
+    pub trial: Trial,
+}
+
+/// A run of the model as it is written.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct OwnFaults {
+    /// The objectives that it misses, as metrics.
+    pub missed: Vec<String>,
+    /// The roots of its failures, the largest first.
+    pub causes: Vec<String>,
+}
+
+/// How far the load can grow.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Headroom {
+    /// The highest load that meets the objectives, with autoscalers at their maximum.
+    pub capacity: Capacity,
+    /// The months until the growth reaches it.
+    pub months: Option<f64>,
+    /// The resources, in the order in which they fill.
+    pub fills: Vec<Fill>,
+}
+
+impl Headroom {
+    /// The capacity, or else the highest load that met the objectives; `None` if none did.
+    pub fn limit(&self) -> Option<f64> {
+        super::headroom::limit(&self.capacity)
+    }
+}
+
+/// A resource, and when it is full.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Fill {
+    /// The resource; `busy` is the share that the peak needs.
+    #[serde(flatten)]
+    pub used: Bottleneck,
+    /// The load that needs all of it, if its use grows in proportion.
+    pub full_at: f64,
+    /// The months until the growth reaches that.
+    pub months: Option<f64>,
+    /// Why more instances do not add to it.
+    pub fixed: Option<String>,
+}
+
+/// A service that others need.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Dependency {
+    /// Its name.
+    pub service: String,
+    /// For each trouble and each workload.
+    pub effects: Vec<Effect>,
+}
+
+/// What a workload loses while all instances of a dependency have a trouble.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "EffectOfDependency")]
+#[non_exhaustive]
+pub struct Effect {
+    /// The trouble.
+    pub trouble: Trouble,
+    /// The workload.
+    pub workload: String,
+    /// The share of its usual successes that fail.
+    pub failed: f64,
+    /// The further share of its requests that gets a degraded answer.
+    pub degraded: f64,
+    /// The factor of its median latency; null without answers.
+    pub slower: Option<f64>,
+}
+
+/// Twice the load for a while.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Overload {
+    /// The load before and after.
+    pub load: f64,
+    /// When the surge begins.
+    pub from_s: f64,
+    /// How long it lasts.
+    pub lasts_s: f64,
+    /// How long the run goes on after it.
+    pub watched_s: f64,
+    /// The requests per second that are answered in time in its second half.
+    pub goodput: f64,
+    /// The share of the run's requests that fail or are late.
+    pub lost: f64,
+    /// The number of replications.
+    pub replications: u32,
+    /// Those in which the system came back.
+    pub recovered: u32,
+    /// The longest time that this took.
+    pub recovery_s: Option<f64>,
+    /// The length of a window.
+    pub window_s: f64,
+    /// By window: the requests per second that came.
+    pub offered: Vec<f64>,
+    /// By window: those that were answered in time.
+    pub answered: Vec<f64>,
+    /// What is closest to its limit.
+    pub bottleneck: Option<Bottleneck>,
+    /// The calls that are retried, the one with the most attempts first.
+    pub retries: Vec<Retries>,
+    /// The command that runs it.
+    pub command: String,
+}
+
+impl Overload {
+    /// Whether the system came back in all replications.
+    pub fn comes_back(&self) -> bool {
+        self.recovered == self.replications
+    }
+}
+
+/// The retries of a call.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Retries {
+    /// `caller->service.endpoint`.
+    pub call: String,
+    /// Its policy.
+    pub policy: String,
+    /// The attempts per call, over the whole run.
+    pub attempts: f64,
+}
+
+/// A change whose gain was confirmed.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Recommendation {
+    /// What it is for.
+    pub against: Concern,
+    /// The change in words.
+    pub change: String,
+    /// The change as settings, a command and a patch.
+    #[serde(flatten)]
+    pub advice: Advice,
+    /// Without it: the capacity, the bad minutes a year, or for other concerns the share of requests that fail or are late.
+    pub before: f64,
+    /// The same with it.
+    pub after: f64,
+    /// The improvement, with its 95 % interval.
+    pub gain: Estimate,
+    /// The instances that it adds; with an autoscaler, to its maximum.
+    pub instances: u32,
+    /// What they cost; null if one has no `price`.
+    pub cost: Option<f64>,
+    /// What else it takes.
+    pub drawback: Option<String>,
+    /// Against an overload: the last of `overloads` with the change.
+    pub overload: Option<Overload>,
+    /// The assumed values with which it gains less than half as much, as `PATH=VALUE`.
+    pub not_if: Vec<String>,
+}
+
+/// A change that was tried, and is not recommended.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct NotRecommended {
+    /// What it was for.
+    pub against: Concern,
+    /// The change in words.
+    pub change: String,
+    /// Why not.
+    pub why: Rejection,
+    /// The figure of a recommendation without it, on the seeds of the search.
+    pub before: f64,
+    /// The same with it.
+    pub after: f64,
+}
+
+keywords! {
+    /// Why a change is not recommended.
+    Rejection {
+        /// It gains too little.
+        NoGain = "no_gain",
+        /// Its gain was not certain on fresh seeds.
+        NotConfirmed = "not_confirmed",
+        /// With it, the objectives are missed with everything up, or more requests fail there.
+        Harmful = "harmful",
+        /// It helps, but a recommended change does the same job.
+        Alternative = "alternative",
+    }
+}
+
+/// The model with all recommended changes.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Together {
+    /// The objectives at the peak.
+    pub peak: LoadRow,
+    /// The capacity.
+    pub capacity: Option<f64>,
+    /// The bad minutes a year.
+    pub bad_minutes_per_year: Option<f64>,
+    /// The last of `overloads`.
+    pub overload: Option<Overload>,
+    /// The instances that are added.
+    pub instances: u32,
+    /// What they cost; null if one has no `price`.
+    pub cost: Option<f64>,
+}
+
+/// A command line.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Command {
+    /// What it is for.
+    pub purpose: String,
+    /// The line.
+    pub line: String,
+}
