@@ -69,7 +69,7 @@ function lastBurst(why) {
 function showTrouble({ kind, diagnostics: [first] }) {
   const headline = { model: "The model has a mistake", too_large: "This model is too large for a page" }[kind];
   const place = first.line ? ` in line ${first.line}` : "";
-  const old = shownSetting ? [make("p", { className: "about" }, "What is shown below is of an earlier text.")] : [];
+  const old = shownSetting ? [make("p", { className: "about" }, "The results on this page are those of an earlier text.")] : [];
   const words = [make("strong", {}, headline ? headline + place : "The model cannot be run"), make("p", {}, explained(first)), ...old];
   one("#trouble").replaceChildren(make("div", { className: "verdict warn" }, ...words));
   one("#more").hidden = true;
