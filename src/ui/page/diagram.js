@@ -55,7 +55,8 @@ function drawSystem(outline) {
  * @param {string[]} keys of the parts that it stands for
  */
 function addTarget(group, label, keys) {
-  Object.assign(group, { tabIndex: 0, role: "button", ariaLabel: label });
+  // Many arrows would be too many stops; the list of parts has them all.
+  Object.assign(group, { tabIndex: group.classList.contains("crowded") ? -1 : 0, role: "button", ariaLabel: label });
   group.onclick = () => select(keys[0]);
   group.onkeydown = event => {
     if (event.key !== "Enter" && event.key !== " ") return;

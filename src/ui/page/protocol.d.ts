@@ -51,6 +51,8 @@ interface Results {
 interface Advised {
   patch?: string;
   settings?: Record<string, string | number>;
+  /** What was tried where no number is enough. */
+  remedy?: Advised | null;
 }
 
 interface Change {

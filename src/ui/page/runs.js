@@ -77,7 +77,7 @@ async function showRun(setting, replications, signal) {
     return false;
   }
   if (replications === 1) runMs = performance.now() - began;
-  shownReplications = replications;
+  if (setting.text === model.text) shownReplications = replications;
   viewed.send({ view: reply.result, setting, before: before?.timeline });
   return true;
 }
@@ -111,8 +111,9 @@ async function refine(setting, isAsked) {
   if (!isAsked) await pause(REST_MS);
   for (let isWanted = isAsked || isWorthMore(); isWanted; isWanted = isWorthMore()) {
     const replications = nextReplications();
-    await showDifference(setting, replications, signal);
     if (!await showRun(setting, replications, signal)) break;
+    // The engine still has these replications.
+    await showDifference(setting, replications, signal);
   }
   signal.throwIfAborted();
   working.send(null);

@@ -62,7 +62,8 @@ const startSearch = name => unlessCancelled(search(name));
  * @param {Advised} result
  * @param {string} report
  */
-function showReport(name, { patch, settings = {} }, report) {
+function showReport(name, result, report) {
+  const { patch, settings = {} } = result.remedy ?? result;
   const page = parsed(report), output = one(`#${name} .output`), data = JSON.parse(one("#data", page).textContent);
   const choices = make("p", { className: "buttons" }, button("Download this report", () => download(`${fileStem()}-${name}.html`, report)));
   const changes = Object.entries(settings).map(([id, value]) => ({ id, value: String(value) }));
@@ -70,7 +71,7 @@ function showReport(name, { patch, settings = {} }, report) {
     const failure = await editModel(changes, `as ${name} advises`);
     if (failure) notifyOf("The advice cannot be written into the text.", failure);
   };
-  if (patch) choices.prepend(button("Apply to the model", apply, { className: "primary" }));
+  if (patch && changes.length) choices.prepend(button("Apply to the model", apply, { className: "primary" }));
   const sections = all("main > section", page);
   sections.forEach(section => section.removeAttribute("id"));
   output.replaceChildren(...all("header.top > :not(h1)", page), choices, ...sections);

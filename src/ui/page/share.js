@@ -4,21 +4,24 @@ import { button, download, notify, notifyOf } from "./elements.js";
 import { askAbout, model, modelOf } from "./session.js";
 import { exportPage, start, toLink } from "./transport.js";
 
-/** The text as it was opened travels among the files under this name, so that the reader sees the difference, too. */
-const OPENED_TEXT = "as-opened.yaml";
+/** The reader sees the difference, too: this file has the changes in one line, and then the text as it was opened. */
+const HISTORY_FILE = "as-opened.txt";
 
 /** The name of the model's file, without folder and ending. */
 export const fileStem = () => model.name.replace(/^.*[/\\]|\.[^.]*$/g, "") || "model";
 
 function packed() {
-  const { name, text, title, files, steps: [first] } = model;
-  return { name, text, title, files: first && first.text !== text ? { ...files, [OPENED_TEXT]: first.text } : files };
+  const { name, text, title, files, steps } = model;
+  if (!steps.length) return { name, text, title, files };
+  const changes = steps.map(step => step.change).join(" · ");
+  return { name, text, title, files: { ...files, [HISTORY_FILE]: `${changes}\n${steps[0].text}` } };
 }
 
 /** @param {Parameters<typeof modelOf>[0]} source */
 export function unpacked(source) {
-  const { [OPENED_TEXT]: text, ...files } = source.files ?? {};
-  return { ...modelOf({ ...source, files }), steps: text ? [{ text, change: "the changes of the sender" }] : [] };
+  const { [HISTORY_FILE]: earlier = "", ...files } = source.files ?? {};
+  const [change, ...lines] = earlier.split("\n");
+  return { ...modelOf({ ...source, files }), steps: lines.length ? [{ text: lines.join("\n"), change }] : [] };
 }
 
 async function sharePage() {
