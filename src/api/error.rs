@@ -75,7 +75,8 @@ pub struct Diagnostic {
 }
 
 impl Error {
-    pub(crate) fn new(kind: ErrorKind, message: impl Display) -> Self {
+    /// An error with one message.
+    pub fn new(kind: ErrorKind, message: impl Display) -> Self {
         let diagnostic = Diagnostic {
             message: message.to_string(),
             ..Diagnostic::default()

@@ -120,7 +120,8 @@ impl<R> Answer<R> {
         Self::new(0, true, result)
     }
 
-    fn map<T>(self, change: fn(R) -> T) -> Answer<T> {
+    /// The same answer with its result changed.
+    pub fn map<T>(self, change: fn(R) -> T) -> Answer<T> {
         Answer {
             result: change(self.result),
             warnings: self.warnings,

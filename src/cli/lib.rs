@@ -10,6 +10,7 @@ mod explain;
 mod files;
 mod fit;
 mod help;
+mod host;
 mod import;
 mod interrupt;
 mod manual;
@@ -32,6 +33,9 @@ mod ui;
 mod validate;
 mod weakest;
 mod work;
+
+pub use host::Host;
+pub use program::program_in;
 
 use clap::FromArgMatches;
 use clap::error::{ContextKind, ContextValue};

@@ -1,18 +1,26 @@
 //! Identifies the build, so that results of one build are not continued by another.
 
+use crate::Host;
 use std::fs::File;
 use std::io::{self, Read};
+use std::path::Path;
 use study::sweep::Program;
 
 /// The executable has a checksum for each of this many parts; together they are unlikely to collide.
 const PARTS: u64 = 4;
 
-/// The version, and a checksum of the executable.
+/// The build that is running.
 pub(crate) fn program() -> Program {
+    match Host::get() {
+        Some(host) => host.program.clone(),
+        None => program_in(&std::env::current_exe().unwrap_or_default()),
+    }
+}
+
+/// The version, and a checksum of the executable or the shared library that has the code.
+pub fn program_in(file: &Path) -> Program {
     let version = env!("CARGO_PKG_VERSION");
-    let hash = std::env::current_exe()
-        .and_then(File::open)
-        .and_then(checksum);
+    let hash = File::open(file).and_then(checksum);
     Program {
         version: version.to_owned(),
         hash: hash.unwrap_or_else(|_| version.to_owned()),

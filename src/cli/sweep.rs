@@ -4,14 +4,16 @@
 use crate::args::{Format, STDIN, Threads, Values, input_file};
 use crate::exit::Exit;
 use crate::files::{open, save};
+use crate::host::Dask;
 use crate::messages::warn;
 use crate::program::program;
 use crate::progress::{rough_duration, with_progress};
 use crate::shard::Shard;
 use crate::{terminal, work};
-use api::{Answer, ErrorKind, PlannedSweep, Progress, Remaining, Render, SweepResult};
+use api::{Answer, ErrorKind, PlannedSweep, Progress, Project, Remaining, Render, SweepResult};
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use study::OutDir;
 use study::sweep::CellStore;
 
@@ -44,6 +46,10 @@ pub(crate) struct SweepArgs {
     #[arg(long, value_name = "I/N", conflicts_with = "dry_run")]
     shard: Option<Shard>,
 
+    /// Run the cells on the Dask cluster with this scheduler, such as `tcp://10.0.0.1:8786`; needs the Python package.
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["dry_run", "shard"])]
+    dask: Option<String>,
+
     /// What `--dry-run` prints; `json` is a plan for schedulers.
     #[arg(long, value_enum, default_value_t = Format::Text, requires = "dry_run")]
     format: Format,
@@ -58,7 +64,9 @@ pub(crate) struct SweepArgs {
 pub(crate) fn sweep(args: SweepArgs) -> Result<Exit, Exit> {
     let shard = args.shard.map(|shard| shard.resolve()).transpose();
     let shard = shard.map_err(Exit::bad_input)?;
-    let planned = plan(&args)?;
+    let dask = args.dask.as_deref().map(Dask::at).transpose()?;
+    let project = project(&args);
+    let planned = plan(&args, &project)?;
     let (destination, out) = (planned.destination(), args.out.as_deref());
     if args.dry_run {
         return dry_run(&args, &planned, &destination.path::<SweepResult>(out));
@@ -74,7 +82,13 @@ pub(crate) fn sweep(args: SweepArgs) -> Result<Exit, Exit> {
     }
     let out_dir = open::<SweepResult>(&destination, out)?;
     let store = CellStore::new(out_dir.folder());
-    let answer = run_cells(&args, |progress| planned.run(|_| true, &store, progress))?;
+    let answer = run_cells(&args, |progress| {
+        if let Some(dask) = dask {
+            let batches = planned.batches(&project, Arc::new(store.clone()))?;
+            dask.run(batches, progress)?;
+        }
+        planned.run(|_| true, &store, progress)
+    })?;
     let exit = work::pool(args.threads.threads)?.install(|| finish(&answer, &out_dir))?;
     Ok(if answer.stopped {
         Exit::Interrupted(None)
@@ -83,13 +97,18 @@ pub(crate) fn sweep(args: SweepArgs) -> Result<Exit, Exit> {
     })
 }
 
-fn plan(args: &SweepArgs) -> Result<PlannedSweep, Exit> {
-    let mut project = args.values.project(&args.file).with_program(program());
+fn project(args: &SweepArgs) -> Project {
+    let project = args.values.project(&args.file).with_program(program());
     if args.file == Path::new(STDIN) {
-        project = project.with_reader(STDIN, io::stdin);
+        project.with_reader(STDIN, io::stdin)
+    } else {
+        project
     }
+}
+
+fn plan(args: &SweepArgs, project: &Project) -> Result<PlannedSweep, Exit> {
     let (pool, progress) = (work::pool(args.threads.threads)?, Progress::new());
-    let plan = || PlannedSweep::new(&project, &progress);
+    let plan = || PlannedSweep::new(project, &progress);
     let planned = with_progress(&progress, "checked", || pool.install(plan))?;
     warn(&planned.warnings);
     Ok(planned)

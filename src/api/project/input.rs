@@ -66,17 +66,26 @@ impl Project {
         Some(self.bytes(name).and_then(decode))
     }
 
+    /// Makes a model add the files that it reads to `names`.
+    pub(crate) fn list_files(
+        &self,
+        template: Template,
+        names: &Arc<Mutex<Vec<PathBuf>>>,
+    ) -> Template {
+        let (project, names) = (self.clone(), Arc::clone(names));
+        template.with_files(move |name| {
+            names.lock().ok()?.push(name.to_owned());
+            project.lend(name)
+        })
+    }
+
     /// The texts of the files that the model names, such as recordings, by their paths from the model's folder.
     ///
     /// # Errors
     /// Mistakes in the model, or one of the files cannot be read.
     pub fn data_files(&self) -> Result<BTreeMap<String, String>, Error> {
-        let names = Arc::new(Mutex::new(Vec::new()));
-        let (project, seen) = (self.clone(), Arc::clone(&names));
-        let template = self.input()?.template.with_files(move |name| {
-            seen.lock().ok()?.push(name.to_owned());
-            project.lend(name)
-        });
+        let names = Arc::default();
+        let template = self.list_files(self.input()?.template, &names);
         template.scenarios(&template.loaded(&self.sets)?)?;
         let folder = self.file.parent().unwrap_or(Path::new(""));
         let file = |name: &PathBuf| {

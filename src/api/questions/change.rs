@@ -1,6 +1,6 @@
 //! The verdict on a change of a model, in calm and under faults.
 
-use super::compare::{check_names, destination, wanted};
+use super::compare::{OwnSetting, check_names, destination, wanted};
 use crate::project::Input;
 use crate::question::request;
 use crate::values::values;
@@ -17,6 +17,8 @@ request! {
         others: Vec<PathBuf>,
         /// Or the change itself, as the only element: `[NAME:] PATH=VALUE; PATH=VALUE`.
         with: Vec<Written<Variant>>,
+        /// Or a model with changes of its own, as the only element.
+        settings: Vec<OwnSetting>,
         /// The random seed of both models; by default the first one's.
         seed: Option<u64>,
         /// The maximum number of pairs of replications of each case.
@@ -42,8 +44,9 @@ impl Question for ChangeRequest {
             return Err(Error::input(why).of_key("tolerance"));
         }
         let files = std::iter::once(&project.file).chain(&self.others);
+        let files = files.chain(self.settings.iter().map(|own| &own.file));
         let inputs = Error::collect(files.map(|file| project.input_of(file)))?;
-        let wanted = wanted(&inputs, &project.sets, values(&self.with));
+        let wanted = wanted(&inputs, &project.sets, values(&self.with), &self.settings);
         if wanted.len() > 2 {
             return Err(Error::input(format!(
                 "a verdict is about one change, but there are {}; judge them one by one",

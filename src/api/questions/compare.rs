@@ -19,6 +19,8 @@ request! {
         others: Vec<PathBuf>,
         /// Changed copies of the model: `[NAME:] PATH=VALUE; PATH=VALUE`.
         with: Vec<Written<Variant>>,
+        /// Further models, each with changes of its own instead of the project's.
+        settings: Vec<OwnSetting>,
         /// The random seed of all settings; by default the first model's.
         seed: Option<u64>,
         /// Replications per setting, or with `precision` their initial number; by default the model's, or 10.
@@ -36,11 +38,24 @@ request! {
     }
 }
 
+request! {
+    /// A model in a comparison that has its own changes.
+    OwnSetting {
+        /// Its name in the result.
+        name: String,
+        /// Its file.
+        file: PathBuf,
+        /// Its changes, as `PATH=VALUE`.
+        set: Vec<Written<Set>>,
+    }
+}
+
 impl Question for CompareRequest {
     type Result = Comparison;
 
     fn prepare(self, project: &Project) -> Result<Job<Comparison>, Error> {
         let files = std::iter::once(&project.file).chain(&self.others);
+        let files = files.chain(self.settings.iter().map(|own| &own.file));
         let inputs = Error::collect(files.map(|file| project.input_of(file)))?;
         let variants = values(&self.with);
         self.job(inputs, &project.sets, variants)
@@ -58,7 +73,7 @@ impl CompareRequest {
         let enough = limits::REPLICATIONS_FOR_INTERVAL;
         limits::check("replications", self.replications, enough.clone())?;
         limits::check("max_replications", self.max_replications, enough)?;
-        let wanted = wanted(&inputs, sets, variants);
+        let wanted = wanted(&inputs, sets, variants, &self.settings);
         let loaded = Error::collect(wanted.iter().map(|one| inputs[one.input].model(&one.sets)))?;
         check_names(&wanted)?;
         let of_model = Some(loaded[0].model.run.replications).filter(|n| *n > 1);
@@ -103,8 +118,19 @@ pub(super) struct Wanted {
     pub(super) sets: Vec<Set>,
 }
 
-/// The first file, the other files, the variants of the first.
-pub(super) fn wanted(inputs: &[Input], sets: &[Set], variants: Vec<Variant>) -> Vec<Wanted> {
+/// The first file, the other files, the variants of the first, and `own`, whose files are the last.
+pub(super) fn wanted(
+    inputs: &[Input],
+    sets: &[Set],
+    variants: Vec<Variant>,
+    own: &[OwnSetting],
+) -> Vec<Wanted> {
+    let inputs = &inputs[..inputs.len() - own.len()];
+    let own = own.iter().zip(inputs.len()..).map(|(own, input)| Wanted {
+        name: own.name.clone(),
+        input,
+        sets: values(&own.set),
+    });
     let stems: Vec<String> = inputs.iter().map(|input| stem(&input.file)).collect();
     let files = stems.iter().enumerate().map(|(input, stem)| Wanted {
         name: if stems.iter().filter(|other| *other == stem).count() == 1 {
@@ -121,7 +147,7 @@ pub(super) fn wanted(inputs: &[Input], sets: &[Set], variants: Vec<Variant>) -> 
         input: 0,
         sets: [sets, &variant.sets].concat(),
     });
-    files.chain(variants).collect()
+    files.chain(variants).chain(own).collect()
 }
 
 pub(super) fn check_names(wanted: &[Wanted]) -> Result<(), Error> {

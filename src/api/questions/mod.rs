@@ -1,5 +1,6 @@
 //! The questions, each with its request. `json.rs` lists them.
 
+mod batches;
 mod capacity;
 mod change;
 mod check;
@@ -22,10 +23,11 @@ mod validate;
 mod view;
 mod weakest;
 
+pub use batches::Batches;
 pub use capacity::{CapacityRequest, DEFAULT_WITHIN};
 pub use change::ChangeRequest;
 pub use check::{AssumedValue, CheckRequest, CheckResult};
-pub use compare::CompareRequest;
+pub use compare::{CompareRequest, OwnSetting};
 pub use complete::{CompleteRequest, Completion, Completions};
 pub use edit::{Change, EditRequest, EditedModel};
 pub use fit::{FitRequest, FitResult};

@@ -8,12 +8,12 @@ use crate::{Progress, Project, Question, Render, Style};
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
-use std::path::Path;
-use std::sync::Arc;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, PoisonError};
 use study::folder::{SavedResult, SweepFolder};
 use study::objectives::Compliance;
 use study::record::Estimate;
-use study::sweep::{Cell, CellResult, Cells, Forecast, MemoryCells};
+use study::sweep::{Cell, CellResult, Cells, Figure, Forecast, MemoryCells};
 use study::sweep::{Outline, PlanError, SweepPlan, SweepRecord};
 use study::{Options, StudyError};
 
@@ -40,6 +40,8 @@ pub struct PlannedSweep {
     /// What is probably unintended in the model.
     pub warnings: Vec<Diagnostic>,
     plan: SweepPlan,
+    /// The model file, then the files that the models of the cells name.
+    pub(super) files: Vec<PathBuf>,
 }
 
 /// What is left to do in a sweep.
@@ -62,7 +64,9 @@ impl PlannedSweep {
     /// Mistakes of the experiment, or of the model of a cell.
     pub fn new(project: &Project, progress: &Progress) -> Result<Self, Error> {
         let (experiment, source) = project.experiment()?;
-        let template = project.template(&experiment.model)?.map(Arc::new);
+        let named = Arc::default();
+        let template = project.template(&experiment.model)?;
+        let template = template.map(|it| Arc::new(project.list_files(it, &named)));
         let has_load = experiment.set.iter().any(|set| set.path == "run.load");
         let scaled = template.iter().filter(|_| has_load);
         let scaled = scaled.flat_map(|template| template.loaded(&experiment.set));
@@ -83,7 +87,13 @@ impl PlannedSweep {
             PlanError::Points(_) => Error::input(error).in_file(&project.file),
         })?;
         let warnings = diagnostics(&unscaled);
-        Ok(Self { warnings, plan })
+        let mut files = vec![experiment.model];
+        files.append(&mut named.lock().unwrap_or_else(PoisonError::into_inner));
+        Ok(Self {
+            warnings,
+            plan,
+            files,
+        })
     }
 
     /// Its cells and their settings.
@@ -203,7 +213,9 @@ impl Render for SweepResult {
 struct SweepTable<'a> {
     /// The cells and their settings.
     outline: &'a Outline,
-    /// Their results, in the same order.
+    /// The metrics of the cells, with their units.
+    figures: &'a [Figure],
+    /// The results of the cells, in their order.
     cells: Vec<SweepRow<'a>>,
 }
 
@@ -232,5 +244,11 @@ fn as_table<S: Serializer>(sweep: &SweepFolder, to: S) -> Result<S::Ok, S::Error
         }
     });
     let cells = cells.collect();
-    SweepTable { outline, cells }.serialize(to)
+    let figures = &record.figures;
+    SweepTable {
+        outline,
+        figures,
+        cells,
+    }
+    .serialize(to)
 }

@@ -177,6 +177,14 @@ impl Progress {
         Duration::from_nanos(self.reserved.load(Relaxed))
     }
 
+    /// Shows the progress of cells that other machines run: `finished` of `all`.
+    pub fn set_cells(&self, finished: usize, all: usize) {
+        self.cells_finished.store(finished, Relaxed);
+        self.cells.store(all, Relaxed);
+        self.simulated.store(finished as u64, Relaxed);
+        self.total.store(all as u64, Relaxed);
+    }
+
     pub(crate) fn expect_cells(&self, count: usize) {
         self.cells.fetch_add(count, Relaxed);
     }

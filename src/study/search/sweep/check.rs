@@ -62,6 +62,11 @@ impl ModelHashes {
     }
 }
 
+/// The key of a cell with this model.
+pub fn cell_key(model: Model, replications: &Replications, program: &Program) -> String {
+    ModelHashes::of(model).key(replications, program)
+}
+
 /// The debug output has every field, and floating-point numbers to the last bit.
 fn hash(part: &dyn Debug) -> String {
     digest(format!("{part:?}").as_bytes())

@@ -14,7 +14,7 @@ use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::stopping::{HalfWidth, until_precise};
 use crate::trials::variant::Variant;
-use model::{Replications, Until};
+use model::{Model, Replications, Until};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The results of the requested cells.
@@ -60,7 +60,8 @@ pub fn sweep(
         progress.reserve(once.saturating_mul(most(&plan.replications).into()));
     }
     let filled = fill(&mut done, &new, progress, |key| {
-        let result = run_cell(plan, by_key[key], options, progress)?;
+        let model = plan.model(by_key[key]);
+        let result = run_cell(key, &model, &plan.replications, options, progress)?;
         store.put(&result)?;
         progress.finish_cell();
         Ok(result)
@@ -140,15 +141,18 @@ fn check_metrics(plan: &SweepPlan) -> Result<(), StudyError> {
     Err(StudyError::no_metric(missing[0], &known))
 }
 
-/// Each cell decides for itself when it is precise enough, so that it does not matter what else is run, and
-/// where.
-fn run_cell(
-    plan: &SweepPlan,
-    cell: &Cell,
+/// Runs the model of the cell with this key. Each cell decides for itself when it is precise enough, so that it does
+/// not matter what else is run, and where.
+///
+/// # Errors
+/// The model is too large for this machine or lacks the metric of `replications`, or it was stopped.
+pub fn run_cell(
+    key: &str,
+    model: &Model,
+    replications: &Replications,
     options: &Options,
     progress: &Progress,
 ) -> Result<CellResult, StudyError> {
-    let (model, replications) = (&plan.model(cell), &plan.replications);
     check_memory(model)?;
     let mut variant = Variant::new(model, options, progress)?;
     if replications.min == 1 && replications.until.is_none() {
@@ -173,7 +177,7 @@ fn run_cell(
     Ok(CellResult {
         estimates: estimates(&variant),
         compliance: variant.compliance(),
-        key: cell.key.clone(),
+        key: key.to_owned(),
         figures: variant.metrics().iter().map(Figure::from).collect(),
         events: variant.events(),
         fingerprint: fingerprint(done.iter().map(|run| run.fingerprint)),

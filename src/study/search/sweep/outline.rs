@@ -6,7 +6,7 @@
 use crate::search::hash::{digest, sha256};
 use crate::search::shell::{run_command, shell_line};
 use crate::trials::quantity::ValueType;
-use model::{Experiment, Replications, Set};
+use model::{Experiment, Replications, Set, Until};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -220,6 +220,20 @@ impl Source {
         Self {
             file: file.to_owned(),
             sha256: sha256(bytes),
+        }
+    }
+}
+
+impl From<&ReplicationRange> for Replications {
+    fn from(range: &ReplicationRange) -> Self {
+        Self {
+            min: range.min,
+            max: range.max,
+            until: range.until.as_ref().map(|until| Until {
+                metric: until.metric.clone(),
+                half_width: until.half_width,
+                relative: until.relative,
+            }),
         }
     }
 }

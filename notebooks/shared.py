@@ -1,16 +1,12 @@
-"""What the notebooks share: where results are, how they are read, intervals, and how charts look.
+"""What the notebooks share: intervals that do not come from stormglass, and how charts look."""
 
-It knows nothing of any single study. Notebooks never make official numbers: they read those that stormglass has
-written, and hold them against formulas and against a computation of their own.
-"""
-
-import json
 import os
 from pathlib import Path
 
 import matplotlib.pyplot as plt
 import numpy as np
-import polars as pl
+from matplotlib.figure import Figure
+from numpy.typing import ArrayLike
 from scipy import stats
 
 #: Colours that are told apart with any kind of colour vision (M. Okabe, K. Ito, "Color Universal Design", 2008).
@@ -26,26 +22,7 @@ BLUE, ORANGE, GREEN, RED, PINK, SKY, BLACK = (
 FAINT = "#767676"
 
 
-def folder(name: str) -> Path:
-    """The folder of a study: under `STORMGLASS_OUTPUT`, or `output/notebooks` of this checkout."""
-    usual = Path(__file__).resolve().parent.parent / "output" / "notebooks"
-    found = Path(os.environ.get("STORMGLASS_OUTPUT", usual)) / name
-    if not found.is_dir():
-        raise FileNotFoundError(f"there are no results in {found}: `notebooks/run` makes them")
-    return found
-
-
-def table(study: str, name: str) -> pl.DataFrame:
-    """A table of a study, with its types."""
-    return pl.read_parquet(folder(study) / f"{name}.parquet")
-
-
-def record(study: str, name: str) -> dict:
-    """What a study wrote as JSON."""
-    return json.loads((folder(study) / f"{name}.json").read_text())
-
-
-def interval(values, confidence: float = 0.95) -> tuple[float, float, float]:
+def interval(values: ArrayLike, confidence: float = 0.95) -> tuple[float, float, float]:
     """Mean of independent values, and the ends of its interval (Student's t)."""
     values = np.asarray(values, dtype=float)
     mean = values.mean()
@@ -77,7 +54,7 @@ def look() -> None:
     )
 
 
-def show(figure, name: str) -> None:
+def show(figure: Figure, name: str) -> None:
     """Shows a chart, and keeps it as a PNG in the folder that `STORMGLASS_CHARTS` names, if it does."""
     if charts := os.environ.get("STORMGLASS_CHARTS"):
         Path(charts).mkdir(parents=True, exist_ok=True)

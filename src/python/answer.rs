@@ -1,0 +1,118 @@
+//! An answer stays in Rust, so that its JSON, tables and charts are made only when Python asks for them.
+
+use crate::policy::Policies;
+use crate::task::Task;
+use api::disk::Saved;
+use api::{AnyResult, Destination, Error, ErrorKind, Style};
+use pyo3::prelude::*;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// An answer of `api`.
+#[pyclass(frozen, module = "stormglass._native")]
+pub(crate) struct Answer {
+    result: Arc<AnyResult>,
+    destination: Destination,
+    /// As JSON.
+    #[pyo3(get)]
+    warnings: String,
+    #[pyo3(get)]
+    precise: bool,
+    #[pyo3(get)]
+    violations: u64,
+}
+
+impl Answer {
+    pub(crate) fn new(answer: api::Answer<AnyResult>, destination: Destination) -> Self {
+        Self {
+            result: Arc::new(answer.result),
+            destination,
+            warnings: serde_json::to_string(&answer.warnings).expect("plain data"),
+            precise: answer.precise,
+            violations: answer.violations,
+        }
+    }
+
+    /// Makes something of the result, on all cores.
+    fn make<T: for<'py> IntoPyObject<'py> + Send>(
+        &self,
+        make: impl FnOnce(&AnyResult) -> Result<T, Error> + Send + 'static,
+    ) -> PyResult<Task> {
+        let result = Arc::clone(&self.result);
+        Task::start(&Policies::default(), move |runner| {
+            runner.on(0, || make(&result))
+        })
+    }
+}
+
+#[pymethods]
+impl Answer {
+    fn json(&self, py: Python<'_>) -> String {
+        let json = py.detach(|| serde_json::to_string(&*self.result));
+        json.expect("the maps of results have names as keys")
+    }
+
+    fn page(&self, color: bool, width: usize) -> PyResult<Task> {
+        let style = Style {
+            color,
+            width,
+            unicode: true,
+        };
+        self.make(move |result| Ok(result.render().page(&style)))
+    }
+
+    fn files(&self) -> PyResult<Task> {
+        self.make(|result| {
+            let files = result.render().files()?.into_iter();
+            Ok(Vec::from_iter(files.map(|file| (file.name, file.bytes))))
+        })
+    }
+
+    fn report(&self, title: Option<String>) -> PyResult<Task> {
+        self.make(move |result| Ok(result.render().report(title.as_deref())))
+    }
+
+    fn save(&self, out: Option<PathBuf>) -> PyResult<Task> {
+        let to = self.destination.clone();
+        self.make(move |result| {
+            let out = out.as_deref();
+            match result {
+                AnyResult::Run(it) => save(&**it, &to, out),
+                AnyResult::Compare(it) | AnyResult::Scenarios(it) => save(&**it, &to, out),
+                AnyResult::Capacity(it) => save(&**it, &to, out),
+                AnyResult::Stability(it) => save(&**it, &to, out),
+                AnyResult::Size(it) => save(&**it, &to, out),
+                AnyResult::Tune(it) => save(&**it, &to, out),
+                AnyResult::Change(it) => save(&**it, &to, out),
+                AnyResult::Weakest(it) => save(&**it, &to, out),
+                AnyResult::Review(it) => save(&**it, &to, out),
+                AnyResult::Trace(it) => save(&**it, &to, out),
+                AnyResult::Sweep(it) => {
+                    let folder = save(&**it, &to, out)?;
+                    it.keep_cells(&folder).map(|()| folder)
+                }
+                _ => Err(Error::new(
+                    ErrorKind::Input,
+                    "this kind of result has no folder",
+                )),
+            }
+        })
+    }
+
+    fn explain(&self) -> Option<Self> {
+        let AnyResult::Run(run) = &*self.result else {
+            return None;
+        };
+        Some(Self {
+            result: Arc::new(AnyResult::Explain(run.explain().into())),
+            destination: Destination::default(),
+            warnings: self.warnings.clone(),
+            ..*self
+        })
+    }
+}
+
+fn save<R: Saved>(result: &R, to: &Destination, out: Option<&Path>) -> Result<PathBuf, Error> {
+    let out_dir = to.open::<R>(out)?;
+    Ok(result.save(result.files()?, &out_dir)?.folder)
+}

@@ -1,0 +1,55 @@
+//! `stormglass._native`, on which the Python package stands: requests and results of `api` as JSON, work on other
+//! threads, policies that are written in Python, and the command. `stormglass/_native.pyi` describes it.
+
+#![cfg(feature = "extension")]
+
+mod answer;
+mod command;
+mod error;
+mod policy;
+mod project;
+mod sweep;
+mod task;
+
+use api::study::sweep::Program;
+use pyo3::prelude::*;
+use std::path::PathBuf;
+use std::sync::OnceLock;
+
+static BUILD: OnceLock<Program> = OnceLock::new();
+
+/// The build of this module, and of the command in it.
+fn build() -> Program {
+    BUILD.get().expect("the package sets it on import").clone()
+}
+
+/// Identifies the build by the file of this module, before an installation can replace that.
+#[pyfunction]
+fn identify(file: PathBuf) -> (String, String) {
+    let program = BUILD.get_or_init(|| cli::program_in(&file)).clone();
+    (program.version, program.hash)
+}
+
+/// A quantity as a number: in milliseconds, per second, or as a share.
+#[pyfunction]
+fn number(text: &str) -> Option<f64> {
+    api::study::sweep::number(text)
+}
+
+#[pymodule]
+mod _native {
+    #[pymodule_export]
+    use super::answer::Answer;
+    #[pymodule_export]
+    use super::command::command;
+    #[pymodule_export]
+    use super::policy::Call;
+    #[pymodule_export]
+    use super::project::{Project, mistake_in};
+    #[pymodule_export]
+    use super::sweep::{Batches, Sweep};
+    #[pymodule_export]
+    use super::task::Task;
+    #[pymodule_export]
+    use super::{identify, number};
+}

@@ -1,0 +1,87 @@
+"""Makes requests, and waits for the extension module."""
+
+from __future__ import annotations
+
+import json
+import operator
+import warnings
+from collections.abc import Iterable, Mapping
+from typing import Any, TypeVar
+
+from . import _native, _yaml
+from ._progress import Progress, shown
+from .errors import Diagnostic, Error, ModelWarning
+
+T = TypeVar("T")
+
+VERSION, BUILD = _native.identify(_native.__file__)
+
+#: Python hears signals this often.
+STEP_S = 0.05
+
+
+def wait(task: _native.Task[T], progress: Progress = False, title: str = "") -> T:
+    """The result of a task. Any exception, such as that of Ctrl-C, stops it first."""
+    with shown(progress, title) as show:
+        try:
+            while not task.wait(STEP_S):
+                show(task.fraction())
+        except BaseException:
+            task.stop()
+            while not task.wait(STEP_S):
+                pass
+            raise
+        return task.result()
+
+
+def request(question: str, **keys: object) -> dict[str, Any]:
+    """A request, in which `None` stands for the default. An error names the key."""
+    given = {key: value for key, value in keys.items() if value is not None}
+    for key, value in given.items():
+        if why := _native.mistake_in(to_json({question: {key: value}})):
+            mistake = Diagnostic(why, key=key)
+            raise Error(str(mistake), "input", [mistake])
+    return {question: given}
+
+
+def to_json(value: object) -> str:
+    return json.dumps(value, default=_yaml.plain)
+
+
+def texts(values: object) -> list[str]:
+    """Values as on the command line; a single one need not be in a list."""
+    if isinstance(values, str) or not isinstance(values, Iterable):
+        values = [values]
+    return [_yaml.text(_yaml.plain(value)) for value in values]
+
+
+def optional(value: object) -> str | None:
+    return None if value is None else _yaml.text(value)
+
+
+def ranges(values: object) -> list[str]:
+    """Paths with ranges: `{path: (low, high)}` becomes `PATH=LOW..HIGH`."""
+    if isinstance(values, Mapping):
+        return [f"{path}={'..'.join(texts(ends))}" for path, ends in values.items()]
+    return texts(values)
+
+
+def thread_count(threads: int | None, has_policies: bool) -> int:
+    """Threads that call Python would only wait for each other."""
+    if threads is None:
+        return 1 if has_policies else 0
+    if not 1 <= operator.index(threads) <= 0xFFFF:
+        raise Error(f"threads: {threads} is not between 1 and 65535")
+    return threads
+
+
+def warn(answer: _native.Answer, stacklevel: int) -> _native.Answer:
+    """Passes on what the command prints on standard error."""
+    for one in json.loads(answer.warnings):
+        warnings.warn(str(Diagnostic(**one)), ModelWarning, stacklevel=stacklevel + 1)
+    if answer.violations:
+        text = (
+            f"{answer.violations} broken invariants: this is a bug in stormglass; please report it"
+        )
+        warnings.warn(text, RuntimeWarning, stacklevel=stacklevel + 1)
+    return answer

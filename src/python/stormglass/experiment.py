@@ -1,0 +1,173 @@
+"""An experiment, and the questions about it."""
+
+from __future__ import annotations
+
+import copy
+import json
+import os
+from collections.abc import Mapping
+from contextlib import closing
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from . import _yaml
+from ._progress import Progress, shown
+from ._project import AnyPath, Changes, File, Policies, Project, Texts
+from ._work import request, texts, wait, warn
+from .model import Model
+from .results import Sweep, Tune
+
+if TYPE_CHECKING:
+    from distributed import Client
+
+
+class Experiment:
+    """A model and the values to try in it. It is checked when a question is asked."""
+
+    def __init__(
+        self,
+        model: Model,
+        vary: Mapping[str, object],
+        *,
+        name: str | None = None,
+        sampling: str | Mapping[str, object] | None = None,
+        constraints: Texts = (),
+        replications: int | Mapping[str, object] | None = None,
+        metrics: Texts = (),
+    ) -> None:
+        """The arguments are the keys of an experiment file.
+
+        Args:
+            vary: By path: a list of values, a range `{"from": "100/s", "to": "300/s", "steps": 3}`,
+                or values by label.
+            name: Also names the result folder; by default after the model's file.
+            sampling: `"grid"` (the default), `"zip"`, `{"sobol": {"samples": 64}}`, or the same
+                with `latin_hypercube`.
+            constraints: Such as `"policies.p.timeout < policies.q.timeout"`.
+            replications: Runs of each cell, by default 10; or
+                `{"min": 4, "max": 32, "until": {"metric": name, "half_width": "1%"}}`.
+            metrics: The figures in the tables; by default all.
+        """
+        if not isinstance(model, Model):
+            raise TypeError("`model` is no Model; an experiment file is read by Experiment.load")
+        of_model = model._project.files[0]
+        path = Path(of_model.given)
+        keys = {
+            "name": name or f"{path.stem}-experiment",
+            "model": path.name,
+            "vary": vary,
+            "sampling": sampling,
+            "constraints": texts(constraints) or None,
+            "replications": replications,
+            "metrics": texts(metrics) or None,
+        }
+        text = _yaml.document({key: value for key, value in keys.items() if value is not None})
+        beside = path.with_suffix(".experiment.yaml")
+        file = replace(of_model, given=str(beside), content=text.encode())
+        self._project = replace(model._project, files=(file, of_model))
+
+    @classmethod
+    def load(cls, path: AnyPath, *, policies: Policies | None = None) -> Experiment:
+        """Reads an experiment file. `policies` are those in Python that its model may name."""
+        experiment = cls.__new__(cls)
+        experiment._project = Project((File.read(path),), policies=dict(policies or {}))
+        return experiment
+
+    def with_(self, changes: Changes, *, policies: Policies | None = None) -> Experiment:
+        """A copy with other values in the model of every cell; see `Model.with_`."""
+        changed = copy.copy(self)
+        changed._project = self._project.changed(changes, policies)
+        return changed
+
+    def __repr__(self) -> str:
+        return f"<Experiment {self._project.files[0].given}>"
+
+
+def sweep(
+    experiment: Experiment | AnyPath,
+    *,
+    client: Client | None = None,
+    out: AnyPath | None = None,
+    threads: int | None = None,
+    progress: Progress = None,
+) -> Sweep:
+    """Runs every cell of an experiment. `threads` and `progress` are those of `Model`.
+
+    Args:
+        experiment: An experiment, or the path of its file.
+        client: Runs the cells on this Dask cluster. Its workers need the same build of this
+            package, but no files. The result is the same, byte for byte.
+        out: A folder that gets each cell as soon as it is finished, and then the tables. The same
+            call runs only the cells that it lacks. By default the sweep is in memory; with
+            `client`, it is the command's folder, `output/NAME`.
+
+    Raises:
+        ModelError: The experiment, or the model of a cell, has mistakes.
+        ClusterError: A worker has another build, or the cluster has failed.
+    """
+    project = _project_of(experiment)
+    count, revision = project.threads(threads), _revision(project.policies)
+    is_kept = out is not None or client is not None
+    # A function hears only of the cells, so that its share never goes back.
+    of_plan = False if callable(progress) else progress
+    planned = wait(project.native(revision).plan(count, is_kept, out), of_plan, "check")
+    if client is not None:
+        from ._dask import spread
+
+        batches = wait(planned.batches())
+        steps = spread(client, batches, project.policies, revision)
+        with shown(progress, "sweep") as show, closing(steps):
+            for finished in steps:
+                show(finished / len(batches))
+    answer, folder = wait(planned.run(count), progress if client is None else False, "sweep")
+    return Sweep(warn(answer, stacklevel=2), folder)
+
+
+def tune(
+    experiment: Experiment | AnyPath,
+    *,
+    minimize: Texts = (),
+    maximize: Texts = (),
+    settings: int = 60,
+    max_replications: int = 64,
+    seed: int | None = None,
+    as_assumed: bool = False,
+    threads: int | None = None,
+    progress: Progress = None,
+) -> Tune:
+    """Finds the best setting of an experiment that meets the objectives of its model.
+
+    Two goals give the front. The last four arguments are those of `Model`.
+
+    Args:
+        experiment: An experiment, or the path of its file.
+        minimize: Goals to make small: metrics, varied paths, or `"cost"`.
+        maximize: Goals to make large.
+        settings: The number of settings to try.
+        max_replications: The maximum number of runs of a setting in each case.
+    """
+    asked = request(
+        "tune",
+        minimize=texts(minimize),
+        maximize=texts(maximize),
+        settings=settings,
+        max_replications=max_replications,
+        seed=seed,
+        as_assumed=as_assumed,
+    )
+    return Tune(_project_of(experiment).ask(asked, threads, progress))
+
+
+def _project_of(experiment: Experiment | AnyPath) -> Project:
+    if isinstance(experiment, Model):
+        raise TypeError("a model is no experiment; write Experiment(model, {path: values})")
+    if isinstance(experiment, Experiment):
+        return experiment._project
+    return Experiment.load(experiment)._project
+
+
+def _revision(policies: Policies) -> str:
+    """What the policies add to the build. Code without a version may have changed at any time."""
+    versions = {name: it.version or os.urandom(8).hex() for name, it in sorted(policies.items())}
+    return f"+{json.dumps(versions)}" if versions else ""

@@ -1,0 +1,106 @@
+"""Policies in Python, beside built-in ones that do the same."""
+
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+import stormglass
+from stormglass import Call, Experiment, Model, ModelError, Outcome, Policy, Retry, Wait
+
+
+class Again(Policy):
+    def __init__(self, attempts: int = 1, backoff: float = 0.0) -> None:
+        self.attempts, self.backoff = attempts, backoff
+
+    def record(self, call: Call, outcome: Outcome) -> Retry | None:
+        is_left = call.attempt in range(self.attempts)
+        return Retry(self.backoff) if outcome != "success" and is_left else None
+
+
+class Shed(Policy):
+    def admit(self, call: Call) -> bool:
+        return call.random() >= 0.25
+
+
+def using(model: Model, policy: type[Policy], **settings: object) -> Model:
+    layers = [{"custom": {"implementation": "mine", "with": settings}}, {"timeout": "200ms"}]
+    return model.with_({"policies.patient": layers}, policies={"mine": policy})
+
+
+def test_a_retry_does_what_the_built_in_one_does(shop: Model) -> None:
+    own = using(shop, Again, attempts=3, backoff="10ms").run(replications=2)
+    assert own.workloads == shop.run(replications=2).workloads
+
+
+def test_chance_follows_the_seed_and_not_the_threads(shop: Model) -> None:
+    model = using(shop, Shed)
+    run = model.run(replications=8)
+    share = float(run["users.failed.rejected"])
+    assert share == pytest.approx(0.25, abs=0.02)  # four standard errors of 8,000 calls
+    assert model.run(replications=8, threads=2).fingerprint == run.fingerprint
+
+
+def test_waiting_state_and_another_outcome(shop: Model) -> None:
+    class Slow(Policy):
+        def admit(self, call: Call) -> Wait:
+            call.state = call.now
+            return Wait(1.0)
+
+        def record(self, call: Call, outcome: Outcome) -> Outcome:
+            assert call.state == call.started <= call.now - 1
+            return "degraded"
+
+    run = using(shop, Slow).run()
+    assert 1000 < float(run["users.latency.min"]) < 1010
+    assert run["users.degraded"].mean == 1
+
+
+def test_an_outer_timeout_releases_the_call(shop: Model) -> None:
+    waited = []
+
+    class Stuck(Policy):
+        def admit(self, call: Call) -> Wait:
+            return Wait(60)
+
+        def release(self, call: Call) -> None:
+            waited.append(call.now - call.started)
+
+    layers = "[{timeout: 50ms}, {custom: {implementation: stuck}}]"
+    run = shop.with_({"policies.patient": layers}, policies={"stuck": Stuck}).run()
+    assert waited == pytest.approx([0.05] * run.workloads["users"]["failed"]["timeout"])
+
+
+def test_mistakes_of_a_policy_reach_the_caller(shop: Model) -> None:
+    class Broken(Policy):
+        def admit(self, call: Call) -> bool:
+            return call.now < 1 or 1 / 0 > 0
+
+    class Silent(Policy):
+        def admit(self, call: Call) -> None:
+            pass
+
+    with pytest.raises(ZeroDivisionError):
+        using(shop, Broken).run(duration="10000h")
+    with pytest.raises(TypeError, match="`admit` of a policy returns True, False or"):
+        using(shop, Silent).run()
+    with pytest.raises(ModelError, match="atempts"):
+        using(shop, Again, atempts=2)
+
+
+def test_two_threads_give_one_name_to_two_policies(shop: Model) -> None:
+    models = [using(shop, Shed), using(shop, Again)]
+    with ThreadPoolExecutor(2) as pool:
+        together = [run.fingerprint for run in pool.map(Model.run, models)]
+    assert together == [model.run().fingerprint for model in models]
+    assert together[0] != together[1]
+
+
+def test_cells_are_reused_only_for_the_same_version(shop: Model) -> None:
+    def cells_after(version: str | None) -> int:
+        model = using(shop, type("Mine", (Shed,), {"version": version}))
+        experiment = Experiment(model, {"run.seed": [1]}, replications=1, metrics="users.issued")
+        stormglass.sweep(experiment, out="out")
+        return len(list(Path("out/cells").iterdir()))
+
+    assert [cells_after(version) for version in ("1", "1", "2", None, None)] == [1, 1, 2, 3, 4]

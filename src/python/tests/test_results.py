@@ -1,0 +1,78 @@
+"""Figures, frames, and what a notebook shows."""
+
+import json
+import pickle
+from pathlib import Path
+
+import pandas
+import polars
+import pytest
+from conftest import Command
+
+import stormglass
+from stormglass import Error, Experiment, Model
+
+
+def test_figures_by_name(shop: Model) -> None:
+    run = shop.run(replications=8)
+    availability = run["users.availability"]
+    # Three attempts that each fail one time in five.
+    assert availability.low < 1 - 0.2**3 < availability.high
+    assert (availability.unit, run["users.latency.p99"].unit, run.verdict) == ("ratio", "ms", "met")
+    assert shop.run(load="20x").verdict == "missed"
+    with pytest.raises(KeyError, match=r"users\.latency\.p99"):
+        run["users.p99"]
+    with pytest.raises(AttributeError):
+        _ = run.fingreprint
+
+
+def test_frames_of_a_run(shop: Model) -> None:
+    run = shop.run()
+    for frame in (run.to_pandas(), run.to_polars()):
+        means = dict(zip(frame["metric"], frame["mean"], strict=True))
+        assert means["users.throughput"] == run["users.throughput"].mean
+    assert run.to_pandas()["low"].dtype == float
+    assert run.to_polars()["low"].dtype == polars.Float64
+    saved = pandas.read_csv(run.save() / "timeseries.csv")
+    pandas.testing.assert_frame_equal(run.to_pandas("timeseries"), saved, check_dtype=False)
+    with pytest.raises(Error, match="timeseries"):
+        run.to_pandas("series")
+
+
+def test_frames_of_a_sweep_are_its_parquet_files(shop: Model) -> None:
+    vary = {
+        "policies.patient.timeout": ["300ms", "1s"],
+        "services.web.workers": [1, 2],
+        "policies.patient.retry.attempts": {"1": 1, "2": 3},
+    }
+    swept = stormglass.sweep(
+        Experiment(shop, vary, replications=2, metrics="users.throughput"), out="out"
+    )
+    for table in swept.tables:
+        assert swept.to_polars(table).equals(polars.read_parquet(f"out/{table}.parquet"))
+    assert set(swept.to_pandas()["policies.patient.timeout"]) == {300.0, 1000.0}
+
+
+def test_a_notebook_shows_verdicts_and_charts_but_no_markup_of_the_model(shop: Model) -> None:
+    run = shop.with_({"name": "<script>"}).run()
+    shown = run._repr_html_()
+    assert "availability" in shown and "&lt;script&gt;" in shown
+    assert "<script" not in shown and "\x1b" not in shown
+    assert shown.count("<img") == len(run.charts) > 2
+    assert run.charts["latency"].png.startswith(b"\x89PNG")
+
+
+def test_the_command_reads_a_saved_run(shop: Model, command: Command) -> None:
+    run = shop.run()
+    assert run.save() == Path("output/shop")
+    explained = command("explain", "output/shop", "--format", "json").stdout
+    assert json.loads(explained) == run.explain().data == shop.explain().data
+    assert "<title>Monday" in run.report("Monday")
+
+
+def test_a_pickled_result_keeps_its_figures(shop: Model) -> None:
+    run = shop.run()
+    copy = pickle.loads(pickle.dumps(run))
+    assert (copy.fingerprint, copy.metrics, str(copy)) == (run.fingerprint, run.metrics, str(run))
+    with pytest.raises(Error, match="pickled"):
+        copy.report()
