@@ -3,7 +3,7 @@
 use super::picture::{Body, Column, Interval, Intervals, Picture};
 use super::plot::{Axis, Color, Curve, CurveKind, Plot};
 use super::size::objective_column;
-use crate::tune::{best_heading, changes, headline, is_best, title, value};
+use crate::tune::words::{best_heading, changes, headline, title, value};
 use study::tune::{Tested, Tune};
 
 /// The most goals and objectives that are shown.
@@ -51,9 +51,7 @@ fn beside_today(record: &Tune) -> Picture {
         .objectives
         .iter()
         .map(|it| &it.objective);
-    let deciding = deciding.filter(|it| {
-        !record.guards.contains(it) && record.goals.iter().all(|goal| goal.name != it.metric())
-    });
+    let deciding = deciding.filter(|it| record.goals.iter().all(|goal| goal.name != it.metric()));
     columns.extend(
         deciding.map(|it| objective_column(it, rows.iter().map(|(_, tested)| &*tested.objectives))),
     );
@@ -103,7 +101,6 @@ fn front(record: &Tune) -> Option<Picture> {
                 .all(|other| other.settings != it.settings)
             && record.front.iter().any(is_beaten_by)
     };
-    let others = record.front.iter().filter(|it| !is_best(record, it));
     let today = if record.today.holds {
         "today"
     } else {
@@ -116,8 +113,13 @@ fn front(record: &Tune) -> Option<Picture> {
             CurveKind::Dots,
             record.tried.iter().filter(is_behind).collect(),
         ),
-        curve("front", Color::Blue, CurveKind::Dots, others.collect()),
-        curve("balanced", Color::Green, CurveKind::Dots, vec![best]),
+        curve(
+            "front",
+            Color::Blue,
+            CurveKind::Line,
+            record.front.iter().collect(),
+        ),
+        curve("balanced", Color::Green, CurveKind::Cross, vec![best]),
         curve(
             today,
             Color::Vermilion,

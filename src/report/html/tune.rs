@@ -6,7 +6,9 @@ use super::size::advice_section;
 use super::table::{Cell, HtmlTable};
 use super::{About, capital, notes, picture, prose, verdict_mark};
 use crate::chart;
-use crate::tune::{advice, best_heading, details, facts, headline, names, title, value, warnings};
+use crate::tune::words::{
+    advice, best_heading, details, facts, headline, names, title, value, warnings,
+};
 use maud::{Markup, html};
 use study::tune::{Tested, Tune};
 

@@ -44,6 +44,7 @@ mod stdin;
 mod support;
 mod sweep;
 mod trace;
+mod tune;
 mod usage;
 mod validate;
 mod verdicts;

@@ -67,6 +67,7 @@ fn help() {
         "compare",
         "capacity",
         "size",
+        "tune",
         "stability",
         "validate",
         "fit",
@@ -176,11 +177,17 @@ fn bad_input_ends_with_2_and_names_its_place() {
         "compare",
         "capacity",
         "size",
+        "tune",
         "stability",
         "trace",
     ] {
+        let goal = if command == "tune" {
+            "--minimize cost"
+        } else {
+            ""
+        };
         let example = match command {
-            "sweep" => "name a file, such as `models/seeds.yaml`",
+            "sweep" | "tune" => "name a file, such as `models/seeds.yaml`",
             _ => "name a file, such as `models/shop.yaml`",
         };
         for (file, part) in [
@@ -188,7 +195,7 @@ fn bad_input_ends_with_2_and_names_its_place() {
             ("nothing.yaml", "no file `nothing.yaml`"),
             ("models", example),
         ] {
-            let error = error(&format!("{command} {file}"));
+            let error = error(&format!("{command} {file} {goal}"));
             assert!(error.contains(part), "{command} {file}: {error}");
         }
     }

@@ -1,12 +1,11 @@
 //! Runs settings in all cases, and keeps what they have shown.
 
 use super::goal::{Formula, Values};
-use super::judge::{Judged, Margins, guards, judge};
+use super::judge::{Guard, Judged, Margins, judge};
 use super::problem::Problem;
 use super::space::Point;
 use super::{GoalDifference, Tested};
 use crate::StudyError;
-use crate::measure::objectives::Objective;
 use crate::record::Estimate;
 use crate::record::replication::violations;
 use crate::search::advice::settings;
@@ -29,7 +28,7 @@ pub(super) struct Bench<'a> {
     assumed: Vec<Set>,
     first: u32,
     /// By case.
-    pub(super) guards: Vec<Vec<Objective>>,
+    pub(super) guards: Vec<Vec<Guard>>,
     /// By case: today's, so that all settings are measured over the same time.
     warmups: Vec<Duration>,
     /// Whether the objectives about the first goal are left out, because no setting meets all. The nearest setting is then
@@ -72,7 +71,7 @@ impl<'a> Bench<'a> {
         }
         bench.run(today, problem.replications)?;
         for (variant, _) in &bench.variants[&problem.today] {
-            bench.guards.push(guards(variant, &problem.goals));
+            bench.guards.push(Guard::all(variant, &problem.goals));
             bench.warmups.push(variant.warmup());
         }
         bench.measure(today, problem.replications)?;
@@ -207,6 +206,7 @@ impl<'a> Bench<'a> {
             .map(|(goal, it)| goal.loss(it.mean))
             .collect();
 
+        judged.retain(|it| !it.is_kept_guard);
         let worst = judged.first().map_or(0, |it| it.case);
         let labels = problem.space.choices.iter().zip(problem.values(point));
         let tested = Tested {

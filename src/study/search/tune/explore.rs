@@ -14,8 +14,9 @@ use std::collections::BTreeSet;
 
 /// The replications of a setting at first.
 pub(super) const FIRST: u32 = 2;
-/// So many settings are tried between two guesses.
-const BATCH: usize = 2;
+/// At least so many settings are tried between two guesses, and more where the guesses would be too many.
+const MIN_BATCH: usize = 2;
+const MAX_GUESSES: usize = 40;
 /// A guess is made for so many changes of the leading settings.
 const CHANGES: usize = 200;
 const LEADERS: usize = 8;
@@ -44,8 +45,9 @@ pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
         let is_guessed = !is_small && tried >= first as usize;
         let promising = is_guessed.then(|| promising(bench, weight, &mut random));
         let mut candidates = promising.into_iter().flatten().chain(&mut spread);
+        let size = MIN_BATCH.max(budget / MAX_GUESSES).min(budget - tried);
         let mut batch = Vec::new();
-        while batch.len() < BATCH.min(budget - tried) && !problem.is_exhausted() {
+        while batch.len() < size && !problem.is_exhausted() {
             let Some(point) = candidates.next() else {
                 break;
             };
@@ -68,16 +70,18 @@ pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
 fn promising(bench: &Bench<'_>, weight: f64, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
     let space = &bench.problem.space;
     let points = bench.ranked();
+    let sorted = Vec::from_iter((0..bench.problem.goals.len()).map(|goal| {
+        let mut losses = Vec::from_iter(points.iter().map(|it| bench.found[it].losses[goal]));
+        losses.sort_by(f64::total_cmp);
+        losses
+    }));
     let rank = |point: &Point, goal: usize| {
         let own = bench.found[point].losses[goal];
-        points
-            .iter()
-            .filter(|it| bench.found[*it].losses[goal] < own)
-            .count() as f64
+        sorted[goal].partition_point(|other| *other < own) as f64
     };
     // The larger of two weighted ranks finds every part of a front (Knowles, "ParEGO", 2006).
     let score = |point: &Point| {
-        if bench.problem.goals.len() == 1 {
+        if sorted.len() == 1 {
             return rank(point, 0);
         }
         let (a, b) = (weight * rank(point, 0), (1.0 - weight) * rank(point, 1));

@@ -3,6 +3,7 @@
 use super::Goal;
 use crate::measure::metrics::{Unit, find_metric};
 use crate::measure::objectives::{Objective, ObjectiveVerdict, Objectives, Verdict, objectives_of};
+use crate::record::MetricRecord;
 use crate::trials::variant::Variant;
 use model::Model;
 
@@ -20,6 +21,8 @@ pub(super) struct Judged {
     pub(super) margin: f64,
     /// Its part in the verdict of the setting.
     verdict: Verdict,
+    /// Whether it is a guard, and not missed; readers are not shown those.
+    pub(super) is_kept_guard: bool,
     pub(super) objective: ObjectiveVerdict,
 }
 
@@ -58,32 +61,33 @@ impl Margins {
 }
 
 /// The objectives and guards of a case. An error budget pays for faults, but not for what lasts.
-pub(super) fn judge(case: usize, variant: &Variant<'_>, guards: &[Objective]) -> Vec<Judged> {
+pub(super) fn judge(case: usize, variant: &Variant<'_>, guards: &[Guard]) -> Vec<Judged> {
     let (model, metrics) = (&*variant.model, variant.metrics());
     let objectives = if has_budget(model) {
         Objectives::in_run(model, metrics, variant.measured_seconds())
     } else {
         Objectives::lasting(model, metrics)
     };
-    let judgement = (objectives.and(guards, metrics)).judge(&variant.sample(), true, ERROR);
+    let guards = Vec::from_iter(guards.iter().map(|guard| guard.of(variant)));
+    let judgement = (objectives.and(&guards, metrics)).judge(&variant.sample(), true, ERROR);
     let all = judgement.margins.into_iter().zip(judgement.each);
     let judged = all.filter_map(|(margin, objective)| {
-        let mean = objective.value.mean;
-        let is_unclear = objective.verdict == Verdict::Unclear;
+        let is_kept_guard = guards.contains(&objective.objective) && margin >= 0.0;
         // A guard needs no certainty, and neither does what the judge has left out.
-        let is_enough = guards.contains(&objective.objective) && margin >= 0.0
-            || judgement.verdict == Verdict::Met;
+        let is_enough = is_kept_guard || judgement.verdict == Verdict::Met;
         let verdict = if is_enough {
             Verdict::Met
         } else {
             objective.verdict
         };
-        let has_no_requests = mean.is_none() && is_unclear;
+        let has_no_requests =
+            objective.value.mean.is_none() && objective.verdict == Verdict::Unclear;
         let margin = margin.max(WORST);
         (!has_no_requests).then_some(Judged {
             case,
             margin,
             verdict,
+            is_kept_guard,
             objective,
         })
     });
@@ -96,35 +100,71 @@ fn has_budget(model: &Model) -> bool {
     model.slo.period.is_some() && has_events
 }
 
-/// Latency, load and cost can all be bought with failed or degraded requests. So these shares are held near today's
-/// wherever they are no goal, and no objective limits them.
-pub(super) fn guards(today: &Variant<'_>, goals: &[Goal]) -> Vec<Objective> {
-    let (model, sample) = (&*today.model, today.sample());
-    let mut taken = Vec::from_iter(goals.iter().map(|goal| goal.name.clone()));
-    if !has_budget(model) {
-        taken.extend(objectives_of(model).iter().map(Objective::metric));
+/// A limit for a workload's share of answered or of degraded requests, near today's. Without one, latency, load and cost
+/// could all be bought with these.
+#[derive(Clone)]
+pub(super) struct Guard {
+    pub(super) objective: Objective,
+    /// Of the workload, today.
+    availability: f64,
+}
+
+impl Guard {
+    /// For the shares that are no goal, and that no objective limits.
+    pub(super) fn all(today: &Variant<'_>, goals: &[Goal]) -> Vec<Self> {
+        let mut taken = Vec::from_iter(goals.iter().map(|goal| goal.name.clone()));
+        if !has_budget(&today.model) {
+            taken.extend(objectives_of(&today.model).iter().map(Objective::metric));
+        }
+        let workloads = today.model.workloads.iter();
+        let all = workloads
+            .flat_map(|it| ["availability", "degraded"].map(|key| Self::new(today, &it.name, key)));
+        all.flatten()
+            .filter(|it| !taken.contains(&it.objective.metric()))
+            .collect()
     }
-    let guard = |workload: &str, share: &str| {
-        let mut guard = Objective {
-            objective: share.to_owned(),
+
+    /// `None` if nothing could miss it.
+    fn new(today: &Variant<'_>, workload: &str, key: &str) -> Option<Self> {
+        let mean = |key| figure(today, workload, key)?.mean;
+        // Behind a backlog, most requests neither succeed nor fail before the run ends.
+        let availability = mean("availability")?.min(mean("succeeded")? / mean("issued")?);
+        let now = figure(today, workload, key)?;
+        let limit = if key == "availability" {
+            now.low.unwrap_or(availability).min(availability) - LEEWAY
+        } else {
+            now.high.or(now.mean)? + LEEWAY
+        };
+        let objective = Objective {
+            objective: key.to_owned(),
             workload: workload.to_owned(),
-            target: 0.0,
+            target: rounded(limit),
             unit: Unit::Ratio,
             period_s: None,
         };
-        let now = sample.record(find_metric(today.metrics(), &guard.metric())?);
-        guard.target = if guard.is_least() {
-            ((now.low.or(now.mean)? - LEEWAY) * 1e3).round() / 1e3
-        } else {
-            ((now.high.or(now.mean)? + LEEWAY) * 1e3).round() / 1e3
-        };
-        let is_needed =
-            !taken.contains(&guard.metric()) && guard.target > 0.0 && guard.target < 1.0;
-        is_needed.then_some(guard)
-    };
-    let shares = model
-        .workloads
-        .iter()
-        .flat_map(|it| ["availability", "degraded"].map(|share| guard(&it.name, share)));
-    shares.flatten().collect()
+        (limit > 0.0 && limit < 1.0).then_some(Self {
+            objective,
+            availability,
+        })
+    }
+
+    /// The limit for a setting: requests that fail today may be degraded instead.
+    fn of(&self, variant: &Variant<'_>) -> Objective {
+        let mut objective = self.objective.clone();
+        let own = figure(variant, &objective.workload, "availability").and_then(|it| it.mean);
+        if let Some(own) = own.filter(|own| *own > self.availability && !objective.is_least()) {
+            objective.target = rounded(objective.target + own - self.availability);
+        }
+        objective
+    }
+}
+
+fn figure(variant: &Variant<'_>, workload: &str, key: &str) -> Option<MetricRecord> {
+    let at = find_metric(variant.metrics(), &format!("{workload}.{key}"))?;
+    Some(variant.sample().record(at))
+}
+
+/// To a tenth of a point.
+fn rounded(share: f64) -> f64 {
+    (share * 1e3).round() / 1e3
 }

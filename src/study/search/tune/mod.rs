@@ -26,6 +26,7 @@ use crate::trials::progress::Progress;
 use bench::Bench;
 use clock::Duration;
 use confirm::Confirmed;
+use judge::Guard;
 use model::{Experiment, Loaded, Template};
 use problem::Problem;
 use space::Point;
@@ -209,9 +210,9 @@ fn paths(problem: &Problem<'_>, best: &Point) -> Vec<TunedPath> {
 }
 
 /// Of the guards of all cases, the loosest of each metric.
-fn loosest(guards: &[Vec<Objective>]) -> Vec<Objective> {
+fn loosest(guards: &[Vec<Guard>]) -> Vec<Objective> {
     let mut kept: Vec<Objective> = Vec::new();
-    for guard in guards.iter().flatten() {
+    for guard in guards.iter().flatten().map(|it| &it.objective) {
         match kept.iter_mut().find(|it| it.metric() == guard.metric()) {
             Some(other) if guard.is_met_by(other.target) => other.target = guard.target,
             Some(_) => {}

@@ -8,7 +8,7 @@ use crate::measure::metrics::Metric;
 use crate::search::advice::ModelFile;
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
-use crate::trials::quantity::number;
+use crate::trials::quantity::{ValueType, number};
 use model::{Experiment, Loaded, Model, Set, Template};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -75,7 +75,9 @@ impl<'a> Problem<'a> {
         problem.add_cases()?;
         problem.check(&Point::new())?;
         let mut metrics = Metric::of(&loaded.model);
-        let more = Metric::of(&problem.any_model()?).into_iter();
+        let (valid, model) = problem.any_setting()?;
+        problem.check_texts(&valid)?;
+        let more = Metric::of(&model).into_iter();
         let more = Vec::from_iter(more.filter(|one| metrics.iter().all(|it| it.name != one.name)));
         metrics.extend(more);
         for (name, maximize) in &plan.goals {
@@ -201,19 +203,38 @@ impl<'a> Problem<'a> {
         self.invalid.borrow().len() >= MAX_INVALID
     }
 
-    /// The model of some setting, or else what is wrong with the first.
-    fn any_model(&self) -> Result<Model, StudyError> {
+    /// Some setting and its model, or else what is wrong with the first.
+    fn any_setting(&self) -> Result<(Point, Model), StudyError> {
         let mut wrong = Vec::new();
         for point in self.space.spread(64, MAX_DRAWS, 0).take(MAX_DRAWS) {
             if wrong.len() < MAX_INVALID && self.space.allows(&point)? {
                 match self.models(&[], &point) {
-                    Some(mut models) => return Ok(models.swap_remove(0)),
+                    Some(mut models) => return Ok((point, models.swap_remove(0))),
                     None => wrong.push(point),
                 }
             }
         }
         wrong.first().map(|first| self.check(first)).transpose()?;
         Err(refused("no setting satisfies the constraints".to_owned()))
+    }
+
+    /// A text is a mistake if it fits neither today's values nor those of a valid setting. Numbers often exclude each
+    /// other; settings with such are only left out.
+    fn check_texts(&self, valid: &Point) -> Result<(), StudyError> {
+        let others = [self.file.sets, &self.space.sets(valid)].concat();
+        let choices = self.space.choices.iter();
+        for choice in choices.filter(|it| it.kind == ValueType::Text) {
+            for value in &choice.values {
+                let with = |sets: &[Set]| {
+                    self.template
+                        .with(&[sets, &[Set::new(&choice.axis.path, value)]].concat())
+                };
+                with(self.file.sets)
+                    .or_else(|_| with(&others))
+                    .map_err(StudyError::InvalidModel)?;
+            }
+        }
+        Ok(())
     }
 
     /// By goal: how to read it from the replications of a case.

@@ -125,7 +125,7 @@ pub struct Tested {
     pub settings: Settings,
     /// In the order of `paths`: the label of each value, or the value.
     pub labels: Vec<Option<String>>,
-    /// By goal: the mean over all cases, with its 95 % interval.
+    /// By goal: the mean over all cases and replications, with its 95 % interval.
     pub goals: Vec<Estimate>,
     /// Whether the objectives hold in all cases; by their means where the verdict is unclear.
     pub holds: bool,

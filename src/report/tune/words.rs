@@ -1,111 +1,20 @@
-//! The best setting in words, as a page for the terminal, and as files.
+//! The best setting in words, for the terminal, the report and the charts.
 
-use crate::chart::{self, Chart};
-use crate::columns::{Cells, DataTable};
 use crate::compare::sentences::Amount;
-use crate::page::Page;
-use crate::size::{measured, metric, missing_patch, patch_file};
-use crate::style::{Style, Tone};
+use crate::size::{measured, metric, missing_patch};
+use crate::style::Tone;
 use crate::sweep::ending;
-use crate::table::Table;
 use crate::units::{NOTHING, bound, count, figure, figure_within, listed, plural};
-use crate::{Error, File};
 use study::advice::Advice;
 use study::objectives::Verdict;
-use study::tune::{Dependence, Standing, Tested, Tune, TuneOutcome, TunedPath};
+use study::tune::{Dependence, Standing, Tested, Tune, TuneOutcome};
 
 /// The most settings or paths that a sentence names.
 const MAX_LISTED: usize = 4;
 
-/// The answer, its difference to today's setting, and how to apply it.
-pub fn tune_page(record: &Tune, style: &Style) -> String {
-    Page::write(style, |page| {
-        page.heading(&title(record));
-        let (tone, headline) = headline(record);
-        page.item(tone, 2, &format!("{} {headline}", tone.sign()));
-        for line in details(record) {
-            page.item(Tone::Plain, 4, &line);
-        }
-        page.blank();
-        let best = |at: usize| record.best.as_ref()?.labels[at].clone();
-        Table::of(record.paths.iter().enumerate())
-            .column("", |(_, it)| it.path.clone())
-            .column("today", |(at, _)| record.today.labels[at].clone())
-            .column(best_heading(record), |(at, _)| best(at))
-            .write(page);
-        front(record).section("Front", page);
-        if let Some(command) = &advice(record).command {
-            page.heading("To try it");
-            // One line, so that it can be copied.
-            page.line(Tone::Plain, 2, &style.printable(command));
-        }
-        page.blank();
-        page.paragraph(Tone::Faint, 0, &facts(record));
-        page.warnings(&warnings(record));
-    })
-}
-
-/// Only the paths that differ have a column.
-fn front(record: &Tune) -> Table<&Tested> {
-    let mark = |it: &Tested| if is_best(record, it) { "balanced" } else { "" }.to_owned();
-    let mut table = Table::of(&record.front).column("", mark);
-    for (at, goal) in record.goals.iter().enumerate() {
-        table = table.column(&goal.name, |it| value(record, it, at));
-    }
-    for (at, name) in names(record).iter().enumerate() {
-        if record
-            .front
-            .iter()
-            .any(|it| it.labels[at] != record.front[0].labels[at])
-        {
-            table = table.column(name, |it| it.labels[at].clone());
-        }
-    }
-    table
-}
-
-/// The patch, the tables and the charts.
-///
-/// # Errors
-/// When one cannot be formed, which is a defect of this crate.
-pub fn tune_files(record: &Tune) -> Result<Vec<File>, Error> {
-    let mut files = Vec::from_iter(patch_file(advice(record)));
-    files.push(data(record, &record.tried).csv("tune")?);
-    if !record.front.is_empty() {
-        files.push(data(record, &record.front).csv("front")?);
-    }
-    files.extend(chart::tune(record)?.into_iter().flat_map(Chart::files));
-    Ok(files)
-}
-
-/// A row for each setting and goal.
-fn data<'a>(record: &'a Tune, settings: &'a [Tested]) -> DataTable<'a, (&'a Tested, usize)> {
-    let rows = settings
-        .iter()
-        .flat_map(|it| (0..record.goals.len()).map(move |goal| (it, goal)));
-    let mut table = DataTable::of(rows);
-    for (at, path) in record.paths.iter().enumerate() {
-        table = table.text(&path.path, |(it, _)| it.labels[at].as_deref().unwrap_or(""));
-    }
-    table
-        .column("holds", |(it, _)| it.holds, Cells::boolean)
-        .text("objectives", |(it, _)| it.verdict.name())
-        .integer("replications", |(it, _)| it.replications.into())
-        .text("goal", |(_, goal)| &record.goals[goal].name)
-        .text("unit", |(_, goal)| record.goals[goal].unit.name())
-        .estimate("mean", |(it, goal)| it.goals[goal])
-}
-
 /// That of the answer, or else that of the nearest setting.
 pub(crate) fn advice(record: &Tune) -> &Advice {
     record.nearest.as_ref().unwrap_or(&record.advice)
-}
-
-pub(crate) fn is_best(record: &Tune, tested: &Tested) -> bool {
-    record
-        .best
-        .as_ref()
-        .is_some_and(|best| best.settings == tested.settings)
 }
 
 /// `Tuning of shop: lowest cost, highest users.availability`.
@@ -173,66 +82,57 @@ fn is_complete(record: &Tune) -> bool {
 
 /// The figures of the best setting and of today's, ties, bounds, and what the answer depends on.
 pub(crate) fn details(record: &Tune) -> Vec<String> {
-    let mut lines = Vec::new();
-    if let Some(best) = record
-        .best
-        .as_ref()
-        .filter(|best| best.settings != record.today.settings)
-    {
-        let which = if is_changed(record) || record.differences.is_empty() {
-            ""
+    let (today, best) = (&record.today, record.best.as_ref().unwrap_or(&record.today));
+    let (goals, is_today) = (
+        record.goals.iter().enumerate(),
+        best.settings == today.settings,
+    );
+    let is_advised = is_today || is_changed(record) || record.outcome == TuneOutcome::Unfinished;
+    let which = if is_advised { "" } else { "best tried: " };
+    let mut lines = Vec::from_iter(goals.map(|(at, goal)| {
+        let figures = if is_today {
+            value(record, today, at)
         } else {
-            "best tried: "
+            gain(record, best, at)
         };
-        lines.extend(
-            (0..record.goals.len()).map(|goal| format!("{which}{}", gain(record, best, goal))),
-        );
+        format!("{which}{} {figures}", goal.name)
+    }));
+    if !is_today && (is_advised || best.verdict != Verdict::Met) {
         lines.push(format!("{which}{}", objectives(record, best)));
-    } else {
-        let goals = record.goals.iter().enumerate();
-        lines.extend(
-            goals.map(|(at, goal)| format!("{} {}", goal.name, value(record, &record.today, at))),
-        );
     }
-    lines.push(format!(
-        "today's setting {}",
-        objectives(record, &record.today)
-    ));
-    if let Some(best) = record
-        .best
-        .as_ref()
-        .filter(|_| is_changed(record) || best_is_today(record))
-    {
-        let others = |all: &[Tested]| {
-            listed(
-                all.iter().map(|it| changes(record, it, best)),
-                MAX_LISTED,
-                "; ",
-            )
-        };
-        lines.extend(others(&record.ties).map(|ties| format!("as good with {ties}")));
-        let names = names(record).into_iter().zip(&record.paths);
-        let bounds = names.filter_map(|(name, it): (_, &TunedPath)| {
-            Some(format!("{name} ({})", it.bound?.name()))
-        });
-        let bounds = listed(bounds, usize::MAX, ", ");
-        lines.extend(bounds.map(|it| {
-            format!("on a bound of the space, so a better setting may lie beyond: {it}")
-        }));
-        let unsure = others(&record.unsure);
-        lines.extend(
-            unsure.map(|it| format!("better, but not sure to meet the objectives, with {it}")),
-        );
+    lines.push(format!("today's setting {}", objectives(record, today)));
+    if is_advised {
+        lines.extend(remarks(record, best));
     }
     lines.extend(record.depends.iter().map(|it| dependence(record, it)));
     lines
 }
 
-fn best_is_today(record: &Tune) -> bool {
-    is_best(record, &record.today)
+/// What else is as good, or may be better.
+fn remarks(record: &Tune, best: &Tested) -> impl Iterator<Item = String> {
+    let others = |all: &[Tested]| {
+        let all = all.iter().map(|it| changes(record, it, best));
+        listed(all, MAX_LISTED, "; ")
+    };
+    let paths = names(record).into_iter().zip(&record.paths);
+    let bounds = paths.filter_map(|(name, it)| Some(format!("{name} ({})", it.bound?.name())));
+    let remarks = [
+        ("as good with", others(&record.ties)),
+        (
+            "better, but not sure to meet the objectives, with",
+            others(&record.unsure),
+        ),
+        (
+            "on a bound of the space; a wider one may have a better setting:",
+            listed(bounds, usize::MAX, ", "),
+        ),
+    ];
+    remarks
+        .into_iter()
+        .filter_map(|(what, which)| Some(format!("{what} {}", which?)))
 }
 
-/// `cost 25 (today 40): -15`.
+/// `88.4 % (today 82 %): +6.4 ± 2.0 points on fresh seeds`.
 fn gain(record: &Tune, best: &Tested, at: usize) -> String {
     let goal = &record.goals[at];
     let today = record.today.goals[at]
@@ -254,11 +154,7 @@ fn gain(record: &Tune, best: &Tested, at: usize) -> String {
         goal.unit,
         record.today.goals[at].mean,
     );
-    format!(
-        "{} {own}{today}{}",
-        goal.name,
-        difference.unwrap_or_default()
-    )
+    format!("{own}{today}{}", difference.unwrap_or_default())
 }
 
 /// The value of a goal with its interval.
@@ -275,7 +171,7 @@ pub(crate) fn value(record: &Tune, tested: &Tested, goal: usize) -> String {
 }
 
 /// Whether a setting meets the objectives, with the closest one, or with all that it misses.
-pub(crate) fn objectives(record: &Tune, tested: &Tested) -> String {
+fn objectives(record: &Tune, tested: &Tested) -> String {
     let case = match &*tested.case {
         "" if record.cases.len() > 1 => " in the model itself".to_owned(),
         "" => String::new(),
@@ -400,6 +296,25 @@ pub(crate) fn warnings(record: &Tune) -> Vec<String> {
     let guards = listed(guards, MAX_LISTED, ", ").map(|guards| {
         format!("settings were left out that are worse than today's in {guards}; to allow that, set your own limits under `slo`")
     });
-    let more = guards.into_iter().chain(missing_patch(advice(record)));
+    let more = guards.into_iter().chain(low_percentile(record));
+    let more = more.chain(missing_patch(advice(record)));
     record.warnings.iter().cloned().chain(more).collect()
+}
+
+/// A goal is a mean over replications, and an objective has the percentile of all together. They differ in short runs.
+fn low_percentile(record: &Tune) -> Option<String> {
+    let all = record.best.iter().chain([&record.today]);
+    let is_low = |at: usize, tested: &Tested| {
+        let own = tested
+            .objectives
+            .iter()
+            .find(|it| it.objective.metric() == record.goals[at].name);
+        let both = tested.goals[at].mean.zip(own.and_then(|it| it.value.mean));
+        record.cases.len() == 1 && both.is_some_and(|(mean, together)| mean < 0.9 * together)
+    };
+    let at = (0..record.goals.len()).find(|at| all.clone().any(|it| is_low(*at, it)))?;
+    Some(format!(
+        "as a goal, `{}` is its mean over replications, which is below that of all together: increase `run.duration`",
+        record.goals[at].name
+    ))
 }

@@ -1,0 +1,286 @@
+//! `stormglass tune`. The models in `tunings/` derive their answers in their comments.
+
+use crate::support::{assert_fits_80_columns, folder, names, stormglass};
+use serde_json::{Value, json};
+use std::fs;
+use tempfile::TempDir;
+
+const TIMEOUT: &str = include_str!("tunings/timeout.yaml");
+const FLAT: &str = include_str!("tunings/flat.yaml");
+
+/// 50 requests a second, evenly spaced, of 50 ms each keep 2.5 workers busy: with 3 none waits, with 2 the queue grows.
+const EVEN: &str = "\
+run: {duration: 10s, warmup: 2s}
+slo: {latency: {p99: 100ms}}
+services:
+  api:
+    instances: 8      # to be safe
+    balancer: round_robin
+    endpoints: {get: [{compute: 50ms}]}
+workloads:
+  users: {target: api.get, arrivals: {deterministic: {rate: 50/s}}}
+";
+const INSTANCES: &str = "vary: {services.api.instances: {from: 1, to: 9, steps: 9}}";
+const FEWEST: &str = "--minimize services.api.instances";
+
+fn project(model: &str, space: &str) -> TempDir {
+    let experiment = format!("model: m.yaml\nreplications: 4\n{space}\n");
+    folder(&[("m.yaml", model), ("e.yaml", &experiment)])
+}
+
+fn tune(model: &str, space: &str, options: &str) -> Value {
+    let args = format!("tune e.yaml --format json --max-replications 8 {options}");
+    serde_json::from_str(&stormglass(project(model, space).path(), &args, 0).0).unwrap()
+}
+
+/// A value of each setting in a list.
+fn each(settings: &Value, path: &str) -> Value {
+    let all = settings.as_array().unwrap().iter();
+    all.map(|it| it["settings"][path].clone()).collect()
+}
+
+#[test]
+fn the_least_load_that_meets_both_objectives_and_its_ties() {
+    let space = "set: {run.duration: 22s}\n\
+        vary: {policies.client.timeout: {from: 5ms, to: 100ms, steps: 20}, policies.client.retry.attempts: [1, 2, 3, 4, 5, 6]}";
+    let found = tune(
+        TIMEOUT,
+        space,
+        "--minimize calls.users->api.get.amplification --settings 40",
+    );
+    let settings = json!({"policies.client.timeout": "40ms", "policies.client.retry.attempts": 4});
+    assert_eq!(
+        (&found["outcome"], &found["settings"]),
+        (&json!("found"), &settings)
+    );
+    assert_eq!(
+        each(&found["ties"], "policies.client.retry.attempts"),
+        json!([5, 6])
+    );
+    assert_eq!(found["tried"].as_array().unwrap().len(), 40);
+}
+
+#[test]
+fn a_lucky_winner_does_not_replace_todays_setting() {
+    let axis = |at| {
+        format!(
+            "services.api.endpoints.get.1.choose.{at}.weight: {{from: 2, to: 1000, scale: log}}"
+        )
+    };
+    let axes = [0, 1, 2, 3].map(axis).join(", ");
+    let space = format!("vary: {{{axes}}}\nsampling: {{sobol: {{samples: 128}}}}");
+    let found = tune(FLAT, &space, "--maximize users.availability --settings 20");
+    assert_eq!(found["outcome"], "keep_today");
+    assert_eq!(found["command"], Value::Null);
+    let end = |key: &str| found["differences"][0][key].as_f64().unwrap();
+    assert!(end("low") < 0.0 && end("high") > 0.0, "{found}");
+}
+
+/// 90 requests a second keep 4.5 workers busy, and 130 keep 6.5.
+#[test]
+fn the_objectives_hold_in_all_scenarios_and_under_all_conditions() {
+    let scenarios =
+        "scenarios: {sale: {set: {run.load: 1.8x}}, other: {set: {services.api.instances: 1}}}";
+    let found = tune(&format!("{EVEN}{scenarios}"), INSTANCES, FEWEST);
+    assert_eq!(found["settings"], json!({"services.api.instances": 5}));
+    assert_eq!(found["cases"], json!(["", "sale"]));
+    assert!(found["warnings"][0].as_str().unwrap().contains("`other`"));
+    let space = "vary: {run.load: [50/s, 130/s], services.api.instances: [3, 6, 7, 8]}";
+    let found = tune(EVEN, space, FEWEST);
+    assert_eq!(found["settings"], json!({"services.api.instances": 7}));
+}
+
+/// With one worker and no queue, n instances behind a random balancer answer n / (n + a) of a erlang. Each service gets half
+/// of the requests, 1 erlang: (3, 3) and (2, 5) answer 75 %, (2, 4) 73.3 %. With one `x`, it takes 62 of `y`.
+#[test]
+fn the_cheapest_setting_has_more_of_the_cheap_service() {
+    let model = "
+run: {duration: 30s, warmup: 1s}
+slo: {availability: 74%}
+services:
+  web: {external: true, workers: 100, endpoints: {get: [{choose: [{weight: 1, steps: [{call: x.get}]}, {weight: 1, steps: [{call: y.get}]}]}]}}
+  x: {price: 10, queue: {capacity: 0}, endpoints: {get: [{compute: 10ms}]}}
+  y: {price: 1, queue: {capacity: 0}, endpoints: {get: [{compute: 10ms}]}}
+workloads: {users: {target: web.get, arrivals: {poisson: {rate: 200/s}}}}
+";
+    let space = "vary: {services.x.instances: &all {from: 1, to: 10, steps: 10}, services.y.instances: *all}";
+    let found = tune(model, space, "--minimize cost --settings 30");
+    assert_eq!(
+        found["settings"],
+        json!({"services.x.instances": 2, "services.y.instances": 5})
+    );
+    assert_eq!(found["best"]["goals"][0]["mean"], 25.0);
+}
+
+/// 8 instances carry 160 requests a second. The range has steps of 4.7 %, from 10^2.2 = 158.5 to 166.
+#[test]
+fn a_sampled_range_is_searched_between_its_steps() {
+    let space = "vary: {run.load: {from: 10/s, to: 1000/s, scale: log}}\nsampling: {latin_hypercube: {samples: 4}}";
+    let found = tune(EVEN, space, "--maximize run.load --settings 24");
+    assert_eq!(found["settings"], json!({"run.load": "158.5/s"}));
+}
+
+/// A timeout of 50 ms cuts the p99 from 100 ms to 10 ms, and loses 40 % of the requests.
+#[test]
+fn latency_is_not_bought_with_failures_or_fallbacks() {
+    let model = "
+run: {duration: 10s}
+policies: {p: [{timeout: 1s}]}
+services: {api: {workers: 99, endpoints: {get: [{compute: {mixture: [{weight: 6, value: 10ms}, {weight: 4, value: 100ms}]}}]}}}
+workloads: {users: {target: api.get, policy: p, arrivals: {deterministic: {rate: 50/s}}}}
+";
+    let space = "vary: {policies.p: {short: [{timeout: 50ms}], hidden: [{fallback: {}}, {timeout: 50ms}], long: [{timeout: 2s}]}}";
+    let found = tune(model, space, "--minimize users.latency.p99");
+    assert_eq!(found["outcome"], "keep_today");
+    assert_eq!(found["best"]["labels"], json!(["long"]));
+    let found = tune(
+        model,
+        space,
+        "--minimize users.latency.p99 --set slo.availability=50%",
+    );
+    assert_eq!(found["best"]["labels"], json!(["short"]));
+    // A fallback for what fails today is a gain.
+    let space =
+        "set: {policies.p.timeout: 50ms}\nvary: {policies.p: [[{fallback: {}}, {timeout: 50ms}]]}";
+    let found = tune(model, space, "--maximize users.availability");
+    assert_eq!(found["outcome"], "found");
+}
+
+#[test]
+fn if_nothing_meets_the_objectives_the_nearest_is_named() {
+    let space = "set: {services.api.instances: 1}\nvary: {services.api.workers: [1, 2]}";
+    let dir = project(EVEN, space);
+    let (page, _) = stormglass(dir.path(), "tune e.yaml --minimize cost", 0);
+    assert!(
+        page.contains("nothing meets the objectives; nearest is workers 2"),
+        "{page}"
+    );
+    assert!(
+        page.contains("misses users p99") && page.contains("(highest)"),
+        "{page}"
+    );
+    let found = tune(EVEN, space, "--minimize cost");
+    assert_eq!(
+        (&found["outcome"], &found["settings"]),
+        (&json!("nothing_meets"), &json!({}))
+    );
+    assert_eq!(
+        found["nearest"]["settings"],
+        json!({"services.api.workers": 2})
+    );
+}
+
+/// 30 ms are both slower and more expensive than 20 ms, and 150 ms miss the objective.
+#[test]
+fn a_front_has_only_settings_that_hold_and_are_not_beaten() {
+    let time = "services.api.endpoints.get.0.compute";
+    let space = format!(
+        "sampling: zip\nvary: {{{time}: [10ms, 20ms, 30ms, 60ms, 150ms], services.api.price: [9, 3, 4, 2, 1]}}"
+    );
+    let goals = "--minimize cost --minimize users.latency.p99";
+    let found = tune(EVEN, &space, goals);
+    assert_eq!(each(&found["front"], time), json!(["60ms", "20ms", "10ms"]));
+    assert_eq!(found["settings"][time], "20ms");
+    let dir = project(EVEN, &space);
+    stormglass(dir.path(), &format!("tune e.yaml {goals} --out out"), 0);
+    assert!(names(&dir.path().join("out")).contains(&"front.svg".to_owned()));
+}
+
+/// 3 instances keep up until a request takes 60 ms, and 2 until it takes 40 ms; at 90 ms it takes 4.5.
+#[test]
+fn the_answer_says_what_it_assumes() {
+    let model = EVEN.replace("50ms}", "{assumed: 50ms, between: [30ms, 90ms]}}");
+    let found = tune(&model, INSTANCES, FEWEST);
+    assert_eq!(found["settings"]["services.api.instances"], 3);
+    assert_eq!(
+        each(&found["depends"], "services.api.instances"),
+        json!([2, 5])
+    );
+    let limit = |at: usize, key: &str| {
+        found["depends"][at][key]
+            .as_str()
+            .unwrap()
+            .trim_end_matches("ms")
+            .parse()
+            .unwrap()
+    };
+    assert!(
+        (40..=44).contains(&limit(0, "below")) && (54..=60).contains(&limit(1, "above")),
+        "{found}"
+    );
+}
+
+#[test]
+fn constraints_and_invalid_models_leave_settings_out() {
+    let space = "vary: {services.api.instances: [0, 3, 4, 5]}\nconstraints: ['services.api.instances != 3']";
+    let found = tune(EVEN, space, FEWEST);
+    assert_eq!(
+        each(&found["tried"], "services.api.instances"),
+        json!([4, 5])
+    );
+    assert!(
+        found["warnings"][0]
+            .as_str()
+            .unwrap()
+            .contains("invalid model (1)")
+    );
+}
+
+#[test]
+fn the_folder_has_a_patch_and_a_report() {
+    let dir = project(EVEN, INSTANCES);
+    let (page, _) = stormglass(dir.path(), &format!("tune e.yaml {FEWEST} --out out"), 0);
+    assert_fits_80_columns(&page);
+    assert!(
+        page.contains("m.yaml --set services.api.instances=3"),
+        "{page}"
+    );
+    assert!(!page.contains("bound"), "{page}");
+    let out = dir.path().join("out");
+    let patch = fs::read_to_string(out.join("model.patch")).unwrap();
+    assert!(
+        patch.contains("+    instances: 3      # to be safe"),
+        "{patch}"
+    );
+    stormglass(dir.path(), "report out", 0);
+    assert!(
+        fs::read_to_string(out.join("report.html"))
+            .unwrap()
+            .contains("Instances 3")
+    );
+}
+
+#[test]
+fn what_cannot_be_tuned_is_refused() {
+    let balancers = "vary: {services.api.balancer: [random, round_robin]}";
+    let never = format!("{INSTANCES}\nconstraints: ['services.api.instances > 9']");
+    for (space, options, part) in [
+        (INSTANCES, "", "--minimize"),
+        (INSTANCES, "--minimize users.latency.p98", "did you mean"),
+        (INSTANCES, "--minimize cost --maximize cost", "twice"),
+        (
+            INSTANCES,
+            "--minimize a --minimize b --maximize c",
+            "one or two",
+        ),
+        (balancers, "--minimize services.api.balancer", "not numbers"),
+        (
+            "vary: {services.api.wrokers: [1, 2]}",
+            "--minimize cost",
+            "`workers`",
+        ),
+        (
+            "vary: {services.api.balancer: [random, round_robbin]}",
+            "--minimize cost",
+            "`round_robin`",
+        ),
+        (&never, "--minimize cost", "constraints"),
+    ] {
+        let (_, error) = stormglass(
+            project(EVEN, space).path(),
+            &format!("tune e.yaml {options}"),
+            2,
+        );
+        assert!(error.contains(part), "{error}");
+    }
+}
