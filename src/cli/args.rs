@@ -31,6 +31,11 @@ impl Values {
     pub(crate) fn project(&self, file: &Path) -> Project {
         Project::open(file).with_sets(self.sets())
     }
+
+    /// The same for an experiment. On standard input, it names its model from the current folder.
+    pub(crate) fn experiment(&self, file: &Path) -> Project {
+        self.project(file).with_reader(STDIN, std::io::stdin)
+    }
 }
 
 fn load(text: &str) -> Result<Set, String> {

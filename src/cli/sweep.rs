@@ -1,7 +1,7 @@
 //! `stormglass sweep`: runs every combination of an experiment, keeps each as soon as it is finished, and writes the
 //! tables.
 
-use crate::args::{Format, STDIN, Threads, Values, input_file};
+use crate::args::{Format, Threads, Values, input_file};
 use crate::exit::Exit;
 use crate::files::{open, save};
 use crate::host::Dask;
@@ -11,7 +11,6 @@ use crate::progress::{rough_duration, with_progress};
 use crate::shard::Shard;
 use crate::{terminal, work};
 use api::{Answer, ErrorKind, PlannedSweep, Progress, Project, Remaining, Render, SweepResult};
-use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use study::OutDir;
@@ -65,7 +64,7 @@ pub(crate) fn sweep(args: SweepArgs) -> Result<Exit, Exit> {
     let shard = args.shard.map(|shard| shard.resolve()).transpose();
     let shard = shard.map_err(Exit::bad_input)?;
     let dask = args.dask.as_deref().map(Dask::at).transpose()?;
-    let project = project(&args);
+    let project = args.values.experiment(&args.file).with_program(program());
     let planned = plan(&args, &project)?;
     let (destination, out) = (planned.destination(), args.out.as_deref());
     if args.dry_run {
@@ -95,15 +94,6 @@ pub(crate) fn sweep(args: SweepArgs) -> Result<Exit, Exit> {
     } else {
         exit
     })
-}
-
-fn project(args: &SweepArgs) -> Project {
-    let project = args.values.project(&args.file).with_program(program());
-    if args.file == Path::new(STDIN) {
-        project.with_reader(STDIN, io::stdin)
-    } else {
-        project
-    }
 }
 
 fn plan(args: &SweepArgs, project: &Project) -> Result<PlannedSweep, Exit> {

@@ -58,6 +58,6 @@ pub(crate) fn tune(args: TuneArgs) -> Result<Exit, Exit> {
     request.seed = args.changes.seed;
     request.max_replications = args.max_replications;
     request.as_assumed = args.assumptions.as_assumed;
-    let project = args.changes.values.project(&args.file);
+    let project = args.changes.values.experiment(&args.file);
     args.output.deliver(&project, request, args.threads.threads)
 }

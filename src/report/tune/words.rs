@@ -294,7 +294,7 @@ pub(crate) fn warnings(record: &Tune) -> Vec<String> {
         )
     });
     let guards = listed(guards, MAX_LISTED, ", ").map(|guards| {
-        format!("settings were left out that are worse than today's in {guards}; to allow that, set your own limits under `slo`")
+        format!("settings that fail or degrade more requests than today's are left out ({guards}); to allow that, set your own limits under `slo`")
     });
     let more = guards.into_iter().chain(low_percentile(record));
     let more = more.chain(missing_patch(advice(record)));

@@ -237,7 +237,7 @@ fn unknown(folder: &Path) -> StudyError {
         path: folder.to_owned(),
         why: why.to_owned(),
         way_out: "`stormglass run FILE` writes a folder and prints its path; `sweep`, `compare`, `capacity`, \
-                  `stability` and `size` do, too"
+                  `stability`, `size` and `tune` do, too"
             .to_owned(),
     }
 }

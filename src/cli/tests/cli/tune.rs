@@ -186,6 +186,25 @@ fn a_front_has_only_settings_that_hold_and_are_not_beaten() {
     assert!(names(&dir.path().join("out")).contains(&"front.svg".to_owned()));
 }
 
+/// It takes 3 workers in all.
+#[test]
+fn a_front_is_found_in_a_large_space() {
+    let space = "vary: {services.api.instances: &all {from: 1, to: 12, steps: 12}, services.api.workers: *all}";
+    let found = tune(
+        EVEN,
+        space,
+        "--minimize cost --minimize services.api.workers",
+    );
+    assert_eq!(
+        each(&found["front"], "services.api.instances"),
+        json!([1, 2, 3])
+    );
+    assert_eq!(
+        each(&found["front"], "services.api.workers"),
+        json!([3, 2, 1])
+    );
+}
+
 /// 3 instances keep up until a request takes 60 ms, and 2 until it takes 40 ms; at 90 ms it takes 4.5.
 #[test]
 fn the_answer_says_what_it_assumes() {
@@ -257,6 +276,7 @@ fn what_cannot_be_tuned_is_refused() {
     for (space, options, part) in [
         (INSTANCES, "", "--minimize"),
         (INSTANCES, "--minimize users.latency.p98", "did you mean"),
+        (INSTANCES, "--minimize run.duration", "does not vary"),
         (INSTANCES, "--minimize cost --maximize cost", "twice"),
         (
             INSTANCES,

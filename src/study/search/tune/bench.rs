@@ -257,6 +257,22 @@ impl<'a> Bench<'a> {
         all
     }
 
+    /// Those of them whose margins are wanted.
+    pub(super) fn select(&self, is_wanted: fn(&Margins) -> bool) -> Vec<Point> {
+        let all = self.ranked().into_iter();
+        all.filter(|point| is_wanted(&self.margins(point)))
+            .collect()
+    }
+
+    /// Those for which no other is as good in all goals, by the first goal. With one goal, that is a single one.
+    pub(super) fn unbeaten(&self, points: &[Point]) -> Vec<Point> {
+        let mut sorted = points.to_vec();
+        sorted.sort_by(|a, b| self.order(a, b));
+        let last_loss = |point: &Point| self.found[point].losses.last();
+        sorted.dedup_by(|next, kept| last_loss(next) >= last_loss(kept));
+        sorted
+    }
+
     /// By the goals, then by the margin, then by the number of values that are not today's.
     pub(super) fn order(&self, a: &Point, b: &Point) -> std::cmp::Ordering {
         let today = &self.problem.today;

@@ -34,7 +34,7 @@ pub(super) fn confirm<'a>(search: &mut Bench<'a>) -> Result<Confirmed<'a>, Study
     let (finalists, today) = (race(search)?, &search.problem.today);
     let (mut bench, mut open) = (search.fresh(), finalists.clone());
     let met = loop {
-        let next = unbeaten(search, &open);
+        let next = search.unbeaten(&open);
         decide(&mut bench, &next)?;
         let is_met = |point: &Point| bench.margins(point).is_met();
         if next.iter().all(is_met) {
@@ -42,8 +42,8 @@ pub(super) fn confirm<'a>(search: &mut Bench<'a>) -> Result<Confirmed<'a>, Study
         }
         open.retain(|point| !next.contains(point) || is_met(point));
     };
-    let holding = select(&bench, Margins::holds);
-    let mut front = unbeaten(&bench, if met.is_empty() { &holding } else { &met });
+    let holding = bench.select(Margins::holds);
+    let mut front = bench.unbeaten(if met.is_empty() { &holding } else { &met });
     let nearest = front
         .first()
         .cloned()
@@ -111,10 +111,10 @@ fn race(bench: &mut Bench<'_>) -> Result<Vec<Point>, StudyError> {
 /// Of the wanted settings: the best that hold, that may hold, and that surely do; or else those that miss least.
 fn finalists(bench: &Bench<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point> {
     let leading = |is_kind: fn(&Margins) -> bool, count: usize| {
-        let (mut rest, mut taken) = (select(bench, is_kind), Vec::new());
+        let (mut rest, mut taken) = (bench.select(is_kind), Vec::new());
         rest.retain(&is_wanted);
         while taken.len() < count && !rest.is_empty() {
-            taken.extend(unbeaten(bench, &rest));
+            taken.extend(bench.unbeaten(&rest));
             rest.retain(|point| !taken.contains(point));
         }
         taken
@@ -131,21 +131,6 @@ fn finalists(bench: &Bench<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point
     all.sort_by(|a, b| bench.order(a, b).then(a.cmp(b)));
     all.dedup();
     all
-}
-
-fn select(bench: &Bench<'_>, is_wanted: fn(&Margins) -> bool) -> Vec<Point> {
-    let all = bench.ranked().into_iter();
-    all.filter(|point| is_wanted(&bench.margins(point)))
-        .collect()
-}
-
-/// Those for which no other is as good in all goals, by the first goal. With one goal, that is a single one.
-fn unbeaten(bench: &Bench<'_>, points: &[Point]) -> Vec<Point> {
-    let mut sorted = points.to_vec();
-    sorted.sort_by(|a, b| bench.order(a, b));
-    let last_loss = |point: &Point| bench.found[point].losses.last();
-    sorted.dedup_by(|next, kept| last_loss(next) >= last_loss(kept));
-    sorted
 }
 
 /// The setting of a front that is nearest to the best of all goals, each as a share of its range there.

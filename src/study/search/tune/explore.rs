@@ -4,7 +4,8 @@
 //! "Bayesian optimization with inequality constraints", ICML 2014). Goals count by their ranks, so that no scale matters.
 
 use super::bench::Bench;
-use super::guess::Guesser;
+use super::guess::{Guess, Guesser};
+use super::judge::Margins;
 use super::problem::MAX_DRAWS;
 use super::space::{Point, Space};
 use crate::StudyError;
@@ -22,8 +23,6 @@ const CHANGES: usize = 200;
 const LEADERS: usize = 8;
 /// Only so many settings, the best, are guessed from: the work grows with the square of their number.
 const MAX_KNOWN: usize = 80;
-/// Two goals are weighted anew for each guess: by the multiples of the golden ratio, which are spread evenly.
-const GOLDEN: f64 = 0.618_033_988_749_895;
 
 /// Tries as many settings as the plan says, or all that it finds.
 pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
@@ -39,11 +38,10 @@ pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
         .size()
         .is_some_and(|size| size <= budget as u64);
     let mut random = Xoshiro256PlusPlus::seed_from_u64(problem.seed);
-    for round in 0u32.. {
+    loop {
         let tried = bench.ranked().len();
-        let weight = (f64::from(round) * GOLDEN).fract();
         let is_guessed = !is_small && tried >= first as usize;
-        let promising = is_guessed.then(|| promising(bench, weight, &mut random));
+        let promising = is_guessed.then(|| promising(bench, &mut random));
         let mut candidates = promising.into_iter().flatten().chain(&mut spread);
         let size = MIN_BATCH.max(budget / MAX_GUESSES).min(budget - tried);
         let mut batch = Vec::new();
@@ -59,72 +57,69 @@ pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
             }
         }
         if batch.is_empty() {
-            break;
+            return Ok(());
         }
         bench.measure(&batch, FIRST)?;
     }
-    Ok(())
 }
 
 /// Settings near the leading ones that were not tried, the most promising first.
-fn promising(bench: &Bench<'_>, weight: f64, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
-    let space = &bench.problem.space;
-    let points = bench.ranked();
+fn promising(bench: &Bench<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
+    let (space, mut known) = (&bench.problem.space, bench.ranked());
     let sorted = Vec::from_iter((0..bench.problem.goals.len()).map(|goal| {
-        let mut losses = Vec::from_iter(points.iter().map(|it| bench.found[it].losses[goal]));
+        let mut losses = Vec::from_iter(known.iter().map(|it| bench.found[it].losses[goal]));
         losses.sort_by(f64::total_cmp);
         losses
     }));
-    let rank = |point: &Point, goal: usize| {
-        let own = bench.found[point].losses[goal];
-        sorted[goal].partition_point(|other| *other < own) as f64
+    let ranks = |point: &Point| {
+        let all = sorted.iter().zip(&bench.found[point].losses);
+        Vec::from_iter(all.map(|(all, own)| all.partition_point(|other| other < own) as f64))
     };
-    // The larger of two weighted ranks finds every part of a front (Knowles, "ParEGO", 2006).
-    let score = |point: &Point| {
-        if sorted.len() == 1 {
-            return rank(point, 0);
-        }
-        let (a, b) = (weight * rank(point, 0), (1.0 - weight) * rank(point, 1));
-        a.max(b) + 0.05 * (a + b)
-    };
-    let mut known = Vec::from_iter(points.iter().map(|it| (it, bench.margins(it), score(it))));
-    known.sort_by(|a, b| {
-        a.1.shortfall
-            .total_cmp(&b.1.shortfall)
-            .then(a.2.total_cmp(&b.2))
-    });
+    let front = bench.unbeaten(&bench.select(Margins::holds));
+    let (to_beat, worst) = (Vec::from_iter(front.iter().map(ranks)), known.len() as f64);
+    known.sort_by_key(|point| !front.contains(point));
     known.truncate(MAX_KNOWN);
 
-    let is_any_met = known[0].1.holds();
+    let guesser = Guesser::new(known.len(), |a, b| space.covariance(&known[a], &known[b]));
+    let figure = |of: &dyn Fn(&Point) -> f64| guesser.figure(&Vec::from_iter(known.iter().map(of)));
+    let of_goals = Vec::from_iter((0..sorted.len()).map(|goal| figure(&|it| ranks(it)[goal])));
     // The logarithm of the share that is used of what the closest objective allows. Once a setting meets the objectives,
     // it only matters where that is near 1.
-    let most = if is_any_met { 4.0 } else { f64::INFINITY };
-    let used = Vec::from_iter(
-        known
-            .iter()
-            .map(|it| libm::log((1.0 - it.1.least).clamp(0.25, most))),
-    );
-    let scores = Vec::from_iter(known.iter().map(|it| it.2));
-    let guesser = Guesser::new(known.len(), |a, b| space.covariance(known[a].0, known[b].0));
-    let (of_used, of_score) = (guesser.figure(&used), guesser.figure(&scores));
+    let most = if front.is_empty() { f64::INFINITY } else { 4.0 };
+    let used = |point: &Point| libm::log((1.0 - bench.margins(point).least).clamp(0.25, most));
+    let (of_used, nearest) = (figure(&used), used(&known[0]));
     let promise = |point: &Point| {
-        let untried = guesser.untried(known.iter().map(|it| space.covariance(it.0, point)));
-        if is_any_met {
-            of_score.at(&untried).gain(scores[0]) * of_used.at(&untried).below(0.0)
-        } else {
-            of_used.at(&untried).gain(used[0])
+        let untried = guesser.untried(known.iter().map(|it| space.covariance(it, point)));
+        if front.is_empty() {
+            return of_used.at(&untried).gain(nearest);
         }
+        let goals = Vec::from_iter(of_goals.iter().map(|it| it.at(&untried)));
+        improvement(&goals, &to_beat, worst) * of_used.at(&untried).below(0.0)
     };
 
     let mut draw = |count: usize| (random.next_u64() % count as u64) as usize;
     let near = BTreeSet::from_iter((0..CHANGES).map(|_| {
-        let among = 1 + draw(LEADERS.min(known.len()));
-        changed(space, known[draw(among)].0, &mut draw)
+        let among = front.len().max(1 + draw(LEADERS)).min(known.len());
+        changed(space, &known[draw(among)], &mut draw)
     }));
     let new = near.into_iter().filter(|it| !bench.found.contains_key(it));
     let mut new = Vec::from_iter(new.map(|point| (promise(&point), point)));
     new.sort_by(|a, b| b.0.total_cmp(&a.0));
     new.into_iter().map(|(_, point)| point).collect()
+}
+
+/// The expected improvement. With two goals, it is the area that is added to what the front beats, step by step.
+fn improvement(goals: &[Guess], front: &[Vec<f64>], worst: f64) -> f64 {
+    let [across, up] = goals else {
+        return goals[0].gain(front[0][0]);
+    };
+    let (mut area, mut width, mut height) = (0.0, 0.0, worst);
+    for step in front.iter().chain([&vec![worst; 2]]) {
+        let next = across.gain(step[0]);
+        area += (next - width) * up.gain(height);
+        (width, height) = (next, step[1]);
+    }
+    area
 }
 
 /// A point with up to three other values. Small steps are more likely than large ones.

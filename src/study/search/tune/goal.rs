@@ -38,6 +38,7 @@ impl Goal {
         name: &str,
         maximize: bool,
         space: &Space<'_>,
+        loaded: &Loaded,
         metrics: &[Metric],
     ) -> Result<Self, StudyError> {
         let choice = space.choices.iter().find(|it| it.axis.path == name);
@@ -53,6 +54,11 @@ impl Goal {
             (Some(_), _) => (name, Unit::Count),
             (None, Some(at)) => (&*metrics[at].name, metrics[at].unit),
             (None, None) if name == COST => (name, Unit::Count),
+            (None, None) if loaded.sources.value(name).is_some() => {
+                return Err(refused(format!(
+                    "`{name}` cannot be a goal: the experiment does not vary it; add it to `vary`"
+                )));
+            }
             (None, None) => {
                 let paths = space.choices.iter().map(|it| &*it.axis.path);
                 let known = paths

@@ -81,7 +81,7 @@ impl<'a> Problem<'a> {
         let more = Vec::from_iter(more.filter(|one| metrics.iter().all(|it| it.name != one.name)));
         metrics.extend(more);
         for (name, maximize) in &plan.goals {
-            let goal = Goal::named(name, *maximize, &problem.space, &metrics)?;
+            let goal = Goal::named(name, *maximize, &problem.space, loaded, &metrics)?;
             if problem.goals.iter().any(|other| other.name == goal.name) {
                 return Err(refused(format!("`{name}` is a goal twice")));
             }
