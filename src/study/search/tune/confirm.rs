@@ -16,6 +16,8 @@ const FINALISTS: usize = 6;
 const DOUBTFUL: usize = 3;
 /// Finalists that turn out worse are replaced so often.
 const ROUNDS: usize = 4;
+/// With a smaller margin, the first replications are not trusted: they may all lack a rare slow spell.
+const NARROW: f64 = 0.1;
 
 /// What fresh replications have shown.
 pub(super) struct Confirmed<'a> {
@@ -33,24 +35,25 @@ pub(super) struct Confirmed<'a> {
 pub(super) fn confirm<'a>(search: &mut Bench<'a>) -> Result<Confirmed<'a>, StudyError> {
     let (finalists, today) = (race(search)?, &search.problem.today);
     let (mut bench, mut open) = (search.fresh(), finalists.clone());
-    let met = loop {
+    let (best, front) = loop {
         let next = search.unbeaten(&open);
         decide(&mut bench, &next)?;
-        let is_met = |point: &Point| bench.margins(point).is_met();
-        if next.iter().all(is_met) {
-            break next;
+        if next.is_empty() {
+            let (best, front) = choose(&bench, &bench.select(Margins::holds));
+            compare(&mut bench, &best, today)?;
+            break (best, front);
         }
-        open.retain(|point| !next.contains(point) || is_met(point));
+        if next.iter().all(|point| bench.margins(point).is_met()) {
+            let (best, front) = choose(&bench, &next);
+            // With the replications that this adds, it may no longer be sure.
+            compare(&mut bench, &best, today)?;
+            if bench.margins(&best).is_met() {
+                break (best, front);
+            }
+        }
+        open.retain(|point| !next.contains(point) || bench.margins(point).is_met());
     };
     let holding = bench.select(Margins::holds);
-    let mut front = bench.unbeaten(if met.is_empty() { &holding } else { &met });
-    let nearest = front
-        .first()
-        .cloned()
-        .unwrap_or_else(|| bench.ranked().swap_remove(0));
-    front.retain(|point| bench.found[point].tested.holds);
-    let best = compromise(&bench, &front).unwrap_or(nearest);
-    compare(&mut bench, &best, today)?;
 
     let is_tie = |bench: &Bench<'_>, point: &Point| {
         let is_close = bench
@@ -133,6 +136,15 @@ fn finalists(bench: &Bench<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point
     all
 }
 
+/// The best of these settings, or else the nearest of all; and their front.
+fn choose(bench: &Bench<'_>, among: &[Point]) -> (Point, Vec<Point>) {
+    let mut front = bench.unbeaten(among);
+    let nearest = front.first().cloned();
+    let nearest = nearest.unwrap_or_else(|| bench.ranked().swap_remove(0));
+    front.retain(|point| bench.found[point].tested.holds);
+    (compromise(bench, &front).unwrap_or(nearest), front)
+}
+
 /// The setting of a front that is nearest to the best of all goals, each as a share of its range there.
 fn compromise(bench: &Bench<'_>, front: &[Point]) -> Option<Point> {
     let losses = |point: &Point| &bench.found[point].losses;
@@ -153,8 +165,12 @@ fn compromise(bench: &Bench<'_>, front: &[Point]) -> Option<Point> {
 /// Whether more replications may still show that a setting meets the objectives, or that it does not.
 fn is_open(bench: &Bench<'_>, point: &Point) -> bool {
     let (margins, count) = (bench.margins(point), bench.found[point].tested.replications);
-    margins.verdict == Verdict::Unclear
-        && (margins.holds() || count < 2 * bench.problem.replications)
+    let first = bench.problem.replications;
+    match margins.verdict {
+        Verdict::Met => margins.least < NARROW && count < 4 * first,
+        Verdict::Unclear => margins.holds() || count < 2 * first,
+        Verdict::Missed => false,
+    }
 }
 
 /// Doubles the replications of these settings until none is open.
@@ -194,7 +210,7 @@ fn compare(bench: &mut Bench<'_>, best: &Point, today: &Point) -> Result<(), Stu
             Ok(widths.collect())
         },
     )?;
-    Ok(())
+    decide(bench, &both)
 }
 
 /// Rises with how sure it is that a setting meets all objectives, then those that count.
