@@ -52,7 +52,7 @@ const TRACES = JSON.stringify(Array.from({ length: 200 }, (_, n) => {
 const browser = await launch();
 after(() => browser.close());
 
-const press = (page, name) => page.getByRole("button", { name }).first().click();
+const press = (page, name) => page.getByRole("button", { name, exact: true }).first().click();
 const sees = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
 const field = (page, label) => page.locator("#fields .row", { hasText: label }).first().locator("input, select");
 
@@ -92,28 +92,30 @@ for (const transport of TRANSPORTS) {
 
   scenario("a new user cures `metastable`, and sends the result on", {}, async (page, { folder, context }) => {
     await press(page, /metastable/);
-    await sees(page, "#verdict .bad", "missed");
-    await page.press("#scrubber", "End");
+    await sees(page, "#burst", "not recovered");
     await sees(page, "#moment", "100 % fail");
     await sees(page, "#diagram .node", /db.*waiting/s);
     await clickArrow(page, "call from users to db");
     await change(page, () => press(page, /lower attempts/i));
+    await sees(page, "#burst", /: recovered/);
+    await page.press("#scrubber", "End");
     await sees(page, "#moment", "none fail");
     await sees(page, "#judgement", /gains .* of availability/);
     assert.match(await page.inputValue("#text"), /attempts: 1/);
-    assert.match(await share(page, "Download a report"), /attempts: 1/);
+    assert.match(await share(page, /a report/), /attempts: 1/);
     if (!TRANSPORTS.includes("wasm")) return;
     const sent = join(folder, "sent.html");
-    writeFileSync(sent, await share(page, "Download a live page"));
+    writeFileSync(sent, await share(page, /a live page/));
     await page.close();
     const colleague = await context.newPage();
     await colleague.goto(pathToFileURL(sent).href);
+    await sees(colleague, "#changes", "attempts 2 → 1");
     await sees(colleague, "#judgement", /gains .* of availability/);
   });
 
   inShop("the figures are those of the command", async (page, { folder }) => {
     await sees(page, "#ran", "16 replications");
-    const { fingerprint } = JSON.parse(stormglass(folder, "run", "model.yaml", "--replications", "16", "--as-assumed", "--json"));
+    const { fingerprint } = JSON.parse(stormglass(folder, "run", "model.yaml", "--replications", "16", "--as-assumed", "--format", "json"));
     assert.equal(await page.getAttribute("#result", "data-fingerprint"), fingerprint);
     assert.match(await page.textContent("#figures"), /±/);
     await sees(page, "#why", "back slow");
@@ -145,7 +147,7 @@ for (const transport of TRANSPORTS) {
     await change(page, () => page.fill("#text", SHOP.replace("workers: 1", "workers: 7")));
     assert.equal(await field(page, "workers").inputValue(), "7");
     await change(page, () => press(page, /^Crash/));
-    await sees(page, "#strip .bands", "crash");
+    await sees(page, "#strip .bands span", "crash");
     await clickArrow(page, "call from front to back");
     await change(page, () => enter(page, "timeout", "2s"));
     assert.match(await page.inputValue("#text"), /timeout: 2s {3}# too short\?/);
@@ -193,12 +195,16 @@ for (const transport of TRANSPORTS) {
     await press(page, "Cancel");
     await sees(page, "#capacity", "Cancelled");
     await change(page, () => page.fill("#text", SHOP.replace(/\{assumed.*\}/, "64")));
-    for (const name of ["Capacity", "Weakest", "Size"]) {
+    for (const name of ["Capacity", "Size"]) {
       await press(page, name);
       await page.locator(`#${name.toLowerCase()} .verdict`).first().waitFor();
     }
     await change(page, () => press(page, "Apply to the model"));
     assert.match(await page.inputValue("#text"), /instances: [12] {3}# one for each zone/);
+    await press(page, "Weakest");
+    await change(page, () => press(page, /^Watch/));
+    await sees(page, "#verdict", "missed");
+    assert.doesNotMatch(await page.inputValue("#text"), /at: 20s/);
   });
 
   scenario("dropped traces and manifests become a model, and other files a message", {}, async page => {
@@ -247,7 +253,7 @@ for (const transport of TRANSPORTS) {
     inShop("a link carries the model, and a broken one gets a message", async (page, { context }) => {
       await change(page, () => page.press("#load", "ArrowRight"));
       await press(page, "Share");
-      await press(page, "Copy a link");
+      await press(page, /a link/);
       await page.waitForURL(/#./);
       const colleague = await context.newPage();
       await colleague.goto(page.url());

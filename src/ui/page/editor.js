@@ -94,6 +94,11 @@ function showText(gesture) {
   else lightLines(first + 1, Math.max(first, last) + 1);
 }
 
+/** @param {boolean} isEnlarged whether the text takes the room of the controls, and more */
+function setEnlarged(isEnlarged) {
+  one("#widen").ariaPressed = String(one("#workspace").classList.toggle("writing", isEnlarged));
+}
+
 export function enableEditor() {
   let isNew = false;
   // A model opens below its first comment, once the controls have taken their room.
@@ -108,7 +113,11 @@ export function enableEditor() {
     textArea.scrollTo(0, 0);
   });
   changed.listen(showText);
-  selected.listen(({ part, isByUser }) => isByUser && part?.line && lightLines(part.line, part.line));
+  selected.listen(({ part, isByUser }) => {
+    if (!isByUser) return;
+    setEnlarged(false);
+    if (part?.line) lightLines(part.line, part.line);
+  });
   textArea.addEventListener("input", () => {
     // A text area has only line feeds.
     const text = model.saved.includes("\r\n") ? textArea.value.replaceAll("\n", "\r\n") : textArea.value;
@@ -123,5 +132,5 @@ export function enableEditor() {
   textArea.addEventListener("blur", endGesture);
   textArea.addEventListener("scroll", paintLines);
   new ResizeObserver(paintLines).observe(textArea);
-  one("#widen").onclick = () => one("#widen").ariaPressed = String(one("#workspace").classList.toggle("writing"));
+  one("#widen").onclick = () => setEnlarged(one("#widen").ariaPressed !== "true");
 }

@@ -53,6 +53,7 @@ interface Advised {
   settings?: Record<string, string | number>;
   /** What was tried where no number is enough. */
   remedy?: Advised | null;
+  weaknesses?: { scenario: { name: string; yaml: string } | null }[];
 }
 
 interface Change {

@@ -10,6 +10,7 @@ import { scrubbed } from "./timeline.js";
 
 /** The weakest come first. The others are folded, so that the charts are on the first screen. */
 const SHOWN_OBJECTIVES = 3;
+const ADVISED_PATHS = "dd > div > code:first-child";
 
 /** @type {import("../../report/html/assets/charts.js").Plot[]} */
 let shownPlots = [];
@@ -24,11 +25,12 @@ function showView({ view, setting }) {
   foldObjectives(one(".verdict", verdict));
   one("#verdict").replaceChildren(...all(":scope > .verdict", verdict).slice(0, 1));
   one("#figures").replaceChildren(...verdict.children);
+  foldNotes(one("#figures"));
   one("#charts").replaceChildren(...all("figure", parsed(view.charts)));
   one("#why").replaceChildren(...view.why ? parsed(view.why).children : [make("p", { className: "soft" }, "No request failed.")]);
   enableTables(one("#why"));
-  for (const code of all("#why dd > div > code:first-child")) code.replaceChildren(controlLink(code.textContent) ?? code.textContent);
-  one("#verdict").firstElementChild?.append(...lastBurst(one("#why")));
+  for (const code of all(ADVISED_PATHS, one("#why"))) code.replaceChildren(controlLink(code.textContent) ?? code.textContent);
+  one("#burst").replaceChildren(...largestBurst(one("#why")));
   all("#charts figcaption small").forEach(about => { about.title = about.textContent; });
   shownPlots = enableCharts(one("#charts"), view.plots);
   // More replications, or another setting, leave the reader where they were.
@@ -50,18 +52,28 @@ function foldObjectives(verdict) {
   if (rest.length) verdict.append(make("details", {}, make("summary", {}, `${rest.length} more`), make("ul", {}, ...rest)));
 }
 
+/** @param {HTMLElement} figures */
+function foldNotes(figures) {
+  const notes = all(".note:not(.bad)", figures);
+  if (notes.length > 1) figures.append(make("details", {}, make("summary", { className: "warn" }, `${notes.length} notes on this run`), ...notes));
+}
+
 /**
- * For the verdict: how the last burst of failures ended, and what its explanation advises to change.
+ * How the largest burst of failures ended, and what its explanation advises to change.
  * @param {HTMLElement} why
  */
-function lastBurst(why) {
-  const end = all("dt", why).findLast(term => term.textContent === "end")?.nextElementSibling;
-  if (!end?.parentElement) return [];
-  const times = end.parentElement.previousElementSibling?.textContent.split(": ")[0];
-  const advice = all("dd > div > code:first-child", end.parentElement).flatMap(code => controlLink(code.textContent) ?? []);
+function largestBurst(why) {
+  const bursts = all("h3 + dl", why).flatMap(list => {
+    const [, times, failed] = list.previousElementSibling?.textContent.match(/^(.+?): ([\d,]+)/) ?? [];
+    const end = all("dt", list).find(term => term.textContent === "end")?.nextElementSibling?.textContent;
+    return times && end ? [{ list, times, end, failed: Number(failed.replaceAll(",", "")) }] : [];
+  });
+  const [burst] = bursts.sort((a, b) => b.failed - a.failed);
+  if (!burst) return [];
+  const advice = all(ADVISED_PATHS, burst.list).flatMap(code => controlLink(code.textContent) ?? []);
   return [
-    make("p", {}, `Failures at ${times}: `, make("b", {}, end.textContent)),
-    ...advice.length ? [make("p", { className: "chips" }, make("span", {}, "Try to change"), ...advice.slice(0, 2))] : [],
+    make("span", {}, `Failures at ${burst.times}: `, make("b", {}, burst.end)),
+    ...advice.length ? [make("span", { className: "chips" }, make("span", {}, "Try to change"), ...advice.slice(0, 2))] : [],
   ];
 }
 
@@ -93,7 +105,7 @@ function setStale(isStale) {
 }
 
 function clearResults() {
-  all("#verdict, #figures, #charts, #why, #ran, #trouble").forEach(part => part.replaceChildren());
+  all("#verdict, #burst, #figures, #charts, #why, #ran, #trouble").forEach(part => part.replaceChildren());
   delete one("#result").dataset.fingerprint;
   shownPlots = [];
   shownSetting = undefined;

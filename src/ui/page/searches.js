@@ -9,6 +9,9 @@ import { fileStem } from "./share.js";
 
 /** @typedef {"capacity" | "size" | "weakest" | "stability"} SearchName */
 
+/** The worst ones get a button. */
+const MAX_WEAKNESSES = 3;
+
 /** @type {Map<SearchName, {text: string, stop: AbortController}>} What each search was asked about. */
 const askedSearches = new Map();
 
@@ -58,20 +61,32 @@ async function search(name) {
 const startSearch = name => unlessCancelled(search(name));
 
 /**
+ * Buttons that write what a search has found into the model: its advice, or the faults of a weakness.
+ * @param {SearchName} name
+ * @param {Advised} result
+ */
+function offersOf(name, result) {
+  /** @type {(label: string, inWords: string, values: [string, unknown][]) => HTMLElement} */
+  const offer = (label, inWords, values) => button(label, async () => {
+    const failure = await editModel(values.map(([id, value]) => ({ id, value: String(value) })), inWords);
+    if (failure) notifyOf("This cannot be written into the text.", failure);
+  });
+  const { patch, settings } = result.remedy ?? result;
+  if (patch && settings) return [offer("Apply to the model", `as ${name} advises`, Object.entries(settings))];
+  return (result.weaknesses ?? []).flatMap(({ scenario }) => scenario ?? []).slice(0, MAX_WEAKNESSES).map(({ name, yaml }) =>
+    // A scenario has a line for each path that it sets, and then one for its faults.
+    offer(`Watch ${name}`, name, [...yaml.matchAll(/^ *([\w.]+): (.+)$/gm)].map(([, path, value]) => [path, value])));
+}
+
+/**
  * @param {SearchName} name
  * @param {Advised} result
  * @param {string} report
  */
 function showReport(name, result, report) {
-  const { patch, settings = {} } = result.remedy ?? result;
   const page = parsed(report), output = one(`#${name} .output`), data = JSON.parse(one("#data", page).textContent);
-  const choices = make("p", { className: "buttons" }, button("Download this report", () => download(`${fileStem()}-${name}.html`, report)));
-  const changes = Object.entries(settings).map(([id, value]) => ({ id, value: String(value) }));
-  const apply = async () => {
-    const failure = await editModel(changes, `as ${name} advises`);
-    if (failure) notifyOf("The advice cannot be written into the text.", failure);
-  };
-  if (patch && changes.length) choices.prepend(button("Apply to the model", apply, { className: "primary" }));
+  const keep = button("Download this report", () => download(`${fileStem()}-${name}.html`, report));
+  const choices = make("p", { className: "buttons" }, ...offersOf(name, result), keep);
   const sections = all("main > section", page);
   sections.forEach(section => section.removeAttribute("id"));
   output.replaceChildren(...all("header.top > :not(h1)", page), choices, ...sections);
