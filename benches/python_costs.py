@@ -1,6 +1,7 @@
-"""Measures the figures of docs/python.md and docs/scale.md: python benches/python_costs.py [CELLS]
+"""Measures the figures of docs/python.md and docs/scale.md: python benches/python_costs.py
 
-Needs the installed package with Dask, and two idle cores. It takes about two minutes.
+Needs the installed package with Dask, and two idle cores. It takes about three minutes. Arguments
+replace the simulated times of the sweeps' cells, which are `1s 3m`.
 """
 
 import statistics
@@ -72,12 +73,14 @@ def policy() -> None:
     )
 
 
-def dask(cells: int) -> None:
-    model = Model.load(CHECKOUT).with_({"run.duration": "3m"})
+def dask(cells: int, duration: str) -> None:
+    model = Model.load(CHECKOUT).with_({"run.duration": duration, "run.warmup": "0s"})
     metrics = ["shoppers.availability", "shoppers.latency.p99"]
     experiment = Experiment(model, {"run.seed": range(cells)}, replications=1, metrics=metrics)
     alone = cost(lambda: stormglass.sweep(experiment, threads=1))
-    print(f"{cells} cells on one thread, in memory: {alone[0]:.1f} s ({alone[1]:.1f} s)")
+    print(
+        f"{cells} cells of {duration} on one thread, in memory: {alone[0]:.1f} s ({alone[1]:.1f} s)"
+    )
     one, two = (on_workers(count, experiment, cells, alone) for count in (1, 2))
     print(f"two workers are {one / two:.2f} times as fast as one")
 
@@ -111,4 +114,6 @@ if __name__ == "__main__":
     first_result()
     call()
     policy()
-    dask(int(sys.argv[1]) if sys.argv[1:] else 1000)
+    # Tiny cells show the cost of each, and those of a real study the speed-up.
+    for duration in sys.argv[1:] or ["1s", "3m"]:
+        dask(1000, duration)

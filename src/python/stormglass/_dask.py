@@ -5,6 +5,7 @@ Only the client writes files. Dask repeats the batches of a worker that dies.
 
 from __future__ import annotations
 
+import logging
 import pickle
 import queue
 import random
@@ -24,10 +25,12 @@ try:
 except ModuleNotFoundError as error:
     raise ModuleNotFoundError("Dask is not installed: pip install distributed") from error
 
-#: A batch is meant to take this long, which is the most that a worker loses when it dies.
+#: A batch is meant to take this long. A worker that dies loses the work on its current one.
 _BATCH_S = 1.0
 #: On large clusters batches take longer, so that the scheduler gets no more in a second.
-_MAX_BATCHES_PER_S = 100
+_MAX_BATCHES_PER_S = 50
+#: The last batches are shorter, but still long beside the cost of a task.
+_MIN_BATCH_S = 0.1
 #: Limits the size of a reply.
 _MAX_CELLS = 500
 #: Batches that are submitted for each thread: one runs, and the next is there in time.
@@ -81,7 +84,12 @@ def spread_at(address: str, batches: _native.Batches) -> Generator[int, None, No
     """`spread` for the command."""
     if not batches:
         return
+    # Errors become one line of the command.
+    logging.getLogger("distributed").setLevel(logging.CRITICAL)
+    logging.getLogger("distributed.client").setLevel(logging.CRITICAL)
     try:
+        # A client with a malformed address would take a minute to close.
+        distributed.comm.resolve_address(address)
         client = distributed.Client(address, set_as_default=False)
     except (OSError, ValueError) as error:
         raise ClusterError(f"cannot reach a Dask scheduler at `{address}`: {error}") from error
@@ -112,9 +120,10 @@ class _Plan:
     def take(self) -> list[int]:
         """Single cells until their cost is known, and few at the end, so that all end together."""
         wanted_s = max(_BATCH_S, self._threads / _MAX_BATCHES_PER_S)
-        by_cost = wanted_s * self.finished / self.seconds if self.seconds else 1
-        by_rest = len(self.left) / (2 * self.window())
-        size = max(1, int(min(by_cost, by_rest, 2 * self.finished, _MAX_CELLS)))
+        per_s = self.finished / self.seconds if self.seconds else 0
+        by_rest = max(len(self.left) / (2 * self.window()), _MIN_BATCH_S * per_s)
+        most = min(4 * self.finished, _MAX_CELLS, len(self.left))
+        size = max(1, int(min(wanted_s * per_s, by_rest, most)))
         return [self.left.pop() for _ in range(size)]
 
     def finish(self, cells: int, seconds: float) -> None:

@@ -195,3 +195,13 @@ fn shards_of_two_studies_are_not_merged() {
     assert!(printed.contains("the experiment file differs"), "{printed}");
     assert!(!dir.path().join("all").exists());
 }
+
+/// The Python package tests the command that has Dask.
+#[test]
+fn without_python_dask_is_refused_before_anything_is_written() {
+    let dir = place();
+    let sweep = ["sweep", "e.yaml", "--dask", "tcp://127.0.0.1:8786"];
+    let printed = stormglass(dir.path(), &sweep, &[], &[2]);
+    assert!(printed.contains("python3 -m stormglass"), "{printed}");
+    assert!(!dir.path().join("output").exists());
+}
