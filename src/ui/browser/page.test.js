@@ -100,7 +100,7 @@ for (const transport of TRANSPORTS) {
     await sees(page, "#burst", /: recovered/);
     await page.press("#scrubber", "End");
     await sees(page, "#moment", "none fail");
-    await sees(page, "#judgement", /gains .* of availability/);
+    await sees(page, "#difference.good", /gains .* of availability/);
     assert.match(await page.inputValue("#text"), /attempts: 1/);
     assert.match(await share(page, /a report/), /attempts: 1/);
     if (!TRANSPORTS.includes("wasm")) return;

@@ -33,12 +33,13 @@ function showComparison(comparison) {
     return;
   }
   const head = one("header.top", parsed(comparison.report)), verdict = one(".verdict", head), lines = all("li", verdict);
-  // The report's headline begins with the names of the settings.
-  const headline = one("strong", verdict).textContent.replace(/^.*?: (.)/, (_, letter) => letter.toUpperCase());
+  // The report's headline begins with the names of the settings, and may end with the objectives, which the verdict has.
+  const words = one("strong", verdict).textContent.replace(/^.*?: |(, but|;) it misses.*/g, "");
+  const tone = { better: "good", worse: "bad" }[words] ?? "";
   const folded = make("details", { open: Boolean(document.querySelector("#judgement details[open]")) },
     make("summary", {}, `${comparison.replications} pairs of runs on the same random numbers`),
     make("ul", {}, ...lines.slice(SHOWN_DIFFERENCES)));
-  showJudgement(verdict.className, headline, make("ul", {}, ...lines.slice(0, SHOWN_DIFFERENCES)), folded, ...all(".note", head));
+  showJudgement(`verdict ${tone}`, words[0].toUpperCase() + words.slice(1), make("ul", {}, ...lines.slice(0, SHOWN_DIFFERENCES)), folded, ...all(".note", head));
 }
 
 export function enableDifference() {
