@@ -34,6 +34,8 @@ pub enum RootCause {
     Cold,
     /// The instance restarted, as it had failed its liveness probe.
     Unhealthy,
+    /// The instance restarted, as it had run out of memory.
+    Memory,
 }
 
 /// One cause. Those above the line lead to another link; those below it end a chain.
@@ -132,6 +134,11 @@ pub enum Link {
         /// The service that has the key.
         service: u32,
     },
+    /// An instance was down, as it had run out of memory. Next: what the oldest of its requests was waiting for.
+    OutOfMemory {
+        /// The service.
+        service: u32,
+    },
     // ---- the last links
     /// Work was in progress.
     Computing {
@@ -201,6 +208,20 @@ pub enum Link {
         /// What took a replica away.
         why: RootCause,
     },
+    /// A write reached an instance that is not the primary.
+    ReadOnly {
+        /// The service with a standby.
+        service: u32,
+        /// What made it lose that role.
+        why: RootCause,
+    },
+    /// A request waited for an instance of a service that scales to zero.
+    AwaitingInstance {
+        /// The service.
+        service: u32,
+        /// What took its instances down, if it was not the autoscaler.
+        why: RootCause,
+    },
     /// An entry was being replicated.
     Replicating {
         /// The replicated service.
@@ -248,6 +269,8 @@ impl Link {
             | Self::Lost { why, .. }
             | Self::Travelling { why, .. }
             | Self::Leaderless { why, .. }
+            | Self::ReadOnly { why, .. }
+            | Self::AwaitingInstance { why, .. }
             | Self::Replicating { why, .. }
             | Self::Transaction { why, .. }
             | Self::Publishing { why, .. } => why,
@@ -344,6 +367,7 @@ fn hash(link: Link, rest: ChainId) -> u64 {
         RootCause::Quota => u64::from(u32::MAX),
         RootCause::Cold => u64::MAX,
         RootCause::Unhealthy => u64::MAX - 1,
+        RootCause::Memory => u64::MAX - 2,
     };
     let of = |service: u32| u64::from(service);
     let (kind, id, more) = match link {
@@ -377,6 +401,9 @@ fn hash(link: Link, rest: ChainId) -> u64 {
         Link::Connection { pool, refused } => (27, of(pool), u64::from(refused)),
         Link::Ejected { edge, .. } => (28, edge as u64, 0),
         Link::Locked { service } => (29, of(service), 0),
+        Link::ReadOnly { service, .. } => (40, of(service), 0),
+        Link::OutOfMemory { service } => (41, of(service), 0),
+        Link::AwaitingInstance { service, .. } => (42, of(service), 0),
         Link::Unknown => (26, 0, 0),
     };
     let all = kind | id << 8 | (more | why << 1) << 40;

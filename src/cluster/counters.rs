@@ -130,7 +130,7 @@ pub struct ServiceCounters {
     pub scaled_up: u64,
     /// How often an autoscaler removed instances.
     pub scaled_down: u64,
-    /// How often an instance restarted, as it had failed its liveness probe.
+    /// How often an instance restarted, as it had failed its liveness probe or run out of memory.
     pub restarts: u64,
     /// The number of parts in which a busy core is counted; 0 counts as 1.
     pub core_parts: u32,
@@ -152,6 +152,12 @@ pub struct ServiceCounters {
     pub starting: Gauge,
     /// How often these steps have failed.
     pub failed_starts: u64,
+    /// With a memory limit: the most requests that one instance has held in the measured time.
+    pub most_held: u32,
+    /// How often an instance ran out of memory.
+    pub memory_kills: u64,
+    /// Attempts that waited for an instance, as the service had scaled to zero.
+    pub awaited_instance: u64,
     /// As [last read](crate::Observer::wants_readings); empty if nothing but chance sets the instances apart.
     pub by_instance: Vec<InstanceLoad>,
 }
@@ -326,6 +332,21 @@ impl Counters {
 
     pub fn restarted(&mut self, _: Instant, service: usize) {
         self.services[service].restarts += 1;
+    }
+
+    pub fn holds(&mut self, now: Instant, service: usize, requests: u32) {
+        if now >= self.from {
+            let most = &mut self.services[service].most_held;
+            *most = requests.max(*most);
+        }
+    }
+
+    pub fn out_of_memory(&mut self, _: Instant, service: usize) {
+        self.services[service].memory_kills += 1;
+    }
+
+    pub fn awaits_instance(&mut self, _: Instant, service: usize) {
+        self.services[service].awaited_instance += 1;
     }
 
     pub fn wasted(&mut self, now: Instant, service: usize, time: Duration) {

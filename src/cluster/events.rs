@@ -8,6 +8,7 @@ use crate::groups::events as groups;
 use crate::probes::events as probes;
 use crate::queues::events as queues;
 use crate::scaling::events as scaling;
+use crate::standby::events as standby;
 use crate::startup::events as startup;
 use crate::transactions::events as transactions;
 use crate::warm_up::events as warm_up;
@@ -31,6 +32,7 @@ pub(crate) enum Timer {
     Deployment(deployments::Timer),
     Queue(queues::Timer),
     Scaling(scaling::Timer),
+    Standby(standby::Timer),
     Probe(probes::Timer),
     WarmUp(warm_up::Timer),
     Startup(startup::Attempt),

@@ -92,6 +92,8 @@ pub enum GroupFact {
     Acknowledged,
     /// A read missed writes that had been acknowledged before; by how much time it was behind.
     StaleRead(Duration),
+    /// A write has failed, as it reached a standby or an old primary.
+    ReadOnly,
 }
 
 /// A fact about a message; from [`MessageFact::Delivered`] on, within one group of consumers.

@@ -28,6 +28,7 @@ mod run;
 mod scaling;
 mod slot_counters;
 mod span;
+mod standby;
 mod startup;
 mod stations;
 mod transactions;

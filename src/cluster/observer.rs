@@ -230,8 +230,14 @@ facts! {
     fn starting(service: usize, begins: bool);
     /// The start-up steps of an instance have failed, and will begin again.
     fn start_failed(service: usize);
-    /// An instance of a service restarts, as it has failed its liveness probe.
+    /// An instance of a service restarts, as it has failed its liveness probe or run out of memory.
     fn restarted(service: usize);
+    /// An instance of a service with a memory limit has admitted a request, and holds so many.
+    fn holds(service: usize, requests: u32);
+    /// An instance of a service is killed, as it has run out of memory.
+    fn out_of_memory(service: usize);
+    /// An attempt waits for an instance of a service that scales to zero.
+    fn awaits_instance(service: usize);
     /// Work was done for a caller that had given up: the worker time up to now, or the core time if cores are
     /// shared.
     fn wasted(service: usize, time: Duration);

@@ -16,6 +16,7 @@ use crate::limits::Violation;
 use crate::probes::Probes;
 use crate::queues::Queues;
 use crate::scaling::Scaling;
+use crate::standby::Standbys;
 use crate::startup::Startups;
 use crate::stations::Station;
 use crate::transactions::{TransactionStep, Transactions};
@@ -35,6 +36,7 @@ pub struct World {
     pub counters: Counters,
     pub(crate) core: Core,
     groups: Groups,
+    standbys: Standbys,
     transactions: Transactions,
     discovery: ServiceDiscovery,
     config: ConfigServer,
@@ -58,6 +60,7 @@ impl World {
         let mut world = Self {
             counters: Counters::default(),
             groups: Groups::new(model, &core, seed, replication),
+            standbys: Standbys::new(model, &core, seed, replication),
             transactions: Transactions::new(model, &core),
             discovery: ServiceDiscovery::new(model, &core, seed, replication),
             config: ConfigServer::new(model, &core, seed, replication),
@@ -76,8 +79,9 @@ impl World {
     }
 
     fn each_station(&mut self, notify: impl Fn(&mut dyn Station, &mut Core)) {
-        let stations: [&mut dyn Station; 10] = [
+        let stations: [&mut dyn Station; _] = [
             &mut self.groups,
+            &mut self.standbys,
             &mut self.transactions,
             &mut self.discovery,
             &mut self.config,
@@ -150,6 +154,9 @@ impl World {
                 self.startups.initialize(core, id);
             }
             Notice::Unhealthy(id) => self.deployments.restart(core, id),
+            Notice::OutOfMemory(id) => self.deployments.kill(core, id),
+            Notice::Promoted { service } => self.discovery.name_changed(core, service),
+            Notice::Wanted { service } => self.scaling.wanted(core, service),
             Notice::Step(step) => self.step(step),
             Notice::AtReplica(root) => self.groups.request(core, root),
             Notice::JobEnded(job) => {
@@ -242,6 +249,7 @@ impl World {
                 let backlog = |queue, service| self.queues.backlog(queue, service);
                 self.scaling.timer(core, timer, &backlog);
             }
+            Timer::Standby(timer) => self.standbys.timer(core, timer),
             Timer::Probe(timer) => self.probes.timer(core, timer),
             Timer::WarmUp(timer) => self.warm_ups.timer(core, timer),
             Timer::Startup(attempt) => self.startups.attempt(core, attempt),

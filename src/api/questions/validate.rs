@@ -34,6 +34,10 @@ const MODELS: &[(&str, &str)] = &[
         "postgres_lock",
         include_str!("../validation/postgres_lock.yaml"),
     ),
+    (
+        "postgres_failover",
+        include_str!("../validation/postgres_failover.yaml"),
+    ),
     ("redis", include_str!("../validation/redis.yaml")),
     ("tower", include_str!("../validation/tower.yaml")),
     ("mosquitto", include_str!("../validation/mosquitto.yaml")),

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use study::{Options, Progress};
 
 /// How much of a model is run: its main fault is in it, and less than 100 000 requests.
-const DURATIONS: [(&str, &str); 26] = [
+const DURATIONS: [(&str, &str); 28] = [
     ("bad_config", "6m"),
     ("checkout", "330s"),
     ("cold_cache", "7m"),
@@ -20,6 +20,7 @@ const DURATIONS: [(&str, &str); 26] = [
     ("connection_pool", "27s"),
     ("cpu_limits", "10m"),
     ("discovery_lease_vs_gossip", "27m"),
+    ("dns_failover", "5m"),
     ("failover_paxos", "145s"),
     ("failover_raft", "145s"),
     ("grpc_connections", "7m"),
@@ -28,6 +29,7 @@ const DURATIONS: [(&str, &str); 26] = [
     ("online_boutique", "30m"),
     ("order_rollback", "10m"),
     ("poison_message", "5m"),
+    ("proxy_memory", "130s"),
     ("queue_backlog", "5m"),
     ("rolling_update", "3m"),
     ("saga", "195s"),

@@ -45,6 +45,7 @@ use faults::Fault;
 use handler::task::{Fork, Task, TaskState};
 use id::{ChannelId, ForkId, JobId, SiteId};
 use instance::admission::Permits;
+use instance::held::Held;
 use instance::pool::Pools;
 use instance::revision::Revisions;
 use instance::{Instance, ServiceState};
@@ -75,6 +76,7 @@ pub(crate) use id::{
     CacheKey, InstanceId, MessageId, OrderId, PeersId, ReplicaId, StepId, TimerId,
 };
 pub(crate) use in_flight::InFlightAlarm;
+pub(crate) use instance::Kill;
 pub(crate) use interface::detectors::WatchTarget;
 pub(crate) use interface::jobs::{NewJob, Writes};
 pub(crate) use interface::messages::{Address, TimerHandle};
@@ -152,6 +154,7 @@ pub(crate) struct Core {
     pools: Pools,
     /// What guarded instances store with requests.
     permits: Permits,
+    held: Held,
     pub(crate) program: Program,
     pub(crate) tasks: Slab<TaskId, Task>,
     forks: Slab<ForkId, Fork>,
@@ -242,6 +245,7 @@ impl Core {
             revisions: Revisions::new(model, &program, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
+            held: Held::new(model, instances.len()),
             instances,
             workloads,
             sites: Table::new(),
@@ -293,7 +297,7 @@ impl Core {
         let mut counters = Counters::new(workloads, edges, model.services.len());
         counters.pools = model.pools().map(|_| Default::default()).collect();
         for (counters, service) in counters.services.iter_mut().zip(&model.services) {
-            let instances = service.instances.into();
+            let instances = service.initial_instances().into();
             counters.up.set(0, instances);
             counters.core_parts = service.core_parts();
             if service.autoscale.is_some() {

@@ -8,7 +8,7 @@
 use super::Core;
 use super::caller::state::CallMode;
 use super::id::{ReplicaId, RevisionId};
-use super::instance::{Instance, meter};
+use super::instance::{Instance, held, meter};
 use clock::Instant;
 use engine::TimerClass;
 use model::{
@@ -127,6 +127,7 @@ impl Instance {
             && self.pauses == 0
             && self.refuses_since == Instant::NEVER
             && self.guard.is_none()
+            && !self.is_tracked
             && self.revision == RevisionId::NONE
             && self.replica == ReplicaId::NONE
     }
@@ -215,6 +216,7 @@ fn of_service(model: &Model, service: &Service) -> Path {
         abandoned: _,
         balancer,
         connections,
+        reconnect: _,
         priority,
         slow_start,
         max_per_instance,
@@ -229,6 +231,9 @@ fn of_service(model: &Model, service: &Service) -> Path {
         liveness,
         discovery,
         replication,
+        // Instances that need these are tracked.
+        standby: _,
+        memory: _,
         autoscale,
         contention,
         pools,
@@ -240,6 +245,7 @@ fn of_service(model: &Model, service: &Service) -> Path {
         && *discipline == Discipline::Fifo
         && admission.layers.is_empty()
         && degrade.is_none()
+        && !held::is_tracked(service)
         && replication.is_none();
     if !has_only_workers_and_a_queue {
         return Path::General;

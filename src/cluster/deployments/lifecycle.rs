@@ -153,7 +153,7 @@ impl Deployments {
     fn stop_instance(&mut self, core: &mut Core, id: InstanceId) {
         core.instances[id].refuses_since = Instant::NEVER;
         core.crash(id, CrashMode::Refuse);
-        if core.instances[id].is_unhealthy {
+        if core.instances[id].killed.is_some() {
             core.end_pauses(id);
         }
         core.instances[id].is_standby = true;
@@ -164,7 +164,7 @@ impl Deployments {
         core.set_version(id, version);
         core.instances[id].is_standby = false;
         self.set_lifecycle(core, id, Lifecycle::Starting);
-        let delay = self.back_off(core, id);
+        let delay = self.back_off(core, id).max(self.node_wait(core, id));
         core.restart_after(id, delay);
     }
 

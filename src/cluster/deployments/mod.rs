@@ -3,7 +3,7 @@
 //! `change` has the state of one deployment or push. `rollout` deploys a version in batches, `rolling_update` as
 //! Kubernetes does. `alarms` evaluates the detectors, `rollback` reverts a change, and `verification` probes what was
 //! restored; `settle` waits for the last effects of either.
-//! `lifecycle` stops and starts instances, also for an autoscaler (`scale`) and after a failed liveness probe
+//! `lifecycle` stops and starts instances, also for an autoscaler (`scale`) with its `nodes`, and after a failed liveness probe or a lack of memory
 //! (`restarts`). The decisions are made by the state machines of [`protocol::deploy`]. The people, balancers and
 //! pipelines involved never fail.
 
@@ -11,6 +11,7 @@ mod alarms;
 mod change;
 pub(crate) mod events;
 mod lifecycle;
+mod nodes;
 mod restarts;
 mod rollback;
 mod rolling_update;
@@ -28,6 +29,7 @@ use engine::{Keyed, stream_key};
 use events::{Job, Timer};
 use lifecycle::Lifecycle;
 use model::{Discovery, Model, Service, Shutdown};
+use nodes::Nodes;
 use protocol::deploy::{Delay, Roll, Rollback};
 use restarts::Restarts;
 use std::collections::BTreeMap;
@@ -43,8 +45,12 @@ pub(crate) struct Deployments {
     passes_probe: Vec<bool>,
     /// By service: whether it has a readiness probe.
     has_probe: Vec<bool>,
-    /// Instances that have failed their liveness probe.
+    /// Instances that have failed their liveness probe or run out of memory.
     restarts: BTreeMap<InstanceId, Restarts>,
+    /// By service whose instances may have to wait for a node.
+    nodes: BTreeMap<u32, Nodes>,
+    /// Instances that an autoscaler has added, and when their nodes are ready.
+    node_ready: BTreeMap<InstanceId, Instant>,
     /// By service: the instances that callers may choose, by their numbers in it.
     serving: Vec<Vec<bool>>,
     /// By service: whether callers discover its instances, instead of using a fixed list.
@@ -88,21 +94,24 @@ impl Deployments {
             Some(Change::new(model, target, push.rollback.as_ref()?, false))
         });
         let list: Vec<Change> = versions.chain(pushes).collect();
-        let scales = model
-            .services
-            .iter()
-            .any(|service| service.autoscale.is_some() || service.liveness.is_some());
+        let scales = model.services.iter().any(|service| {
+            service.autoscale.is_some()
+                || service.liveness.is_some()
+                || service.max_held().is_some()
+        });
         if list.is_empty() && !scales {
             return Self::default();
         }
         let serving = model.services.iter().enumerate().map(|(s, service)| {
             (0..model.slots(s))
-                .map(|local| local < service.instances)
+                .map(|local| local < service.initial_instances())
                 .collect()
         });
         Self {
             lifecycles: vec![None; core.instances.len()],
             restarts: BTreeMap::new(),
+            nodes: Nodes::of(model),
+            node_ready: BTreeMap::new(),
             passes_probe: vec![true; core.instances.len()],
             has_probe: model.services.iter().map(is_probed).collect(),
             serving: serving.collect(),
@@ -235,7 +244,7 @@ impl Station for Deployments {
     }
 
     fn started(&mut self, core: &mut Core, id: InstanceId) {
-        core.instances[id].is_unhealthy = false;
+        core.instances[id].killed = None;
         if !self.lifecycles.is_empty() && !self.is_probed(core, id) {
             self.readiness(core, id, true);
         }

@@ -1,10 +1,11 @@
-//! Instances that have failed their liveness probe restart, as Kubernetes' kubelet does it.
+//! Instances that have failed their liveness probe or run out of memory restart, as Kubernetes' kubelet does it.
 //!
-//! Callers are not told. The instance has its shutdown, and starts again: the first time at once, then after a back-off
-//! that doubles.
+//! After a failed probe, callers are not told, and the instance has its shutdown. One without memory is killed at once.
+//! Either starts again: the first time at once, then after a back-off that doubles.
 
 use super::Deployments;
-use crate::core::{Core, InstanceId};
+use super::lifecycle::Lifecycle;
+use crate::core::{Core, InstanceId, Kill};
 use clock::{Duration, Instant};
 
 /// The kubelet's back-off: the second restart waits for the first of these, and none for more than the second. It
@@ -16,6 +17,7 @@ const MAX_BACKOFF: Duration = Duration::from_secs(300);
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Restarts {
     count: u32,
+    /// The end of the last back-off.
     last: Instant,
 }
 
@@ -26,7 +28,7 @@ impl Deployments {
         if self.lifecycles[id.index()].is_some() || !instance.is_up() {
             return;
         }
-        instance.is_unhealthy = true;
+        instance.killed = Some(Kill::Unhealthy);
         let service = instance.service as usize;
         core.reporter.restarted(service);
         let version = Some(core.revisions.version(id));
@@ -34,9 +36,37 @@ impl Deployments {
         self.drain(core, id);
     }
 
+    /// Kills an instance if it lacks memory. Callers with a static list leave it out until it is back.
+    pub(crate) fn kill(&mut self, core: &mut Core, id: InstanceId) {
+        if !core.lacks_memory(id) {
+            return;
+        }
+        let service = core.instances[id].service as usize;
+        core.reporter.out_of_memory(service);
+        core.record_memory_cause(id);
+        let version = match self.lifecycles[id.index()] {
+            // It was stopping anyway.
+            Some(Lifecycle::Terminating { version, .. }) => version,
+            _ => {
+                core.instances[id].killed = Some(Kill::OutOfMemory);
+                core.reporter.restarted(service);
+                Some(core.revisions.version(id))
+            }
+        };
+        if !self.discovered[service] {
+            self.set_serving(core, id, false);
+        }
+        self.lifecycles[id.index()] = Some(Lifecycle::Terminating {
+            version,
+            refuses_at: core.now,
+            deadline: core.now,
+        });
+        self.drain(core, id);
+    }
+
     /// How long an instance that restarts waits before it starts.
     pub(super) fn back_off(&mut self, core: &Core, id: InstanceId) -> Duration {
-        if !core.instances[id].is_unhealthy {
+        if core.instances[id].killed.is_none() {
             return Duration::ZERO;
         }
         let now = core.now;
@@ -44,13 +74,14 @@ impl Deployments {
             |restarts: &Restarts| now.since(restarts.last) <= MAX_BACKOFF.saturating_mul(2);
         let before = self.restarts.get(&id).copied().filter(is_recent);
         let count = before.map_or(0, |restarts| restarts.count);
-        let (next, last) = (count + 1, now);
-        self.restarts.insert(id, Restarts { count: next, last });
-        match count {
+        let delay = match count {
             0 => Duration::ZERO,
             _ => INITIAL_BACKOFF
                 .saturating_mul(1 << (count - 1).min(9))
                 .min(MAX_BACKOFF),
-        }
+        };
+        let (count, last) = (count + 1, now + delay);
+        self.restarts.insert(id, Restarts { count, last });
+        delay
     }
 }

@@ -12,11 +12,17 @@ impl Deployments {
     /// Sets the number of instances of a service, including those that are still starting.
     pub(crate) fn scale(&mut self, core: &mut Core, service: u32, instances: u32) {
         let count = current(core, service).len() as u32;
-        for _ in count..instances {
-            self.add_instance(core, service);
+        for others in count..instances {
+            self.add_instance(core, service, others);
         }
-        for _ in instances..count {
-            self.remove_instance(core, service);
+        for others in (instances..count).rev() {
+            self.remove_instance(core, service, others);
+        }
+        if instances == 0 {
+            // Requests wait from now on, whatever discovery still tells their callers.
+            for id in core.instances_of(service) {
+                self.set_serving(core, id, false);
+            }
         }
     }
 
@@ -28,20 +34,22 @@ impl Deployments {
     }
 
     /// Starts an instance beside the others.
-    fn add_instance(&mut self, core: &mut Core, service: u32) {
+    fn add_instance(&mut self, core: &mut Core, service: u32, others: u32) {
         if let Some(id) = self.next_standby(core, service) {
             core.instances[id].is_current = true;
+            self.claim_node(core, id, others);
             let version = self.stable[service as usize];
             self.replace(core, id, Some(version));
         }
     }
 
     /// Stops an instance: one that is not ready if there is one, otherwise the last.
-    fn remove_instance(&mut self, core: &mut Core, service: u32) {
+    fn remove_instance(&mut self, core: &mut Core, service: u32, others: u32) {
         let current = current(core, service).into_iter();
         let next = current.min_by_key(|&id| (core.instances[id].has_started(), Reverse(id)));
         if let Some(id) = next {
             core.instances[id].is_current = false;
+            self.free_node(core, id, others);
             self.replace(core, id, None);
         }
     }

@@ -67,6 +67,10 @@ pub(super) enum TimerKind {
         view_id: u32,
         timer: SubscriberTimer,
     },
+    /// A caller looks up a name that has changed.
+    LookUp {
+        view_id: u32,
+    },
     Heartbeat {
         client_id: u32,
     },

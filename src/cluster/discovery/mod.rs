@@ -6,6 +6,7 @@
 //! learns otherwise.
 
 mod cache;
+mod dns;
 mod endpoints;
 pub(crate) mod events;
 mod gossip;
@@ -24,6 +25,7 @@ use engine::{Bits, Keyed};
 use events::{Check, Message, Timer, TimerKind};
 use gossip::GossipMember;
 use leases::{LeaseClient, RegistryHost};
+use std::collections::BTreeMap;
 use view::View;
 
 /// What all callers know.
@@ -36,6 +38,8 @@ pub(crate) struct ServiceDiscovery {
     hosts: Vec<RegistryHost>,
     members: Vec<GossipMember>,
     endpoints: Vec<Endpoints>,
+    /// By service with `dns`, then by instance: whether the name stands for it.
+    names: BTreeMap<u32, Box<[bool]>>,
     /// By service: how many callers have a view of it.
     watchers: Vec<u32>,
     /// By instance: when it last went down.
@@ -71,6 +75,7 @@ mod purpose {
     pub(super) const PROPAGATION: u64 = 7;
     pub(super) const CACHE: u64 = 8;
     pub(super) const CHECK_WORK: u64 = 9;
+    pub(super) const LOOKUP: u64 = 10;
 }
 
 impl ServiceDiscovery {
@@ -182,6 +187,7 @@ impl ServiceDiscovery {
                 timer,
             } => self.on_check_timer(core, view_id, local, timer),
             TimerKind::Fetch { view_id, timer } => self.on_fetch_timer(core, view_id, timer),
+            TimerKind::LookUp { view_id } => self.look_up(core, view_id),
             TimerKind::Heartbeat { client_id } => self.on_heartbeat_timer(core, client_id),
             TimerKind::Evict { host } => self.on_eviction_timer(core, host),
             TimerKind::UpdateCache { host } => self.on_cache_timer(core, host),
@@ -211,6 +217,7 @@ impl Station for ServiceDiscovery {
         self.start_leases(core);
         self.start_gossip(core);
         self.start_endpoints(core);
+        self.start_lookups(core);
     }
 
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
@@ -223,6 +230,7 @@ impl Station for ServiceDiscovery {
         self.stop_registries(id);
         self.stop_gossip(id);
         self.endpoint_crashed(core, id);
+        self.update_name(core, id);
     }
 
     fn started(&mut self, core: &mut Core, id: InstanceId) {
@@ -235,10 +243,13 @@ impl Station for ServiceDiscovery {
         self.join_gossip(core, id);
         self.restart_checks(core, id);
         self.endpoint_started(core, id);
+        self.update_name(core, id);
+        self.restart_lookups(core, id);
     }
 
     fn terminating(&mut self, core: &mut Core, id: InstanceId) {
         self.announce_termination(core, id);
         self.update_endpoint(core, id);
+        self.update_name(core, id);
     }
 }

@@ -55,6 +55,12 @@ impl ServiceDiscovery {
                         view.check_entry = check.endpoint.map(|e| core.program.entries[service][e]);
                     }
                 }
+                Discovery::Dns { ttl } => {
+                    for caller in &callers {
+                        discovery.add_view(core, service, *caller, ViewSource::Dns { ttl: *ttl });
+                    }
+                    discovery.names.insert(service as u32, Box::default());
+                }
                 Discovery::Lease(lease) => discovery.add_leases(core, service, lease, &callers),
                 Discovery::Gossip(gossip) => {
                     discovery.add_gossip_group(core, service, gossip, &callers)

@@ -4,6 +4,7 @@ use super::ServiceDiscovery;
 use super::events::EndpointState;
 use crate::core::{Address, Core, InstanceId, PeersId};
 use crate::facts::DiscoveryFact;
+use clock::Duration;
 use protocol::discovery::{HealthChecker, Subscriber};
 
 /// A caller's view of a service.
@@ -38,9 +39,15 @@ pub(super) enum ViewSource {
     Gossip(u32),
     /// By instance: the last change that the caller knows, and the state since then.
     Endpoints(Box<[(u32, EndpointState)]>),
+    /// The answer for a name, which is kept for this time.
+    Dns { ttl: Duration },
 }
 
 impl View {
+    pub(super) fn has_dns(&self) -> bool {
+        matches!(self.source, ViewSource::Dns { .. })
+    }
+
     fn excluded(&self) -> u32 {
         self.known.iter().filter(|known| !**known).count() as u32
     }
@@ -64,6 +71,8 @@ impl ServiceDiscovery {
             let id = core.first_instances[service] + local;
             if core.instances[id].terminating {
                 // It has announced its stop.
+            } else if view.has_dns() && core.instances[id].has_started() {
+                // It is a standby, or has only just come back.
             } else if core.instances[id].has_started() {
                 core.reporter.discovery(service, DiscoveryFact::FalseAlarm);
             } else if was_undetected {
@@ -90,6 +99,7 @@ impl ServiceDiscovery {
         let is_panic = (known.len() as f64) < view.panic_threshold * view.known.len() as f64;
         let all = is_panic || known.len() == view.known.len();
         core.peers[view.peers].set_discovered(core.now, (!all).then_some(known));
+        core.send_awaiting(view.service);
     }
 
     /// An instance is down: callers that know it have not noticed yet, and its own knowledge is lost.
@@ -98,7 +108,8 @@ impl ServiceDiscovery {
         let (service, local) = (instance.service, instance.local as usize);
         for view_id in 0..self.views.len() {
             let view = &mut self.views[view_id];
-            if view.address == Address::Instance(id) {
+            // Its steps at startup must not reach a standby.
+            if view.address == Address::Instance(id) && !view.has_dns() {
                 let before = view.excluded();
                 view.known.fill(true);
                 view.undetected.fill(false);

@@ -2,6 +2,8 @@
 //!
 //! The rules are in [`protocol::deploy`]; `deployments` starts and stops the instances. While a version of the
 //! service is rolled out or back, nothing changes.
+//!
+//! As in KEDA, the step to and from zero is apart from these rules: it only depends on whether there is any work.
 
 pub(crate) mod events;
 
@@ -28,6 +30,19 @@ struct Autoscaler {
     targets: Vec<MetricTarget>,
     tolerance: Tolerance,
     stabilizer: Stabilizer,
+    /// The demand × nanoseconds until the last evaluation.
+    demand: u128,
+    zero: Option<Zero>,
+}
+
+/// The state of an autoscaler that may stop all instances.
+#[derive(Debug)]
+struct Zero {
+    is_reached: bool,
+    idle: Duration,
+    /// The queues that the service consumes, and when one of them was last seen with a message.
+    queues: Vec<usize>,
+    last_backlog: Instant,
 }
 
 /// A metric, and its target per instance.
@@ -64,12 +79,20 @@ impl Scaling {
         self.list[number as usize].evaluate(core, backlog);
         self.set_timer(core, number);
     }
+
+    /// A request waits for an instance: the first one starts at once.
+    pub(crate) fn wanted(&mut self, core: &mut Core, service: u32) {
+        let mut all = self.list.iter_mut();
+        if let Some(autoscaler) = all.find(|it| it.service == service && it.is_at_zero()) {
+            autoscaler.scale(core, 0, 1);
+        }
+    }
 }
 
 impl Autoscaler {
     fn new(model: &Model, service: u32, autoscale: &Autoscale) -> Self {
         let instances = model.services[service as usize].instances;
-        let bounds = autoscale.min..=autoscale.max;
+        let bounds = autoscale.min.max(1)..=autoscale.max;
         let mut stabilizer = Stabilizer::new(Instant::ZERO, bounds, autoscale.cooldown, instances);
         if let Some(behavior) = &autoscale.behavior {
             stabilizer = stabilizer.with_behavior(ScalingBehavior {
@@ -82,8 +105,20 @@ impl Autoscaler {
             per_instance: target.target,
             max_instances: match target.metric {
                 ScaleMetric::Backlog(queue) => most_consumers(model, queue),
-                ScaleMetric::Utilization | ScaleMetric::QueueLength => u32::MAX,
+                ScaleMetric::Utilization | ScaleMetric::QueueLength | ScaleMetric::Concurrency => {
+                    u32::MAX
+                }
             },
+        });
+        let is_consumed = |queue: &usize| {
+            let mut consumers = model.queues[*queue].consumers.iter();
+            consumers.any(|it| it.service == service as usize)
+        };
+        let zero = (autoscale.min == 0).then(|| Zero {
+            is_reached: autoscale.starts_at_zero,
+            idle: autoscale.idle,
+            queues: (0..model.queues.len()).filter(is_consumed).collect(),
+            last_backlog: Instant::ZERO,
         });
         Self {
             service,
@@ -94,7 +129,50 @@ impl Autoscaler {
                 down: autoscale.tolerance_down,
             },
             stabilizer,
+            demand: 0,
+            zero,
         }
+    }
+
+    fn is_at_zero(&self) -> bool {
+        self.zero.as_ref().is_some_and(|zero| zero.is_reached)
+    }
+
+    /// Whether the service is to have no instance: it has no work, and has had none for long or has no instance.
+    fn is_idle(&mut self, core: &Core, backlog: Backlog<'_>) -> bool {
+        let Some(zero) = &mut self.zero else {
+            return false;
+        };
+        let service = &core.services[self.service as usize];
+        if (zero.queues.iter()).any(|queue| backlog(*queue, self.service) > 0) {
+            zero.last_backlog = core.now;
+            return false;
+        }
+        let quiet = core.now.since(zero.last_backlog.max(service.last_demand));
+        service.demand.level() == 0 && (zero.is_reached || quiet >= zero.idle)
+    }
+
+    /// The mean number of requests in flight since the last evaluation.
+    fn take_concurrency(&mut self, core: &Core) -> f64 {
+        let sum = core.services[self.service as usize]
+            .demand
+            .integral(core.now.as_nanos());
+        let before = std::mem::replace(&mut self.demand, sum);
+        (sum - before) as f64 / self.interval.as_nanos() as f64
+    }
+
+    fn scale(&mut self, core: &mut Core, before: u32, instances: u32) {
+        let service = self.service;
+        if instances == before || core.services[service as usize].is_changing {
+            return;
+        }
+        if before.min(instances) > 0 {
+            self.stabilizer.scaled(core.now, before, instances);
+        } else if let Some(zero) = &mut self.zero {
+            zero.is_reached = instances == 0;
+        }
+        core.notify(Notice::Scale { service, instances });
+        core.reporter.scaled(service as usize, before, instances);
     }
 
     fn evaluate(&mut self, core: &mut Core, backlog: Backlog<'_>) {
@@ -115,10 +193,23 @@ impl Autoscaler {
         }
         (queue_length.ready, queue_length.unready) = (utilization.ready, utilization.unready);
         let before = utilization.instances();
+        let concurrency = self.take_concurrency(core);
+        core.send_awaiting(service);
+        if self.is_idle(core, backlog) {
+            return self.scale(core, before, 0);
+        }
+        if before == 0 {
+            return self.scale(core, 0, 1);
+        }
         let desired = self.targets.iter().map(|target| {
             let load = match target.metric {
                 ScaleMetric::Utilization => utilization,
                 ScaleMetric::QueueLength => queue_length,
+                ScaleMetric::Concurrency => Load {
+                    ready: before,
+                    unready: 0,
+                    total: concurrency,
+                },
                 // For a queue, it makes no difference whether instances are ready.
                 ScaleMetric::Backlog(queue) => Load {
                     ready: before,
@@ -131,12 +222,7 @@ impl Autoscaler {
         });
         let desired = desired.max().unwrap_or(before);
         let after = self.stabilizer.stabilize(core.now, before, desired);
-        if after != before && !core.services[service as usize].is_changing {
-            self.stabilizer.scaled(core.now, before, after);
-            let instances = after;
-            core.notify(Notice::Scale { service, instances });
-            core.reporter.scaled(service as usize, before, after);
-        }
+        self.scale(core, before, after);
     }
 }
 

@@ -16,6 +16,7 @@ mod hosts;
 mod ingress;
 mod istio;
 mod kubernetes;
+mod memory;
 mod mesh;
 mod nginx;
 mod notation;

@@ -12,6 +12,34 @@ pub(crate) fn cores(text: &str) -> Option<f64> {
     number.parse::<f64>().ok().map(|number| number * scale)
 }
 
+/// Memory in Kubernetes, in bytes: `512Mi`, `1G`, `129e6` (`resource.Quantity`).
+pub(crate) fn bytes(text: &str) -> Option<f64> {
+    let text = text.trim();
+    let (rest, step) = text
+        .strip_suffix('i')
+        .map_or((text, 1e3), |rest| (rest, 1024.0));
+    let prefixes = [&['k', 'K'][..], &['M'], &['G'], &['T']];
+    let mut found = (1..)
+        .zip(prefixes)
+        .filter_map(|(power, it)| Some((rest.strip_suffix(it)?, power)));
+    let (number, scale) = match found.next() {
+        Some((number, power)) => (number, f64::powi(step, power)),
+        None => text
+            .strip_suffix('m')
+            .map_or((text, 1.0), |number| (number, 1e-3)),
+    };
+    let bytes = number.parse::<f64>().ok()? * scale;
+    (1.0..1e18).contains(&bytes).then_some(bytes)
+}
+
+/// Memory in Docker, whose units are all powers of 1024: `512m`, `1gb`, `1.5GiB`.
+pub(crate) fn docker_bytes(text: &str) -> Option<f64> {
+    let text = text.to_ascii_uppercase().replace(' ', "");
+    let short = text.trim_end_matches('B').trim_end_matches('I');
+    let has_unit = short.ends_with(|c: char| c.is_ascii_alphabetic());
+    bytes(&format!("{short}{}", if has_unit { "i" } else { "" }))
+}
+
 /// A duration in the notations of Go, protobuf, Java and Docker: `5s`, `1m30s`, `0.25s`, `500ms`, `PT5S`. A
 /// number without a unit is in units of `bare` nanoseconds.
 pub(crate) fn nanos(text: &str, bare: f64) -> Option<f64> {

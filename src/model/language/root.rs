@@ -231,13 +231,19 @@ fn service_names(root: &Root) -> Option<Vec<ServiceNames>> {
         let is = |flag: fn(&ServiceShape) -> bool| service.is_some_and(flag);
         let known = |service: &ServiceShape| {
             let endpoints = service.endpoints.as_ref()?.names();
-            Some((service.instances.0, endpoints))
+            Some((service.instances.0.max(1), endpoints))
         };
         ServiceNames {
             name: name.value.clone(),
             known: service.and_then(known),
             external: is(|service| service.external.value),
             replicated: is(|service| service.replication.is_some()),
+            standby: is(|service| {
+                service
+                    .replication
+                    .as_ref()
+                    .is_some_and(|it| it.0.is_standby())
+            }),
             autoscaled: is(|service| service.autoscale.is_some()),
             pools: service.map(|service| {
                 let pools = service.pools.as_ref();

@@ -57,7 +57,7 @@ pub(crate) fn gather(
     for store in &stores {
         if let (Some(owner), Some(shape)) = (store.owner, &store.shape)
             && shape.replicas.0 > 0
-            && names.is_replicated(owner)
+            && names.has_log(owner)
         {
             let (owner, store) = (names.service_name(owner), &store.name);
             let message = format!("`{owner}` is replicated: its instances already copy `{store}`");

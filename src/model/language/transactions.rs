@@ -188,6 +188,13 @@ fn participant(part: ParticipantKey, names: &Names, cx: &mut Reader<'_>) -> Opti
     };
     let work_span = word.span;
     let work = names.target(&word, cx);
+    if work.is_some_and(|work| names.is_replicated(work.service) && !names.has_log(work.service)) {
+        cx.problem(
+            work_span,
+            "a service with a `standby` cannot take part in a transaction",
+        )
+        .help("name an endpoint of another service, and `call` the database from there");
+    }
     // `None` where it could not be read.
     let mut at_same_service = |word: Option<Spanned<String>>| -> Option<Option<Target>> {
         let Some(word) = word else { return Some(None) };

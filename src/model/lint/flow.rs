@@ -229,7 +229,7 @@ pub(super) fn demand(graph: &Graph<'_>, answers: &Answers, endpoint: usize) -> U
     let Target { service, .. } = node.target;
     let service = &graph.model.services[service];
     let answer = answers.of[endpoint];
-    let instances = f64::from(service.max_instances());
+    let instances = f64::from(service.max_serving());
     let share = |time: f64, slots: f64| (time / 1e9 / (instances * slots)).min(MAX);
     let all_workers = f64::from(service.workers);
     // A blocking handler holds its worker until it answers, an async one only while it computes. With shared

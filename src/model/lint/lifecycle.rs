@@ -14,7 +14,7 @@ pub(super) fn stops_too_early(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             continue;
         };
         let pre_stop = service.shutdown.pre_stop;
-        if pre_stop < time && stops(graph.model, id) {
+        if pre_stop < time && service.standby.is_none() && stops(graph.model, id) {
             let message = format!(
                 "a stopping instance refuses requests after `pre_stop: {pre_stop}`, but callers may need {time} to \
                  learn of it: requests fail"
@@ -35,6 +35,7 @@ fn stops(model: &Model, service: ServiceId) -> bool {
 fn needs(discovery: &Discovery) -> Option<Duration> {
     match discovery {
         Discovery::Static | Discovery::Gossip(_) => None,
+        Discovery::Dns { ttl } => Some(*ttl),
         Discovery::HealthCheck(check) => {
             let probes = check.interval.saturating_mul(check.unhealthy.into());
             Some(probes.saturating_add(check.timeout))

@@ -48,7 +48,7 @@ pub(super) fn check(
             _ if blocking => (held, workers, "worker"),
             _ => (work, workers, "worker"),
         };
-        let instances = service.max_instances();
+        let instances = service.max_serving();
         let each = if slots.fract() == 0.0 {
             let place = match (instances, slots as u32) {
                 (1, 1) => format!("its only {place}"),
@@ -95,7 +95,7 @@ pub(super) fn check(
 /// What helps a service whose load would keep so many instances busy, `hot` of them with a single key. `place` is what
 /// it lacks: `worker` or `core`.
 fn remedy(service: &Service, load: f64, hot: f64, place: &str) -> String {
-    let why_not = if service.replication.is_some() {
+    let why_not = if service.has_leader() {
         Some("more instances do not help, as the leader does the work")
     } else if service.connections.is_some() {
         Some("more instances help only if callers open `connections` to them")

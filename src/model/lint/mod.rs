@@ -67,6 +67,7 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
     balancing::never_ejects(&graph, &mut warnings);
     balancing::few_connections(&graph, &mut warnings);
     balancing::never_fails_over(&graph, &mut warnings);
+    balancing::stays_on_old_primary(&graph, &mut warnings);
     unused_settings::check(&graph, &mut warnings);
     placement::replicas(&graph, &mut warnings);
     placement::check(&graph, &mut warnings);

@@ -53,7 +53,7 @@ fn few_nodes(
     };
     // Two instances on a node are usual if there are others elsewhere, but not for a group that needs a
     // majority.
-    if nodes(zone) == 1 && zones.len() > 1 && service.replication.is_none() {
+    if nodes(zone) == 1 && zones.len() > 1 && !service.has_leader() {
         return;
     }
     let (name, count) = (&model.zones[zone].name, in_zone[zone]);

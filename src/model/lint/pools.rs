@@ -40,7 +40,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
             let used = endpoints.iter().map(|&endpoint| {
                 flow.rates[endpoint] * answers.held_connections(graph, endpoint)[pool] / 1e9
             });
-            let needed = used.sum::<f64>() / f64::from(service.max_instances());
+            let needed = used.sum::<f64>() / f64::from(service.max_serving());
             if needed > f64::from(shape.size) * (1.0 + 1e-9) {
                 let requests = rate(flow.to_service(graph, number));
                 let message = format!(

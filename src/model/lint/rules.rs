@@ -130,6 +130,9 @@ rules! {
     FEW_CONNECTIONS:
         "Callers keep fewer connections to a service than it has instances, so some instances get no requests",
         "raise `connections` of `per_connection`; all clients of a workload together are one caller";
+    STAYS_ON_OLD_PRIMARY:
+        "Connections to a service with a `standby` never end, so they can stay on an old primary forever",
+        "give `per_connection` a `lifetime`, or set `close_on_read_only: true`";
     SINGLE_REPLICA:
         "A replicated service has only one instance, so none can take over",
         "use 3 instances, which survive the loss of one";

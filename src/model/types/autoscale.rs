@@ -1,15 +1,21 @@
 //! Autoscaling.
 
-use super::QueueId;
+use super::{Distribution, QueueId};
 use clock::Duration;
 
 /// How the number of instances follows the load.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Autoscale {
-    /// At least 1, at most the service's `instances`.
+    /// At most the service's `instances`. With 0, requests wait while there is no instance.
     pub min: u32,
     /// At least the service's `instances`.
     pub max: u32,
+    /// Whether the run starts without an instance; only if `min` is 0.
+    pub starts_at_zero: bool,
+    /// If `min` is 0: the time without requests and messages after which all instances stop.
+    pub idle: Duration,
+    /// The nodes for added instances; `None`: there is always room.
+    pub nodes: Option<Nodes>,
     /// At least one. The one that needs the most instances decides.
     pub metrics: Vec<ScaleTarget>,
     /// The time between two evaluations; above 0.
@@ -23,6 +29,15 @@ pub struct Autoscale {
     pub tolerance_up: f64,
     /// The same below the target.
     pub tolerance_down: f64,
+}
+
+/// The room for instances, and the time to get more.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Nodes {
+    /// The number of instances that fit on the nodes that are always there.
+    pub room: u32,
+    /// How long each further instance waits for a node before it starts.
+    pub startup: Distribution,
 }
 
 /// A metric of an autoscaler, and its target.
@@ -42,6 +57,8 @@ pub enum ScaleMetric {
     Utilization,
     /// Waiting requests per instance, likewise.
     QueueLength,
+    /// Requests in flight per instance, including those that wait for the first instance.
+    Concurrency,
     /// Messages in a queue, waiting or at consumers, per instance.
     Backlog(QueueId),
 }

@@ -17,6 +17,11 @@ pub enum Discovery {
     Gossip(Gossip),
     /// A control plane knows which instances are ready, and tells each caller.
     Kubernetes(Kubernetes),
+    /// Callers look up a name, which stands for the instances that are up, or for the primary. Open connections stay.
+    Dns {
+        /// The time between two lookups of a caller; 0: it knows every change at once.
+        ttl: Duration,
+    },
 }
 
 /// The endpoints of a Kubernetes service.

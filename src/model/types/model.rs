@@ -85,11 +85,11 @@ impl Model {
         policy.map_or(&[], |policy| &self.policies[policy].config.layers)
     }
 
-    /// The services that are replicated.
+    /// The services that are replicated, by a log or to standbys.
     pub fn replicated(&self) -> impl Iterator<Item = ServiceId> {
         let services = self.services.iter().enumerate();
         services
-            .filter(|(_, service)| service.replication.is_some())
+            .filter(|(_, service)| service.has_leader())
             .map(|(id, _)| id)
     }
 

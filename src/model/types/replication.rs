@@ -28,6 +28,16 @@ pub struct Replication {
     pub staleness: Option<Duration>,
 }
 
+/// A primary with standbys, one of which is promoted from outside when it fails. The first instance is the first
+/// primary.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Standby {
+    /// The time from the failure of the primary until another instance accepts writes, and has its name.
+    pub promotion: Distribution,
+    /// By endpoint: whether only the primary can serve it.
+    pub writes: Vec<bool>,
+}
+
 /// The protocol that elects a leader and commits writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReplicationProtocol {

@@ -1,6 +1,8 @@
 //! Services and their instances.
 
-use super::{Autoscale, Discovery, Distribution, Endpoint, Placement, Probe, Replication, Step};
+use super::{
+    Autoscale, Discovery, Distribution, Endpoint, Placement, Probe, Replication, Standby, Step,
+};
 use clock::Duration;
 use policy::config::{
     AdmissionConfig, BalancerConfig, ConnectionConfig, DegradeConfig, Discipline, ExtendedOutlier,
@@ -12,7 +14,7 @@ use policy::config::{
 pub struct Service {
     /// The name in the model.
     pub name: String,
-    /// At least 1.
+    /// At least 1, also if it starts without any: see [`Self::initial_instances`].
     pub instances: u32,
     /// The zones of the instances.
     pub placement: Placement,
@@ -34,6 +36,8 @@ pub struct Service {
     pub balancer: BalancerConfig,
     /// The connections for which they choose it; `None`: they choose one for each request.
     pub connections: Option<ConnectionConfig>,
+    /// When callers replace these connections.
+    pub reconnect: Reconnect,
     /// How callers prefer their own zone; `None`: as `balancer` does.
     pub priority: Option<PriorityLevels>,
     /// How long they send fewer requests to an instance of which they have just learned; `None`: not at all.
@@ -61,6 +65,10 @@ pub struct Service {
     pub discovery: Discovery,
     /// How the instances replicate one log; `None`: they are independent.
     pub replication: Option<Replication>,
+    /// How a standby replaces the primary; `None`: there is no primary. Never together with `replication`.
+    pub standby: Option<Standby>,
+    /// The memory of an instance; `None`: it never runs out.
+    pub memory: Option<Memory>,
     /// How the number of instances follows the load; `None`: it is always `instances`, else only at the start.
     pub autoscale: Option<Autoscale>,
     /// How much requests slow each other down while an instance computes for them; `None`: not at all.
@@ -105,6 +113,52 @@ impl Service {
         let most = self.autoscale.as_ref().map_or(0, |scale| scale.max);
         most.max(self.instances)
     }
+
+    /// The largest number of instances that serve requests at a time: a standby serves none.
+    pub fn max_serving(&self) -> u32 {
+        if self.standby.is_some() {
+            1
+        } else {
+            self.max_instances()
+        }
+    }
+
+    /// The number of instances at the start of the run.
+    pub fn initial_instances(&self) -> u32 {
+        let is_at_zero = (self.autoscale.as_ref()).is_some_and(|scale| scale.starts_at_zero);
+        if is_at_zero { 0 } else { self.instances }
+    }
+
+    /// Whether one instance leads: that of a replicated log, or a primary with standbys.
+    pub fn has_leader(&self) -> bool {
+        self.replication.is_some() || self.standby.is_some()
+    }
+
+    /// The number of requests that an instance can hold; one more gets it killed. `None`: any number.
+    pub fn max_held(&self) -> Option<u64> {
+        let memory = self.memory?;
+        (memory.limit - memory.base).checked_div(memory.per_request)
+    }
+}
+
+/// The memory of an instance, in bytes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Memory {
+    /// An instance that needs more is killed; above 0, and at least `base` + `per_request`.
+    pub limit: u64,
+    /// What it needs without any request.
+    pub base: u64,
+    /// What it needs for each request that it holds, waiting or in progress.
+    pub per_request: u64,
+}
+
+/// When callers replace their connections to a service, besides at the end of their lifetime.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Reconnect {
+    /// The largest deviation from the lifetime, 0..=1; `None`: that of gRPC.
+    pub jitter: Option<f64>,
+    /// Whether they close those to an instance that has refused a write.
+    pub on_read_only: bool,
 }
 
 /// A startup that runs steps, such as calls to other services.

@@ -15,6 +15,7 @@ pub struct Connections {
     /// Counts connections as requests.
     balancer: Balancer,
     lifetime: Option<Duration>,
+    jitter: f64,
     slots: Box<[Option<Connection>]>,
     /// The slot of the next request.
     next: usize,
@@ -27,7 +28,7 @@ struct Connection {
     until: Instant,
 }
 
-/// The largest deviation from the configured lifetime, so that connections opened together do not end together
+/// By default, the largest deviation from the configured lifetime, so that connections opened together do not end together
 /// (grpc-go's `getJitter`).
 const JITTER: f64 = 0.1;
 
@@ -38,9 +39,16 @@ impl Connections {
         Self {
             balancer,
             lifetime: config.lifetime,
+            jitter: JITTER,
             slots: vec![None; config.connections.max(1) as usize].into(),
             next: 0,
         }
+    }
+
+    /// Sets the largest deviation from the lifetime, 0..=1; otherwise it is 10 %.
+    #[must_use]
+    pub fn with_jitter(self, jitter: f64) -> Self {
+        Self { jitter, ..self }
     }
 
     /// The instance for a request: that of the connection whose turn it is. A connection to one of `apart` is only
@@ -52,15 +60,28 @@ impl Connections {
         apart: &[u32],
         random: &mut impl FnMut() -> u64,
     ) -> Option<u32> {
+        self.pick_keeping(now, usable, usable, apart, random)
+    }
+
+    /// As [`Self::pick`], but connections to the instances in `kept` stay open, and `usable` only decides about new
+    /// ones, as the answer of a name server does.
+    pub fn pick_keeping(
+        &mut self,
+        now: Instant,
+        kept: Usable<'_>,
+        usable: Usable<'_>,
+        apart: &[u32],
+        random: &mut impl FnMut() -> u64,
+    ) -> Option<u32> {
         let (first, count) = (self.next, self.slots.len());
         self.next = (first + 1) % count;
-        let picked = self.connected(first, now, usable, random)?;
+        let picked = self.connected(first, now, kept, usable, random)?;
         if !apart.contains(&picked) {
             return Some(picked);
         }
         let mut others = (1..count).map(|step| (first + step) % count);
         let other = others.find_map(|slot| {
-            let other = self.connected(slot, now, usable, random)?;
+            let other = self.connected(slot, now, kept, usable, random)?;
             (!apart.contains(&other)).then_some(other)
         });
         other.or(Some(picked))
@@ -85,11 +106,12 @@ impl Connections {
         &mut self,
         slot: usize,
         now: Instant,
+        kept: Usable<'_>,
         usable: Usable<'_>,
         random: &mut impl FnMut() -> u64,
     ) -> Option<u32> {
         if let Some(connection) = self.slots[slot] {
-            if now < connection.until && usable.contains(connection.instance) {
+            if now < connection.until && kept.contains(connection.instance) {
                 return Some(connection.instance);
             }
             self.end(slot, now);
@@ -99,7 +121,9 @@ impl Connections {
         self.balancer.sent(now, instance);
         let until = match self.lifetime {
             None => Instant::NEVER,
-            Some(lifetime) => now + lifetime.mul_f64(1.0 + JITTER * (2.0 * unit(random()) - 1.0)),
+            Some(lifetime) => {
+                now + lifetime.mul_f64(1.0 + self.jitter * (2.0 * unit(random()) - 1.0))
+            }
         };
         self.slots[slot] = Some(Connection { instance, until });
         Some(instance)

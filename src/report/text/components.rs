@@ -41,9 +41,19 @@ pub(super) fn services(all: &Entries, page: &mut Page) {
         ))
     };
     let table = table(("services", "service"), rows, &columns);
-    let starts = [("failed starts", "failed_starts")];
+    let memory = |(_, s): Named<'_>| {
+        Some(format!(
+            "memory: {} of the limit at most",
+            percent(s.mean("memory.peak")?)
+        ))
+    };
+    let starts = [
+        ("killed for lack of memory", "memory.kills"),
+        ("waited for an instance", "instances.awaited"),
+        ("failed starts", "failed_starts"),
+    ];
     let notes = |row: Named<'_>| {
-        let own = [scaling(row), busiest_instance(row.1)]
+        let own = [scaling(row), busiest_instance(row.1), memory(row)]
             .into_iter()
             .flatten();
         Vec::from_iter(own.chain(counts(row.1, &starts)))
@@ -230,6 +240,16 @@ pub(super) fn groups(all: &Entries, page: &mut Page) {
     ];
     let table = table(("groups", "group"), all, &columns).notes(|(_, group)| {
         let (protocol, number) = (group.word("protocol"), |key| count(group.count(key)));
+        if let Some(last) = group.mean("read_only.last_ms") {
+            let mut note = format!(
+                "standby: {} writes reached an old primary",
+                number("read_only.writes")
+            );
+            if last > 0.0 {
+                note += &format!(", the last {} after it failed", milliseconds(last));
+            }
+            return vec![note];
+        }
         let mut notes = vec![
             format!("{protocol}: {} acknowledged", number("acknowledged")),
             format!("{} messages", number("messages")),

@@ -111,6 +111,8 @@ pub enum DueKind {
     ColdCode,
     /// A liveness probe that restarted an instance.
     Liveness,
+    /// A memory limit for which an instance was killed.
+    Memory,
 }
 
 /// The kind of a link.
@@ -171,6 +173,12 @@ pub enum CauseKind {
     Travelling,
     /// There was no leader.
     Leaderless,
+    /// A write reached an instance that is not the primary.
+    ReadOnly,
+    /// An instance had run out of memory; the next link is what the oldest of its requests was waiting for.
+    OutOfMemory,
+    /// A request waited for an instance of a service that scales to zero.
+    AwaitingInstance,
     /// An entry was being replicated.
     Replicating,
     /// A transaction was in progress.

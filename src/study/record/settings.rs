@@ -65,6 +65,10 @@ pub enum Feature {
     Partitions,
     /// `replication`.
     Replication,
+    /// `replication` with a `standby`.
+    Standby,
+    /// `node_startup` of the autoscaler.
+    Nodes,
     /// `warm_up`.
     WarmUp,
     /// `discovery` other than `static`.

@@ -161,6 +161,7 @@ impl Observer for RecentFacts<'_> {
             GroupFact::Message => "a replica sends a message".to_owned(),
             GroupFact::Forced => "a replica forces its log".to_owned(),
             GroupFact::Acknowledged => "a write is acknowledged".to_owned(),
+            GroupFact::ReadOnly => "a write fails at an instance that is read-only".to_owned(),
             GroupFact::StaleRead(behind) => format!("a read is {behind} behind"),
         };
         self.at_service(now, service, &what);

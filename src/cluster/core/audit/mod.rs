@@ -49,6 +49,7 @@ impl Core {
         let tasks = audit.live_tasks();
         audit.errors.extend(self.audit_pools(&tasks));
         audit.errors.extend(self.audit_misses(&tasks));
+        audit.errors.extend(self.audit_held(&tasks));
         audit.errors.extend(self.audit_orders());
         Some(audit.errors)
     }

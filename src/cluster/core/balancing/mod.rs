@@ -13,7 +13,7 @@ use crate::core::{Core, InstanceId, NONE, ReplicaId};
 use crate::observer::Reporter;
 use clock::{Duration, Instant};
 use max_per_instance::MaxPerInstance;
-use model::Model;
+use model::{Discovery, Model, Reconnect};
 use policy::balance::{Balancer, Connections, Zones};
 use policy::config::{BalancerConfig, ConnectionConfig, ExtendedOutlier, PriorityLevels};
 use policy::{Outcome, OutlierDetector, Usable};
@@ -42,6 +42,10 @@ pub(crate) struct Peers {
     pub(crate) balancer: Balancer,
     /// If requests follow connections: these pick the instances, with a balancer of their own.
     connections: Option<Box<Connections>>,
+    /// Whether they stay open although discovery no longer lists their instance.
+    keeps_connections: bool,
+    /// Whether they are closed when their instance refuses a write.
+    closes_on_read_only: bool,
     /// Excludes failing instances.
     pub(crate) detector: Option<Box<OutlierDetector>>,
     /// The instances that it knows of and that are in the rotation, ascending, by their numbers in the
@@ -69,6 +73,8 @@ pub(crate) struct Peers {
 pub(crate) struct BalancingConfig {
     balancer: BalancerConfig,
     connections: Option<ConnectionConfig>,
+    reconnect: Reconnect,
+    has_dns: bool,
     priority: Option<PriorityLevels>,
     hash_keys: Option<u64>,
     ejection: Option<ExtendedOutlier>,
@@ -82,6 +88,8 @@ impl BalancingConfig {
         let services = model.services.iter().map(|service| Self {
             balancer: with_every_key(&service.balancer),
             connections: service.connections,
+            reconnect: service.reconnect,
+            has_dns: matches!(service.discovery, Discovery::Dns { .. }),
             priority: service.priority,
             hash_keys: hashed(&service.balancer),
             slow_start: service.slow_start,
@@ -121,6 +129,8 @@ impl Peers {
         Self {
             balancer: Balancer::new(&BalancerConfig::Random, instances, 0),
             connections: None,
+            keeps_connections: false,
+            closes_on_read_only: false,
             detector: None,
             tracks_attempts: false,
             tracks_outcomes: false,
@@ -170,8 +180,14 @@ impl Peers {
             // Requests on a connection do not count for the balancer that chose its instance.
             let idle = Balancer::new(&BalancerConfig::Random, self.instances, 0);
             let balancer = std::mem::replace(&mut self.balancer, idle);
-            Box::new(Connections::new(config, balancer))
+            let connections = Connections::new(config, balancer);
+            Box::new(match choice.reconnect.jitter {
+                Some(jitter) => connections.with_jitter(jitter),
+                None => connections,
+            })
         });
+        self.keeps_connections = choice.has_dns;
+        self.closes_on_read_only = choice.reconnect.on_read_only;
         self.repeats = repeats(&choice.balancer);
         let max = choice.max_per_instance;
         self.max_per_instance = max.map(|max| Box::new(MaxPerInstance::new(max, instances)));
@@ -334,6 +350,13 @@ impl Peers {
         }
     }
 
+    /// An instance has refused a write, as it is read-only.
+    pub(in crate::core) fn write_refused(&mut self, now: Instant, instance: u32) {
+        if self.closes_on_read_only {
+            self.disconnect(now, instance);
+        }
+    }
+
     /// An attempt has ended for its caller. If that counts for or against the instance (`is_conclusive`), the
     /// connections and the outlier detector learn how.
     #[inline(never)]
@@ -368,7 +391,8 @@ impl Core {
     /// Whether all callers of a service consider these instances of it alive, as far as callers and instances
     /// are up.
     pub(crate) fn are_known(&self, service: u32, instances: &[InstanceId]) -> bool {
-        let up = instances.iter().map(|&id| &self.instances[id]);
+        let listed = instances.iter().filter(|&&id| !self.is_read_only(id));
+        let up = listed.map(|&id| &self.instances[id]);
         let up: Vec<u32> = up.filter(|i| i.has_started()).map(|i| i.local).collect();
         self.running_callers(service).all(|peers| {
             let discovered = peers.discovered.as_ref();
@@ -400,6 +424,7 @@ impl Core {
         for peers in callers.filter(|peers| peers.service == service) {
             peers.set_rotation(self.now, serving.cloned());
         }
+        self.send_awaiting(service);
     }
 }
 

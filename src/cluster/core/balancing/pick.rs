@@ -106,11 +106,16 @@ impl Peers {
     /// The instance of one of the connections; one in `attempted` only if there is no other.
     #[cold]
     fn pick_connection(&mut self, now: Instant, attempted: &[u32], key: u64) -> u32 {
+        let kept = self.keeps_connections.then(|| {
+            let serving = usable(&mut self.detector, &self.serving, now);
+            without(serving, self.instances, &[])
+        });
         let usable = usable(&mut self.detector, &self.candidates, now);
+        let kept = kept.as_deref().map_or(usable, Usable::Some);
         let mut random = Keyed::new(key ^ BALANCER);
         let connections = self.connections.as_mut();
         let picked = connections.and_then(|connections| {
-            connections.pick(now, usable, attempted, &mut || random.next_u64())
+            connections.pick_keeping(now, kept, usable, attempted, &mut || random.next_u64())
         });
         picked.unwrap_or(NONE)
     }

@@ -107,9 +107,14 @@ impl Core {
         }
     }
 
-    /// The caller knows of no instance: the attempt fails at once.
+    /// The caller knows of no instance: the attempt fails at once, unless the service scales to zero.
     #[cold]
     fn find_no_instance(&mut self, call: CallId, slot: TaskId) {
+        let service = self.peers[self.calls[call].peers].service;
+        if self.services[service as usize].scales_to_zero {
+            self.await_instance(slot, service);
+            return;
+        }
         let task = &mut self.tasks[slot];
         task.instance = InstanceId::NONE;
         task.state = TaskState::AnswerInTransit;

@@ -7,6 +7,7 @@
 mod attempt;
 pub(super) mod call_graph;
 pub(super) mod decision;
+mod from_zero;
 pub(super) mod state;
 
 use crate::core::handler::task::TaskState;

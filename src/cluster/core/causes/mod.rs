@@ -6,6 +6,7 @@
 //! what the workers of the service are doing.
 
 mod degraded;
+mod lifecycle;
 mod record;
 mod root_cause;
 mod samples;
@@ -37,6 +38,8 @@ pub(crate) struct CauseTracker {
     crashed_by: Vec<Option<u32>>,
     /// By instance that is up: the cause and the end of its last downtime.
     was_down_by: Vec<(RootCause, Instant)>,
+    /// By service: why the last of its instances ran out of memory.
+    out_of_memory: Vec<ChainId>,
     /// By instance: why the last job has failed there.
     jobs: Vec<ChainId>,
     /// By slot of a task: the number of its `transaction` step, and what is in the way of that.

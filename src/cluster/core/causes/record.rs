@@ -17,15 +17,20 @@ impl Core {
     }
 
     /// As [`Self::record_chain`], for a single cause.
-    fn record_link(&mut self, id: TaskId, find: impl FnOnce(&CauseTracker, &Self) -> Link) {
+    pub(super) fn record_link(
+        &mut self,
+        id: TaskId,
+        find: impl FnOnce(&CauseTracker, &Self) -> Link,
+    ) {
         self.record_chain(id, |tracker, core| tracker.single(find(tracker, core)));
     }
 
     /// A request meets an instance that is down, or is there when it goes down.
     pub(in crate::core) fn record_down_cause(&mut self, root: TaskId) {
-        self.record_link(root, |tracker, core| Link::Down {
-            service: core.service_of(root),
-            why: tracker.why_down(core, core.tasks[root].instance),
+        self.record_chain(root, |tracker, core| {
+            let service = core.service_of(root);
+            let why = tracker.why_down(core, core.tasks[root].instance);
+            tracker.missing_cause(service, Link::Down { service, why })
         });
     }
 
@@ -107,7 +112,7 @@ impl Core {
                 return tracker.chains.push(Link::Ejected { edge, why }, before);
             }
             let why = tracker.why_no_instance(core, peers.service);
-            tracker.single(Link::NoInstance { edge, why })
+            tracker.missing_cause(peers.service, Link::NoInstance { edge, why })
         });
     }
 

@@ -251,12 +251,12 @@ impl CauseTracker {
     pub(super) fn why_down(&self, core: &Core, instance: InstanceId) -> RootCause {
         match self.crashed_by.get(instance.index()) {
             Some(&Some(fault)) => RootCause::Fault(fault),
-            _ => match &core.instances[instance] {
-                stopped if stopped.is_unhealthy => RootCause::Unhealthy,
-                stopped => stopped
-                    .replaced_by
-                    .map_or(RootCause::Nothing, RootCause::Deployment),
-            },
+            _ => {
+                let stopped = &core.instances[instance];
+                let killed = stopped.killed.map(RootCause::from);
+                let replaced = stopped.replaced_by.map(RootCause::Deployment);
+                killed.or(replaced).unwrap_or(RootCause::Nothing)
+            }
         }
     }
 
@@ -271,7 +271,7 @@ impl CauseTracker {
     }
 
     /// The cause of the last downtime of an instance that is up, if it ended at `from` or later.
-    fn was_down_by(&self, instance: InstanceId, from: Instant) -> RootCause {
+    pub(super) fn was_down_by(&self, instance: InstanceId, from: Instant) -> RootCause {
         match self.was_down_by.get(instance.index()) {
             Some((why, until)) if *until >= from => *why,
             _ => RootCause::Nothing,

@@ -63,6 +63,7 @@ impl Core {
             }
             self.stop_tasks(root);
             self.permits.remove(root);
+            self.end_holding(root);
             match self.tasks[root].state {
                 // The answer was sent before.
                 TaskState::AnswerInTransit | TaskState::Lost => {}

@@ -132,7 +132,8 @@ impl Core {
         let entry = self.revisions.entry(instance.revision, task.pc);
         let needs_worker =
             instance.blocking || matches!(self.program.ops[entry as usize], Op::Compute { .. });
-        if has_room && needs_worker && instance.guard.is_none() && replica == ReplicaId::NONE {
+        let accepts_all = instance.guard.is_none() && !instance.is_tracked;
+        if has_room && needs_worker && accepts_all && replica == ReplicaId::NONE {
             task.pc = entry;
             let was_late = std::mem::take(&mut task.accept_delayed);
             let since = if was_late { task.since } else { self.now };

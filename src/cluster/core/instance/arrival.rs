@@ -66,6 +66,9 @@ impl Core {
             self.notify(Notice::AtReplica(root));
             return;
         }
+        if self.instances[self.tasks[root].instance].is_tracked && self.refuses_write(root) {
+            return;
+        }
         self.accept(root);
     }
 
@@ -90,12 +93,15 @@ impl Core {
         task.pc = entry;
         let was_delayed = task.accept_delayed;
         let instance = &self.instances[task.instance];
-        let blocking = instance.blocking;
+        let (blocking, is_tracked) = (instance.blocking, instance.is_tracked);
         if !was_delayed || instance.replica != ReplicaId::NONE {
             self.report_arrival(root);
         }
         if !self.admit(root) {
             return;
+        }
+        if is_tracked {
+            self.begin_holding(root);
         }
         if was_delayed {
             self.serve_delayed(root);

@@ -36,7 +36,7 @@ pub(in crate::core) fn is_needed(model: &Model, number: usize) -> bool {
         || service.connections.is_some()
         || service.priority.is_some()
         || service.outlier_ejection.is_some()
-        || service.replication.is_some()
+        || service.has_leader()
         || service.warm_up.is_some();
     service.autoscale.is_some()
         || service.startup_steps.is_some()

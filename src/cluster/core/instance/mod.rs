@@ -7,14 +7,17 @@ pub(super) mod admission;
 mod answer;
 mod arrival;
 mod cancel;
+pub(super) mod held;
 pub(super) mod meter;
 pub(super) mod pool;
 mod processor_sharing;
 mod quota;
+mod read_only;
 pub(super) mod revision;
 mod shared_work;
 pub(super) mod workers;
 
+use crate::cause::RootCause;
 use crate::core::id::RevisionId;
 use crate::core::network::location::Location;
 use crate::core::{Event, ReplicaId, Table};
@@ -28,6 +31,7 @@ use model::{Abandoned, CrashMode, Discovery, Model, Threading};
 use policy::Queue;
 use processor_sharing::ProcessorSharing;
 use protocol::ordered_map::OrderedMap;
+use stats::Gauge;
 
 /// A running copy of a service.
 #[derive(Debug)]
@@ -73,8 +77,10 @@ pub(crate) struct Instance {
     pub(crate) replaced_by: Option<u32>,
     /// Whether it has begun to stop, and still runs.
     pub(crate) terminating: bool,
-    /// It restarts because it has failed its liveness probe.
-    pub(crate) is_unhealthy: bool,
+    /// Why it restarts, until it has started.
+    pub(crate) killed: Option<Kill>,
+    /// Whether it looks at each request: see [`held`].
+    pub(crate) is_tracked: bool,
     /// It was stopped on purpose, which counts as one crash.
     pub(crate) is_standby: bool,
     /// Whether the settings of its service allow it to be `plain`.
@@ -102,6 +108,23 @@ pub(crate) struct Instance {
     pub(crate) cold_slowdown: f64,
     /// The revision that it runs; none for the model's own.
     pub(crate) revision: RevisionId,
+}
+
+/// Why an instance is killed by its own machine.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Kill {
+    /// It has failed its liveness probe.
+    Unhealthy,
+    OutOfMemory,
+}
+
+impl From<Kill> for RootCause {
+    fn from(kill: Kill) -> Self {
+        match kill {
+            Kill::Unhealthy => Self::Unhealthy,
+            Kill::OutOfMemory => Self::Memory,
+        }
+    }
 }
 
 impl Instance {
@@ -142,6 +165,14 @@ pub(crate) struct ServiceState {
     pub(crate) leader: Option<InstanceId>,
     /// Whether a version is being rolled out or back, so that autoscaling is suspended.
     pub(crate) is_changing: bool,
+    /// By endpoint: whether only the primary serves it; empty without a standby.
+    pub(crate) writes: Vec<bool>,
+    /// Whether attempts wait while there is no instance, and those that do.
+    pub(crate) scales_to_zero: bool,
+    pub(crate) awaiting: Vec<TaskId>,
+    /// If its instances are tracked: the calls that they hold or that wait for one, and when that last changed.
+    pub(crate) demand: Gauge,
+    pub(crate) last_demand: Instant,
 }
 
 /// All instances, with their locations.
@@ -153,7 +184,7 @@ pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
         let is_plain_service = paths::is_plain_service(model, service);
         let has_meters = meter::is_needed(model, number);
         for local in 0..model.slots(number) {
-            let is_standby = local >= service.instances;
+            let is_standby = local >= service.initial_instances();
             let places = &places[number];
             // An instance that can replace another one is at the same place.
             let place = places[local as usize % places.len()];
@@ -187,7 +218,8 @@ pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 blocking: service.threading == Threading::Blocking,
                 queue_capacity: service.queue_capacity.unwrap_or(u32::MAX),
                 abandoned: service.abandoned,
-                is_unhealthy: false,
+                killed: None,
+                is_tracked: held::is_tracked(service),
                 is_standby,
                 is_plain_service,
                 crashes: u32::from(is_standby),
@@ -228,6 +260,11 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
             || model.deployments.iter().any(|d| d.service == number),
         leader: None,
         is_changing: false,
+        writes: (service.standby.as_ref()).map_or_else(Vec::new, |it| it.writes.clone()),
+        scales_to_zero: service.autoscale.as_ref().is_some_and(|it| it.min == 0),
+        awaiting: Vec::new(),
+        demand: Gauge::default(),
+        last_demand: Instant::ZERO,
     });
     services.collect()
 }

@@ -27,6 +27,12 @@ pub(crate) enum Notice {
     },
     /// An instance has failed its liveness probe, and is to restart.
     Unhealthy(InstanceId),
+    /// An instance holds more requests than fit into its memory.
+    OutOfMemory(InstanceId),
+    /// A standby of a service has become its primary.
+    Promoted { service: u32 },
+    /// A request waits for an instance of a service that scales to zero.
+    Wanted { service: u32 },
     /// A request that only the leader of a group may serve has reached one of its replicas.
     AtReplica(TaskId),
     /// A task waits for a station to do its step.

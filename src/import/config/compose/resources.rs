@@ -29,6 +29,12 @@ impl ComposeServices {
             let own = service.instances(system);
             let before = counts.entry(name).or_default();
             service.add_cpu(name, (*before, own.value), system);
+            let memory = node
+                .at("deploy.resources.limits.memory")
+                .or(node.get("mem_limit"));
+            if let Some(bytes) = memory.parsed(units::docker_bytes) {
+                crate::config::memory::add_limit(name, bytes, memory, system);
+            }
             service.add_health(name, is_swarm, system);
             service.add_addresses(own.value, is_swarm, files);
             let origin = if *before == 0 {

@@ -2,7 +2,7 @@
 
 use super::objects::Object;
 use super::{DEFAULTS, Objects, Workload, keda, pods};
-use crate::autoscaler::{Autoscaler, Backlog};
+use crate::autoscaler::{Autoscaler, Backlog, Zero};
 use crate::config::files::Files;
 use crate::config::notation::{FlowMap, percent};
 use crate::config::tree::Node;
@@ -23,6 +23,7 @@ pub(super) struct Scaler<'a> {
     /// Its targets for the CPU, each with the container that it is for, if not for all.
     pub(super) targets: Vec<(Target, Option<&'a str>)>,
     pub(super) backlogs: Vec<Backlog>,
+    pub(super) zero: Option<Zero>,
     pub(super) behavior: &'a Node,
 }
 
@@ -113,6 +114,7 @@ impl<'a> Scaler<'a> {
             max: max.max(min),
             targets,
             backlogs: Vec::new(),
+            zero: None,
             behavior: spec.get("behavior"),
         })
     }
@@ -179,6 +181,7 @@ impl<'a> Scaler<'a> {
             max: self.max,
             cpu: cpu.as_ref().map(written),
             backlogs: self.backlogs.clone(),
+            zero: self.zero,
             behavior: behavior.non_empty().map(|keys| keys.to_string()),
         };
         Some(Sourced::new(

@@ -2,7 +2,7 @@
 
 use super::autoscale::{Scaler, Target, note_other};
 use super::objects::Object;
-use crate::autoscaler::Backlog;
+use crate::autoscaler::{Backlog, Zero};
 use crate::config::tree::Node;
 use crate::system::System;
 
@@ -17,6 +17,7 @@ pub(super) fn scaler<'a>(object: &'a Object, system: &mut System) -> Scaler<'a> 
         max: spec.get("maxReplicaCount").count().unwrap_or(100).max(min),
         targets: Vec::new(),
         backlogs: Vec::new(),
+        zero: None,
         behavior: spec.at("advanced.horizontalPodAutoscalerConfig.behavior"),
     };
     let annotations = node.at("metadata.annotations");
@@ -42,11 +43,17 @@ pub(super) fn scaler<'a>(object: &'a Object, system: &mut System) -> Scaler<'a> 
     // KEDA needs another trigger than these to wake a workload.
     let wakes = |trigger: &Node| !matches!(trigger.get("type").str(), "cpu" | "memory");
     let may_idle = declared_min == 0 || spec.get("idleReplicaCount").integer() == Some(0);
-    if may_idle && triggers.iter().any(wakes) {
-        system.note_at(
-            node,
-            "may scale to zero; a model keeps one instance at least",
-        );
+    if !may_idle || !triggers.iter().any(wakes) {
+        return scaler;
+    }
+    if min > 1 || triggers.iter().filter(|it| wakes(it)).count() > scaler.backlogs.len() {
+        let text = "may scale to zero, which a model only does by queues and from one instance: it keeps its minimum";
+        system.note_at(node, text);
+    } else {
+        scaler.zero = Some(Zero {
+            interval_s: spec.get("pollingInterval").count().unwrap_or(30),
+            idle_s: spec.get("cooldownPeriod").integer().unwrap_or(300),
+        });
     }
     scaler
 }

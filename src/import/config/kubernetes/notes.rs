@@ -172,7 +172,8 @@ fn without_counterpart(workload: &Workload<'_>) -> Vec<&'static str> {
         (pod.get("priorityClassName"), "`priorityClassName`"),
     ];
     for container in containers(workload) {
-        settings.push((container.at("resources.limits.memory"), "memory limits"));
+        let limit = Some(container.at("resources.limits.memory")).filter(|it| !it.is_used());
+        settings.extend(limit.map(|limit| (limit, "memory limits of sidecars")));
         // An autoscaler may have read it.
         let request = Some(container.at("resources.requests.cpu")).filter(|cpu| !cpu.is_used());
         settings.extend(request.map(|cpu| (cpu, "CPU requests")));

@@ -57,39 +57,61 @@ pub(super) fn image<'a>(workload: &Workload<'a>) -> Option<&'a str> {
     main_container(workload).get("image").text()
 }
 
-/// A number of cores, and its place.
-type Cores<'a> = Option<(f64, &'a Node)>;
+/// A number of cores or bytes, and its place.
+type Quantity<'a> = Option<(f64, &'a Node)>;
 
-fn cores(quantities: &Node) -> Cores<'_> {
+fn cores(quantities: &Node) -> Quantity<'_> {
     let node = quantities.get("cpu");
     let cores = node.parsed(units::cores).filter(|cores| *cores > 0.0);
     cores.map(|cores| (cores, node))
 }
 
+fn memory(quantities: &Node) -> Quantity<'_> {
+    let node = quantities.get("memory");
+    node.parsed(units::bytes).map(|bytes| (bytes, node))
+}
+
+/// Reads the cores or the memory from a map of quantities.
+type Resource = fn(&Node) -> Quantity<'_>;
+
 /// The first of these values that a LimitRange has for the containers of the workload's namespace.
-fn of_namespace<'a>(workload: &Workload<'_>, keys: &[&str], objects: &'a Objects) -> Cores<'a> {
+fn of_namespace<'a>(
+    workload: &Workload<'_>,
+    keys: &[&str],
+    objects: &'a Objects,
+    read: Resource,
+) -> Quantity<'a> {
     let ranges = objects.within(workload.namespace(), "LimitRange");
     let limits = ranges.flat_map(|range| range.node.at("spec.limits").items());
     let mut limits = limits.filter(|limit| limit.get("type").str() == "Container");
-    limits.find_map(|limit| keys.iter().find_map(|key| cores(limit.get(key))))
+    limits.find_map(|limit| keys.iter().find_map(|key| read(limit.get(key))))
 }
 
 /// The cores that the main container may use. Each container has a limit of its own, and the pod may have one for all.
-pub(super) fn limit<'a>(workload: &Workload<'a>, objects: &'a Objects) -> Cores<'a> {
-    let own = cores(main_container(workload).at("resources.limits"));
-    let own = own.or_else(|| of_namespace(workload, &["default", "max"], objects));
+pub(super) fn limit<'a>(workload: &Workload<'a>, objects: &'a Objects) -> Quantity<'a> {
+    lowest_limit(workload, objects, cores)
+}
+
+fn lowest_limit<'a>(workload: &Workload<'a>, objects: &'a Objects, read: Resource) -> Quantity<'a> {
+    let own = read(main_container(workload).at("resources.limits"));
+    let own = own.or_else(|| of_namespace(workload, &["default", "max"], objects, read));
     let both = own
         .into_iter()
-        .chain(cores(spec(workload).at("resources.limits")));
+        .chain(read(spec(workload).at("resources.limits")));
     both.min_by(|(one, _), (other, _)| one.total_cmp(other))
 }
 
+/// The bytes that the main container may use, by the same rules as its cores.
+pub(super) fn memory_limit<'a>(workload: &Workload<'a>, objects: &'a Objects) -> Quantity<'a> {
+    lowest_limit(workload, objects, memory)
+}
+
 /// The cores that a container is sure to get. Without a request, that is its limit (`SetDefaults_Pod`).
-fn request<'a>(workload: &Workload<'_>, container: &'a Node, objects: &'a Objects) -> Cores<'a> {
+fn request<'a>(workload: &Workload<'_>, container: &'a Node, objects: &'a Objects) -> Quantity<'a> {
     const DEFAULTS: [&str; 4] = ["defaultRequest", "default", "max", "min"];
     cores(container.at("resources.requests"))
         .or_else(|| cores(container.at("resources.limits")))
-        .or_else(|| of_namespace(workload, &DEFAULTS, objects))
+        .or_else(|| of_namespace(workload, &DEFAULTS, objects, cores))
 }
 
 /// The cores with which an autoscaler compares: the request of one container, or of the pod. `None` if a container has

@@ -164,6 +164,9 @@ impl Workload<'_> {
             let limit = Sourced::new(cores.max(MIN_CORES), node.origin());
             system.service(name).cores.get_or_insert(limit);
         }
+        if let Some((bytes, node)) = pods::memory_limit(self, objects) {
+            crate::config::memory::add_limit(name, bytes, node, system);
+        }
         let service = system.service(name);
         // A container that does not run is unready, with or without a probe.
         let (discovery, origin) = match probe(main, "readinessProbe") {

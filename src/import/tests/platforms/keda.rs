@@ -5,10 +5,15 @@ use crate::{has, lacks, object, service, single};
 
 /// A ScaledObject for `worker`, which has this CPU and knows a broker that `web` knows, too.
 fn scaled(resources: &str, triggers: &str) -> (String, String) {
+    scaled_by(
+        resources,
+        &format!("minReplicaCount: 2, maxReplicaCount: 9, triggers: [{triggers}]"),
+    )
+}
+
+fn scaled_by(resources: &str, keys: &str) -> (String, String) {
     let broker = "env: [{name: KAFKA_BROKERS, value: 'kafka:9092'}]";
-    let spec = format!(
-        "spec: {{scaleTargetRef: {{name: worker}}, minReplicaCount: 2, maxReplicaCount: 9, triggers: [{triggers}]}}"
-    );
+    let spec = format!("spec: {{scaleTargetRef: {{name: worker}}, {keys}}}");
     let text = single("web", 1, broker)
         + &single(
             "worker",
@@ -71,4 +76,42 @@ fn a_trigger_on_an_unknown_queue_is_left_out() {
     let (model, notes) = imported(&[("k8s.yaml", &text)]);
     lacks(&model, &["autoscale"]);
     has(&notes, &["scales by a queue that no file shows"]);
+}
+
+#[test]
+fn a_scaled_object_without_a_minimum_scales_to_zero_by_its_queues() {
+    let kafka = "triggers: [{type: kafka, metadata: {topic: a}}]";
+    has(
+        &scaled_by("", kafka).0,
+        &["{min: 0, max: 100,", "interval: 30s, idle: 300s"],
+    );
+    let timed = format!("pollingInterval: 5, cooldownPeriod: 60, {kafka}");
+    has(
+        &scaled_by("", &timed).0,
+        &["{min: 0,", "interval: 5s, idle: 60s"],
+    );
+    // Nothing in the model would wake it for these.
+    let (worker, notes) = scaled_by("", &kafka.replace("[", "[{type: cron}, "));
+    has(&worker, &["{min: 1,"]);
+    has(&notes, &["may scale to zero"]);
+    has(
+        &scaled_by("requests: {cpu: 1}", &format!("triggers: [{CPU}]")).0,
+        &["{min: 1,"],
+    );
+}
+
+#[test]
+fn a_memory_limit_is_read_in_any_notation() {
+    for (stated, written) in [
+        ("512Mi", "512MiB"),
+        ("1.5Gi", "1536MiB"),
+        ("2G", "2GB"),
+        ("129e6", "129MB"),
+    ] {
+        let (worker, _) = scaled(&format!("limits: {{memory: {stated}}}"), CPU);
+        has(
+            &worker,
+            &[&format!("memory: {{limit: {written}, per_request: 0B}}")],
+        );
+    }
 }

@@ -228,7 +228,8 @@ services:
         notes.contains("compose.yaml:5: `healthcheck`: Compose uses it only"),
         "{notes}"
     );
-    assert!(notes.contains("`mem_limit` (7)"), "{notes}");
+    has(&model, &["memory: {limit: 512MiB, per_request: 0B}"]);
+    has(&notes, &["no file says how much memory a request takes"]);
     // A swarm replaces unhealthy containers.
     let (model, _) = imported(&[("docker-stack.yaml", compose)]);
     has(

@@ -79,6 +79,8 @@ pub(crate) struct ServiceNames {
     pub(crate) known: Option<(u32, Vec<String>)>,
     pub(crate) external: bool,
     pub(crate) replicated: bool,
+    /// Its replicas are standbys, without a log.
+    pub(crate) standby: bool,
     pub(crate) autoscaled: bool,
     /// Whether it holds the partitions of a queue.
     pub(crate) broker: bool,
@@ -145,6 +147,10 @@ impl Names {
 
     pub(crate) fn is_replicated(&self, service: ServiceId) -> bool {
         self.services()[service].replicated
+    }
+
+    pub(crate) fn has_log(&self, service: ServiceId) -> bool {
+        self.is_replicated(service) && !self.services()[service].standby
     }
 
     pub(crate) fn is_broker(&self, service: ServiceId) -> bool {

@@ -1,10 +1,12 @@
 //! Durations, rates, ratios and counts as values of a model, each within its range.
 
+mod bytes;
 mod number;
 mod ratio;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use bytes::Bytes;
 pub(crate) use number::{CoreCount, Count, Number, PositiveNumber};
 pub(crate) use ratio::{OverprovisioningFactor, Ratio};
 

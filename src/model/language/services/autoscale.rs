@@ -7,8 +7,8 @@ use crate::language::quantity::{
 use crate::language::reader::{List, Reader, Spanned};
 use crate::language::shape::{record, words};
 use crate::types::{
-    Autoscale, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy, ScaleRules, ScaleSelect,
-    ScaleTarget,
+    Autoscale, Distribution, Nodes, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy,
+    ScaleRules, ScaleSelect, ScaleTarget,
 };
 use clock::Duration;
 
@@ -19,8 +19,8 @@ record! {
     /// Adapts the number of instances to the load, as Kubernetes' horizontal pod autoscaler does: to
     /// current × measured ÷ target, rounded up.
     AutoscaleShape {
-        /// The minimum number of instances.
-        default min: Count<1, 10_000> = "1",
+        /// The minimum number of instances. With 0, requests wait while there is none.
+        default min: Count<0, 10_000> = "1",
         /// The maximum number of instances.
         required max: Count<1, 10_000>,
         /// The target share of busy workers, over all ready instances.
@@ -29,6 +29,8 @@ record! {
         optional cpu: CoreCount,
         /// The target number of waiting requests per instance.
         optional queue_length: PositiveNumber,
+        /// The target number of requests in flight per instance, waiting or in progress.
+        optional concurrency: PositiveNumber,
         /// Several metrics with their targets. The one that needs the most instances decides.
         optional metrics: List<MetricShape, 1>,
         /// How far from its target a metric may be before the number of instances changes.
@@ -39,8 +41,15 @@ record! {
         default interval: PositiveDuration = "15s",
         /// The scale-down stabilization window: the highest desired number of instances within it applies.
         default cooldown: Duration = "5m",
+        /// With `min: 0`: the time without requests and messages after which all instances stop; `cooldown` when absent.
+        optional idle: Duration,
+        /// How many more than `instances` fit on the nodes that are there; 0 when absent.
+        optional spare: Count<0, 10_000>,
+        /// How long an instance beyond `spare` waits for a new node, before its own `startup`; no wait when absent.
+        optional node_startup: Distribution,
     }
-    one_of { "utilization", "cpu", "queue_length", "metrics" }
+    one_of { "utilization", "cpu", "queue_length", "concurrency", "metrics" }
+    requires { "spare" => "node_startup" }
 }
 
 record! {
@@ -52,12 +61,14 @@ record! {
         optional cpu: CoreCount,
         /// The target number of waiting requests per instance.
         optional queue_length: PositiveNumber,
+        /// The target number of requests in flight per instance, waiting or in progress.
+        optional concurrency: PositiveNumber,
         /// A message queue, whose messages are counted, waiting or at consumers.
         optional queue: String,
         /// The target number of messages in `queue` per instance.
         optional per_instance: PositiveNumber,
     }
-    one_of { "utilization", "cpu", "queue_length", "queue" }
+    one_of { "utilization", "cpu", "queue_length", "concurrency", "queue" }
     requires { "queue" => "per_instance", "per_instance" => "queue" }
 }
 
@@ -134,6 +145,7 @@ pub(super) fn resolve_autoscale(
             utilization: shape.utilization,
             cpu: shape.cpu,
             queue_length: shape.queue_length,
+            concurrency: shape.concurrency,
             queue: None,
             per_instance: None,
         }],
@@ -151,6 +163,12 @@ pub(super) fn resolve_autoscale(
     Autoscale {
         min: shape.min.0,
         max: shape.max.0,
+        starts_at_zero: instances == 0,
+        idle: shape.idle.map_or(cooldown, |idle| idle.value),
+        nodes: shape.node_startup.map(|startup| Nodes {
+            room: instances + shape.spare.map_or(0, |spare| spare.0),
+            startup: startup.value,
+        }),
         metrics,
         interval: shape.interval.0,
         cooldown,
@@ -163,6 +181,10 @@ pub(super) fn resolve_autoscale(
 /// Checks that the initial number of instances is within the bounds.
 fn check_bounds(shape: &AutoscaleShape, instances: u32, cx: &mut Reader<'_>) {
     let (min, max) = (shape.min.value.0, shape.max.value.0);
+    if let Some(idle) = shape.idle.as_ref().filter(|_| min > 0) {
+        cx.problem(idle.span, "`idle` needs `min: 0`")
+            .help("`cooldown` says how soon other instances than the last one stop");
+    }
     if min > max {
         let message = format!("`min` is above `max`, which is {max}");
         cx.problem(shape.min.span, message)
@@ -190,6 +212,8 @@ fn target(
         (ScaleMetric::Utilization, cores.0 / most_cpu)
     } else if let Some(length) = shape.queue_length {
         (ScaleMetric::QueueLength, length.0)
+    } else if let Some(requests) = shape.concurrency {
+        (ScaleMetric::Concurrency, requests.0)
     } else {
         let queue = names.queue(shape.queue.as_ref()?, cx)?;
         (ScaleMetric::Backlog(queue), shape.per_instance?.0)

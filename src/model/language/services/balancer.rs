@@ -8,6 +8,7 @@ use crate::language::reader::{List, Reader, ShortOrMap, Spanned, Value};
 use crate::language::shape::{choice, record};
 use crate::syntax::problem::Span;
 use crate::syntax::tree::{Node, NodeKind};
+use crate::types::Reconnect;
 use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
 use serde_json::{Value as Json, json};
 
@@ -208,6 +209,7 @@ pub(super) struct Balancing {
     pub(super) balancer: BalancerConfig,
     /// For these connections; `None`: for each request.
     pub(super) connections: Option<ConnectionConfig>,
+    pub(super) reconnect: Reconnect,
     /// By these levels first.
     pub(super) priority: Option<PriorityLevels>,
 }
@@ -224,11 +226,13 @@ pub(super) fn resolve_balancing(
         },
         BalancerShape::PerConnection(shape) => {
             let connections = Some(shape.value.config());
+            let reconnect = shape.value.reconnect();
             let Spanned { value, span } = shape.value.balancer;
             let inner = resolve_levels(*value, instances, cx);
             check_balancer(&inner.balancer, span, cx);
             Balancing {
                 connections,
+                reconnect,
                 ..inner
             }
         }
@@ -247,8 +251,8 @@ fn resolve_levels(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -> 
     };
     Balancing {
         balancer,
-        connections: None,
         priority,
+        ..Balancing::default()
     }
 }
 

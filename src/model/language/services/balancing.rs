@@ -1,10 +1,11 @@
 //! What a `balancer` may have around its choice of an instance: connections, priority levels and a slow start.
 
 use super::balancer::BalancerShape;
-use crate::language::quantity::{Count, OverprovisioningFactor, PositiveDuration};
+use crate::language::quantity::{Count, OverprovisioningFactor, PositiveDuration, Ratio};
 use crate::language::reader::{Reader, Spanned};
 use crate::language::shape::{choice, record};
 use crate::syntax::problem::Span;
+use crate::types::Reconnect;
 use clock::Duration;
 use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
 
@@ -15,9 +16,14 @@ record! {
         default balancer: Box<BalancerShape> = "random",
         /// The number of connections that each caller instance keeps open.
         default connections: Count<1, 10_000> = "1",
-        /// The time after which a connection takes no new requests, ±10 %; unlimited when absent.
+        /// The time after which a connection takes no new requests; unlimited when absent.
         optional lifetime: PositiveDuration,
+        /// The largest deviation of a connection from `lifetime`; 10% when absent.
+        optional jitter: Ratio,
+        /// Whether a caller closes its connections to an old primary that has refused a write.
+        default close_on_read_only: bool = "false",
     }
+    requires { "jitter" => "lifetime" }
 }
 
 impl PerConnectionShape {
@@ -25,6 +31,13 @@ impl PerConnectionShape {
         ConnectionConfig {
             connections: self.connections.0,
             lifetime: self.lifetime.as_ref().map(|lifetime| lifetime.0),
+        }
+    }
+
+    pub(super) fn reconnect(&self) -> Reconnect {
+        Reconnect {
+            jitter: self.jitter.as_ref().map(|jitter| jitter.0),
+            on_read_only: *self.close_on_read_only,
         }
     }
 }

@@ -28,6 +28,8 @@ choice! {
         "gossip" => Gossip(GossipShape),
         /// A control plane knows which instances are ready, and tells each caller.
         "kubernetes" => Kubernetes(KubernetesShape),
+        /// Callers look up a name, and keep the answer for a while; their open connections stay.
+        "dns" => Dns(DnsShape),
     }
 }
 
@@ -96,6 +98,14 @@ record! {
     }
 }
 
+record! {
+    /// A name that stands for the instances that are up, or for the primary of a `standby`.
+    DnsShape {
+        /// How long a caller keeps an answer.
+        required ttl: Duration,
+    }
+}
+
 /// How the callers of `service` learn which instances are available.
 pub(super) fn resolve_discovery(
     shape: &DiscoveryShape,
@@ -105,6 +115,7 @@ pub(super) fn resolve_discovery(
 ) -> Discovery {
     match shape {
         DiscoveryShape::Static => Discovery::Static,
+        DiscoveryShape::Dns(dns) => Discovery::Dns { ttl: *dns.ttl },
         DiscoveryShape::HealthCheck(check) => {
             Discovery::HealthCheck(health_check(check, service, names, cx))
         }

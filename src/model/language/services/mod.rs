@@ -7,10 +7,12 @@ mod balancing;
 mod cores;
 mod discovery;
 mod lifecycle;
+mod memory;
 mod outliers;
 mod placement;
 mod pools;
 mod replication;
+mod standby;
 
 use crate::language::names::Names;
 use crate::language::quantity::{
@@ -31,10 +33,12 @@ use crate::language::services::lifecycle::{
     ProbeShape, ShutdownShape, StartupKey, WarmUpShape, resolve_probe, resolve_shutdown,
     resolve_startup,
 };
+use crate::language::services::memory::{MemoryShape, resolve_memory};
 use crate::language::services::outliers::{OutlierShape, resolve_outlier};
 use crate::language::services::placement::resolve_placement;
 use crate::language::services::pools::{PoolShape, resolve_pools};
-use crate::language::services::replication::{ReplicationShape, resolve_replication};
+use crate::language::services::replication::{ReplicationKey, resolve_replication};
+use crate::language::services::standby::{leader_discovery, resolve_standby};
 use crate::language::shape::{choice, record, words};
 use crate::language::steps::{Step as StepShape, resolve_steps};
 use crate::types::{Abandoned, Contention, Endpoint, Service, ServiceId, Target, Threading};
@@ -43,8 +47,9 @@ use policy::config::{AdmissionConfig, Codel, Discipline};
 record! {
     /// A service: instances that serve endpoints.
     ServiceShape {
-        /// The number of instances; they are named SERVICE-1, SERVICE-2, …
-        default instances: Count<1, 10_000> = "1",
+        /// The number of instances; they are named SERVICE-1, SERVICE-2, … With `autoscale` it is the number at the
+        /// start, which may be 0.
+        default instances: Count<0, 10_000> = "1",
         /// What one instance costs, in any unit; `stormglass size` then finds the cheapest instances.
         optional price: PositiveNumber,
         /// The zone of all instances. Without it and `zones` they are spread over all zones in turn.
@@ -66,6 +71,8 @@ record! {
         optional cpu_share: PositiveRatio,
         /// Limits the core time of each period, as for a container with a CPU limit; no limit when absent.
         optional quota: QuotaShape,
+        /// The memory of an instance, which is killed if its requests need more; no limit when absent.
+        optional memory: MemoryShape,
         /// The requests that wait for a worker.
         default queue: QueueShape = "{}",
         /// How much requests slow each other down while an instance computes for them; not at all when absent.
@@ -84,8 +91,8 @@ record! {
         optional admission: AdmissionShape,
         /// When an overloaded instance skips its optional calls; never when absent.
         optional degrade: DegradeShape,
-        /// Makes the instances replicas of one log, with a leader.
-        optional replication: ReplicationShape,
+        /// Makes the instances replicas of one log, with a leader, or a primary and its standbys.
+        optional replication: ReplicationKey,
         /// Adapts the number of instances to the load.
         optional autoscale: AutoscaleShape,
         /// The time from the start of an instance until it is ready, or the steps that it needs for that.
@@ -190,7 +197,7 @@ fn resolve_service(
     let _ = shape.price;
     let (scheduling, quota) = resolve_scheduling(&shape, cx);
     let most_cpu = most_cpu(&shape, scheduling);
-    let instances = shape.instances.0;
+    let (initial, instances) = (shape.instances.0, shape.instances.0.max(1));
     let endpoints = resolve_endpoints(id, shape.endpoints, names, cx);
     let BalancerKey {
         kind,
@@ -218,10 +225,19 @@ fn resolve_service(
     }
     let queue = shape.queue.value;
     let (startup, startup_steps) = resolve_startup(shape.startup.value, id, names, cx);
+    let replication = shape.replication.map(|key| key.value.0);
+    let standby = replication.as_ref().filter(|shape| shape.is_standby());
+    let standby =
+        standby.map(|shape| resolve_standby(shape, (id, instances), &endpoints, names, cx));
+    let mut discovery = resolve_discovery(&shape.discovery.value, id, names, cx);
+    if let Some(replication) = &replication {
+        let (value, span) = (discovery, shape.discovery.span);
+        discovery = leader_discovery(&replication.protocol, Spanned { value, span }, cx);
+    }
     Service {
         autoscale: shape
             .autoscale
-            .map(|autoscale| resolve_autoscale(autoscale.value, instances, most_cpu, names, cx)),
+            .map(|autoscale| resolve_autoscale(autoscale.value, initial, most_cpu, names, cx)),
         placement: resolve_placement(
             shape.zone.as_ref(),
             shape.zones.as_ref(),
@@ -258,6 +274,7 @@ fn resolve_service(
         abandoned: *shape.abandoned,
         balancer: balancing.balancer,
         connections: balancing.connections,
+        reconnect: balancing.reconnect,
         priority: balancing.priority,
         slow_start,
         max_per_instance: max_per_instance.map(|most| most.value.0),
@@ -266,10 +283,10 @@ fn resolve_service(
         startup,
         startup_steps,
         shutdown: resolve_shutdown(&shape.shutdown.value, cx),
-        discovery: resolve_discovery(&shape.discovery.value, id, names, cx),
-        replication: shape
-            .replication
-            .map(|replication| resolve_replication(replication, instances, cx)),
+        discovery,
+        replication: replication.and_then(|shape| resolve_replication(shape, instances, cx)),
+        standby,
+        memory: shape.memory.map(|memory| resolve_memory(&memory, cx)),
         endpoints,
     }
 }
@@ -294,6 +311,10 @@ fn resolve_endpoints(
 
 /// Reports keys that do not go together.
 fn check_combinations(shape: &ServiceShape, cx: &mut Reader<'_>) {
+    if shape.instances.0 == 0 && shape.autoscale.is_none() {
+        cx.problem(shape.instances.span, "`instances` is 0, and nothing starts one")
+            .help("use 1 or more, or start them on demand: `autoscale: {min: 0, max: 10, concurrency: 1}`");
+    }
     if let (Some(inner), Some(own)) = (&shape.balancer.ejection, &shape.outlier_ejection) {
         cx.problem(inner.span, "`outlier_ejection` is set twice")
             .help("set it once: as a key of the service, or of its `balancer`")

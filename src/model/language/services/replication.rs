@@ -1,20 +1,68 @@
-//! `replication`: the instances of a service are replicas of one log, with a leader.
+//! `replication`: the instances of a service are replicas of one log, with a leader, or a primary and its standbys.
 
+use crate::language::defs::Defs;
 use crate::language::quantity::{Count, PositiveDuration};
-use crate::language::reader::{Reader, Spanned};
+use crate::language::reader::{List, Reader, Spanned, Value};
 use crate::language::shape::{record, words};
+use crate::syntax::tree::Node;
 use crate::types::{Distribution, FailoverBuffer, Reads, Replication, ReplicationProtocol};
 use clock::Duration;
+use serde_json::Value as Json;
 
 /// The usual range of election timeouts in nanoseconds, as Raft's authors propose (Ongaro, Ousterhout
 /// 2014, section 9.3).
 const DEFAULT_TIMEOUT: (f64, f64) = (150e6, 300e6);
 
+/// The keys that only a `standby` has; it has no others but `protocol`.
+const STANDBY_KEYS: [&str; 2] = ["promotion", "read_only"];
+
+/// The settings, all of which belong to their protocol.
+pub(crate) struct ReplicationKey(pub(crate) ReplicationShape);
+
+impl Value for ReplicationKey {
+    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
+        let shape = ReplicationShape::read(node, cx)?;
+        let is_standby = shape.is_standby();
+        for (key, _) in node.entries() {
+            let name = &*key.text;
+            let is_known = ReplicationShape::RECORD.keys().contains(&name) && name != "protocol";
+            if !is_known || STANDBY_KEYS.contains(&name) == is_standby {
+                continue;
+            }
+            if is_standby {
+                cx.problem(key.span, format!("`standby` has no `{name}`"))
+                    .help("it has neither a log nor elections: its keys are `promotion` and `read_only`");
+            } else {
+                cx.problem(key.span, format!("`{name}` needs `protocol: standby`"))
+                    .help("the other protocols elect their leader, and forward writes to it");
+            }
+        }
+        Some(Self(shape))
+    }
+
+    fn schema(defs: &mut Defs) -> Json {
+        ReplicationShape::schema(defs)
+    }
+
+    const DOC: &'static str = ReplicationShape::DOC;
+}
+
+impl ReplicationShape {
+    pub(crate) fn is_standby(&self) -> bool {
+        self.protocol.value == Protocol::Standby
+    }
+}
+
 record! {
-    /// The instances are replicas of one log, with a leader.
+    /// The instances are replicas of one log, with a leader, or a primary and its standbys.
     ReplicationShape {
         /// The protocol that elects a leader and commits writes.
-        required protocol: ReplicationProtocol,
+        required protocol: Protocol,
+        /// For `standby`: the time from the failure of the primary until a standby has taken over; 30s when absent.
+        optional promotion: Distribution,
+        /// For `standby`: the endpoints that only read, which an old primary still serves. Those with a `read` step
+        /// and no `write` need not be listed.
+        optional read_only: List<Spanned<String>, 1>,
         /// The time between two heartbeats of a leader.
         default heartbeat: PositiveDuration = "50ms",
         /// How long an instance waits for a heartbeat before it starts an election, drawn each time; always
@@ -38,15 +86,24 @@ record! {
     }
 }
 
+/// What `protocol` names.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Protocol {
+    Log(ReplicationProtocol),
+    Standby,
+}
+
 words! {
     /// The protocol that elects a leader and commits writes.
-    "a replication protocol": ReplicationProtocol {
+    "a replication protocol": Protocol {
         /// Omni-Paxos, by the `omnipaxos` crate.
-        "paxos" => Self::Paxos,
+        "paxos" => Self::Log(ReplicationProtocol::Paxos),
         /// Raft, by the `raft` crate.
-        "raft" => Self::Raft,
+        "raft" => Self::Log(ReplicationProtocol::Raft),
         /// A primary with a lease from a majority; the lowest instance that is up to date takes over.
-        "primary_backup" => Self::PrimaryBackup,
+        "primary_backup" => Self::Log(ReplicationProtocol::PrimaryBackup),
+        /// A primary whose standby is promoted from outside, as in a managed database.
+        "standby" => Self::Standby,
     }
 }
 
@@ -73,13 +130,16 @@ record! {
     }
 }
 
+/// The log of a service; `None` for a `standby`.
 pub(super) fn resolve_replication(
-    shape: Spanned<ReplicationShape>,
+    shape: ReplicationShape,
     instances: u32,
     cx: &mut Reader<'_>,
-) -> Replication {
-    let shape = shape.value;
-    check_protocol(&shape, instances, cx);
+) -> Option<Replication> {
+    let Protocol::Log(protocol) = *shape.protocol else {
+        return None;
+    };
+    check_protocol(&shape, protocol, instances, cx);
     if let (Reads::Leader, Some(bound)) = (*shape.reads, &shape.staleness) {
         cx.problem(bound.span, "`staleness` needs `reads: any`")
             .help("reads from the leader are never stale");
@@ -100,8 +160,8 @@ pub(super) fn resolve_replication(
              `{uniform: {low: 150ms, high: 300ms}}`",
         );
     }
-    Replication {
-        protocol: *shape.protocol,
+    Some(Replication {
+        protocol,
         heartbeat,
         election_timeout: timeout,
         pre_vote: shape.pre_vote.is_some_and(|pre_vote| pre_vote.value),
@@ -115,11 +175,15 @@ pub(super) fn resolve_replication(
         reads: *shape.reads,
         catch_up: shape.catch_up.value,
         staleness: shape.staleness.map(|bound| bound.0),
-    }
+    })
 }
 
-fn check_protocol(shape: &ReplicationShape, instances: u32, cx: &mut Reader<'_>) {
-    let protocol = *shape.protocol;
+fn check_protocol(
+    shape: &ReplicationShape,
+    protocol: ReplicationProtocol,
+    instances: u32,
+    cx: &mut Reader<'_>,
+) {
     if !is_compiled_in(protocol) {
         let name = protocol.name();
         cx.problem(shape.protocol.span, format!("`{name}` is not compiled in"))

@@ -100,6 +100,9 @@ impl Handler<'_> {
                         format!("`{name}` has no log: it is not replicated"),
                     )
                     .help(format!("add `replication` to `services.{name}`"));
+                } else if !names.has_log(self.service) {
+                    cx.problem(step.replicate.span, "a `standby` has no log")
+                        .help("write the time for a synchronous copy as a `wait` step");
                 }
                 ModelStep::Replicate(step.replicate.0)
             }

@@ -93,6 +93,10 @@ pub(crate) fn advice(
     let unit = split_unit(name);
     let Some(key) = meant(name, known) else {
         let entry = find(name).or_else(|| find(unit?.0))?;
+        // The right key in the wrong place.
+        if entry.here.trim_matches('`') == name {
+            return None;
+        }
         return Some(format!("use {}", entry.here));
     };
     let mut help = format!("use `{key}`");

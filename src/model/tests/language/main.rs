@@ -8,6 +8,7 @@ mod connections;
 mod custom;
 mod distributions;
 mod files;
+mod lifecycle;
 mod limits;
 mod load;
 mod objectives;

@@ -55,6 +55,9 @@ impl ModelParts<'_> {
             Link::Lost { edge: at, why } => because(K::Lost, at, why),
             Link::Travelling { edge: at, why } => because(K::Travelling, at, why),
             Link::Leaderless { service: at, why } => service(K::Leaderless, at, why),
+            Link::ReadOnly { service: at, why } => service(K::ReadOnly, at, why),
+            Link::OutOfMemory { service: at } => service(K::OutOfMemory, at, RootCause::Memory),
+            Link::AwaitingInstance { service: at, why } => service(K::AwaitingInstance, at, why),
             Link::Replicating { service: at, why } => service(K::Replicating, at, why),
             Link::Transaction {
                 service: at,
@@ -97,6 +100,7 @@ impl ModelParts<'_> {
             RootCause::Quota => (DueKind::Quota, format!("CPU quota of {name}")),
             RootCause::Cold => (DueKind::ColdCode, format!("cold code of {name}")),
             RootCause::Unhealthy => (DueKind::Liveness, format!("liveness probe of {name}")),
+            RootCause::Memory => (DueKind::Memory, format!("memory limit of {name}")),
             RootCause::Version(n) => (DueKind::Deployment, format!("{name} version {n}")),
             RootCause::Deployment(n) => (DueKind::Deployment, changes(model)[n as usize].label()),
             RootCause::Config(config) => {

@@ -148,6 +148,11 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
         (F::SlowStart, it.slow_start.is_some()),
         (F::Partitions, has_partitions),
         (F::Replication, it.replication.is_some()),
+        (F::Standby, it.standby.is_some()),
+        (
+            F::Nodes,
+            it.autoscale.as_ref().is_some_and(|it| it.nodes.is_some()),
+        ),
         (F::WarmUp, it.warm_up.is_some()),
         (F::Discovery, it.discovery != Discovery::Static),
         (

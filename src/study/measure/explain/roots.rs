@@ -104,7 +104,7 @@ fn of_event(view: &View<'_>, link: &Cause, due: &DueTo) -> Key {
         DueKind::Fault => RootKind::Fault,
         DueKind::Deployment => RootKind::Deployment,
         DueKind::Config => RootKind::Config,
-        DueKind::Quota => {
+        DueKind::Quota | DueKind::Memory => {
             return or_surge(view, service, plain(RootKind::Limit, due.label.clone()));
         }
         DueKind::ColdCode => RootKind::ColdCode,
@@ -212,6 +212,8 @@ fn of_last(view: &View<'_>, last: &Cause) -> Key {
         C::Lost => (R::Network, format!("lost {}", between())),
         C::Travelling => (R::Network, format!("late {}", between())),
         C::Leaderless | C::Replicating => (R::Leaderless, format!("{at} without a leader")),
+        C::ReadOnly => (R::Leaderless, format!("writes at an old primary of {at}")),
+        C::AwaitingInstance => (R::Down, format!("{at} starts from zero")),
         C::Conflict => (R::Contention, format!("write conflicts at {at}")),
         C::Locked => (R::Contention, format!("locked keys at {at}")),
         C::Transaction | C::Aborted => (R::Contention, format!("transactions of {at}")),

@@ -77,6 +77,9 @@ pub(super) fn link(cause: &Cause) -> String {
             format!("a message between {} and {to} is late{under}", caller(at))
         }
         CauseKind::Leaderless => format!("{at} has no leader{under}"),
+        CauseKind::ReadOnly => format!("a write reaches the old, read-only primary of {at}{under}"),
+        CauseKind::OutOfMemory => format!("an instance of {at} ran out of memory"),
+        CauseKind::AwaitingInstance => format!("waiting for an instance of {at} to start{under}"),
         CauseKind::Replicating => format!("{at} replicates{under}"),
         CauseKind::Transaction => format!("in a transaction of {at}"),
         CauseKind::Aborted => format!("a transaction of {at} is aborted"),

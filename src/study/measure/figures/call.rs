@@ -110,4 +110,5 @@ pub(super) fn kind() -> ComponentKind {
 pub(super) fn can_crash(model: &Model) -> bool {
     let mut kinds = model.faults.iter().map(|fault| &fault.kind);
     kinds.any(|kind| matches!(kind, Crash { .. } | CrashLeader { .. }))
+        || model.services.iter().any(|it| it.max_held().is_some())
 }

@@ -97,7 +97,7 @@ pub(super) fn kind() -> ComponentKind {
         let name = name(&parts.model.services[s].discovery)?;
         Some(Value::Word(name.into()))
     })
-    .help("`health_check`, `lease`, `gossip` or `kubernetes`");
+    .help("`health_check`, `lease`, `gossip`, `kubernetes` or `dns`");
     t.mean("known", Count, Neither, |d| d.known)
         .help("Instances that a caller knew of, mean over time and callers");
     t.sum("down_detected_ms.count", Neither, |d| d.counts.detected)
@@ -130,6 +130,7 @@ pub(super) fn kind() -> ComponentKind {
 const fn name(discovery: &Method) -> Option<&'static str> {
     match discovery {
         Method::Static => None,
+        Method::Dns { .. } => Some("dns"),
         Method::HealthCheck(_) => Some("health_check"),
         Method::Lease(_) => Some("lease"),
         Method::Gossip(_) => Some("gossip"),

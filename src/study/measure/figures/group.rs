@@ -10,7 +10,7 @@ use crate::measure::metrics::Unit::Milliseconds;
 use crate::record::Value;
 use clock::{Duration, Instant};
 use cluster::GroupFact;
-use model::{LatencyQuantile, Replication, ReplicationProtocol};
+use model::{LatencyQuantile, Replication, ReplicationProtocol, Service};
 use stats::Histogram;
 
 /// Counts the events in one group of replicas.
@@ -21,6 +21,8 @@ pub(crate) struct GroupRecorder {
     /// The start and end of the times without a leader, from the start of the run.
     leaderless: Vec<(Instant, Instant)>,
     since: Option<Instant>,
+    /// When it last lost its leader.
+    lost_at: Instant,
 }
 
 /// The number of events after the warm-up.
@@ -34,6 +36,9 @@ struct GroupCounts {
     messages: u64,
     forced_writes: u64,
     acknowledged: u64,
+    read_only: u64,
+    /// The longest time from the loss of the primary to a write that failed as read-only.
+    read_only_for: Duration,
 }
 
 /// Times of a group, which can be added over replications in any order.
@@ -58,12 +63,21 @@ const SPANS_KEPT: usize = 1000;
 
 impl GroupRecorder {
     /// There is no leader at the start.
-    pub(crate) fn new() -> Self {
+    fn new() -> Self {
         Self {
             counts: GroupCounts::default(),
             times: GroupTimes::default(),
             leaderless: Vec::new(),
             since: Some(Instant::ZERO),
+            lost_at: Instant::ZERO,
+        }
+    }
+
+    /// A primary leads from the start.
+    pub(crate) fn of(service: &Service) -> Self {
+        Self {
+            since: service.standby.is_none().then_some(Instant::ZERO),
+            ..Self::new()
         }
     }
 
@@ -71,7 +85,7 @@ impl GroupRecorder {
     pub(crate) fn count(&mut self, now: Instant, fact: GroupFact, is_warm: bool) {
         match fact {
             GroupFact::Leads { .. } => self.end_leaderless(now, is_warm),
-            GroupFact::Leaderless => self.since = Some(now),
+            GroupFact::Leaderless => (self.since, self.lost_at) = (Some(now), now),
             _ => {}
         }
         if !is_warm {
@@ -86,6 +100,10 @@ impl GroupRecorder {
             GroupFact::Message => counts.messages += 1,
             GroupFact::Forced => counts.forced_writes += 1,
             GroupFact::Acknowledged => counts.acknowledged += 1,
+            GroupFact::ReadOnly => {
+                counts.read_only += 1;
+                counts.read_only_for = counts.read_only_for.max(now.since(self.lost_at));
+            }
             GroupFact::StaleRead(behind) => {
                 counts.stale_reads += 1;
                 self.times.staleness.record(behind.as_nanos());
@@ -141,9 +159,8 @@ impl GroupTimes {
 pub(super) fn kind() -> ComponentKind {
     let mut t = Table::<Group>::new(|observed, group| observed.groups.get(group));
     t.setting("protocol", "string", |parts, group| {
-        Some(Value::Word(
-            replication(parts, group)?.protocol.name().into(),
-        ))
+        let name = replication(parts, group).map_or("standby", |it| it.protocol.name());
+        Some(Value::Word(name.into()))
     })
     .help("The replication protocol");
     t.setting("pre_vote", "boolean", |parts, group| {
@@ -195,6 +212,16 @@ pub(super) fn kind() -> ComponentKind {
         .help("Writes to stable storage");
     t.sum("acknowledged", Neither, |g| g.counts.acknowledged)
         .help("Writes and commands whose handlers learned that they are committed");
+    let first = t.len();
+    t.sum("read_only.writes", Less, |g| g.counts.read_only)
+        .help("Writes that failed because they reached an old primary");
+    t.mean("read_only.last_ms", Milliseconds, Less, |g| {
+        Some(g.counts.read_only_for.as_millis_f64())
+    })
+    .help("Time from the failure of a primary to the last of these writes; the longest of a run");
+    t.from(first).only("with `standby`", |parts, group| {
+        replication(parts, group).is_none()
+    });
     ComponentKind {
         key: "groups",
         singular: "group",

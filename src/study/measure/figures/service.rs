@@ -11,7 +11,7 @@ use crate::measure::observed::per;
 use crate::record::Resource;
 use clock::Instant;
 use cluster::ServiceCounters;
-use model::{Model, Scheduling};
+use model::{Memory, Model, Scheduling};
 use stats::Gauge;
 
 counters! {
@@ -47,8 +47,11 @@ counters! {
         /// How often an autoscaler added instances.
         scaled_up: u64,
         scaled_down: u64,
-        /// How often an instance restarted, as it had failed its liveness probe.
+        /// How often an instance restarted, as it had failed its liveness probe or run out of memory.
         restarts: u64,
+        memory_kills: u64,
+        /// Attempts that waited for the first instance.
+        awaited_instance: u64,
         /// Instances that run their start-up steps × nanoseconds, and how often these failed.
         starting: u128,
         failed_starts: u64,
@@ -79,6 +82,8 @@ impl ServiceTotals {
             scaled_up: service.scaled_up,
             scaled_down: service.scaled_down,
             restarts: service.restarts,
+            memory_kills: service.memory_kills,
+            awaited_instance: service.awaited_instance,
             starting: until_now(&service.starting),
             failed_starts: service.failed_starts,
         }
@@ -100,6 +105,8 @@ pub(crate) struct Service {
 pub(crate) struct Extremes {
     pub(crate) queue: u64,
     pub(crate) instances: u64,
+    /// The requests that one instance held, if it has a memory limit.
+    pub(crate) most_held: u32,
     /// Until the first work of a request began.
     pub(crate) wait: Option<Times>,
     /// Busy workers of an instance that is up, in the busiest part of the time.
@@ -115,6 +122,8 @@ pub(crate) struct ServiceSize {
     each: f64,
     /// Workers in any case.
     workers: WorkerCount,
+    /// That of one instance.
+    memory: Option<Memory>,
 }
 
 /// Workers or cores of a service.
@@ -137,6 +146,7 @@ impl ServiceSize {
             busy: workers(service.cores()),
             each: service.cores(),
             workers: workers(service.workers.into()),
+            memory: service.memory,
         }
     }
 
@@ -241,7 +251,7 @@ pub(super) fn kind() -> ComponentKind {
         });
     t.mean("instances_up", Count, Neither, |s| s.over_time(s.totals.up))
         .help("Mean number of instances that were up")
-        .only("where faults make instances crash", |parts, _| {
+        .only("where instances can crash", |parts, _| {
             can_crash(parts.model)
         });
     instances(&mut t);
@@ -313,14 +323,29 @@ fn exhausted(t: &mut Table<Service>) {
         });
 }
 
-/// Liveness probes that kill.
+/// Liveness probes and memory limits that kill.
 fn restarts(t: &mut Table<Service>) {
     let first = t.len();
     t.sum("restarts", Less, |s| s.totals.restarts)
-        .help("How often an instance restarted because it had failed its liveness probe");
-    let has_liveness =
-        |parts: &ModelParts<'_>, s: usize| parts.model.services[s].liveness.is_some();
-    t.from(first).only("with `liveness`", has_liveness);
+        .help("How often an instance restarted because it had failed its liveness probe or run out of memory");
+    t.from(first)
+        .only("with `liveness` or `memory`", |parts, s| {
+            let service = &parts.model.services[s];
+            service.liveness.is_some() || service.max_held().is_some()
+        });
+    let first = t.len();
+    t.sum("memory.kills", Less, |s| s.totals.memory_kills)
+        .help("How often an instance was killed because it had run out of memory");
+    t.mean("memory.peak", Ratio, Less, |s| {
+        let memory = s.capacity.memory?;
+        let held = f64::from(s.extremes?.most_held) * memory.per_request as f64;
+        Some(((memory.base as f64 + held) / memory.limit as f64).min(1.0))
+    })
+    .help("The most memory that one instance used, as a share of its limit");
+    t.from(first)
+        .only("with `memory.per_request` above 0", |parts, s| {
+            parts.model.services[s].max_held().is_some()
+        });
 }
 
 /// The number that an autoscaler has requested: instances that are starting count, those that are stopping do
@@ -341,6 +366,12 @@ fn instances(t: &mut Table<Service>) {
         .named("scaled_down");
     let is_scaled = |parts: &ModelParts<'_>, s: usize| parts.model.services[s].autoscale.is_some();
     t.from(first).only("with `autoscale`", is_scaled);
+    t.sum("instances.awaited", Less, |s| s.totals.awaited_instance)
+        .help("Requests that had to wait because the service had no instance")
+        .only("with `autoscale.min: 0`", |parts, s| {
+            let autoscale = parts.model.services[s].autoscale.as_ref();
+            autoscale.is_some_and(|it| it.min == 0)
+        });
 }
 
 #[cfg(test)]

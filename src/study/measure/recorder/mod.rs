@@ -145,7 +145,11 @@ impl<'a> Recorder<'a> {
             queues.map(|(queue, at_once)| QueueRecorder::of(queue.consumers.len(), at_once));
         let mut recorder = Self {
             pools: vec![BulkheadCounts::default(); pools],
-            groups: Vec::from_iter(model.replicated().map(|s| (s, GroupRecorder::new()))),
+            groups: Vec::from_iter(
+                model
+                    .replicated()
+                    .map(|s| (s, GroupRecorder::of(&model.services[s]))),
+            ),
             discovery: (0..services).map(discovery).collect(),
             queues: queues.collect(),
             stores: vec![StoreReads::default(); model.stores.len()],
@@ -346,6 +350,7 @@ impl<'a> Recorder<'a> {
                     0
                 },
                 wait: Times::of(&waits),
+                most_held: service.most_held,
                 busiest: busiest(&self.windows.services[s], first),
             };
             (totals, extremes)

@@ -78,7 +78,7 @@ fn places(model: &Model, kind: Survive) -> BTreeMap<String, Content> {
 fn distinct(model: &Model, places: BTreeMap<String, Content>) -> Vec<(String, Content)> {
     let covers = |(zone, more): &Content, (own_zone, own): &Content| {
         let has = |(service, count): (&usize, &u32)| {
-            more.get(service) >= Some(count) && model.services[*service].replication.is_none()
+            more.get(service) >= Some(count) && !model.services[*service].has_leader()
         };
         zone == own_zone && own.iter().all(has)
     };
@@ -129,6 +129,7 @@ fn noticing(discovery: &Discovery) -> f64 {
     let seconds = Duration::as_secs_f64;
     match discovery {
         Discovery::Static => 0.0,
+        Discovery::Dns { ttl } => seconds(*ttl),
         Discovery::HealthCheck(check) => seconds(check.interval) * f64::from(check.unhealthy + 1),
         Discovery::Lease(lease) => {
             let delays = [lease.eviction, lease.response_cache, lease.refresh];

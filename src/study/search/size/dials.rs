@@ -143,7 +143,7 @@ pub(super) fn dials(
         let path = |key: &str| format!("services.{}.{key}", service.name);
         let named = others.iter().position(|one| one.path == path("instances"));
         let named = named.map(|position| others.remove(position));
-        let is_free = service.placement != Placement::External && service.replication.is_none();
+        let is_free = service.placement != Placement::External && !service.has_leader();
         if named.is_none() && !(varied.is_empty() && is_free) {
             continue;
         }

@@ -119,6 +119,9 @@ impl Generator<'_> {
         self.scaling_rules();
         self.expiries();
         self.cores();
+        self.memory();
+        self.scaling_to_zero();
+        self.standby();
     }
 
     fn add_to_service(&mut self, service: usize, key: &str) {

@@ -29,6 +29,23 @@ impl Generator<'_> {
         }
     }
 
+    /// Some of the services that are scaled stop all their instances, follow their requests, or wait for nodes.
+    pub(super) fn scaling_to_zero(&mut self) {
+        for min in 1..=4 {
+            let more = match self.choices.below(4) {
+                0 => continue,
+                1 => "min: 0, idle: 0s".to_owned(),
+                2 => format!("min: 0, idle: {}", self.span()),
+                _ => format!("min: {min}, spare: 1, node_startup: {}", self.span()),
+            };
+            let head = format!("autoscale: {{min: {min},");
+            self.text = self.text.replace(&head, &format!("autoscale: {{{more},"));
+        }
+        if self.choices.chance(3) {
+            self.text = self.text.replace("queue_length: 0.1", "concurrency: 0.5");
+        }
+    }
+
     /// Several metrics, and limits to the changes, for some of the services that are scaled.
     pub(super) fn scaling_rules(&mut self) {
         let heads: Vec<usize> = self

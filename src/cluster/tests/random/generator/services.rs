@@ -253,6 +253,50 @@ impl Generator<'_> {
         }
     }
 
+    /// Room for a few requests.
+    pub(super) fn memory(&mut self) {
+        for service in 0..self.shape.services.len() {
+            if self.choices.chance(2) {
+                let limit = self.choices.of(&["1MiB", "3MiB", "20MiB"]);
+                let memory = format!("    memory: {{limit: {limit}, per_request: 1MiB}}\n");
+                self.add_to_service(service, &memory);
+            }
+        }
+    }
+
+    /// A database with a standby, which has a workload of its own.
+    pub(super) fn standby(&mut self) {
+        if !self.choices.chance(3) {
+            return;
+        }
+        let (promotion, ttl) = (self.distribution(), self.span());
+        let balancer = self.choices.of(&[
+            "random",
+            "{per_connection: {connections: 3, lifetime: 50ms}}",
+            "{per_connection: {close_on_read_only: true}}",
+        ]);
+        let keys = format!(
+            "instances: 2, replication: {{protocol: standby, promotion: {promotion}}}, discovery: {{dns: {{ttl: {ttl}}}}}, \
+             balancer: {balancer}, endpoints: {{e0: [compute: 2ms]}}"
+        );
+        let workload = "  writers: {target: db.e0, arrivals: {poisson: {rate: 200/s}}}\n";
+        self.text = (self.text).replacen(
+            "\nworkloads:\n",
+            &format!("\n  db: {{{keys}}}\nworkloads:\n{workload}"),
+            1,
+        );
+        let fault = self.choices.of(&[
+            "crash: {leader: db}",
+            "pause: {instance: db-1}",
+            "crash: {service: db}",
+        ]);
+        let fault = format!(
+            "\nfaults:\n  - {{mtbf: 100ms, mttr: {}, {fault}}}\n",
+            self.positive()
+        );
+        self.text = self.text.replacen("\nfaults:\n", &fault, 1);
+    }
+
     /// Fractions of cores, and quotas that are often used up.
     pub(super) fn cores(&mut self) {
         for service in 0..self.shape.services.len() {

@@ -4,6 +4,7 @@
 //! of the root's most frequent chains; nothing is simulated.
 
 mod calls;
+mod lifecycle;
 mod services;
 
 use super::record::{Advice, Root, RootKind};
@@ -96,7 +97,14 @@ impl<'a> Chain<'a> {
             (None, Some(link)) => self.of_shortage(link),
             (None, None) => self.of_link(last),
         };
-        let mut all = Vec::from_iter(self.of_change().into_iter().chain(direct));
+        let memory = self
+            .find(CauseKind::OutOfMemory)
+            .map(|link| self.of_memory(link));
+        let changes = self
+            .of_change()
+            .into_iter()
+            .chain(memory.into_iter().flatten());
+        let mut all = Vec::from_iter(changes.chain(direct));
         // What turns requests away comes first, unless they would fail anyway.
         let is_active = due.is_some_and(|(_, due)| !roots::is_over(&self.view, &due.label));
         let first = if is_active { all.len() } else { 0 };
@@ -184,6 +192,7 @@ impl<'a> Chain<'a> {
         match (kind, &self.root.key) {
             (DueKind::Quota, _) => vec![at(service, "cores", "raise the CPU limit")],
             (DueKind::ColdCode, _) => services::warm_up(view, service),
+            (DueKind::Memory, _) => self.of_memory(link),
             (DueKind::Liveness, _) => {
                 let words = "raise its `timeout` or `failures`, so that an instance that is only busy is not restarted";
                 vec![at(service, "liveness", words)]
@@ -264,6 +273,14 @@ impl<'a> Chain<'a> {
         let is_own = link.due_to.is_none();
         let pieces = match link.what {
             what if what.is_at_queue() => return capacity(view, service),
+            C::ReadOnly => return lifecycle::old_primary(view, service),
+            C::AwaitingInstance => return lifecycle::from_zero(view, service),
+            C::Down | C::Paused if view.has(service, Feature::Standby) => {
+                return lifecycle::failover(service)
+                    .into_iter()
+                    .chain(self.tolerate(link))
+                    .collect();
+            }
             C::Down | C::NoInstance if services::lacks_majority(view, service) => {
                 return services::leadership(view, link);
             }

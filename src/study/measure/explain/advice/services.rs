@@ -1,6 +1,6 @@
 //! Advice about the instances of a service: how many there are, how load is spread over them, and how they start.
 
-use super::{at, calls, change};
+use super::{at, calls, change, lifecycle};
 use crate::measure::explain::findings::is_hot;
 use crate::measure::explain::record::Advice;
 use crate::measure::explain::view::View;
@@ -18,7 +18,7 @@ fn size(view: &View<'_>, service: &str, words: &str) -> Advice {
 /// Against an overload of a service.
 pub(in crate::measure::explain) fn capacity(view: &View<'_>, service: &str) -> Vec<Advice> {
     let is_uneven = !view.is_busy(service) && is_hot(view.record, service);
-    if is_uneven || view.has(service, Feature::Replication) {
+    if is_uneven || view.has(service, Feature::Replication) || view.has(service, Feature::Standby) {
         return spread(view, service);
     }
     let mut advice = Vec::new();
@@ -32,6 +32,7 @@ pub(in crate::measure::explain) fn capacity(view: &View<'_>, service: &str) -> V
         None => advice.push(at(service, "instances", "add instances")),
         Some(_) if view.instances_up(service).is_some() => {
             let words = "shorten it: the instances that the autoscaler added are not ready yet";
+            advice.extend(lifecycle::spare(view, service));
             advice.push(at(service, "startup", words));
             advice.push(at(service, "autoscale.min", "keep more instances ready"));
         }
@@ -65,6 +66,8 @@ pub(in crate::measure::explain) fn spread(view: &View<'_>, service: &str) -> Vec
     if has(Feature::Replication) {
         let words = "`any` lets the followers answer reads";
         vec![larger, at(service, "replication.reads", words)]
+    } else if has(Feature::Standby) {
+        vec![larger]
     } else if has(Feature::Hashing) {
         let words = "a hot key stays on one instance: use one that does not hash, or limit each key in `admission`";
         vec![balancer(words), larger]

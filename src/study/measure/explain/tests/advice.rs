@@ -390,3 +390,36 @@ fn a_longer_timeout_is_advised_only_where_one_has_fired() {
         [""; 0]
     );
 }
+
+#[test]
+fn against_connections_that_stay_on_an_old_primary() {
+    let service = "instances: 2, replication: {protocol: standby, promotion: 11s}, balancer: {per_connection: {}}";
+    let text = model(WAIT, service, WORK, &fault("crash: {leader: s}"));
+    let key = "services.s.balancer.per_connection";
+    helps(&text, RootKind::Fault, key, ".close_on_read_only=true");
+}
+
+/// 50 requests of 300 ms a second are 15 at a time, and there is room for 22.
+#[test]
+fn against_a_lack_of_memory() {
+    let service = "workers: 100, memory: {limit: 22MiB, per_request: 1MiB}";
+    let text = model("{timeout: 1s}", service, "{wait: 300ms}", "");
+    helps(
+        &text,
+        RootKind::Limit,
+        "services.s.admission",
+        "={concurrency_limit: {fixed: 22}}",
+    );
+}
+
+#[test]
+fn against_the_start_from_zero() {
+    let service =
+        "instances: 0, workers: 9, startup: 10s, autoscale: {min: 0, max: 2, concurrency: 9}";
+    helps(
+        &model(WAIT, service, WORK, ""),
+        RootKind::Down,
+        "services.s.startup",
+        "=1s",
+    );
+}

@@ -1,0 +1,59 @@
+//! The causes of failures at instances that have lost their role, have run out of memory, or are yet to start.
+
+use super::{CauseTracker, set};
+use crate::cause::{ChainId, Link, RootCause};
+use crate::core::{Core, InstanceId, TaskId};
+use clock::Instant;
+
+impl Core {
+    /// A write reaches an instance that is not the primary.
+    pub(in crate::core) fn record_read_only_cause(&mut self, root: TaskId) {
+        self.record_link(root, |tracker, core| Link::ReadOnly {
+            service: core.service_of(root),
+            why: tracker.was_down_by(core.tasks[root].instance, Instant::ZERO),
+        });
+    }
+
+    /// A primary is replaced while it is paused, which counts as a downtime.
+    pub(crate) fn record_replaced_cause(&mut self, instance: InstanceId) {
+        self.with_causes(|tracker, core| {
+            let (why, none) = (
+                core.paused_by(instance),
+                (RootCause::Nothing, Instant::ZERO),
+            );
+            set(&mut tracker.was_down_by, instance, (why, core.now), none);
+        });
+    }
+
+    /// An instance is about to be killed for the requests that it holds.
+    pub(crate) fn record_memory_cause(&mut self, instance: InstanceId) {
+        self.with_causes(|tracker, core| {
+            let service = core.instances[instance].service;
+            let oldest = core
+                .held_at(instance)
+                .min_by_key(|root| core.tasks[*root].sent);
+            let wait = oldest.map_or(ChainId::EMPTY, |root| tracker.wait_cause(core, root, 0));
+            let chain = tracker.chains.push(Link::OutOfMemory { service }, wait);
+            set(&mut tracker.out_of_memory, service, chain, ChainId::EMPTY);
+        });
+    }
+
+    /// An attempt waits for an instance.
+    pub(in crate::core) fn record_awaiting_cause(&mut self, root: TaskId, service: u32) {
+        self.record_link(root, |tracker, core| Link::AwaitingInstance {
+            service,
+            why: tracker.why_any_down(core, service),
+        });
+    }
+}
+
+impl CauseTracker {
+    /// The chain for a link at which an instance of a service is missing: if it has run out of memory, the chain goes on
+    /// to what filled that.
+    pub(super) fn missing_cause(&mut self, service: u32, link: Link) -> ChainId {
+        match self.out_of_memory.get(service as usize) {
+            Some(&chain) if link.why() == RootCause::Memory && chain != ChainId::EMPTY => chain,
+            _ => self.single(link),
+        }
+    }
+}

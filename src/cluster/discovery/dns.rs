@@ -1,0 +1,96 @@
+//! A name that callers look up once per TTL, each at its own offset. It stands for the primary of a service with a
+//! standby, otherwise for the instances that are up; while there is none, it keeps its last answer.
+//!
+//! Only the first lookup after a change is an event.
+
+use super::view::ViewSource;
+use super::{ServiceDiscovery, TimerKind, purpose};
+use crate::core::{Address, Core, InstanceId};
+use clock::{Duration, Instant};
+
+impl ServiceDiscovery {
+    /// All callers know the first answer from the start.
+    pub(super) fn start_lookups(&mut self, core: &mut Core) {
+        for (service, name) in &mut self.names {
+            *name = answer(core, *service);
+        }
+        for (view_id, view) in (0..).zip(&self.views) {
+            if view.has_dns() {
+                self.set_timer(
+                    core,
+                    Instant::ZERO,
+                    Address::Nowhere,
+                    TimerKind::LookUp { view_id },
+                );
+            }
+        }
+    }
+
+    /// The name of a service, if it has one, may stand for other instances from now on.
+    pub(crate) fn name_changed(&mut self, core: &mut Core, service: u32) {
+        let answer = answer(core, service);
+        let Some(name) = self
+            .names
+            .get_mut(&service)
+            .filter(|_| answer.contains(&true))
+        else {
+            return;
+        };
+        *name = answer;
+        for (view_id, view) in (0..).zip(&self.views) {
+            if let (ViewSource::Dns { ttl }, true) = (&view.source, view.service == service) {
+                let offset = self.jitter(purpose::LOOKUP, u64::from(view_id), *ttl);
+                let since = (core.now + offset).as_nanos().checked_rem(ttl.as_nanos());
+                let at = core.now
+                    + since.map_or(Duration::ZERO, |since| {
+                        Duration::from_nanos(ttl.as_nanos() - since)
+                    });
+                self.set_timer(core, at, Address::Nowhere, TimerKind::LookUp { view_id });
+            }
+        }
+    }
+
+    /// An instance has started, has begun to stop, or is down.
+    pub(super) fn update_name(&mut self, core: &mut Core, id: InstanceId) {
+        let service = core.instances[id].service;
+        if self.names.contains_key(&service) {
+            self.name_changed(core, service);
+        }
+    }
+
+    /// A caller that has just started has kept no answer.
+    pub(super) fn restart_lookups(&mut self, core: &mut Core, id: InstanceId) {
+        for view_id in 0..self.views.len() as u32 {
+            let view = &self.views[view_id as usize];
+            if view.has_dns() && view.address == Address::Instance(id) {
+                self.look_up(core, view_id);
+            }
+        }
+    }
+
+    pub(super) fn look_up(&mut self, core: &mut Core, view_id: u32) {
+        let name = self.names[&self.views[view_id as usize].service].clone();
+        // The new ones first, so that the caller is never without any.
+        for wanted in [true, false] {
+            for (local, _) in (0..)
+                .zip(&name)
+                .filter(|(_, is_listed)| **is_listed == wanted)
+            {
+                self.set_alive(core, view_id, local, wanted);
+            }
+        }
+    }
+}
+
+/// By instance of a service: whether its name should stand for it.
+fn answer(core: &Core, service: u32) -> Box<[bool]> {
+    let state = &core.services[service as usize];
+    let is_listed = |id| {
+        if state.writes.is_empty() {
+            core.instances[id].has_started() && !core.instances[id].terminating
+        } else {
+            state.leader == Some(id)
+        }
+    };
+    core.instances_of(service).map(is_listed).collect()
+}

@@ -1,0 +1,33 @@
+//! The memory limit of a service. No file says how much of it a request takes.
+
+use crate::config::tree::Node;
+use crate::system::System;
+
+/// Gives a service the limit that `node` states, unless it has one.
+pub(super) fn add_limit(name: &str, bytes: f64, node: &Node, system: &mut System) {
+    let service = system.service(name);
+    if service.get("memory").is_some() {
+        return;
+    }
+    let memory = format!("{{limit: {}, per_request: 0B}}", written(bytes as u64));
+    service.set("memory", memory, node.origin());
+    let text = "no file says how much memory a request takes: until you set `memory.per_request` and `memory.base`, \
+                the limit kills no instance";
+    system.note(name, text);
+}
+
+/// In the largest unit that leaves a whole number.
+fn written(bytes: u64) -> String {
+    const UNITS: [(&str, u64); 5] = [
+        ("GiB", 1 << 30),
+        ("GB", 1_000_000_000),
+        ("MiB", 1 << 20),
+        ("MB", 1_000_000),
+        ("KiB", 1 << 10),
+    ];
+    let found = UNITS
+        .into_iter()
+        .find(|(_, size)| bytes.is_multiple_of(*size));
+    let (unit, size) = found.unwrap_or(("B", 1));
+    format!("{}{unit}", bytes / size)
+}

@@ -1,0 +1,71 @@
+//! Amounts of memory.
+
+use crate::language::defs::{Defs, parsed};
+use crate::language::reader::{Reader, Value};
+use crate::syntax::quantity::parse_number;
+use crate::syntax::tree::Node;
+use serde_json::Value as Json;
+
+/// Each is a thousand times the one before, or 1024 times with an `i`.
+const PREFIXES: [&str; 4] = ["K", "M", "G", "T"];
+const MAX_BYTES: f64 = 1e18;
+
+/// A number of bytes, written as `512MiB`, `2GB`, or as in Kubernetes: `512Mi`, `2G`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Bytes(pub(crate) u64);
+
+impl Value for Bytes {
+    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
+        let bytes = node.scalar().and_then(|(text, _)| parse(text));
+        if bytes.is_none() {
+            cx.expected("an amount of memory", node).help(
+                "write it like `512MiB`; the units are `B`, `KiB`, `MiB`, `GiB`, `TiB`, `kB`, `MB`, `GB` and `TB`",
+            );
+        }
+        bytes.map(Self)
+    }
+
+    fn schema(defs: &mut Defs) -> Json {
+        defs.named("Bytes", &|_| {
+            parsed(
+                r#"{
+                    "description": "An amount of memory: a number with its unit, such as `B`, `KiB`, `MiB`, `GiB` or `MB`.",
+                    "type": "string",
+                    "pattern": "^[0-9]+(\\.[0-9]+)?(B|kB?|[KMGT]i?B?)$",
+                    "examples": ["64KiB", "512MiB", "1.5GiB", "2GB"]
+                }"#,
+            )
+        })
+    }
+}
+
+fn parse(text: &str) -> Option<u64> {
+    let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.')?);
+    let size = match unit.strip_suffix('B').unwrap_or(unit) {
+        "" => 1,
+        "k" => 1000,
+        unit => {
+            let (prefix, step) = unit
+                .strip_suffix('i')
+                .map_or((unit, 1000u64), |it| (it, 1024));
+            step.pow(PREFIXES.iter().position(|known| *known == prefix)? as u32 + 1)
+        }
+    };
+    let bytes = (parse_number(number)? * size as f64).round();
+    (bytes <= MAX_BYTES).then_some(bytes as u64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::parse;
+
+    #[test]
+    fn units_are_decimal_or_binary() {
+        let read = ["0B", "2kB", "2KiB", "512Mi", "1.5GiB", "2G"].map(parse);
+        let right = [0, 2_000, 2_048, 512 << 20, 3 << 29, 2_000_000_000];
+        assert_eq!(read, right.map(Some));
+        for wrong in ["512", "512m", "MiB", "-1MiB", "1iB", "9999999TB", ""] {
+            assert_eq!(parse(wrong), None, "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! `memory`: the requests that an instance holds decide when it is killed.
+
+use crate::language::quantity::Bytes;
+use crate::language::reader::Reader;
+use crate::language::shape::record;
+use crate::types::Memory;
+
+record! {
+    /// The memory of an instance. One that needs more than the limit is killed, and restarts.
+    MemoryShape {
+        /// The most that an instance may use.
+        required limit: Bytes,
+        /// What it uses without any request.
+        default base: Bytes = "0B",
+        /// What it uses for each request that it holds, waiting or in progress.
+        required per_request: Bytes,
+    }
+}
+
+pub(super) fn resolve_memory(shape: &MemoryShape, cx: &mut Reader<'_>) -> Memory {
+    let (limit, base, per_request) = (shape.limit.0, shape.base.0, shape.per_request.0);
+    if limit < (base + per_request).max(1) {
+        cx.problem(
+            shape.limit.span,
+            "`limit` leaves no room for a single request",
+        )
+        .help("raise it above `base` + `per_request`");
+    }
+    Memory {
+        limit,
+        base,
+        per_request,
+    }
+}
