@@ -433,6 +433,9 @@ fn an_autoscaler_has_the_defaults_of_kubernetes() {
     };
     let metric = |metric, target| ScaleTarget { metric, target };
     let usual = Autoscale {
+        starts_at_zero: false,
+        idle: Duration::from_secs(300),
+        nodes: None,
         min: 1,
         max: 6,
         metrics: vec![metric(ScaleMetric::Utilization, 0.7)],
