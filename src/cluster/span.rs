@@ -190,6 +190,8 @@ pub enum Activity {
     Replicating,
     /// Waits until its group has a leader.
     AwaitingLeader,
+    /// An attempt waits for an instance of a service that scales to zero.
+    AwaitingInstance,
     /// Nothing that takes time.
     Nothing,
 }

@@ -154,7 +154,7 @@ impl World {
                 self.startups.initialize(core, id);
             }
             Notice::Unhealthy(id) => self.deployments.restart(core, id),
-            Notice::OutOfMemory(id) => self.deployments.kill(core, id),
+            Notice::OutOfMemory(id) => self.deployments.out_of_memory(core, id),
             Notice::Promoted { service } => self.discovery.name_changed(core, service),
             Notice::Wanted { service } => self.scaling.wanted(core, service),
             Notice::Step(step) => self.step(step),

@@ -3,8 +3,8 @@
 //! After a failed probe, callers are not told, and the instance has its shutdown. One without memory is killed at once.
 //! Either starts again: the first time at once, then after a back-off that doubles.
 
-use super::Deployments;
 use super::lifecycle::Lifecycle;
+use super::{Deployments, Timer};
 use crate::core::{Core, InstanceId, Kill};
 use clock::{Duration, Instant};
 
@@ -36,8 +36,13 @@ impl Deployments {
         self.drain(core, id);
     }
 
+    /// An instance has run out of memory. It is killed by an event of its own, as a crash needs an empty agenda.
+    pub(crate) fn out_of_memory(&self, core: &mut Core, id: InstanceId) {
+        self.set_timer(core, core.now, Timer::Kill(id));
+    }
+
     /// Kills an instance if it lacks memory. Callers with a static list leave it out until it is back.
-    pub(crate) fn kill(&mut self, core: &mut Core, id: InstanceId) {
+    pub(super) fn kill(&mut self, core: &mut Core, id: InstanceId) {
         if !core.lacks_memory(id) {
             return;
         }

@@ -32,6 +32,8 @@ pub enum Dimension {
     Rate,
     /// `3x`, of a load.
     Factor,
+    /// `512MiB`, in bytes.
+    Memory,
 }
 
 /// With its article.
@@ -42,6 +44,7 @@ impl fmt::Display for Dimension {
             Self::Duration => "a duration",
             Self::Rate => "a rate",
             Self::Factor => "a factor",
+            Self::Memory => "an amount of memory",
         })
     }
 }
@@ -54,6 +57,28 @@ pub fn parse_quantity(text: &str) -> Option<(Dimension, f64)> {
         .or_else(|| Some((Dimension::Duration, ms()?)))
         .or_else(|| Some((Dimension::Rate, parse_rate(text).ok()?)))
         .or_else(|| Some((Dimension::Factor, parse_factor(text)?)))
+        .or_else(|| Some((Dimension::Memory, parse_bytes(text)? as f64)))
+}
+
+/// Reads an amount of memory, such as `512MiB` or `2G`.
+pub(crate) fn parse_bytes(text: &str) -> Option<u64> {
+    // Each is a thousand times the one before, or 1024 times with an `i`.
+    const PREFIXES: [&str; 4] = ["K", "M", "G", "T"];
+    const MAX_BYTES: f64 = 1e18;
+
+    let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.')?);
+    let size = match unit.strip_suffix('B').unwrap_or(unit) {
+        "" => 1,
+        "k" => 1000,
+        unit => {
+            let (prefix, step) = unit
+                .strip_suffix('i')
+                .map_or((unit, 1000u64), |it| (it, 1024));
+            step.pow(PREFIXES.iter().position(|known| *known == prefix)? as u32 + 1)
+        }
+    };
+    let bytes = (parse_number(number)? * size as f64).round();
+    (bytes <= MAX_BYTES).then_some(bytes as u64)
 }
 
 /// `1.5x` is 1.5.

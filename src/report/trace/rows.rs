@@ -89,6 +89,7 @@ fn activity(kind: SpanKind) -> Option<Activity> {
         | SpanKind::Publish
         | SpanKind::Transaction
         | SpanKind::Replicate
+        | SpanKind::Start
         | SpanKind::Leader => Some(Activity::Wait),
         SpanKind::Network => Some(Activity::Network),
         SpanKind::Rest => Some(Activity::Rest),

@@ -73,6 +73,8 @@ pub(crate) fn written(dimension: Dimension, value: f64, digits: usize) -> String
         Dimension::Duration => Duration::from_nanos_f64(rounded(value * 1e6)).to_string(),
         Dimension::Rate => format!("{}/s", rounded(value)),
         Dimension::Factor => format!("{}x", rounded(value)),
+        Dimension::Memory if value < 1_048_576.0 => format!("{}KiB", rounded(value / 1024.0)),
+        Dimension::Memory => format!("{}MiB", rounded(value / 1_048_576.0)),
     }
 }
 

@@ -3,6 +3,7 @@
 //! Such an attempt is in transit to no instance yet, so its caller can give it up like any other.
 
 use crate::core::{CallId, Core, Event, InstanceId, NONE, Notice, TaskId};
+use crate::span::Activity;
 
 impl Core {
     /// An attempt has found no instance of a service, and waits for one.
@@ -12,6 +13,9 @@ impl Core {
         self.add_demand(service, 1);
         self.reporter.awaits_instance(service as usize);
         self.record_awaiting_cause(root, service);
+        if self.reporter.details {
+            self.reporter.activity(root, Activity::AwaitingInstance);
+        }
         self.notify(Notice::Wanted { service });
     }
 

@@ -184,7 +184,7 @@ impl Observer for SpanChecker {
             }
             SpanFact::Activity {
                 task,
-                what: Activity::AwaitingLeader,
+                what: Activity::AwaitingLeader | Activity::AwaitingInstance,
             } => {
                 let sent = |s: &Task| s.call.is_some() && !s.works && !s.left;
                 if !self.tasks.get(&task).is_some_and(sent) {

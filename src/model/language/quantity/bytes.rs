@@ -2,13 +2,9 @@
 
 use crate::language::defs::{Defs, parsed};
 use crate::language::reader::{Reader, Value};
-use crate::syntax::quantity::parse_number;
+use crate::syntax::quantity::parse_bytes;
 use crate::syntax::tree::Node;
 use serde_json::Value as Json;
-
-/// Each is a thousand times the one before, or 1024 times with an `i`.
-const PREFIXES: [&str; 4] = ["K", "M", "G", "T"];
-const MAX_BYTES: f64 = 1e18;
 
 /// A number of bytes, written as `512MiB`, `2GB`, or as in Kubernetes: `512Mi`, `2G`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -16,7 +12,7 @@ pub(crate) struct Bytes(pub(crate) u64);
 
 impl Value for Bytes {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
-        let bytes = node.scalar().and_then(|(text, _)| parse(text));
+        let bytes = node.scalar().and_then(|(text, _)| parse_bytes(text));
         if bytes.is_none() {
             cx.expected("an amount of memory", node).help(
                 "write it like `512MiB`; the units are `B`, `KiB`, `MiB`, `GiB`, `TiB`, `kB`, `MB`, `GB` and `TB`",
@@ -39,25 +35,9 @@ impl Value for Bytes {
     }
 }
 
-fn parse(text: &str) -> Option<u64> {
-    let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.')?);
-    let size = match unit.strip_suffix('B').unwrap_or(unit) {
-        "" => 1,
-        "k" => 1000,
-        unit => {
-            let (prefix, step) = unit
-                .strip_suffix('i')
-                .map_or((unit, 1000u64), |it| (it, 1024));
-            step.pow(PREFIXES.iter().position(|known| *known == prefix)? as u32 + 1)
-        }
-    };
-    let bytes = (parse_number(number)? * size as f64).round();
-    (bytes <= MAX_BYTES).then_some(bytes as u64)
-}
-
 #[cfg(test)]
 mod tests {
-    use super::parse;
+    use super::parse_bytes as parse;
 
     #[test]
     fn units_are_decimal_or_binary() {

@@ -22,7 +22,7 @@ fn sizes_are_limited() {
         .contains("ten years")
     );
     for (text, words) in [
-        (around_service("instances: 10001"), "1 to 10000"),
+        (around_service("instances: 10001"), "0 to 10000"),
         (around_service("workers: 1000001"), "1 to 1000000"),
         (around_source("closed: {users: 10000001}"), "1 to 10000000"),
         (around_source("batch: {size: 10000001}"), "1 to 10000000"),

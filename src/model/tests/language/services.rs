@@ -451,6 +451,7 @@ fn an_autoscaler_has_the_defaults_of_kubernetes() {
         metrics: vec![metric(ScaleMetric::QueueLength, 2.5)],
         interval: ms(100),
         cooldown: ms(0),
+        idle: ms(0),
         ..usual.clone()
     };
     let text = "{min: 2, max: 6, queue_length: 2.5, interval: 100ms, cooldown: 0s}";

@@ -72,7 +72,7 @@ fn place(span: &Span) -> (SpanKind, &str) {
     match span.kind {
         // It waits for something that is not followed.
         SpanKind::Call | SpanKind::Attempt => (SpanKind::Attempt, edge::service(&span.name)),
-        SpanKind::Leader => (span.kind, edge::service(&span.name)),
+        SpanKind::Leader | SpanKind::Start => (span.kind, edge::service(&span.name)),
         SpanKind::Rest | SpanKind::Publish => (span.kind, &span.name),
         SpanKind::Network => (SpanKind::Network, ""),
         SpanKind::Consume | SpanKind::Participate | SpanKind::Branch => {

@@ -196,6 +196,8 @@ keywords! {
         Replicate = "replicate",
         /// Waits until a group has a leader.
         Leader = "leader",
+        /// Waits until a service that scales to zero has an instance.
+        Start = "start",
     }
 }
 

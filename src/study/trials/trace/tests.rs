@@ -51,7 +51,7 @@ pub(crate) fn sound(trace: &Trace) {
             SpanKind::Consume => &[SpanKind::Publish],
             SpanKind::Participate => &[SpanKind::Transaction],
             SpanKind::Rest => &[SpanKind::Call],
-            SpanKind::Network => &[SpanKind::Attempt],
+            SpanKind::Network | SpanKind::Start => &[SpanKind::Attempt],
             SpanKind::Leader => &[SpanKind::Attempt, SpanKind::Serve],
             SpanKind::Attempt => &[
                 SpanKind::Call,

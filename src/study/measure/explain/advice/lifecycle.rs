@@ -1,6 +1,6 @@
 //! Advice about instances that lose their role, run out of memory, or are yet to start.
 
-use super::{Chain, at, calls};
+use super::{Chain, at, calls, change};
 use crate::measure::explain::record::Advice;
 use crate::measure::explain::view::View;
 use crate::record::{Cause, Feature, edge};
@@ -63,7 +63,10 @@ impl Chain<'_> {
         let words = "add or lower a `concurrency_limit`, so that an instance refuses what does not fit into its memory";
         let why = "so that requests free their memory sooner";
         let own = self.edges().find(|call| edge::caller(call) == service);
-        let timeout = own.and_then(|call| calls::add(&self.view, call, "a `timeout`", why));
+        let timeout = own.and_then(|call| match calls::layer(&self.view, call, "timeout") {
+            Some(key) => Some(change(key, format!("shorten it, {why}"))),
+            None => calls::add(&self.view, call, "a `timeout`", why),
+        });
         let limit = at(service, "memory.limit", "raise it");
         [at(service, "admission", words)]
             .into_iter()

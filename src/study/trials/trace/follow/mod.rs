@@ -143,6 +143,8 @@ impl<'a> Tracer<'a> {
                 if let Some((tree, task)) = self.task(task) {
                     let outcome = outcome_of_given_up(too_slow);
                     tree.end(now, task.attempt, Some(outcome));
+                    let wait = task.step.filter(|it| tree.get(*it).kind == SpanKind::Start);
+                    tree.end(now, wait, None);
                     let call = task.call;
                     self.attempt_over(call);
                 }

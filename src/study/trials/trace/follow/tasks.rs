@@ -117,6 +117,7 @@ impl Tracer<'_> {
             Activity::Transaction { .. } => SpanKind::Transaction,
             Activity::Replicating => SpanKind::Replicate,
             Activity::AwaitingLeader => SpanKind::Leader,
+            Activity::AwaitingInstance => SpanKind::Start,
             Activity::Nothing => return,
         };
         let within = task.home.or(task.attempt);
@@ -128,7 +129,7 @@ impl Tracer<'_> {
             (Activity::Publishing { queue, .. }, _) => {
                 name.clone_from(&model.queues[queue as usize].name);
             }
-            (Activity::AwaitingLeader, Some(attempt)) => {
+            (Activity::AwaitingLeader | Activity::AwaitingInstance, Some(attempt)) => {
                 name.clone_from(&tree.get(attempt).name);
                 if before.is_none() {
                     tree.past(tree.start(attempt), now, Some(attempt), SpanKind::Network);
