@@ -62,6 +62,12 @@ impl Deployments {
         // Additional instances of an update are removed.
         self.scale(core, service, desired);
         let instances = current(core, service);
+        if instances.is_empty() {
+            // It has scaled to zero; the next instance starts with the new version.
+            self.begin_change(core, number, before);
+            self.finish_rollout(core, number);
+            return;
+        }
         let roll = match strategy {
             Strategy::AllAtOnce => Roll::all_at_once(instances),
             Strategy::Rolling { batch, pause } => Roll::in_batches(instances, batch, pause),

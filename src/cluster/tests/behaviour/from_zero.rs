@@ -104,6 +104,20 @@ workloads: {w: {target: web.e, AT(11000)}}
     assert_eq!(log.messages("q", MessageFact::Acknowledged), [22_100.0]);
 }
 
+#[test]
+fn a_deployment_at_zero_is_over_at_once() {
+    let log = run_for(
+        "60s",
+        "
+services:
+  f: {instances: 0, startup: 2s, autoscale: {min: 0, max: 2, concurrency: 1}, endpoints: {e: [compute: 100ms]}}
+workloads: {w: {target: f.e, AT(5000)}}
+deployments: [{service: f, at: 1s, strategy: all_at_once, change: {slow: 3}}]
+",
+    );
+    assert_eq!(log.calls("w->f.e"), [(5000.0, 7300.0, Success)]);
+}
+
 /// When instances came up, if four requests are in flight for 100 s from 0 s on, and again from `again` ms on.
 fn started_on_nodes(again: u32) -> Vec<f64> {
     let log = run_for(
