@@ -19,6 +19,10 @@ pub(crate) struct CheckArgs {
     #[arg(long)]
     strict: bool,
 
+    /// Also list the zone and the node of every instance.
+    #[arg(long)]
+    places: bool,
+
     #[command(flatten)]
     values: Values,
 
@@ -44,7 +48,9 @@ pub(crate) fn check(args: CheckArgs) -> Result<Exit, Exit> {
     let (mut mistakes, mut has_failed) = (String::new(), false);
     for file in &args.files {
         let project = args.values.project(file);
-        let answer = project.ask(CheckRequest::default(), &Progress::new())?;
+        let mut request = CheckRequest::default();
+        request.places = args.places;
+        let answer = project.ask(request, &Progress::new())?;
         let mut found = answer.result;
         has_failed |= !found.valid || args.strict && !found.warnings.is_empty();
         if args.format == Format::Json {

@@ -147,6 +147,11 @@ pub enum Link {
         /// What made it slow.
         why: RootCause,
     },
+    /// A request waited for its turn at a rate limit in the admission of a service.
+    Paced {
+        /// The service.
+        service: u32,
+    },
     /// A `wait` step.
     Sleeping {
         /// The service.
@@ -384,6 +389,7 @@ fn hash(link: Link, rest: ChainId) -> u64 {
         Link::Abandoned { service } => (11, of(service), 0),
         Link::CacheMiss { service } => (12, of(service), 0),
         Link::Computing { service, .. } => (13, of(service), 0),
+        Link::Paced { service } => (35, of(service), 0),
         Link::Sleeping { service, .. } => (14, of(service), 0),
         Link::Failing { service, .. } => (15, of(service), 0),
         Link::Conflict { service } => (16, of(service), 0),

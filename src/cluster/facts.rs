@@ -54,6 +54,8 @@ pub enum TransactionFact {
     InDoubt(Duration),
     /// A participant found a key locked by another transaction; reported once for a transaction.
     Conflict,
+    /// A participant failed, as it had waited for its keys for `lock_timeout`.
+    LockTimeout,
     /// A participant released its keys, after this time.
     Locked(Duration),
     /// A site sent a message for it.

@@ -260,6 +260,11 @@ facts! {
     fn group(service: usize, fact: GroupFact);
     /// A fact about a message of a queue, which was published at `published` (when the broker had appended it).
     fn message(queue: usize, published: Instant, fact: MessageFact);
+    /// A message for a workload has left a queue that several workloads can reach; `fact` says how. Reported beside
+    /// [`Self::message`].
+    fn message_left(queue: usize, workload: usize, published: Instant, fact: MessageFact);
+    /// A worker of a service has begun a batch of so many requests.
+    fn batch(service: usize, size: u32);
     /// The number of messages in a queue from now on, waiting or delivered and not acknowledged.
     fn queue_depth(queue: usize, depth: u64);
     /// A read replica of a store was read; `behind`: how long ago the first write was made that it missed.
@@ -277,7 +282,7 @@ facts! {
     fn request_failed(edge: EdgeId, started: Instant, outcome: Outcome, chain: ChainId);
     /// A request of a workload gets a degraded answer for this reason. Reported like [`Self::request_failed`].
     fn degraded(edge: EdgeId, started: Instant, chain: ChainId);
-    /// A fault of the model (by its index) has begun or ended.
+    /// A fault of the model (by its index) has begun or ended; one with `each`, by one of its clocks.
     fn fault(fault: usize, active: bool);
     /// A fact about a single request; reported if [`Self::wants_details`] returns `true`.
     fn span(fact: SpanFact);

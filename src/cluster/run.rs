@@ -189,6 +189,7 @@ impl World {
             Event::Fault(fault) => self.core.fault(fault),
             Event::Message(message) => self.message(message, stamp),
             Event::StationTimer(timer) => self.timer(timer, stamp),
+            Event::Batch(instance) => self.core.batch_due(instance, stamp),
             Event::PoolTimeout(task) => self.core.pool_timeout(task, stamp),
         }
     }

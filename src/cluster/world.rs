@@ -5,7 +5,8 @@
 use crate::cause::{ChainId, Chains};
 use crate::config::ConfigServer;
 use crate::core::{
-    Core, Edge, InFlightAlarm, MessageId, Notice, Op, OrderState, Path, PathCounts, StepId, TimerId,
+    Core, Edge, InFlightAlarm, KeyCounts, MessageId, Notice, Op, OrderState, Path, PathCounts,
+    StepId, TimerId,
 };
 use crate::counters::Counters;
 use crate::deployments::Deployments;
@@ -314,6 +315,21 @@ impl World {
     /// each group of consumers that has not acknowledged them.
     pub fn messages_in_queue(&self, queue: usize) -> impl Iterator<Item = Instant> {
         self.queues.messages_in(queue)
+    }
+
+    /// The same with the workload of each message, in a queue that several workloads can reach; otherwise none.
+    pub fn messages_by_workload(&self, queue: usize) -> Vec<(usize, Instant)> {
+        self.queues.messages_by_workload(queue)
+    }
+
+    /// How the keys of a workload fared; `None` if it has none. A request that has not ended counts as failed if
+    /// `is_unanswered` accepts the time when it was issued.
+    pub fn key_counts(
+        &self,
+        workload: usize,
+        is_unanswered: &dyn Fn(Instant) -> bool,
+    ) -> Option<KeyCounts> {
+        self.core.key_counts(workload, is_unanswered)
     }
 
     /// The chains of causes that [`crate::Observer::request_failed`] refers to, if an observer wants causes.

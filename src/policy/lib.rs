@@ -38,6 +38,7 @@ pub mod config;
 pub mod custom;
 mod degrade;
 mod driver;
+mod fair;
 mod fallback;
 mod frame;
 mod hedge;

@@ -4,6 +4,7 @@
 
 use crate::codel::Codel;
 use crate::config::Discipline;
+use crate::fair::Fair;
 use clock::Instant;
 use core::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
@@ -44,6 +45,7 @@ enum Kind {
     },
     Codel(VecDeque<Entry>, Codel),
     AdaptiveLifo(VecDeque<Entry>, Codel),
+    Fair(Box<Fair<Entry>>),
 }
 
 impl Queue {
@@ -63,7 +65,29 @@ impl Queue {
         })
     }
 
-    /// Puts an item in. `priority` counts with [`Discipline::Priority`] only: the smallest first.
+    /// An empty queue in which tenants take turns; the items of each are served in their order.
+    pub fn fair() -> Self {
+        Self(Kind::Fair(Box::new(Fair::new())))
+    }
+
+    /// Whether it is [fair](Self::fair).
+    pub fn is_fair(&self) -> bool {
+        matches!(self.0, Kind::Fair(_))
+    }
+
+    /// The items of a tenant of a [fair](Self::fair) queue, in order; none in any other queue.
+    pub fn items_of(&self, tenant: u32) -> impl ExactSizeIterator<Item = u32> + '_ {
+        let line = match &self.0 {
+            Kind::Fair(fair) => fair.line(tenant),
+            _ => None,
+        };
+        line.map(VecDeque::iter)
+            .unwrap_or_default()
+            .map(|(_, item)| *item)
+    }
+
+    /// Puts an item in. With [`Discipline::Priority`] the smallest `priority` is first; in a [fair](Self::fair) queue it
+    /// names the tenant. Other queues ignore it.
     #[inline(always)]
     pub fn push(&mut self, now: Instant, item: u32, priority: u32) {
         if let Kind::Fifo(queue) = &mut self.0 {
@@ -80,6 +104,7 @@ impl Queue {
                 queue.push_back(entry);
             }
             Kind::Lifo(stack) => stack.push(entry),
+            Kind::Fair(fair) => fair.push(priority, entry),
             Kind::Priority { heap, pushed } => {
                 heap.push(Reverse((priority, *pushed, entry)));
                 *pushed += 1;
@@ -167,6 +192,7 @@ impl Queue {
         match &self.0 {
             Kind::Fifo(queue) | Kind::Codel(queue, _) | Kind::AdaptiveLifo(queue, _) => queue.len(),
             Kind::Lifo(stack) => stack.len(),
+            Kind::Fair(fair) => fair.len(),
             Kind::Priority { heap, .. } => heap.len(),
         }
     }
@@ -188,6 +214,7 @@ impl Queue {
                     queue.pop_back();
                 }
             }
+            Kind::Fair(fair) => fair.trim(|(_, item)| gone(*item)),
             Kind::Lifo(stack) => {
                 while stack.last().is_some_and(|(_, item)| gone(*item)) {
                     stack.pop();
@@ -211,6 +238,7 @@ impl Queue {
             Kind::Fifo(queue) | Kind::Codel(queue, _) | Kind::AdaptiveLifo(queue, _) => {
                 queue.retain(|(_, item)| keep(*item));
             }
+            Kind::Fair(fair) => fair.retain(|(_, item)| keep(*item)),
             Kind::Lifo(stack) => stack.retain(|(_, item)| keep(*item)),
             Kind::Priority { heap, .. } => {
                 heap.retain(|Reverse((_, _, (_, item)))| keep(*item));
@@ -232,6 +260,7 @@ impl Queue {
                 queue.pop_front()
             }
             Kind::Lifo(stack) => stack.pop(),
+            Kind::Fair(fair) => fair.pop(),
             Kind::Priority { heap, .. } => heap.pop().map(|Reverse((_, _, entry))| entry),
         }
     }

@@ -184,6 +184,7 @@ pub(crate) fn checkout() -> RunRecord {
             ..ObjectiveRecord::default()
         };
     let mut record = RunRecord {
+        queue_workloads: BTreeMap::new(),
         assumptions: None,
         model: "checkout".into(),
         seed: 7,

@@ -3,12 +3,16 @@
 use crate::error::diagnostics;
 use crate::question::request;
 use crate::{Answer, Destination, Diagnostic, Error, Job, Project, Question, Render, Style};
+use model::{Model, Part, Place};
 use schemars::JsonSchema;
 use serde::Serialize;
 
 request! {
     /// Checks the model and its scenarios without running them. Mistakes are part of the result, not an error.
-    CheckRequest {}
+    CheckRequest {
+        /// Also lists the zone and the node of every instance.
+        places: bool,
+    }
 }
 
 /// What was found in a model.
@@ -27,6 +31,46 @@ pub struct CheckResult {
     pub assumptions: Vec<AssumedValue>,
     /// The names of its scenarios.
     pub scenarios: Vec<String>,
+    /// Where its instances run; only if that was requested.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub places: Vec<PlacedInstance>,
+}
+
+/// An instance, and where it runs.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct PlacedInstance {
+    /// Its name, such as `payment-1`.
+    pub instance: String,
+    /// Its zone; none if its service is external.
+    pub zone: Option<String>,
+    /// Its node, such as `a-1`; none if its service is external.
+    pub node: Option<String>,
+    /// Whether it runs at the start; otherwise an autoscaler or a deployment may add it.
+    pub at_start: bool,
+}
+
+impl PlacedInstance {
+    fn all(model: &Model) -> Vec<Self> {
+        let instances = model.instances_at(Place::Part(Part::default())).into_iter();
+        let placed = instances.map(|(service, number, at)| Self {
+            instance: Place::Instance(service, number).label(model),
+            zone: at.map(|(zone, _)| model.zones[zone].name.clone()),
+            node: at.map(|(zone, node)| format!("{}-{}", model.zones[zone].name, node + 1)),
+            at_start: number < model.services[service].instances,
+        });
+        placed.collect()
+    }
+
+    /// Its line, with the name padded to this width.
+    fn line(&self, width: usize) -> String {
+        let place = match (&self.zone, &self.node) {
+            (Some(zone), Some(node)) => format!("zone {zone}, node {node}"),
+            _ => "external".to_owned(),
+        };
+        let later = if self.at_start { "" } else { " (if added)" };
+        format!("  {:width$}  {place}{later}\n", self.instance)
+    }
 }
 
 /// A value that a model does not know.
@@ -51,7 +95,7 @@ impl Question for CheckRequest {
             file: project.file.display().to_string(),
             ..CheckResult::default()
         };
-        let warnings = result.fill(project).unwrap_or_else(|error| {
+        let warnings = result.fill(project, self.places).unwrap_or_else(|error| {
             result.errors = error.diagnostics;
             Vec::new()
         });
@@ -62,7 +106,7 @@ impl Question for CheckRequest {
 
 impl CheckResult {
     /// Returns the warnings that every question about this model has.
-    fn fill(&mut self, project: &Project) -> Result<Vec<Diagnostic>, Error> {
+    fn fill(&mut self, project: &Project, with_places: bool) -> Result<Vec<Diagnostic>, Error> {
         let input = project.input()?;
         let loaded = input.model(&project.sets)?;
         let scenarios = input.template.scenarios(&loaded)?;
@@ -76,6 +120,9 @@ impl CheckResult {
         self.warnings = diagnostics(&model::lint(&loaded));
         self.assumptions = loaded.sources.assumptions().iter().map(assumed).collect();
         self.scenarios = scenarios.into_iter().map(|one| one.name).collect();
+        if with_places {
+            self.places = PlacedInstance::all(&loaded.model);
+        }
         Ok(input.warnings())
     }
 }
@@ -103,6 +150,13 @@ impl Render for CheckResult {
             line.replace(char::is_control, " ") + "\n"
         };
         let lines: String = self.assumptions.iter().map(line).collect();
-        format!("{}: valid{warnings}\n{assumed}{lines}", self.file)
+        let width = self
+            .places
+            .iter()
+            .map(|one| one.instance.len())
+            .max()
+            .unwrap_or(0);
+        let places: String = self.places.iter().map(|one| one.line(width)).collect();
+        format!("{}: valid{warnings}\n{places}{assumed}{lines}", self.file)
     }
 }

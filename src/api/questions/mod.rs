@@ -15,7 +15,7 @@ mod trace;
 mod validate;
 
 pub use capacity::{CapacityRequest, DEFAULT_WITHIN};
-pub use check::{AssumedValue, CheckRequest, CheckResult};
+pub use check::{AssumedValue, CheckRequest, CheckResult, PlacedInstance};
 pub use compare::CompareRequest;
 pub use fit::{FitRequest, FitResult};
 pub use import::{ImportRequest, ImportResult, Note, SelfCheck};

@@ -12,8 +12,9 @@ use std::path::{Path, PathBuf};
 use study::{Options, Progress};
 
 /// How much of a model is run: its main fault is in it, and less than 100 000 requests.
-const DURATIONS: [(&str, &str); 28] = [
+const DURATIONS: [(&str, &str); 29] = [
     ("bad_config", "6m"),
+    ("bad_tenant", "20s"),
     ("checkout", "330s"),
     ("cold_cache", "7m"),
     ("cold_jvms", "6m"),

@@ -8,7 +8,7 @@ use engine::Payload;
 pub(crate) enum Event {
     /// A workload makes its next request.
     Arrival(u32),
-    /// A user of a closed workload has finished thinking.
+    /// A user of a closed workload has finished thinking, or the `jitter` of a request of a batch is over.
     Think(u32),
     /// The compute or wait step of a task is over.
     Finish(TaskId),
@@ -30,6 +30,8 @@ pub(crate) enum Event {
     StationTimer(TimerId),
     /// A task has waited for a connection as long as it may.
     PoolTimeout(TaskId),
+    /// A batch of an instance is done, or has had the time to fill.
+    Batch(InstanceId),
 }
 
 /// The number of bits in the number of a slot.
@@ -51,6 +53,7 @@ impl Payload for Event {
             Self::Message(s) => (9, s.into()),
             Self::StationTimer(s) => (10, s.into()),
             Self::PoolTimeout(s) => (11, s.into()),
+            Self::Batch(s) => (12, s.into()),
         };
         debug_assert!(slot < 1 << SLOT_BITS);
         kind << SLOT_BITS | slot
@@ -71,7 +74,8 @@ impl Payload for Event {
             8 => Self::SharedWork(slot.into()),
             9 => Self::Message(slot.into()),
             10 => Self::StationTimer(slot.into()),
-            _ => Self::PoolTimeout(slot.into()),
+            11 => Self::PoolTimeout(slot.into()),
+            _ => Self::Batch(slot.into()),
         }
     }
 }
@@ -96,6 +100,7 @@ mod tests {
             Event::Message(9.into()),
             Event::StationTimer(10.into()),
             Event::PoolTimeout(11.into()),
+            Event::Batch(12.into()),
         ] {
             assert_eq!(Event::unpack(event.pack()), event);
         }

@@ -45,6 +45,7 @@ use faults::Fault;
 use handler::task::{Fork, Task, TaskState};
 use id::{ChannelId, ForkId, JobId, SiteId};
 use instance::admission::Permits;
+use instance::batching::Batches;
 use instance::held::Held;
 use instance::pool::Pools;
 use instance::revision::Revisions;
@@ -58,7 +59,7 @@ use network::Network;
 use paths::Paths;
 use policy::{Action, Frame, Pushback};
 use protocol::ordered_map::OrderedMap;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use workload::Workload;
 
@@ -89,6 +90,7 @@ pub use caller::state::Edge;
 pub use data::orders::OrderState;
 pub use id::{CallId, TaskId};
 pub use paths::{Path, PathCounts};
+pub use workload::key_counts::KeyCounts;
 
 /// Work that remains at the current instant.
 #[derive(Clone, Copy, Debug)]
@@ -152,6 +154,8 @@ pub(crate) struct Core {
     pub(crate) first_instances: Vec<InstanceId>,
     pub(crate) revisions: Revisions,
     pools: Pools,
+    /// Only of instances that compute in batches.
+    batches: BTreeMap<InstanceId, Batches>,
     /// What guarded instances store with requests.
     permits: Permits,
     held: Held,
@@ -246,13 +250,14 @@ impl Core {
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
             held: Held::new(model, instances.len()),
+            batches: Batches::all(model, &instances),
             instances,
             workloads,
             sites: Table::new(),
             channels: Table::new(),
             peers: Table::new(),
             data: Data::new(model, &program, seed, replication),
-            call_graph: CallGraph::new(model, &program),
+            call_graph: CallGraph::new(model, &program, seed, replication),
             program,
             messages,
             jobs: Slab::new(),

@@ -238,11 +238,18 @@ fn of_service(model: &Model, service: &Service) -> Path {
         contention,
         pools,
         endpoints,
+        is_fair,
+        shard_size,
+        batching,
+        // Only a layer of admission paces.
+        pacing: _,
     } = service;
     let has_only_workers_and_a_queue = *scheduling == Scheduling::Fcfs
         && quota.is_none()
         && contention.is_none()
         && *discipline == Discipline::Fifo
+        && !is_fair
+        && batching.is_none()
         && admission.layers.is_empty()
         && degrade.is_none()
         && !held::is_tracked(service)
@@ -257,6 +264,7 @@ fn of_service(model: &Model, service: &Service) -> Path {
         && priority.is_none()
         && slow_start.is_none()
         && max_per_instance.is_none()
+        && shard_size.is_none()
         && outlier_ejection.is_none()
         && *discovery == model::Discovery::Static;
     let never_changes =

@@ -63,7 +63,7 @@ impl Deployments {
                 instance: id,
                 entry,
                 key: self.next_key(),
-                origin: Origin::new(0),
+                origin: Origin::NONE,
                 cause: JobTrigger::Probe,
                 writes: Writes::Final,
             });

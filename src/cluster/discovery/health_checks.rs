@@ -88,7 +88,7 @@ impl ServiceDiscovery {
             instance: check.instance,
             entry,
             key: path.into_iter().fold(self.key, Keyed::child),
-            origin: Origin::new(0),
+            origin: Origin::NONE,
             cause: JobTrigger::Probe,
             writes: Writes::Final,
         });

@@ -145,7 +145,7 @@ impl Probes {
                 instance,
                 entry,
                 key: Keyed::child(Keyed::child(self.key, number.into()), job.number.into()),
-                origin: Origin::new(0),
+                origin: Origin::NONE,
                 cause: JobTrigger::Probe,
                 writes: Writes::Final,
             }),

@@ -49,6 +49,9 @@ impl Queues {
         if !self.polled.is_empty() {
             self.send_polled(core);
         }
+        if !self.shared_consumers.is_empty() {
+            self.fetch_by_weight(core);
+        }
     }
 
     /// A consumer has answered.
@@ -165,6 +168,13 @@ impl Queues {
                     End::Dropped => MessageFact::Dropped,
                 };
                 core.reporter.message(number, published, fact);
+                if self.queues[number].publishers.len() > 1
+                    && let Some(record) = self.ledger.get(message)
+                {
+                    let workload = record.origin.workload as usize;
+                    core.reporter
+                        .message_left(number, workload, published, fact);
+                }
                 if matches!(fact, MessageFact::DeadLettered | MessageFact::Expired) {
                     self.dead_letter(core, queue, message);
                 }

@@ -2,8 +2,8 @@
 //!
 //! `setup` has the settings, `ledger` what is known of each message. `produce` runs `publish` steps, `broker`
 //! runs the brokers' state machines, `consume` the handlers, and `poll` consumers that get several messages at
-//! once. `recovery` handles crashes and restarts, and `rollback` the instructions of a rollback. A checker follows
-//! every broker.
+//! once. `recovery` handles crashes and restarts, and `rollback` the instructions of a rollback. `weights` lets queues
+//! share consumers. A checker follows every broker.
 
 mod broker;
 mod consume;
@@ -14,6 +14,7 @@ mod produce;
 mod recovery;
 mod rollback;
 mod setup;
+mod weights;
 
 use crate::core::{Address, Core, InstanceId, OrderId, StepId};
 use clock::Instant;
@@ -27,11 +28,14 @@ use protocol::ordered_map::OrderedMap;
 use setup::{BrokerHost, HostedQueue};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
+use weights::SharedConsumers;
 
 /// All queues.
 #[derive(Debug)]
 pub(crate) struct Queues {
     queues: Vec<HostedQueue>,
+    /// Taken out while instances fetch.
+    shared_consumers: Vec<SharedConsumers>,
     ledger: Ledger,
     /// Messages whose producers wait for their confirmation.
     unconfirmed: OrderedMap<StepId, UnconfirmedMessage>,
@@ -58,10 +62,16 @@ pub(crate) struct Queues {
 
 impl Queues {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
-        let hosted = 0..model.queues.len();
-        let hosted = hosted.map(|queue| HostedQueue::new(model, queue, core, (seed, replication)));
+        let hosted = model.publishers().into_iter().enumerate();
+        let hosted = hosted.map(|(queue, publishers)| {
+            HostedQueue::new(model, (queue, publishers), core, (seed, replication))
+        });
+        let queues: Vec<HostedQueue> = hosted.collect();
         Self {
-            queues: hosted.collect(),
+            shared_consumers: SharedConsumers::all(model, |queue| {
+                queues[queue].brokers.len() as u32
+            }),
+            queues,
             ledger: Ledger::default(),
             unconfirmed: OrderedMap::new(),
             producers: OrderedMap::new(),
@@ -164,6 +174,23 @@ impl Queues {
     pub(crate) fn messages_in(&self, queue: usize) -> impl Iterator<Item = Instant> {
         let hosts = self.queues[queue].brokers.iter();
         hosts.flat_map(|host| host.machine.published_open())
+    }
+
+    /// See [`crate::World::messages_by_workload`].
+    pub(crate) fn messages_by_workload(&self, queue: usize) -> Vec<(usize, Instant)> {
+        let hosted = &self.queues[queue];
+        let hosts = hosted
+            .brokers
+            .iter()
+            .filter(|_| hosted.publishers.len() > 1);
+        let open = hosts.flat_map(|BrokerHost { machine, .. }| {
+            let messages = machine.open().map(|(place, _)| machine.message(place));
+            messages.zip(machine.published_open())
+        });
+        let workload =
+            |message: Option<Message>| Some(self.ledger.get(message?)?.origin.workload as usize);
+        open.filter_map(|(message, published)| Some((workload(message)?, published)))
+            .collect()
     }
 
     /// The number of messages in a queue that the instances of a service still have to process, once for each

@@ -13,12 +13,19 @@ const PARTITION: u64 = 0x7061_7274_6974_696f;
 /// Draws whether a message is poison.
 const POISON: u64 = 0x706f_6973_6f6e_0000;
 
+/// The most keys that a fair queue tells apart; further ones share their turns.
+const MAX_FAIR_KEYS: u32 = 1_000;
+
 /// A queue.
 #[derive(Debug)]
 pub(super) struct HostedQueue {
     pub(super) name: String,
     pub(super) producer: model::Producer,
     pub(super) partitions: u32,
+    /// The workloads that can reach it, in order.
+    pub(super) publishers: Vec<usize>,
+    /// If so, each broker has a partition for each tenant instead of `partitions`, and reads them in turn.
+    is_fair: bool,
     /// Partition p belongs to broker p modulo their number.
     pub(super) brokers: Vec<BrokerHost>,
     pub(super) groups: Vec<ConsumerGroup>,
@@ -62,7 +69,7 @@ pub(super) struct ConsumerGroup {
 impl HostedQueue {
     pub(super) fn new(
         model: &Model,
-        number: usize,
+        (number, publishers): (usize, Vec<usize>),
         core: &Core,
         (seed, replication): (u64, u32),
     ) -> Self {
@@ -81,9 +88,22 @@ impl HostedQueue {
         };
         let options = options(queue);
         let count = homes.len().min(queue.partitions as usize) as u32;
+        let keys = publishers
+            .iter()
+            .filter_map(|&workload| model.workloads[workload].keys);
+        let keys = keys
+            .map(|keys| keys.count.min(MAX_FAIR_KEYS))
+            .max()
+            .unwrap_or(0);
+        let tenants = publishers.len() as u32 + 1 + keys;
+        let partitions = if queue.is_fair {
+            count * tenants
+        } else {
+            queue.partitions
+        };
         let brokers = homes.into_iter().zip(0..count).map(|(at, broker)| {
-            let numbers = (broker..queue.partitions).step_by(count as usize);
-            let share = numbers.clone().count() as u64;
+            let numbers = (broker..partitions).step_by(count as usize);
+            let share = (broker..queue.partitions).step_by(count as usize).count() as u64;
             let config = config(queue, retain, share);
             let machine = Broker::new(config.clone(), numbers);
             let Ok(machine) = machine else {
@@ -112,6 +132,8 @@ impl HostedQueue {
             name: queue.name.clone(),
             producer: queue.producer,
             partitions: queue.partitions,
+            publishers,
+            is_fair: queue.is_fair,
             brokers: brokers.collect(),
             groups: groups.collect(),
             dead_letter: queue.dead_letter.map(|q| q as u32),
@@ -137,7 +159,20 @@ impl HostedQueue {
             NO_KEY => key ^ PARTITION,
             own => mix(u64::from(own) + 1),
         };
-        Keyed::new(bits).below(self.partitions)
+        let partition = Keyed::new(bits).below(self.partitions);
+        if !self.is_fair {
+            return partition;
+        }
+        // The workloads, then work for none of them, then the keys.
+        let others = self.publishers.len();
+        let tenant = match origin.key {
+            NO_KEY => self
+                .publishers
+                .binary_search(&(origin.workload as usize))
+                .unwrap_or(others) as u32,
+            own => others as u32 + 1 + own % MAX_FAIR_KEYS,
+        };
+        self.broker_of(partition) + self.brokers.len() as u32 * tenant
     }
 
     pub(super) fn is_poison(&self, key: u64) -> bool {
@@ -217,6 +252,7 @@ fn options(queue: &MessageQueue) -> broker::Options {
     };
     options.static_members = queue.static_members;
     options.all_partitions = queue.partitions;
+    options.on_request = queue.weight.is_some();
     options.commit_interval = queue.commit_interval;
     options
 }

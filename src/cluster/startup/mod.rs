@@ -67,7 +67,7 @@ impl Startups {
             instance,
             entry,
             key: Keyed::child(self.key, self.attempts),
-            origin: Origin::new(0),
+            origin: Origin::NONE,
             cause: JobTrigger::Startup,
             writes: Writes::Final,
         });

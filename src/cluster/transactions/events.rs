@@ -44,6 +44,8 @@ pub(crate) enum TimerKind {
     Tcc(tcc::Wait),
     /// The work at a site has taken too long.
     WorkTimeout,
+    /// The participant with this number has waited for its keys as long as it may.
+    LockTimeout(u32),
     /// The handler asks the coordinator again.
     RepeatBegin,
 }

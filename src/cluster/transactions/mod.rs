@@ -192,6 +192,7 @@ impl Transactions {
                 self.ongoing[txn].take_timer(site, kind);
                 match kind {
                     TimerKind::WorkTimeout => self.work_timed_out(core, txn, site),
+                    TimerKind::LockTimeout(part) => self.lock_timed_out(core, (txn, part)),
                     TimerKind::RepeatBegin => self.ask_coordinator_to_begin(core, txn),
                     _ => self.input(core, txn, site, Input::Timer(kind)),
                 }

@@ -26,6 +26,8 @@ pub struct TransactionStep {
     pub name: String,
     /// The name of the protocol in the model language.
     pub protocol: &'static str,
+    /// Whether it has a `lock_timeout`.
+    pub has_lock_timeout: bool,
 }
 
 /// A `transaction` step, in the form that the simulation needs.
@@ -46,6 +48,7 @@ pub(crate) struct Plan {
     pub(crate) reserved_for: Option<Duration>,
     pub(crate) force: Sampler,
     pub(crate) on_conflict: OnConflict,
+    pub(crate) lock_timeout: Option<Duration>,
     /// `None`: the key of the request.
     keys: Option<(Keys, u32)>,
 }
@@ -74,7 +77,11 @@ pub(crate) fn steps(program: &Program, model: &Model) -> Vec<TransactionStep> {
             0 => name,
             n => format!("{name}#{}", n + 1),
         };
-        steps.push(TransactionStep { name, protocol });
+        steps.push(TransactionStep {
+            name,
+            protocol,
+            has_lock_timeout: transaction.lock_timeout.is_some(),
+        });
     }
     steps
 }
@@ -115,6 +122,7 @@ impl Plan {
             },
             force: sampler::lower(&transaction.force),
             on_conflict: transaction.on_conflict,
+            lock_timeout: transaction.lock_timeout,
             keys: match transaction.keys {
                 TransactionKeys::OfRequest => None,
                 TransactionKeys::Drawn { count, zipf, each } => {

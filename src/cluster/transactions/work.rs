@@ -59,7 +59,23 @@ impl Transactions {
             self.part_done(core, claim, false);
             return;
         }
+        if let Some(timeout) = plan.lock_timeout.filter(|_| conflict) {
+            let (late, site) = (core.now + timeout, part.instance);
+            self.set_timer(core, late, (txn, site), TimerKind::LockTimeout(number));
+        }
         self.lock_and_work(core, claim);
+    }
+
+    /// A participant fails if it still waits for a key.
+    pub(crate) fn lock_timed_out(&mut self, core: &mut Core, claim: Claim) {
+        let (transaction, number) = (&self.ongoing[claim.0], claim.1 as usize);
+        let part = &transaction.parts[number];
+        let Some(key) = part.awaited() else { return };
+        let service = self.plans[transaction.step as usize].parts[number].service;
+        self.locks[service as usize].leave(key, claim);
+        transaction.report(core, TransactionFact::LockTimeout);
+        core.record_obstacle(transaction.waiting, Obstacle::Lock(part.instance));
+        self.part_done(core, claim, false);
     }
 
     /// A participant locks its keys one after the other, and then works.

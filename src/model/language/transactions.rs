@@ -37,8 +37,11 @@ record! {
         /// The keys that each participant locks; when absent the key of the request, if its workload has
         /// keys.
         optional keys: LockedKeys,
-        /// What a participant does when another transaction holds a key.
-        default on_conflict: OnConflict = "abort",
+        /// What a participant does when another transaction holds a key; `wait` if there is a `lock_timeout`.
+        optional on_conflict: OnConflict = "abort",
+        /// How long a participant waits for its keys before the transaction aborts; only `prepare_timeout` limits the
+        /// wait when absent.
+        optional lock_timeout: PositiveDuration,
         /// For `two_phase_commit`: whether participants in doubt also ask each other; false when absent.
         optional cooperative: bool,
         /// For `tcc`: how long a participant keeps its reservation without a message; 10s when absent.
@@ -117,6 +120,7 @@ pub(crate) fn resolve(
 ) -> Option<Transaction> {
     let shape = step.transaction.value;
     check_protocol(&shape, cx);
+    let on_conflict = on_conflict(&shape, cx);
     let coordinator = match &shape.coordinator {
         None => Some(None),
         Some(service) => names.service(service, cx).map(Some),
@@ -154,8 +158,39 @@ pub(crate) fn resolve(
                 each: keys.each.0,
             },
         },
-        on_conflict: *shape.on_conflict,
+        on_conflict,
+        lock_timeout: shape.lock_timeout.plain(),
     })
+}
+
+fn on_conflict(shape: &TransactionShape, cx: &mut Reader<'_>) -> OnConflict {
+    let Some(timeout) = &shape.lock_timeout else {
+        return shape
+            .on_conflict
+            .as_ref()
+            .map_or(OnConflict::Abort, |key| key.value);
+    };
+    if let Some(abort) = shape
+        .on_conflict
+        .as_ref()
+        .filter(|key| key.value == OnConflict::Abort)
+    {
+        cx.problem(
+            timeout.span,
+            "`lock_timeout` needs participants that wait for a key",
+        )
+        .help("write `on_conflict: wait`, or remove `lock_timeout`")
+        .note(abort.span, "they abort at once");
+    }
+    let limit = shape.prepare_timeout.0;
+    if timeout.0 >= limit {
+        cx.problem(
+            timeout.span,
+            format!("`lock_timeout` never ends a wait: `prepare_timeout` is {limit}"),
+        )
+        .help("raise `prepare_timeout`, which includes the wait for keys");
+    }
+    OnConflict::Wait
 }
 
 /// Reports keys of another protocol.

@@ -219,7 +219,10 @@ pub(super) fn offered(source: &Source, duration: Duration) -> Option<f64> {
             let span = last.since(*first).as_secs_f64();
             (span > 0.0).then(|| (times.len() - 1) as f64 / span)
         }
-        Source::Closed { .. } | Source::Batch { .. } => None,
+        Source::Batch { size, every, .. } => {
+            every.map(|every| f64::from(*size) / every.as_secs_f64())
+        }
+        Source::Closed { .. } => None,
     }
 }
 
@@ -236,7 +239,7 @@ pub(super) fn demand(graph: &Graph<'_>, answers: &Answers, endpoint: usize) -> U
     // cores, that time depends on the number of requests.
     let workers = match (node.blocking, service.scheduling) {
         (true, _) => share(answer.held, all_workers),
-        (false, Scheduling::Fcfs) => share(answer.work, all_workers),
+        (false, Scheduling::Fcfs) => share(service.least_work(answer.work), all_workers),
         (false, Scheduling::ProcessorSharing { .. }) => 0.0,
     };
     let cores = match service.scheduling {

@@ -89,7 +89,7 @@ impl LinkLatencies {
             Place::Instance(this, _) if this == service => Presence::Maybe,
             Place::Zone(_) | Place::Node(..) if self.external[service] => Presence::No,
             Place::Zone(_) if self.zones == 1 => Presence::Yes,
-            Place::Zone(_) | Place::Node(..) => Presence::Maybe,
+            Place::Zone(_) | Place::Node(..) | Place::Part(_) => Presence::Maybe,
             Place::Instance(..) | Place::Workload(_) => Presence::No,
         }
     }
@@ -101,7 +101,7 @@ fn specificity(place: Place) -> u32 {
         Place::Zone(_) => 1,
         Place::Node(..) => 2,
         Place::Service(_) | Place::Workload(_) => 4,
-        Place::Instance(..) => 8,
+        Place::Instance(..) | Place::Part(_) => 8,
     }
 }
 

@@ -46,7 +46,7 @@ pub(super) fn check(
                 (work, cores, "core")
             }
             _ if blocking => (held, workers, "worker"),
-            _ => (work, workers, "worker"),
+            _ => (service.least_work(work), workers, "worker"),
         };
         let instances = service.max_serving();
         let each = if slots.fract() == 0.0 {
@@ -55,7 +55,9 @@ pub(super) fn check(
                 (1, n) | (n, 1) => format!("one of its {n} {place}s"),
                 (instances, n) => format!("one of its {instances} × {n} {place}s"),
             };
-            let waits = if time > work * (1.0 + 1e-9) {
+            let waits = if service.batching.is_some() {
+                ", in full batches"
+            } else if time > work * (1.0 + 1e-9) {
                 ", including waits"
             } else {
                 ""

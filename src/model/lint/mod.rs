@@ -25,6 +25,7 @@ mod pools;
 mod queues;
 mod retries;
 mod rules;
+mod tenants;
 #[cfg(test)]
 mod tests;
 mod timeouts;
@@ -65,6 +66,7 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
     lifecycle::liveness_calls_others(&graph, &mut warnings);
     lifecycle::startup_cycle(&graph, &mut warnings);
     balancing::never_ejects(&graph, &mut warnings);
+    tenants::check(&graph, &mut warnings);
     balancing::few_connections(&graph, &mut warnings);
     balancing::never_fails_over(&graph, &mut warnings);
     balancing::stays_on_old_primary(&graph, &mut warnings);
@@ -85,6 +87,7 @@ pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
 
 fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     no_effect::recordings(graph, out);
+    no_effect::places(graph, out);
     no_effect::slow_disks(graph, out);
     no_effect::slow_services(graph, out);
 }

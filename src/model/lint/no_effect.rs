@@ -3,7 +3,9 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-use crate::types::{FaultKind, Place, RateProfile, Revision, Service, ServiceId, Source, Step};
+use crate::types::{
+    FaultKind, Occurrence, Place, RateProfile, Revision, Service, ServiceId, Source, Step,
+};
 use clock::Instant;
 
 /// Warns of recordings that begin after the end of the run, or end long before it.
@@ -42,6 +44,50 @@ pub(super) fn recordings(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     }
 }
 
+/// Warns of faults at places without instances, and of recurring ones that hit all instances of a service at once.
+pub(super) fn places(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let model = graph.model;
+    for (number, fault) in model.faults.iter().enumerate() {
+        let has_one_clock = matches!(fault.when, Occurrence::Renewal { each: None, .. });
+        let is_of_messages = matches!(
+            fault.kind,
+            FaultKind::Latency { .. } | FaultKind::Loss { .. }
+        );
+        match fault.kind.place() {
+            Some(place @ Place::Part(_)) if model.instances_at(place).is_empty() => {
+                let message = format!(
+                    "there is no instance of {}, so this has no effect",
+                    place.label(model)
+                );
+                out.warn(
+                    &rules::NO_INSTANCE_THERE,
+                    &format!("faults.{number}"),
+                    message,
+                    None,
+                );
+            }
+            Some(Place::Service(service))
+                if has_one_clock && !is_of_messages && !model.is_external(service) =>
+            {
+                let service = &model.services[service];
+                if service.max_instances() > 1 {
+                    let message = format!(
+                        "this hits all instances of `{}` at the same moment: is that meant?",
+                        service.name
+                    );
+                    out.warn(
+                        &rules::ONE_CLOCK,
+                        &format!("faults.{number}.mtbf"),
+                        message,
+                        None,
+                    );
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
 /// Warns of slow disks at services that never wait for a disk.
 pub(super) fn slow_disks(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
@@ -49,7 +95,7 @@ pub(super) fn slow_disks(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let FaultKind::SlowDisk { place, .. } = fault.kind else {
             continue;
         };
-        let (Place::Service(service) | Place::Instance(service, _)) = place else {
+        let Some(service) = place.part().and_then(|part| part.service) else {
             continue;
         };
         if !writes(graph, service) {
@@ -89,10 +135,9 @@ pub(super) fn slow_services(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
     let faults = model.faults.iter().enumerate();
     let faults = faults.filter_map(|(number, fault)| match fault.kind {
-        FaultKind::Slow {
-            place: Place::Service(service) | Place::Instance(service, _),
-            ..
-        } => Some((service, format!("faults.{number}.slow"))),
+        FaultKind::Slow { place, .. } => {
+            Some((place.part()?.service?, format!("faults.{number}.slow")))
+        }
         _ => None,
     });
     let deployments = model.deployments.iter().enumerate();

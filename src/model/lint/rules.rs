@@ -87,6 +87,18 @@ rules! {
     LIMIT_WITHOUT_KEYS:
         "A limit applies to each key, but no workload has `keys`, so all requests share it",
         "add `keys: {count: …}` to a workload, or remove `keys` from the limit";
+    SINGLE_TENANT:
+        "A `fair` queue or a `shuffle_shard` balancer keeps tenants apart, but all requests are of one tenant",
+        "add `keys: {count: …}` to the workload, or a workload for each tenant";
+    WHOLE_SHARD:
+        "A shard has all instances of its service, so it keeps no tenants apart",
+        "lower `size`, or add instances";
+    LONE_WEIGHT:
+        "A queue has a `weight`, but shares its consumers with no other queue",
+        "give another `competing` queue a `consumer` of the same service, or remove `weight`";
+    NOTHING_TO_BATCH:
+        "A service has `batching`, but no `compute` step",
+        "write the fixed time of a batch as `compute`";
     NOTHING_OPTIONAL:
         "A service has `degrade`, but no optional calls that it could skip",
         "mark calls that it can do without with `optional: true`";
@@ -103,6 +115,12 @@ rules! {
     NOTHING_TO_SLOW:
         "A fault or a deployment slows a service that only waits, so it has no effect",
         "write the time that should grow as `compute` instead of `wait`, with enough `workers`";
+    NO_INSTANCE_THERE:
+        "A fault names a service and a zone or node that has none of its instances, so it has no effect",
+        "name another place; `stormglass check --places` shows where the instances are";
+    ONE_CLOCK:
+        "A recurring fault hits all instances of a service at the same moment",
+        "add `each: instance` beside `mtbf` if each fails on its own, as in garbage collection; or `each: service` if all fail together";
     UNUSED_DISK:
         "A `slow_disk` hits a service that never waits for a disk, so it has no effect",
         "name a replicated service, a `broker`, or one that takes part in transactions; `slow` delays all other work";

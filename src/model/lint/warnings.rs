@@ -26,9 +26,24 @@ impl<'s> Warnings<'s> {
     ) {
         if !self.is_full() {
             let help = help.into().unwrap_or_else(|| rule.fix.to_owned());
-            let warning = self.sources.warning(path, message, Some(help));
+            let warning = self
+                .sources
+                .warning(&self.written(path), message, Some(help));
             self.found.push(warning);
         }
+    }
+
+    /// A path as the file has it: all branches of a `parallel` with `times` are its `steps`.
+    fn written(&self, path: &str) -> String {
+        let mut written = String::new();
+        for key in path.split('.') {
+            let is_branch = written.ends_with(".parallel.")
+                && self.sources.value(&format!("{written}times")).is_some();
+            written += if is_branch { "steps" } else { key };
+            written.push('.');
+        }
+        written.pop();
+        written
     }
 
     /// Whether there are so many warnings that more are of no use.

@@ -1,7 +1,8 @@
 //! Faults: what goes wrong, when, and its name in results.
 
-use super::{Distribution, Model, Place, ServiceId};
+use super::{Distribution, Model, Part, Place, ServiceId};
 use clock::{Duration, Instant};
+use std::collections::BTreeSet;
 
 /// A fault.
 #[derive(Clone, PartialEq, Debug)]
@@ -28,7 +29,66 @@ pub enum Occurrence {
         mtbf: Distribution,
         /// Time until it is repaired.
         mttr: Distribution,
+        /// What has a clock of its own at the place of the fault; `None`: there is one clock.
+        each: Option<Each>,
     },
+}
+
+/// What a recurring fault hits independently.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Each {
+    /// Each instance.
+    Instance,
+    /// The instances on each node.
+    Node,
+    /// The instances in each zone.
+    Zone,
+    /// The instances of each service.
+    Service,
+}
+
+impl Fault {
+    /// What goes wrong by each of its clocks.
+    pub fn by_clock(&self, model: &Model) -> Vec<FaultKind> {
+        let (
+            Occurrence::Renewal {
+                each: Some(each), ..
+            },
+            Some(place),
+        ) = (&self.when, self.kind.place())
+        else {
+            return vec![self.kind.clone()];
+        };
+        let (Some(whole), false) = (place.part(), matches!(place, Place::Instance(..))) else {
+            return vec![self.kind.clone()];
+        };
+        let mut seen = BTreeSet::new();
+        let instances = model.instances_at(place).into_iter();
+        let places = instances.filter_map(|(service, number, at)| {
+            let part = match (each, at) {
+                // An external instance is on a machine of its own.
+                (Each::Instance, _) | (Each::Node | Each::Zone, None) => {
+                    return Some(Place::Instance(service, number));
+                }
+                (Each::Node, Some((zone, node))) => Part {
+                    zone: Some(zone),
+                    node: Some(node),
+                    ..whole
+                },
+                (Each::Zone, Some((zone, _))) => Part {
+                    zone: Some(zone),
+                    ..whole
+                },
+                (Each::Service, _) => Part {
+                    service: Some(service),
+                    ..whole
+                },
+            };
+            seen.insert((part.service, part.zone, part.node))
+                .then(|| part.place())
+        });
+        places.map(|place| self.kind.clone().at(place)).collect()
+    }
 }
 
 /// How callers notice that an instance has crashed.
@@ -126,6 +186,37 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
+    /// The place that it hits, if there is one; for messages their receiver, or else their sender.
+    pub fn place(&self) -> Option<Place> {
+        self.clone().place_mut().copied()
+    }
+
+    /// The same fault at another place.
+    fn at(mut self, place: Place) -> Self {
+        if let Some(own) = self.place_mut() {
+            *own = place;
+        }
+        self
+    }
+
+    fn place_mut(&mut self) -> Option<&mut Place> {
+        match self {
+            Self::Crash { place, .. }
+            | Self::Pause { place }
+            | Self::Slow { place, .. }
+            | Self::SlowDisk { place, .. }
+            | Self::Errors { place, .. } => Some(place),
+            Self::Latency { from, to, .. } | Self::Loss { from, to, .. } => [to, from]
+                .into_iter()
+                .flatten()
+                .find(|place| place.part().is_some()),
+            Self::CrashLeader { .. }
+            | Self::Partition { .. }
+            | Self::Config { .. }
+            | Self::Surge { .. } => None,
+        }
+    }
+
     /// A short name for results: `payment slow x8`, `node a-1 crash`, `a | b partition`.
     pub fn label(&self, model: &Model) -> String {
         let name = |place: &Place| place.label(model);
@@ -188,6 +279,6 @@ fn way(model: &Model, from: Option<Place>, to: Option<Place>) -> String {
 }
 
 /// 0.2 is `20%`, 0.0001 is `0.01%`: rounded where binary can't hold the decimal.
-fn percent(ratio: f64) -> String {
+pub(super) fn percent(ratio: f64) -> String {
     format!("{}%", (ratio * 1e8).round() / 1e6)
 }

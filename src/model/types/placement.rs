@@ -1,6 +1,6 @@
 //! The zones and nodes of instances.
 
-use super::{Model, Service, ServiceId, ZoneId};
+use super::{Model, Place, Service, ServiceId, ZoneId};
 
 /// The zones of the instances of a service.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -56,6 +56,22 @@ impl Model {
             (0..service.max_instances()).map(place).collect()
         });
         places.collect()
+    }
+
+    /// The instances at a place, including those that may be started later: their services, numbers and places.
+    pub fn instances_at(&self, place: Place) -> Vec<(ServiceId, u32, InstancePlace)> {
+        let mut found = Vec::new();
+        for (service, places) in self.places().into_iter().enumerate() {
+            // An instance that can replace another one is at the same place.
+            for (number, &at) in (0..self.slots(service)).zip(places.iter().cycle()) {
+                let is_there = match place {
+                    Place::Instance(..) => place == Place::Instance(service, number),
+                    _ => place.part().is_some_and(|part| part.contains(service, at)),
+                };
+                found.extend(is_there.then_some((service, number, at)));
+            }
+        }
+        found
     }
 
     /// By service: the nodes of its instances, if each has its own. The nodes of initial instances come first, then those

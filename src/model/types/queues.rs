@@ -1,7 +1,8 @@
 //! Message queues.
 
-use super::{Distribution, QueueId, ServiceId, Target};
+use super::{Distribution, Model, QueueId, ServiceId, Step, Target};
 use clock::Duration;
+use std::collections::BTreeSet;
 
 /// A queue, its consumers and its producers.
 #[derive(Clone, PartialEq, Debug)]
@@ -60,6 +61,73 @@ pub struct MessageQueue {
     pub requeue: bool,
     /// The share of messages that no consumer can handle.
     pub poison: f64,
+    /// With competing consumers: whether the messages of tenants take turns, instead of the oldest being first.
+    pub is_fair: bool,
+    /// With competing consumers: its share of the deliveries among the queues with a weight that a service consumes. An
+    /// instance then has at most the largest `prefetch` of these in all. 0: only while the others have no message.
+    pub weight: Option<u32>,
+}
+
+impl MessageQueue {
+    /// Whether a service consumes both queues.
+    pub(crate) fn shares_consumers(&self, other: &Self) -> bool {
+        let has = |one: &Target| other.consumers.iter().any(|it| it.service == one.service);
+        self.consumers.iter().any(has)
+    }
+}
+
+impl Model {
+    /// By queue: the workloads whose requests can lead to a message in it, in order.
+    pub fn publishers(&self) -> Vec<Vec<usize>> {
+        let mut publishers = vec![Vec::new(); self.queues.len()];
+        if !self.queues.is_empty() {
+            for (number, workload) in self.workloads.iter().enumerate() {
+                for queue in self.queues_behind(workload.target) {
+                    publishers[queue].push(number);
+                }
+            }
+        }
+        publishers
+    }
+
+    /// The queues that a request to an endpoint can reach, in any version or configuration.
+    fn queues_behind(&self, first: Target) -> BTreeSet<QueueId> {
+        let (mut queues, mut seen, mut todo) = (BTreeSet::new(), BTreeSet::new(), vec![first]);
+        while let Some(target) = todo.pop() {
+            if !seen.insert(target) {
+                continue;
+            }
+            let revisions = self
+                .revisions
+                .iter()
+                .filter(|it| it.service == target.service);
+            let services = revisions
+                .map(|it| &it.settings)
+                .chain([&self.services[target.service]]);
+            for endpoint in services.filter_map(|it| it.endpoints.get(target.endpoint)) {
+                Step::walk(&endpoint.steps, &mut |step| match step {
+                    Step::Call { target, .. } => todo.push(*target),
+                    Step::Transaction(transaction) => {
+                        let parts = transaction.participants.iter();
+                        todo.extend(
+                            parts
+                                .flat_map(|it| [Some(it.work), it.undo, it.confirm])
+                                .flatten(),
+                        );
+                    }
+                    Step::Publish(queue) => {
+                        let mut next = Some(*queue);
+                        while let Some(queue) = next.filter(|queue| queues.insert(*queue)) {
+                            todo.extend(&self.queues[queue].consumers);
+                            next = self.queues[queue].dead_letter;
+                        }
+                    }
+                    _ => {}
+                });
+            }
+        }
+        queues
+    }
 }
 
 /// How the instances of a consumer share the partitions.

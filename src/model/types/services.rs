@@ -77,9 +77,42 @@ pub struct Service {
     pub pools: Vec<Pool>,
     /// At least one.
     pub endpoints: Vec<Endpoint>,
+    /// Whether tenants take turns in the queue. `discipline` is then FIFO, and `queue_capacity` counts for each tenant.
+    pub is_fair: bool,
+    /// The number of instances that each tenant may use, among which `balancer` chooses; `None`: all.
+    pub shard_size: Option<u32>,
+    /// How workers compute for several requests at once; `None`: they do not. With it, `threading` is async,
+    /// `scheduling` is FCFS, and there is no `contention`.
+    pub batching: Option<Batching>,
+    /// By layer of `admission`: how long a request may wait for its turn at a rate limit; empty if none may.
+    pub pacing: Vec<Duration>,
+}
+
+/// A worker does the `compute` steps of several requests at once.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Batching {
+    /// The most requests in a batch, at least 1.
+    pub max_size: u32,
+    /// How long the oldest request waits for a batch to fill.
+    pub max_wait: Duration,
+    /// What each request adds to the time of the step.
+    pub per_item: Duration,
 }
 
 impl Service {
+    /// The number of requests for which an instance can compute at the same time.
+    pub fn at_once(&self) -> u32 {
+        let each = self.batching.map_or(1, |batching| batching.max_size);
+        self.workers.saturating_mul(each)
+    }
+
+    /// The nanoseconds of a worker that a request needs if its steps compute for so many, and batches are full.
+    pub(crate) fn least_work(&self, compute: f64) -> f64 {
+        self.batching.map_or(compute, |batching| {
+            compute / f64::from(batching.max_size) + batching.per_item.as_nanos() as f64
+        })
+    }
+
     /// How many cores' work an instance can do in the long run: its workers, or the cores that they share where
     /// those are fewer.
     pub fn cores(&self) -> f64 {

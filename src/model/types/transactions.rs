@@ -22,6 +22,8 @@ pub struct Transaction {
     pub keys: TransactionKeys,
     /// What a participant does when another transaction holds a key.
     pub on_conflict: OnConflict,
+    /// How long a participant waits for all its keys before it fails; `None`: until `prepare_timeout`.
+    pub lock_timeout: Option<Duration>,
 }
 
 /// The protocol by which the participants agree.

@@ -49,12 +49,16 @@ pub enum Source {
         /// The time between an answer and the next request; also before the first request.
         think: Distribution,
     },
-    /// All at once.
+    /// All at once, and perhaps again and again.
     Batch {
         /// At least 1.
         size: u32,
-        /// When.
+        /// When, the first time.
         at: Instant,
+        /// The time from one batch to the next, above 0; `None`: there is only one.
+        every: Option<Duration>,
+        /// Each request is late by a uniform draw of up to this; at most `every`.
+        jitter: Duration,
     },
 }
 

@@ -89,6 +89,26 @@ impl Admission {
         request: &Arriving,
         random: &mut impl FnMut() -> u64,
     ) -> Result<Admitted, Rejected> {
+        self.reserve(now, request, &[], random)
+            .map(|(admitted, _)| admitted)
+    }
+
+    /// As [`admit`](Self::admit), for a request that may wait for its turn at rate limits: `max_waits` has the longest
+    /// wait for each layer, and none for those beyond its end. Also returns the last of its turns, before which the
+    /// host must not serve it. It holds its places meanwhile.
+    ///
+    /// # Errors
+    ///
+    /// As there.
+    #[inline]
+    pub fn reserve(
+        &mut self,
+        now: Instant,
+        request: &Arriving,
+        max_waits: &[Duration],
+        random: &mut impl FnMut() -> u64,
+    ) -> Result<(Admitted, Instant), Rejected> {
+        let mut turn = now;
         let mut admitted = Admitted {
             held: Held {
                 since: now,
@@ -97,7 +117,12 @@ impl Admission {
         };
         for at in 0..self.layers.len() {
             let asked = match &mut self.layers[at] {
-                Layer::RateLimit(limiter) => limiter.try_acquire(request.key, now),
+                Layer::RateLimit(limiter) => {
+                    let max_wait = max_waits.get(at).copied().unwrap_or_default();
+                    limiter
+                        .reserve(request.key, now, max_wait)
+                        .map(|own| turn = turn.max(own))
+                }
                 Layer::ConcurrencyLimit(limit) => {
                     limit.acquire(now).map(|held| admitted = Admitted { held })
                 }
@@ -113,7 +138,7 @@ impl Admission {
                 return Err(rejected);
             }
         }
-        Ok(admitted)
+        Ok((admitted, turn))
     }
 
     /// A request is about to be served after it `waited` in the queue (zero for one that need not).

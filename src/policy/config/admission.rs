@@ -16,7 +16,7 @@ pub struct AdmissionConfig {
 pub enum AdmissionLayer {
     /// Bounds the rate; over `keys` states when there are keys.
     RateLimit {
-        /// Which algorithm, with its numbers. Nothing waits here.
+        /// Which algorithm, with its numbers.
         algorithm: RateAlgorithm,
         /// One state for each of so many keys; `None`: one for all.
         keys: Option<u32>,

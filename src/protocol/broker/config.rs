@@ -57,6 +57,8 @@ pub struct Options {
     /// With `polls`: the shortest time between two commits of a consumer (Kafka's `auto.commit.interval.ms`); 0: every
     /// acknowledgement is a commit.
     pub commit_interval: Duration,
+    /// With competing consumers: whether a message is delivered only by [`Broker::fetch`](super::Broker::fetch).
+    pub on_request: bool,
 }
 
 /// Which partitions stop while the members of a group rebalance.
@@ -82,6 +84,7 @@ impl Default for Options {
             static_members: false,
             all_partitions: 0,
             commit_interval: Duration::ZERO,
+            on_request: false,
         }
     }
 }

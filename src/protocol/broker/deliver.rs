@@ -32,6 +32,38 @@ impl Broker {
         }
     }
 
+    /// With [`Options::on_request`](super::Options::on_request): whether a group has a message to [fetch](Self::fetch).
+    pub fn has_message(&mut self, group: Group) -> bool {
+        let group = group.0 as usize;
+        !self.stopped && group < self.members.len() && self.next_in_turn(group).is_some()
+    }
+
+    /// Whether a consumer is a member of a group, and has fewer than `prefetch` messages.
+    pub fn has_room(&self, group: Group, consumer: Consumer) -> bool {
+        let members = self.members.get(group.0 as usize);
+        members.is_some_and(|members| members.is_available(consumer))
+    }
+
+    /// The number of messages that a member of a group has not acknowledged.
+    pub fn unacknowledged(&self, group: Group, consumer: Consumer) -> u32 {
+        let members = self.members.get(group.0 as usize);
+        members.map_or(0, |members| members.in_flight(consumer))
+    }
+
+    /// With [`Options::on_request`](super::Options::on_request): delivers one message, if the group
+    /// [has one](Self::has_message) and the consumer [has room](Self::has_room).
+    pub fn fetch(&mut self, now: Instant, group: Group, consumer: Consumer, out: &mut Vec<Action>) {
+        self.advance(now, out);
+        if self.options.on_request
+            && self.config.sharing == Sharing::Competing
+            && !self.stopped
+            && self.has_room(group, consumer)
+            && let Some((id, offset)) = self.next_in_turn(group.0 as usize)
+        {
+            self.deliver(now, id, offset, consumer, out);
+        }
+    }
+
     /// The cursor of a delivery that is in flight.
     pub(super) fn in_flight(&self, receipt: Receipt) -> Option<CursorId> {
         let partition = self.index(receipt.place.partition)?;
@@ -138,6 +170,7 @@ impl Broker {
             self.auto_commit(now, group, out);
             match self.config.sharing {
                 _ if self.stopped => {}
+                Sharing::Competing if self.options.on_request => {}
                 Sharing::Competing => self.forward_competing(now, group, out),
                 Sharing::Exclusive { .. } if self.options.polls => {
                     self.forward_polls(now, group, out);
@@ -149,13 +182,18 @@ impl Broker {
 
     fn forward_competing(&mut self, now: Instant, group: usize, out: &mut Vec<Action>) {
         while let Some(consumer) = self.members[group].next_available() {
-            let mut ids = self.partitions_in_turn(group);
-            let next = ids.find_map(|id| Some((id, self.next_message(id)?)));
-            let Some((id, offset)) = next else {
+            let Some((id, offset)) = self.next_in_turn(group) else {
                 return;
             };
             self.deliver(now, id, offset, consumer, out);
         }
+    }
+
+    /// The next message for any of the competing members of a group.
+    #[inline]
+    fn next_in_turn(&mut self, group: usize) -> Option<(CursorId, u64)> {
+        let mut ids = self.partitions_in_turn(group);
+        ids.find_map(|id| Some((id, self.next_message(id)?)))
     }
 
     fn forward_in_order(&mut self, now: Instant, group: usize, out: &mut Vec<Action>) {

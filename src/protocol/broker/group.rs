@@ -149,6 +149,13 @@ impl Members {
         idle.map(|(&consumer, _)| consumer).collect()
     }
 
+    /// The number of messages that a member has in flight.
+    pub(super) fn in_flight(&self, consumer: Consumer) -> u32 {
+        self.present
+            .get(&consumer)
+            .map_or(0, |member| member.in_flight)
+    }
+
     pub(super) fn is_available(&self, consumer: Consumer) -> bool {
         self.available.contains(&consumer)
     }

@@ -28,7 +28,7 @@ const BY_FIGURE: [(&str, &[&str]); 3] = [
             "discovery",
         ],
     ),
-    ("queues.csv", &["queues"]),
+    ("queues.csv", &["queues", "queue_workloads"]),
     ("transactions.csv", &["transactions"]),
 ];
 /// Tables with a row for each component.

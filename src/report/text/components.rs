@@ -53,9 +53,14 @@ pub(super) fn services(all: &Entries, page: &mut Page) {
         ("failed starts", "failed_starts"),
     ];
     let notes = |row: Named<'_>| {
-        let own = [scaling(row), busiest_instance(row.1), memory(row)]
-            .into_iter()
-            .flatten();
+        let own = [
+            scaling(row),
+            busiest_instance(row.1),
+            memory(row),
+            batches(row.1),
+        ]
+        .into_iter()
+        .flatten();
         Vec::from_iter(own.chain(counts(row.1, &starts)))
     };
     table.notes(notes).section("Services", page);
@@ -69,6 +74,16 @@ fn busiest_instance(service: &Entry) -> Option<String> {
         .filter(|busy| *busy > 0.0)?;
     let name = service.word("busiest_instance.name");
     Some(format!("busiest: {name} at {}", percent(busy)))
+}
+
+/// `batches of 5.2 on average, 40 % of them full`.
+fn batches(service: &Entry) -> Option<String> {
+    let (size, full) = (service.mean("batches.size")?, service.mean("batches.full")?);
+    Some(format!(
+        "batches of {} on average, {} of them full",
+        three_digits(size),
+        percent(full)
+    ))
 }
 
 /// `busiest partition: 64 % of the messages, busy 100 % of the time`.
@@ -199,6 +214,20 @@ pub(super) fn queues(all: &Entries, page: &mut Page) {
         .section("Queues", page);
 }
 
+pub(super) fn queue_workloads(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("acknowledged", "acknowledged"),
+        ("lost", "lost"),
+        ("left", "in_queue"),
+        ("p50", "delay_ms.p50"),
+        ("p99", "delay_ms.p99"),
+    ];
+    let (rows, all) = worst(all, |it| ["lost", "in_queue"].map(|key| it.count(key)));
+    table(("queue_workloads", "queue.workload"), rows, &columns)
+        .section("Messages by workload", page);
+    page.more(all, MAX_CALLS, "in queues.csv");
+}
+
 pub(super) fn transactions(all: &Entries, page: &mut Page) {
     let columns = [
         ("committed", "committed"),
@@ -210,6 +239,7 @@ pub(super) fn transactions(all: &Entries, page: &mut Page) {
     ];
     let problems = [
         ("found a key locked", "conflicts"),
+        ("lock timeouts", "lock_timeouts"),
         ("participants in doubt at the end", "in_doubt"),
         ("lost with their handlers", "lost"),
         ("in flight at the end", "in_flight"),

@@ -43,6 +43,7 @@ pub fn page_in(record: &RunRecord, folder: Option<&str>, style: &Style) -> Strin
         components::stores(&record.stores, page);
         orders::write(record.orders.as_ref(), page);
         components::queues(&record.queues, page);
+        components::queue_workloads(&record.queue_workloads, page);
         components::transactions(&record.transactions, page);
         components::groups(&record.groups, page);
         deployments::write(&record.deployments, page);

@@ -3,9 +3,9 @@
 use super::columns::{counts, failures, table};
 use crate::interval::with_interval;
 use crate::page::Page;
-use crate::units::{NOTHING, count, figure};
+use crate::units::{NOTHING, count, figure, percent};
 use study::Unit;
-use study::record::{Estimate, RunRecord};
+use study::record::{Entry, Estimate, RunRecord};
 
 pub(super) fn write(record: &RunRecord, page: &mut Page) {
     if record.workloads.is_empty() {
@@ -21,7 +21,7 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
             if let (Some(text), n @ 1..) = (in_flight.last_mut(), w.count("unanswered")) {
                 *text += &format!(", of which {} count as failed", count(n));
             }
-            failures(w).into_iter().chain(in_flight)
+            failures(w).into_iter().chain(in_flight).chain(hurt_keys(w))
         })
         .section("Workloads", page);
     page.blank();
@@ -42,6 +42,17 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
     }
     // Intervals are shown if there is room; the files always have them.
     if full.fits(&page.style) { full } else { short }.write(page);
+}
+
+/// `keys hurt: 46 %, down: 3.6 %`.
+fn hurt_keys(workload: &Entry) -> Option<String> {
+    let hurt = workload.mean("keys.hurt").filter(|hurt| *hurt > 0.0)?;
+    let down = workload.mean("keys.down")?;
+    Some(format!(
+        "keys hurt: {}, down: {}",
+        percent(hurt),
+        percent(down)
+    ))
 }
 
 /// A figure of a workload, and its interval.

@@ -108,6 +108,7 @@ impl RunRecord {
             "discovery" => &self.discovery,
             "stores" => &self.stores,
             "queues" => &self.queues,
+            "queue_workloads" => &self.queue_workloads,
             "orders" => {
                 let orders = self.orders.iter();
                 return orders

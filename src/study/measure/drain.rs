@@ -60,7 +60,7 @@ pub(crate) fn at_once(model: &Model) -> impl Iterator<Item = u64> + '_ {
         let groups = queue.consumers.iter().map(|consumer| {
             let service = &model.services[consumer.service];
             let out = u64::from(queue.prefetch) * u64::from(brokers);
-            let all = out.min(service.workers.into()) * u64::from(service.max_instances());
+            let all = out.min(service.at_once().into()) * u64::from(service.max_instances());
             match queue.sharing {
                 Sharing::Competing => all,
                 Sharing::Exclusive { .. } => all.min(queue.partitions.into()),

@@ -9,8 +9,8 @@ const MAX_FAULT_SPANS: usize = 500;
 #[derive(Default)]
 pub(crate) struct FaultLog {
     spans: Vec<(usize, Instant, Instant)>,
-    /// By fault: its strikes so far, and since when it is active.
-    strikes: Vec<(Strikes, Option<Instant>)>,
+    /// By fault: its strikes so far, by how many of its clocks it is active, and since when that time is not counted.
+    strikes: Vec<(Strikes, u32, Instant)>,
 }
 
 /// How often a fault was active after the warm-up.
@@ -27,10 +27,10 @@ impl Strikes {
         self.active += other.active;
     }
 
-    /// Adds a strike, unless it ended in the warm-up.
-    fn count(&mut self, from: Instant, to: Instant, warmup_end: Instant) {
+    /// Adds so many strikes that end at `to`, and the time from `from` on, unless they ended in the warm-up.
+    fn count(&mut self, strikes: u32, from: Instant, to: Instant, warmup_end: Instant) {
         if to >= warmup_end {
-            self.count += 1;
+            self.count += u64::from(strikes);
             self.active += u128::from(to.since(from.max(warmup_end)).as_nanos());
         }
     }
@@ -39,11 +39,19 @@ impl Strikes {
 impl FaultLog {
     pub(crate) fn set(&mut self, now: Instant, warmup_end: Instant, fault: usize, active: bool) {
         if self.strikes.len() <= fault {
-            self.strikes.resize(fault + 1, Default::default());
+            self.strikes.resize(fault + 1, (Strikes::default(), 0, now));
         }
-        let (strikes, since) = &mut self.strikes[fault];
-        if let Some(from) = std::mem::replace(since, active.then_some(now)) {
-            strikes.count(from, now, warmup_end);
+        let (strikes, clocks, since) = &mut self.strikes[fault];
+        let others = *clocks - u32::from(!active);
+        *clocks = others + u32::from(active);
+        if !active {
+            strikes.count(1, *since, now, warmup_end);
+        }
+        if !active || others == 0 {
+            *since = now;
+        }
+        if others > 0 {
+            return;
         }
         if !active {
             let open = self
@@ -61,9 +69,9 @@ impl FaultLog {
 
     /// By fault, up to the last one that struck.
     pub(crate) fn strikes(&self, warmup_end: Instant, end: Instant) -> Vec<Strikes> {
-        let all = self.strikes.iter().map(|&(mut strikes, since)| {
-            if let Some(from) = since {
-                strikes.count(from, end, warmup_end);
+        let all = self.strikes.iter().map(|&(mut strikes, clocks, since)| {
+            if clocks > 0 {
+                strikes.count(clocks, since, end, warmup_end);
             }
             strikes
         });

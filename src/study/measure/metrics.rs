@@ -85,6 +85,7 @@ impl Metric {
         match (self.kind, self.row.statistic) {
             ("workloads", Some(statistic)) => Basis::Time(latency, statistic),
             ("workloads", _) if key == "throughput" => Basis::Throughput,
+            ("workloads", _) if key.starts_with("keys.") => Basis::Other,
             ("workloads", _) if self.unit == Unit::Ratio => Basis::Share(Some(latency)),
             ("queues", Some(statistic)) if key.starts_with("delay") => {
                 Basis::Time(Timed::Delay(self.number), statistic)

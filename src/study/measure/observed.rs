@@ -4,6 +4,7 @@ use crate::measure::causes::PooledCauses;
 use crate::measure::exhausted::Exhaustion;
 use crate::measure::fault_log::Strikes;
 use crate::measure::figures::ModelParts;
+use crate::measure::figures::batch::Batches;
 use crate::measure::figures::bulkhead::{Bulkhead, Slots};
 use crate::measure::figures::busiest::Busiest;
 use crate::measure::figures::call::Call;
@@ -15,6 +16,7 @@ use crate::measure::figures::order::Orders;
 use crate::measure::figures::queue::Queue;
 use crate::measure::figures::service::{Service, ServiceSize};
 use crate::measure::figures::store::{Store, StoreReads};
+use crate::measure::figures::tenants::{HurtKeys, Messages};
 use crate::measure::figures::times::Times;
 use crate::measure::figures::transaction::Transaction;
 use crate::measure::figures::workload::Workload;
@@ -85,6 +87,12 @@ pub(crate) struct Observed {
     /// If the model follows orders.
     pub(crate) orders: Option<Orders>,
     pub(crate) queues: Vec<Queue>,
+    /// By queue that several workloads can reach, then by workload.
+    pub(crate) queue_workloads: Vec<Messages>,
+    /// By workload with keys.
+    pub(crate) keys: BTreeMap<usize, HurtKeys>,
+    /// By service with batching.
+    pub(crate) batches: BTreeMap<usize, Batches>,
     /// In the order in which the simulation numbers deployments and pushes.
     pub(crate) deployments: Vec<Deployment>,
     pub(crate) faults: Vec<(usize, Instant, Instant)>,
@@ -152,6 +160,9 @@ impl Observed {
             stores: measured.stores.iter().map(StoreReads::store).collect(),
             orders: None,
             queues: measured.queues,
+            queue_workloads: measured.queue_workloads,
+            keys: BTreeMap::new(),
+            batches: measured.batches,
             deployments: measured.deployments,
             faults: measured.faults,
             strikes: measured.strikes,

@@ -154,6 +154,8 @@ pub enum CauseKind {
     Computing,
     /// A `wait` step.
     Sleeping,
+    /// A request waited for its turn at a rate limit in the admission of a service.
+    Paced,
     /// A handler failed by itself.
     Failing,
     /// A conditional write conflicted with another one.

@@ -193,6 +193,9 @@ pub struct RunRecord {
     /// Message queues, by name; absent without one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub queues: BTreeMap<String, Entry>,
+    /// The messages of each workload in queues that several can reach, by `queue.workload`; absent without one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub queue_workloads: BTreeMap<String, Entry>,
     /// Deployments in their order, then pushes of configuration with a rollback; absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deployments: Vec<Entry>,

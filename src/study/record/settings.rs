@@ -77,6 +77,10 @@ pub enum Feature {
     Readiness,
     /// `outlier_ejection`.
     Ejection,
+    /// The balancer keeps each tenant in its shard.
+    Shards,
+    /// `batching`.
+    Batching,
 }
 
 /// A message queue.
@@ -88,4 +92,10 @@ pub struct QueueSettings {
     pub partitions: Option<u32>,
     /// Whether `prefetch` leaves workers of a consumer without a message.
     pub is_prefetch_low: bool,
+    /// Whether tenants take turns.
+    #[serde(default)]
+    pub is_fair: bool,
+    /// Whether it shares its consumers by weight.
+    #[serde(default)]
+    pub has_weight: bool,
 }

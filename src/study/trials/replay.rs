@@ -138,6 +138,7 @@ impl Observer for RecentFacts<'_> {
             TransactionFact::Prepared => "a participant votes yes".to_owned(),
             TransactionFact::InDoubt(time) => format!("a participant was in doubt for {time}"),
             TransactionFact::Conflict => "a key is locked by another transaction".to_owned(),
+            TransactionFact::LockTimeout => "a participant stops waiting for a key".to_owned(),
             TransactionFact::Locked(time) => format!("keys were locked for {time}"),
             TransactionFact::Message => "a message is sent".to_owned(),
             TransactionFact::Forced => "a log write is forced".to_owned(),

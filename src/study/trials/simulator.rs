@@ -1,6 +1,7 @@
 //! Simulates one replication of a model, and measures it.
 
 use crate::measure::figures::ModelParts;
+use crate::measure::figures::tenants::HurtKeys;
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::recorder::Recorder;
 use crate::measure::schedule::Schedule;
@@ -86,7 +87,7 @@ impl<'a> Simulator<'a> {
         let world = &mut trial.world;
         let violations = violations(number, &ended, world, &parts.edges);
         for queue in 0..self.model.queues.len() {
-            recorder.left_in_queue(ended.at, queue, world.messages_in_queue(queue));
+            recorder.left_in_queue(ended.at, queue, world);
         }
         recorder.left_waiting(world.waiting_requests());
         recorder.left_queued(world.queued_requests());
@@ -94,10 +95,17 @@ impl<'a> Simulator<'a> {
         let causes = measured.causes.take();
         let unanswered = measured.unanswered.clone();
         let (mut own, mut observed) = Observed::split(measured, parts, schedule);
+        let is_unanswered = |workload: usize, issued: Instant| {
+            issued >= schedule.warmup_end && unanswered[workload].includes(issued)
+        };
+        for workload in 0..self.model.workloads.len() {
+            let objective = self.model.slo.of_workload(workload).availability;
+            let counts = world.key_counts(workload, &|issued| is_unanswered(workload, issued));
+            observed
+                .keys
+                .extend(counts.map(|counts| (workload, HurtKeys::of(&counts, objective))));
+        }
         if let Some(mut causes) = causes {
-            let is_unanswered = |workload: usize, issued: Instant| {
-                issued >= schedule.warmup_end && unanswered[workload].includes(issued)
-            };
             for (workload, issued, chain) in world.causes_of_waiting(is_unanswered) {
                 causes.count_unanswered(issued, schedule.window, workload, chain);
             }

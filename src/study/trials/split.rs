@@ -75,7 +75,7 @@ pub fn split(model: &Model, parts: u32) -> Result<[Set; 2], StudyError> {
 fn clocks(model: &Model) -> impl Iterator<Item = (String, f64)> {
     let mut clocks = Vec::new();
     for fault in &model.faults {
-        if let Occurrence::Renewal { mtbf, mttr } = &fault.when {
+        if let Occurrence::Renewal { mtbf, mttr, .. } = &fault.when {
             let what = format!("the clock of the fault `{}`", fault.kind.label(model));
             clocks.push((what, memory(mtbf) + mttr.mean_ns()));
         }
@@ -84,6 +84,9 @@ fn clocks(model: &Model) -> impl Iterator<Item = (String, f64)> {
         let length = match &workload.source {
             Source::Mmpp(states) => states.iter().map(|state| state.hold.mean_ns()).sum(),
             Source::Renewal(gaps) | Source::Closed { think: gaps, .. } => memory(gaps),
+            Source::Batch {
+                every: Some(every), ..
+            } => every.as_nanos() as f64,
             _ => 0.0,
         };
         clocks.push((format!("the arrivals of `{}`", workload.name), length));

@@ -1,9 +1,10 @@
 //! The audit of instances: their workers, queues and permits.
 
 use super::Audit;
-use crate::core::Event;
 use crate::core::handler::task::TaskState;
 use crate::core::instance::Instance;
+use crate::core::instance::batching::Batches;
+use crate::core::{Event, InstanceId};
 
 impl Audit<'_> {
     /// Admission control holds exactly the requests in its instance, and each of them has a permit.
@@ -82,7 +83,8 @@ impl Audit<'_> {
             let cores = instance.cores();
             sum.1 += cores.map_or(instance.busy, |cores| cores.busy());
             sum.2 += cores.map_or(0, |_| instance.busy);
-            let what = count.compare(instance);
+            let batches = core.batches.get(&InstanceId::from(id as u32));
+            let what = count.compare(instance, batches);
             expect!(self, what.is_none(), "instance {id}: {what:?}");
         }
         for (id, (service, sum)) in core.reporter.counters.services.iter().zip(sums).enumerate() {
@@ -117,12 +119,13 @@ struct TaskCounts {
 
 impl TaskCounts {
     /// The first difference from the instance's own counts.
-    fn compare(&self, instance: &Instance) -> Option<String> {
+    fn compare(&self, instance: &Instance, batches: Option<&Batches>) -> Option<String> {
         let held = if instance.blocking {
             self.holding
         } else {
-            self.computing
+            self.computing + batches.map_or(0, Batches::running)
         };
+        let is_filling = batches.is_some_and(|batches| batches.is_filling(self.queued));
         let idle = instance.workers.saturating_sub(instance.busy);
         let stale = instance.queue.len() - (instance.waiting as usize).min(instance.queue.len());
         let errors = [
@@ -137,7 +140,7 @@ impl TaskCounts {
                 "more workers are busy than there are",
             ),
             (
-                idle > 0 && self.queued > 0 && instance.pauses == 0,
+                idle > 0 && self.queued > 0 && instance.pauses == 0 && !is_filling,
                 "requests wait although a worker is idle",
             ),
             (

@@ -162,6 +162,9 @@ impl Audit<'_> {
                         None => scheduled != frozen && frozen == (instance.pauses > 0),
                     }
                 }
+                TaskState::InBatch(number) => {
+                    (core.batches.get(&task.instance)).is_some_and(|it| it.contains(number, id))
+                }
                 TaskState::Sleeping => task.stamp != Stamp::NONE,
                 TaskState::WaitingForSibling => {
                     waiting_for_siblings += 1;

@@ -5,6 +5,7 @@
 
 mod max_per_instance;
 mod pick;
+mod shards;
 mod slow_start;
 
 use crate::core::instance::Instance;
@@ -12,11 +13,13 @@ use crate::core::network::location::Location;
 use crate::core::{Core, InstanceId, NONE, ReplicaId};
 use crate::observer::Reporter;
 use clock::{Duration, Instant};
+use engine::stream_key;
 use max_per_instance::MaxPerInstance;
 use model::{Discovery, Model, Reconnect};
 use policy::balance::{Balancer, Connections, Zones};
 use policy::config::{BalancerConfig, ConnectionConfig, ExtendedOutlier, PriorityLevels};
 use policy::{Outcome, OutlierDetector, Usable};
+use shards::Shards;
 use slow_start::SlowStart;
 
 /// One caller instance towards one service.
@@ -62,6 +65,8 @@ pub(crate) struct Peers {
     slow_start: Option<Box<SlowStart>>,
     /// Passes over instances that have enough of its requests.
     max_per_instance: Option<Box<MaxPerInstance>>,
+    /// Keeps each tenant at its own instances.
+    shards: Option<Box<Shards>>,
     /// For each call between two attempts at the same instance: that instance.
     waiting: Vec<u32>,
     /// Differs between callers.
@@ -80,11 +85,12 @@ pub(crate) struct BalancingConfig {
     ejection: Option<ExtendedOutlier>,
     slow_start: Option<Duration>,
     max_per_instance: Option<u32>,
+    shards: Option<Shards>,
 }
 
 impl BalancingConfig {
     /// By service.
-    pub(crate) fn of(model: &Model) -> Vec<Self> {
+    pub(crate) fn of(model: &Model, seed: u64, replication: u32) -> Vec<Self> {
         let services = model.services.iter().map(|service| Self {
             balancer: with_every_key(&service.balancer),
             connections: service.connections,
@@ -94,6 +100,10 @@ impl BalancingConfig {
             hash_keys: hashed(&service.balancer),
             slow_start: service.slow_start,
             max_per_instance: service.max_per_instance,
+            shards: service.shard_size.map(|size| Shards {
+                size,
+                key: stream_key(seed, replication, &service.name, "shards"),
+            }),
             // The only instance is never ejected.
             ejection: (service.outlier_ejection).filter(|_| service.max_instances() > 1),
         });
@@ -146,6 +156,7 @@ impl Peers {
             slow_start: None,
             repeats: false,
             max_per_instance: None,
+            shards: None,
             waiting: Vec::new(),
             salt: 0,
             leader: NONE,
@@ -202,8 +213,8 @@ impl Peers {
         self.slow_start = choice
             .slow_start
             .map(|window| Box::new(SlowStart::new(window, &choice.balancer, self.instances)));
-        self.is_filtered =
-            self.tracks_outcomes || self.candidates.is_some() || self.slow_start.is_some();
+        self.shards = choice.shards.map(Box::new);
+        self.update_is_filtered();
         self.set_members();
         std::mem::take(&mut self.ejected)
     }
@@ -248,8 +259,14 @@ impl Peers {
             slow_start.learn(now, self.candidates.as_deref(), known.as_deref());
         }
         self.candidates = known;
-        self.is_filtered =
-            self.tracks_outcomes || self.candidates.is_some() || self.slow_start.is_some();
+        self.update_is_filtered();
+    }
+
+    fn update_is_filtered(&mut self) {
+        self.is_filtered = self.tracks_outcomes
+            || self.candidates.is_some()
+            || self.slow_start.is_some()
+            || self.shards.is_some();
     }
 
     /// Whether the caller knows an instance, and it is in the rotation.

@@ -56,6 +56,9 @@ impl Peers {
             if self.connections.is_some() {
                 return self.pick_connection(now, &[], key);
             }
+            if self.shards.is_some() {
+                return self.pick_in_shard(now, &[], hashed);
+            }
             if self.slow_start.is_some() {
                 return self.pick_with_slow_start(now, key, origin);
             }
@@ -67,6 +70,37 @@ impl Peers {
             Usable::All
         };
         balance(&mut self.balancer, now, usable, hashed)
+    }
+
+    /// Picks among the known instances in the shard of the tenant; one that is ejected or in `attempted` only if there
+    /// is no other. A tenant never leaves its shard, or it would take its trouble to all instances.
+    #[cold]
+    fn pick_in_shard(&mut self, now: Instant, attempted: &[u32], hashed: HashInput) -> u32 {
+        let Some(shards) = &self.shards else {
+            return NONE;
+        };
+        let members = self
+            .serving
+            .clone()
+            .unwrap_or_else(|| (0..self.instances).collect());
+        let mut shard = shards.of(hashed.2.tenant(), members);
+        shard.retain(|instance| self.is_candidate(*instance));
+        let healthy = without(
+            usable(&mut self.detector, &self.candidates, now),
+            self.instances,
+            &[],
+        );
+        let wishes: [&dyn Fn(&u32) -> bool; 2] =
+            [&|it| healthy.contains(it), &|it| !attempted.contains(it)];
+        for wish in wishes {
+            if shard.iter().any(wish) {
+                shard.retain(wish);
+            }
+        }
+        if shard.is_empty() {
+            return NONE;
+        }
+        balance(&mut self.balancer, now, Usable::Some(&shard), hashed)
     }
 
     /// Picks among the instances with room.
@@ -133,6 +167,9 @@ impl Peers {
             return self.pick_connection(now, attempted, key);
         }
         let hashed = HashInput(self.hash_keys, key, origin, 0);
+        if self.shards.is_some() {
+            return self.pick_in_shard(now, attempted, hashed);
+        }
         if self.max_per_instance.is_some() {
             return self.pick_below_max(now, attempted, hashed);
         }

@@ -31,11 +31,11 @@ struct CallerState {
 }
 
 impl CallGraph {
-    pub(crate) fn new(model: &Model, program: &Program) -> Self {
+    pub(crate) fn new(model: &Model, program: &Program, seed: u64, replication: u32) -> Self {
         let own = model.policies.iter().map(|policy| &policy.config);
         Self {
             policies: own.chain(&program.revision_policies).cloned().collect(),
-            balancing: BalancingConfig::of(model),
+            balancing: BalancingConfig::of(model, seed, replication),
             peers_between: OrderedMap::new(),
             callers: vec![CallerState::default(); model.services.len()],
         }

@@ -163,6 +163,9 @@ impl Core {
         if self.reporter.details {
             self.reporter.span(SpanFact::CallEnds { call, outcome });
         }
+        if !outcome.is_success() && parent == TaskId::NONE {
+            self.count_failed_key(call);
+        }
         self.calls.remove(call);
         if parent == TaskId::NONE {
             if order != OrderId::NONE {

@@ -42,7 +42,7 @@ impl Call {
             mode: CallMode::NoPolicy,
             attempts: TaskId::NONE,
             draws: 0,
-            origin: Origin::new(0),
+            origin: Origin::NONE,
         }
     }
 }

@@ -1,18 +1,15 @@
 //! What affects an instance or a message: the fault, the version or the configuration that causes something.
 
 use crate::cause::RootCause;
-use crate::core::faults::{Fault, delays_agreement};
-use crate::core::network::location::contains;
+use crate::core::faults::delays_agreement;
 use crate::core::{CallId, Core, InstanceId, TaskId};
-use model::{FaultKind, Place};
+use model::FaultKind;
 
 impl Core {
     /// What makes work at an instance slow.
     pub(super) fn slowed_by(&self, instance: InstanceId) -> RootCause {
-        let acts = |kind: &FaultKind| match kind {
-            FaultKind::Slow { place, factor } if *factor > 1.0 => Some(*place),
-            _ => None,
-        };
+        let acts =
+            |kind: &FaultKind| matches!(kind, FaultKind::Slow { factor, .. } if *factor > 1.0);
         let fault = self.fault_at(instance, acts);
         match fault.unwrap_or_else(|| self.faulty_revision(instance)) {
             RootCause::Nothing if self.lacks_quota(instance) => RootCause::Quota,
@@ -28,20 +25,14 @@ impl Core {
 
     /// What makes requests fail at an instance.
     pub(super) fn failed_by(&self, instance: InstanceId) -> RootCause {
-        let acts = |kind: &FaultKind| match kind {
-            FaultKind::Errors { place, .. } => Some(*place),
-            _ => None,
-        };
+        let acts = |kind: &FaultKind| matches!(kind, FaultKind::Errors { .. });
         let fault = self.fault_at(instance, acts);
         fault.unwrap_or_else(|| self.faulty_revision(instance))
     }
 
     /// What pauses an instance.
     pub(super) fn paused_by(&self, instance: InstanceId) -> RootCause {
-        let acts = |kind: &FaultKind| match kind {
-            FaultKind::Pause { place } => Some(*place),
-            _ => None,
-        };
+        let acts = |kind: &FaultKind| matches!(kind, FaultKind::Pause { .. });
         self.fault_at(instance, acts).unwrap_or(RootCause::Nothing)
     }
 
@@ -61,7 +52,7 @@ impl Core {
         let there = self.instances[task.instance].location;
         let here = self.caller_location(task.call);
         match self.network.disturbed_by(here, there, lost) {
-            Some(fault) => RootCause::Fault(fault),
+            Some(fault) => RootCause::Fault(self.faults[fault as usize].number),
             None => RootCause::Nothing,
         }
     }
@@ -86,13 +77,10 @@ impl Core {
     fn fault_at(
         &self,
         instance: InstanceId,
-        acts: impl Fn(&FaultKind) -> Option<Place>,
+        acts: impl Fn(&FaultKind) -> bool,
     ) -> Option<RootCause> {
-        let location = self.instances[instance].location;
-        let here = |fault: &Fault| {
-            fault.active && acts(&fault.kind).is_some_and(|place| contains(place, location))
-        };
-        let number = self.faults.iter().position(here)?;
-        Some(RootCause::Fault(number as u32))
+        let mut faults = self.faults.iter();
+        let fault = faults.find(|fault| fault.hits(instance) && acts(&fault.kind))?;
+        Some(RootCause::Fault(fault.number))
     }
 }

@@ -128,7 +128,7 @@ impl CauseTracker {
             let works = if core.instances[task.instance].blocking {
                 task.root == id && task.has_worker
             } else {
-                matches!(task.state, TaskState::Computing(_))
+                matches!(task.state, TaskState::Computing(_) | TaskState::InBatch(_))
             };
             if works {
                 self.samples.offer(task.instance.index(), id);

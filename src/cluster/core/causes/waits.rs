@@ -81,6 +81,9 @@ impl CauseTracker {
                 None => self.single(Link::Unknown),
                 Some(first) => self.wait_cause(core, first, queues),
             },
+            TaskState::Sleeping if core.program.ops[task.pc as usize] == Op::Pace => {
+                self.single(Link::Paced { service })
+            }
             TaskState::Sleeping => {
                 let why = core.faulty_revision(task.instance);
                 self.single(Link::Sleeping { service, why })
@@ -235,7 +238,9 @@ impl CauseTracker {
             self.why_any_down(core, service),
             core.network.partitioned_by(),
         ) {
-            (RootCause::Nothing, Some(fault)) => RootCause::Fault(fault),
+            (RootCause::Nothing, Some(fault)) => {
+                RootCause::Fault(core.faults[fault as usize].number)
+            }
             (why, _) => why,
         }
     }

@@ -132,9 +132,7 @@ impl Compact {
                 let task = &mut core.tasks[id];
                 (task.state, task.stamp) = (TaskState::Queued, Stamp::NONE);
                 (task.has_worker, task.computing) = (false, false);
-                instance
-                    .queue
-                    .push(task.since, id.into(), task.origin.priority);
+                instance.queue.push(task.since, id.into(), 0);
                 instance.waiting += 1;
             }
         }
@@ -168,7 +166,7 @@ impl Compact {
             (caller.stamp, caller.computing) = (Stamp::NONE, false);
             local = core.instances[caller.instance].local;
         }
-        let origin = Origin::new(0);
+        let origin = Origin::NONE;
         core.fill_call(
             call_of(id),
             NewCall {

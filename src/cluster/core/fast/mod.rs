@@ -150,7 +150,7 @@ impl Core {
     /// As [`Self::arrive`].
     #[inline(always)]
     fn fast_arrival<const NETWORK: bool>(&mut self, w: u32) -> Next {
-        let new = self.workloads[w as usize].next_request(w);
+        let new = self.workloads[w as usize].next_request(w, self.now, &self.reporter.counters);
         let next = self.fast_call::<NETWORK>(new);
         self.workloads[w as usize].schedule_arrival(w, &mut self.engine);
         next

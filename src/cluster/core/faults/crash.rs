@@ -39,6 +39,7 @@ impl Core {
         instance.load_changed(self.now);
         self.reporter.add_queued(instance.service, -waiting);
         self.close_pools(id);
+        self.drop_batches(id);
         self.data.misses.clear(id);
         for id in queued {
             if self.tasks[id].state == TaskState::Zombie {

@@ -1,6 +1,6 @@
 //! Faults: what they affect, when they begin, and what is restored when they end.
 //!
-//! A fault acts on places; the instances there are fixed when the world is created.
+//! A fault acts on places; the instances there are fixed when the world is created, unless it draws a share of them.
 
 mod crash;
 mod pause;
@@ -11,81 +11,113 @@ use crate::core::network::DisturbanceKind;
 use crate::core::network::location::contains;
 use crate::core::{Address, Core, Event, InstanceId, Table, sampler};
 use clock::{Duration, Instant};
-use engine::{Sampler, Stamp, Stream, stream_key};
-use model::{CrashMode, FaultKind, Model, Occurrence, Place};
+use engine::{Bits, Keyed, Sampler, Stamp, Stream, stream_key};
+use model::{CrashMode, FaultKind, Model, Occurrence, Part, Place};
 
 /// A fault while the world runs.
 #[derive(Debug)]
 pub(crate) struct Fault {
+    /// Its number in the model, which all clocks of a fault with `each` have in common.
+    pub(crate) number: u32,
     when: Schedule,
     pub(crate) kind: FaultKind,
-    /// The affected instances, for the kinds that act on instances; for the crash of a leader, the last one
-    /// that crashed.
+    /// The instances at its place, in order; for a share of them or the crash of a leader, those of the last time.
     instances: Vec<InstanceId>,
     pub(crate) active: bool,
     stream: Stream,
+    /// Draws a share of the instances.
+    victims: Keyed,
 }
 
 #[derive(Debug)]
 enum Schedule {
-    Once { at: Instant, until: Instant },
-    Renewal { mtbf: Sampler, mttr: Sampler },
+    Once {
+        at: Instant,
+        until: Instant,
+    },
+    Renewal {
+        mtbf: Sampler,
+        mttr: Sampler,
+        /// Whether the run begins at a random moment between two failures, and not right after a repair.
+        is_under_way: bool,
+    },
 }
 
-/// The faults of a model, by their numbers.
+impl Fault {
+    /// Whether it affects an instance now.
+    pub(crate) fn hits(&self, id: InstanceId) -> bool {
+        self.active && self.instances.binary_search(&id).is_ok()
+    }
+}
+
+/// The faults of a model in order, each once for each of its clocks.
 pub(crate) fn faults(
     model: &Model,
     all_instances: &Table<InstanceId, Instance>,
     seed: u64,
     replication: u32,
 ) -> Vec<Fault> {
-    let located = |place: Place| {
-        let there = all_instances.entries();
-        let there = there.filter(|(_, i)| contains(place, i.location));
-        there.map(|(id, _)| id).collect()
-    };
-    let faults = model
-        .faults
-        .iter()
-        .enumerate()
-        .map(|(number, fault)| Fault {
-            when: match &fault.when {
-                Occurrence::Once { at, lasts } => Once {
-                    at: *at,
-                    until: lasts.map_or(Instant::NEVER, |lasts| *at + lasts),
+    let mut faults = Vec::new();
+    for (number, fault) in (0..).zip(&model.faults) {
+        let has_clocks = matches!(fault.when, Occurrence::Renewal { each: Some(_), .. });
+        for kind in fault.by_clock(model) {
+            let place = kind.place();
+            let name = match place.filter(|_| has_clocks) {
+                Some(place) => format!("faults.{number}.{}", place.label(model)),
+                None => format!("faults.{number}"),
+            };
+            let key = |purpose| stream_key(seed, replication, &name, purpose);
+            faults.push(Fault {
+                number,
+                when: match &fault.when {
+                    Occurrence::Once { at, lasts } => Schedule::Once {
+                        at: *at,
+                        until: lasts.map_or(Instant::NEVER, |lasts| *at + lasts),
+                    },
+                    Occurrence::Renewal { mtbf, mttr, .. } => Schedule::Renewal {
+                        mtbf: sampler::lower(mtbf),
+                        mttr: sampler::lower(mttr),
+                        is_under_way: has_clocks,
+                    },
                 },
-                Occurrence::Renewal { mtbf, mttr } => Renewal {
-                    mtbf: sampler::lower(mtbf),
-                    mttr: sampler::lower(mttr),
-                },
-            },
-            kind: fault.kind.clone(),
-            instances: match fault.kind {
-                FaultKind::Crash { place, .. }
-                | FaultKind::Pause { place }
-                | FaultKind::Slow { place, .. }
-                | FaultKind::Errors { place, .. } => located(place),
-                _ => Vec::new(),
-            },
-            active: false,
-            stream: Stream::new(stream_key(
-                seed,
-                replication,
-                &format!("faults.{number}"),
-                "times",
-            )),
-        });
-    use Schedule::{Once, Renewal};
-    faults.collect()
+                kind,
+                instances: place.map_or_else(Vec::new, |place| located(place, all_instances)),
+                active: false,
+                stream: Stream::new(key("times")),
+                victims: Keyed::new(key("instances")),
+            });
+        }
+    }
+    faults
 }
 
-/// The place of a fault whose instances are late to agree with others: to replicate an entry, commit a
-/// transaction or store a message.
-pub(crate) fn delays_agreement(kind: &FaultKind) -> Option<Place> {
-    match kind {
-        FaultKind::Pause { place } | FaultKind::SlowDisk { place, .. } => Some(*place),
-        _ => None,
+/// The instances at a place, in order.
+fn located(place: Place, instances: &Table<InstanceId, Instance>) -> Vec<InstanceId> {
+    let there = instances
+        .entries()
+        .filter(|(_, it)| contains(place, it.location));
+    there.map(|(id, _)| id).collect()
+}
+
+/// The time until a fault first begins whose clock has been running for long: the rest of the period between failures
+/// in which a random moment lies. So clocks with a constant `mtbf` are not in step.
+fn rest_of_period(mtbf: &Sampler, stream: &mut Stream) -> Duration {
+    const PERIODS: usize = 256;
+    let periods: [f64; PERIODS] = std::array::from_fn(|_| mtbf.sample(stream).as_nanos() as f64);
+    let mut rest = -stream.unit() * periods.iter().sum::<f64>();
+    for period in periods {
+        rest += period;
+        if rest > 0.0 {
+            break;
+        }
     }
+    Duration::from_nanos_f64(rest.max(0.0))
+}
+
+/// Whether a fault makes its instances late to agree with others: to replicate an entry, commit a transaction or
+/// store a message.
+pub(crate) fn delays_agreement(kind: &FaultKind) -> bool {
+    matches!(kind, FaultKind::Pause { .. } | FaultKind::SlowDisk { .. })
 }
 
 impl Core {
@@ -95,6 +127,11 @@ impl Core {
             let fault = &mut self.faults[number];
             let at = match &fault.when {
                 Schedule::Once { at, .. } => *at,
+                Schedule::Renewal {
+                    mtbf,
+                    is_under_way: true,
+                    ..
+                } => Instant::ZERO + rest_of_period(mtbf, &mut fault.stream),
                 Schedule::Renewal { mtbf, .. } => Instant::ZERO + mtbf.sample(&mut fault.stream),
             };
             self.engine.schedule(at, Event::Fault(number as u32));
@@ -109,7 +146,7 @@ impl Core {
         let active = fault.active;
         let next = match &fault.when {
             Schedule::Once { until, .. } => active.then_some(*until),
-            Schedule::Renewal { mtbf, mttr } => {
+            Schedule::Renewal { mtbf, mttr, .. } => {
                 let time = if active { mttr } else { mtbf }.sample(&mut fault.stream);
                 Some(self.now + time)
             }
@@ -117,7 +154,7 @@ impl Core {
         if let Some(next) = next {
             self.engine.schedule(next, Event::Fault(number));
         }
-        self.reporter.fault(number as usize, active);
+        self.reporter.fault(fault.number as usize, active);
         let kind = fault.kind.clone();
         if !active {
             self.healthy_since = self.now;
@@ -129,8 +166,24 @@ impl Core {
             let leader = self.services[service].leader;
             self.faults[number as usize].instances = leader.into_iter().collect();
         }
+        if let Some(Place::Part(part @ Part { share: Some(_), .. })) = kind.place()
+            && active
+        {
+            self.draw_victims(number as usize, part);
+        }
         let instances = self.faults[number as usize].instances.clone();
         self.apply(number, &kind, &instances, active);
+    }
+
+    /// Draws the share of the instances that a fault hits, among those that are not on standby.
+    fn draw_victims(&mut self, number: usize, part: Part) {
+        let mut all = located(Place::Part(part), &self.instances);
+        all.retain(|&id| !self.instances[id].is_standby);
+        let (fault, count) = (&mut self.faults[number], part.count_of(all.len()));
+        let draw = |_| all.swap_remove(fault.victims.below(all.len() as u32) as usize);
+        let mut drawn = Vec::from_iter((0..count).map(draw));
+        drawn.sort_unstable();
+        fault.instances = drawn;
     }
 
     fn apply(&mut self, number: u32, kind: &FaultKind, instances: &[InstanceId], active: bool) {
@@ -138,7 +191,7 @@ impl Core {
             FaultKind::Crash { mode, .. } | FaultKind::CrashLeader { mode, .. } => {
                 for &id in instances {
                     if active {
-                        self.record_crash_cause(id, number);
+                        self.record_crash_cause(id, self.faults[number as usize].number);
                         self.crash(id, *mode);
                     } else {
                         self.restart(id);
@@ -217,11 +270,10 @@ impl Core {
             let (mut slow, errors) = self.revisions.conditions(self.instances[id].revision);
             slow *= self.instances[id].cold_slowdown;
             let mut good = 1.0 - errors;
-            let is_here = |place| contains(place, self.instances[id].location);
-            for fault in self.faults.iter().filter(|fault| fault.active) {
+            for fault in self.faults.iter().filter(|fault| fault.hits(id)) {
                 match fault.kind {
-                    FaultKind::Slow { place, factor } if is_here(place) => slow *= factor,
-                    FaultKind::Errors { place, ratio } if is_here(place) => good *= 1.0 - ratio,
+                    FaultKind::Slow { factor, .. } => slow *= factor,
+                    FaultKind::Errors { ratio, .. } => good *= 1.0 - ratio,
                     _ => {}
                 }
             }
@@ -264,10 +316,8 @@ impl Core {
             return time;
         };
         let (mut slower, mut more) = (1.0, Duration::ZERO);
-        for fault in self.faults.iter().filter(|fault| fault.active) {
-            if let FaultKind::SlowDisk { place, factor, add } = fault.kind
-                && contains(place, self.instances[id].location)
-            {
+        for fault in self.faults.iter().filter(|fault| fault.hits(id)) {
+            if let FaultKind::SlowDisk { factor, add, .. } = fault.kind {
                 slower *= factor;
                 more = more.saturating_add(add);
             }
@@ -275,7 +325,9 @@ impl Core {
         time.mul_f64(slower).saturating_add(more)
     }
 
+    /// Work that has no event of its own, in a batch or on shared cores, follows a pause or a new slowdown.
     fn set_shared_speed(&mut self, id: InstanceId) {
+        self.set_batch_speed(id);
         let instance = &mut self.instances[id];
         let Some(sharing) = &mut instance.sharing else {
             return;
@@ -294,18 +346,11 @@ impl Core {
     /// How callers find out that an instance is down: while any of its crashes makes the machine vanish, no
     /// connection is refused.
     pub(crate) fn crash_mode(&self, id: InstanceId) -> CrashMode {
-        let location = self.instances[id].location;
-        let vanished = |fault: &Fault| {
-            fault.active
-                && match fault.kind {
-                    FaultKind::Crash { place, mode } => {
-                        mode == CrashMode::Blackhole && contains(place, location)
-                    }
-                    FaultKind::CrashLeader { mode, .. } => {
-                        mode == CrashMode::Blackhole && fault.instances.contains(&id)
-                    }
-                    _ => false,
-                }
+        let vanished = |fault: &Fault| match fault.kind {
+            FaultKind::Crash { mode, .. } | FaultKind::CrashLeader { mode, .. } => {
+                mode == CrashMode::Blackhole && fault.hits(id)
+            }
+            _ => false,
         };
         if self.faults.iter().any(vanished) {
             CrashMode::Blackhole

@@ -182,6 +182,9 @@ impl Core {
             self.acquire_worker_since(root, since);
             return;
         }
+        if matches!(first, Op::Batch { .. }) {
+            return self.join_batch(root, since);
+        }
         task.admitted = true;
         self.reporter.served(instance.service as usize, since);
         self.served_after(root, self.now.since(since));

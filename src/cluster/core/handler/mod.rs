@@ -59,6 +59,16 @@ impl Core {
                     self.reporter.set_state(id, task, TaskState::Sleeping);
                     return;
                 }
+                Op::Batch { .. } => {
+                    self.join_batch(id, self.now);
+                    return;
+                }
+                Op::Pace if task.due <= self.now => task.pc += 1,
+                Op::Pace => {
+                    task.stamp = self.engine.schedule(task.due, Event::Finish(id));
+                    self.reporter.set_state(id, task, TaskState::Sleeping);
+                    return;
+                }
                 Op::Call { site, optional } => {
                     if optional && self.skips_optional(id) {
                         continue;

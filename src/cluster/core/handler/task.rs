@@ -1,7 +1,8 @@
 //! Tasks: a request at an instance, and the branches of its handler. This is plain data, which the other files change.
 
 use crate::core::id::{ForkId, JobId, ShareId};
-use crate::core::{CallId, InstanceId, OrderId, Slab, TaskId};
+use crate::core::workload::Workload;
+use crate::core::{CallId, InstanceId, NONE, OrderId, Slab, TaskId};
 use crate::observer::Reporter;
 use crate::span::{self};
 use clock::{Duration, Instant};
@@ -19,7 +20,7 @@ pub(crate) struct Task {
     pub(crate) stamp: Stamp,
     /// When the present hold of a worker began.
     pub(crate) since: Instant,
-    /// When the current compute step will be over.
+    /// When the current compute step will be over; before the first step, its turn at the rate limits of its instance.
     pub(crate) due: Instant,
     /// Of a root: when the request was sent.
     pub(crate) sent: Instant,
@@ -107,7 +108,7 @@ impl Task {
             accept_delayed: false,
             first_demand: Duration::ZERO,
             answer_latency: Duration::ZERO,
-            origin: Origin::new(0),
+            origin: Origin::NONE,
         }
     }
 
@@ -167,7 +168,9 @@ pub(crate) enum TaskState {
     Unaccepted,
     /// Computes with a worker. On shared cores with the number of its job, else none.
     Computing(ShareId),
-    /// A wait step.
+    /// Is computed for in the batch with this number.
+    InBatch(u32),
+    /// A wait step, or the wait for its turn at a rate limit.
     Sleeping,
     /// Waits for the worker of its own (blocking) request, which another branch uses.
     WaitingForSibling,
@@ -201,7 +204,7 @@ impl TaskState {
     fn activity(self) -> span::Activity {
         match self {
             Self::Queued | Self::Unaccepted => span::Activity::Queued,
-            Self::Computing(_) => span::Activity::Computing,
+            Self::Computing(_) | Self::InBatch(_) => span::Activity::Computing,
             Self::Sleeping => span::Activity::Sleeping,
             Self::WaitingForSibling => span::Activity::WaitingForSibling,
             Self::AwaitingConnection(_) => span::Activity::AwaitingConnection,
@@ -238,7 +241,8 @@ pub(crate) struct Fork {
 /// What a request passes on to the calls that are made for it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Origin {
-    pub(crate) priority: u32,
+    /// The number of its workload; [`NONE`] for probes and the steps of a start.
+    pub(crate) workload: u32,
     /// Its key, such as a customer; [`NO_KEY`] where its workload has none.
     pub(crate) key: u32,
     /// Its order; none if the model follows no orders.
@@ -249,12 +253,31 @@ pub(crate) struct Origin {
 pub(crate) const NO_KEY: u32 = u32::MAX;
 
 impl Origin {
-    pub(crate) const fn new(priority: u32) -> Self {
+    /// That of work for no workload.
+    pub(crate) const NONE: Self = Self::new(NONE);
+
+    pub(crate) const fn new(workload: u32) -> Self {
         Self {
-            priority,
+            workload,
             key: NO_KEY,
             order: OrderId::NONE,
         }
+    }
+
+    /// Whose request it is: its key, or else its workload. Keys count from 0, workloads from the end.
+    pub(crate) fn tenant(self) -> u32 {
+        if self.key == NO_KEY {
+            NO_KEY - self.workload.wrapping_add(1)
+        } else {
+            self.key
+        }
+    }
+
+    /// The priority of its workload.
+    pub(crate) fn priority(self, workloads: &[Workload]) -> u32 {
+        workloads
+            .get(self.workload as usize)
+            .map_or(0, |workload| workload.priority)
     }
 
     /// The record, the bucket or the customer that the key stands for.

@@ -22,6 +22,8 @@ const ADMISSION: u64 = 0x6164_6d69_7400_0000;
 pub(crate) struct Guard {
     admission: Admission,
     degrader: Option<Degrader>,
+    /// See [`Service::pacing`].
+    pacing: Box<[Duration]>,
     // To start again after a crash.
     config: (AdmissionConfig, Option<DegradeConfig>),
 }
@@ -35,6 +37,7 @@ impl Guard {
         Some(Box::new(Self {
             admission: Admission::new(&service.admission),
             degrader: service.degrade.as_ref().map(Degrader::new),
+            pacing: service.pacing.as_slice().into(),
             config: (service.admission.clone(), service.degrade),
         }))
     }
@@ -124,21 +127,22 @@ fn entry<T: Default>(list: &mut Vec<T>, slot: TaskId) -> &mut T {
 impl Core {
     /// A request arrives at a guarded instance. Returns whether it is admitted; otherwise it is answered.
     pub(super) fn admit(&mut self, root: TaskId) -> bool {
-        let task = &self.tasks[root];
+        let task = &mut self.tasks[root];
         let instance = &mut self.instances[task.instance];
         let Some(guard) = &mut instance.guard else {
             return true;
         };
         let arriving = Arriving {
-            priority: task.origin.priority,
+            priority: task.origin.priority(&self.workloads),
             key: u64::from(task.origin.record()),
         };
         let mut bits = Keyed::new(task.key ^ ADMISSION);
         let asked = guard
             .admission
-            .admit(self.now, &arriving, &mut || bits.next_u64());
+            .reserve(self.now, &arriving, &guard.pacing, &mut || bits.next_u64());
         match asked {
-            Ok(permit) => {
+            Ok((permit, turn)) => {
+                task.due = turn;
                 *entry(&mut self.permits.admitted, root) = Some(permit);
                 true
             }

@@ -3,7 +3,7 @@
 use super::Instance;
 use crate::readings::InstanceLoad;
 use clock::Instant;
-use model::{FaultKind, Model, Place, Sharing};
+use model::{Each, FaultKind, Model, Occurrence, Place, Sharing};
 use policy::config::BalancerConfig;
 use stats::Gauge;
 
@@ -15,7 +15,15 @@ pub(in crate::core) fn is_needed(model: &Model, number: usize) -> bool {
         FaultKind::Slow { place, .. } => match place {
             Place::Instance(of, _) => of == number,
             Place::Zone(_) | Place::Node(..) => true,
-            Place::Service(_) | Place::Workload(_) => false,
+            Place::Part(part) => part.service.is_none_or(|of| of == number),
+            Place::Service(of) => {
+                let each = match fault.when {
+                    Occurrence::Renewal { each, .. } => each,
+                    Occurrence::Once { .. } => None,
+                };
+                of == number && each.is_some_and(|each| each != Each::Service)
+            }
+            Place::Workload(_) => false,
         },
         _ => false,
     });
@@ -33,6 +41,7 @@ pub(in crate::core) fn is_needed(model: &Model, number: usize) -> bool {
     let may_differ = is_slowed
         || has_partitions
         || is_routed
+        || service.shard_size.is_some()
         || service.connections.is_some()
         || service.priority.is_some()
         || service.outlier_ejection.is_some()

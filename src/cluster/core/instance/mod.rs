@@ -1,11 +1,13 @@
 //! Instances and their resources.
 //!
 //! A request [arrives](arrival), passes [admission], waits for one of the [workers], and is [answered](answer) or
-//! [cancelled](cancel). Its work may need cores ([`processor_sharing`], [`quota`]) and connections ([`pool`]).
+//! [cancelled](cancel). Its work may need cores ([`processor_sharing`], [`quota`]) and connections ([`pool`]), or
+//! be done in [batches](batching).
 
 pub(super) mod admission;
 mod answer;
 mod arrival;
+pub(super) mod batching;
 mod cancel;
 pub(super) mod held;
 pub(super) mod meter;
@@ -210,7 +212,11 @@ pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 replica,
                 workers: service.workers,
                 busy: 0,
-                queue: Queue::new(service.discipline),
+                queue: if service.is_fair {
+                    Queue::fair()
+                } else {
+                    Queue::new(service.discipline)
+                },
                 waiting: 0,
                 unaccepted: 0,
                 sharing: ProcessorSharing::of(service),

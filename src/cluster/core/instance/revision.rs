@@ -232,7 +232,9 @@ impl Core {
         instance.workers = settings.workers;
         instance.queue_capacity = settings.queue_capacity.unwrap_or(u32::MAX);
         instance.abandoned = settings.abandoned;
-        if (&before.admission, &before.degrade) != (&settings.admission, &settings.degrade) {
+        if (&before.admission, &before.pacing, &before.degrade)
+            != (&settings.admission, &settings.pacing, &settings.degrade)
+        {
             instance.guard = Guard::new(settings);
             // The new admission control has not admitted any request yet.
             for root in self.tasks.ids() {

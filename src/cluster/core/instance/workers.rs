@@ -4,6 +4,7 @@ use super::Instance;
 use super::cancel::reap_zombies;
 use crate::cause::Link;
 use crate::core::handler::task::{Task, TaskState};
+use crate::core::workload::Workload;
 use crate::core::{AgendaItem, Core, InstanceId, Op, TaskId};
 use crate::observer::Reporter;
 use crate::span::{Refusal, SpanFact};
@@ -28,7 +29,13 @@ impl Core {
             hold_worker(&mut self.reporter, instance, 1);
             self.start_work(id, since);
         } else if instance.waiting < instance.queue_capacity {
-            enqueue(&mut self.reporter, (id, task), instance, since);
+            enqueue(
+                &mut self.reporter,
+                &self.workloads,
+                (id, task),
+                instance,
+                since,
+            );
         } else {
             self.handle_full_queue(id, since);
         }
@@ -36,12 +43,28 @@ impl Core {
 
     /// Only new requests can be refused by a full queue, not those that were admitted before.
     #[inline(never)]
-    fn handle_full_queue(&mut self, id: TaskId, since: Instant) {
-        if self.tasks[self.tasks[id].root].admitted {
+    pub(super) fn handle_full_queue(&mut self, id: TaskId, since: Instant) {
+        if self.tasks[self.tasks[id].root].admitted || self.has_room_for_tenant(id) {
             self.enqueue(id, since);
         } else {
             self.refuse_at_full_queue(id);
         }
+    }
+
+    /// Whether a task meets a fair queue, in which its own tenant has room.
+    fn has_room_for_tenant(&self, id: TaskId) -> bool {
+        let task = &self.tasks[id];
+        let instance = &self.instances[task.instance];
+        if !instance.queue.is_fair() {
+            return false;
+        }
+        let (own, capacity) = (
+            instance.queue.items_of(task.origin.tenant()),
+            instance.queue_capacity as usize,
+        );
+        let has_zombies = instance.queue.len() > instance.waiting as usize;
+        let is_live = |item: &u32| self.tasks[TaskId::from(*item)].state == TaskState::Queued;
+        own.len() < capacity || has_zombies && own.filter(is_live).count() < capacity
     }
 
     /// A task meets a full queue.
@@ -58,7 +81,13 @@ impl Core {
     pub(in crate::core) fn enqueue(&mut self, id: TaskId, since: Instant) {
         let task = &mut self.tasks[id];
         let instance = &mut self.instances[task.instance];
-        enqueue(&mut self.reporter, (id, task), instance, since);
+        enqueue(
+            &mut self.reporter,
+            &self.workloads,
+            (id, task),
+            instance,
+            since,
+        );
     }
 
     /// The task has got its worker, for which it asked at `arrived`.
@@ -160,6 +189,9 @@ impl Core {
 
     /// Gives free workers to waiting tasks.
     pub(in crate::core) fn assign_free_workers(&mut self, id: InstanceId) {
+        if self.batches.contains_key(&id) {
+            return self.start_batches(id);
+        }
         loop {
             let instance = &self.instances[id];
             if instance.busy >= instance.workers || instance.pauses > 0 {
@@ -176,7 +208,7 @@ impl Core {
 
     /// Takes the next task out of the queue that still has to be served.
     #[inline(always)]
-    fn next_waiting(&mut self, id: InstanceId) -> Option<Popped> {
+    pub(super) fn next_waiting(&mut self, id: InstanceId) -> Option<Popped> {
         loop {
             let instance = &mut self.instances[id];
             if instance.queue.len() > instance.waiting as usize {
@@ -272,11 +304,20 @@ impl Core {
 #[inline(always)]
 fn enqueue(
     reporter: &mut Reporter,
+    workloads: &[Workload],
     (id, task): (TaskId, &mut Task),
     instance: &mut Instance,
     since: Instant,
 ) {
-    instance.queue.push(since, id.into(), task.origin.priority);
+    if let Some(queue) = instance.queue.as_fifo() {
+        queue.push_back((since, id.into()));
+    } else if instance.queue.is_fair() {
+        instance.queue.push(since, id.into(), task.origin.tenant());
+    } else {
+        instance
+            .queue
+            .push(since, id.into(), task.origin.priority(workloads));
+    }
     instance.waiting += 1;
     reporter.add_queued(instance.service, 1);
     reporter.set_state(id, task, TaskState::Queued);
@@ -285,7 +326,7 @@ fn enqueue(
 
 /// One more worker is busy from now on, or one fewer.
 #[inline(always)]
-fn hold_worker(reporter: &mut Reporter, instance: &mut Instance, more: i32) {
+pub(super) fn hold_worker(reporter: &mut Reporter, instance: &mut Instance, more: i32) {
     instance.busy = instance.busy.wrapping_add_signed(more);
     instance.load_changed(reporter.now);
     match instance.cores() {

@@ -19,7 +19,7 @@ pub(crate) enum Location {
     },
 }
 
-/// Whether `location` lies in `place`.
+/// Whether `location` lies in `place`; for a share of some instances, among those from which it is drawn.
 pub(crate) fn contains(place: Place, location: Location) -> bool {
     match (place, location) {
         (Place::Workload(w), Location::Client(client)) => w == client as usize,
@@ -31,6 +31,15 @@ pub(crate) fn contains(place: Place, location: Location) -> bool {
         (Place::Instance(s, i), Location::Instance { service, local, .. }) => {
             s == service as usize && i == local
         }
+        (
+            Place::Part(part),
+            Location::Instance {
+                service,
+                zone,
+                node,
+                ..
+            },
+        ) => part.contains(service as usize, Some((zone as usize, node))),
         _ => false,
     }
 }

@@ -323,7 +323,7 @@ fn closeness(place: Place) -> u32 {
         Place::Zone(_) => 1,
         Place::Node(..) => 2,
         Place::Service(_) | Place::Workload(_) => 4,
-        Place::Instance(..) => 8,
+        Place::Instance(..) | Place::Part(_) => 8,
     }
 }
 

@@ -1,13 +1,16 @@
 //! A workload: draws arrivals and starts requests; the users of a closed workload think in between.
 
+pub(super) mod key_counts;
 pub(super) mod keys;
 mod mmpp;
 mod source;
 
 use crate::core::caller::{EndedRequest, NewCall};
-use crate::core::{Core, Event, Keys, Origin, TaskId, paths, sampler};
+use crate::core::{Core, Event, Origin, TaskId, paths, sampler};
+use crate::counters::Counters;
 use clock::{Duration, Instant};
-use engine::{Engine, Keyed, Stamp, Stream, stream_key};
+use engine::{Bits, Engine, Keyed, Stamp, Stream, stream_key};
+use key_counts::CountedKeys;
 use mmpp::Mmpp;
 use source::{RateProcess, Renewal, Source};
 
@@ -21,6 +24,7 @@ pub(crate) struct Workload {
     key: u64,
     pub(crate) issued: u64,
     batch: u32,
+    pub(super) priority: u32,
     /// Whether the fast path may issue its requests.
     is_plain: bool,
     surge: f64,
@@ -28,7 +32,7 @@ pub(crate) struct Workload {
     stalled_users: Vec<Duration>,
     stamp: Stamp,
     origin: Origin,
-    keys: Option<Box<Keys>>,
+    keys: Option<Box<CountedKeys>>,
 }
 
 impl Workload {
@@ -53,7 +57,7 @@ impl Workload {
             model::Source::Closed { think, .. } => Source::Closed {
                 think: sampler::lower(think),
             },
-            model::Source::Batch { .. } => Source::Batch,
+            &model::Source::Batch { every, jitter, .. } => Source::Batch { every, jitter },
         };
         let batch = if let model::Source::Batch { size, .. } = workload.source {
             size
@@ -70,8 +74,9 @@ impl Workload {
             surge: 1.0,
             stalled_users: Vec::new(),
             stamp: Stamp::NONE,
-            origin: Origin::new(workload.priority),
-            keys: workload.keys.map(|keys| Box::new(Keys::new(keys))),
+            priority: workload.priority,
+            origin: Origin::new(number as u32),
+            keys: workload.keys.map(|keys| Box::new(CountedKeys::new(keys))),
         }
     }
 
@@ -118,11 +123,12 @@ impl Workload {
 
     /// The call that its next request is; `w` is its own number.
     #[inline(always)]
-    pub(super) fn next_request(&mut self, w: u32) -> NewCall {
+    pub(super) fn next_request(&mut self, w: u32, now: Instant, counters: &Counters) -> NewCall {
         let key = self.next_key();
         let mut origin = self.origin;
-        if let Some(keys) = &self.keys {
-            origin.key = keys.draw(&mut Keyed::new(key ^ KEY));
+        if let Some(counted) = &mut self.keys {
+            origin.key = counted.keys.draw(&mut Keyed::new(key ^ KEY));
+            counted.issued[origin.key as usize] += u64::from(now >= counters.from);
         }
         NewCall {
             site: w.into(),
@@ -171,14 +177,21 @@ impl Core {
             if number > 0 && self.is_full() {
                 return;
             }
-            self.issue_request(w);
+            let workload = &mut self.workloads[w as usize];
+            match workload.source {
+                Source::Batch { jitter, .. } if !jitter.is_zero() => {
+                    let at = self.now + jitter.mul_f64(workload.stream.unit());
+                    self.engine.schedule(at, Event::Think(w));
+                }
+                _ => self.issue_request(w),
+            }
         }
         self.workloads[w as usize].schedule_arrival(w, &mut self.engine);
     }
 
     /// One request of a workload.
     pub(crate) fn issue_request(&mut self, w: u32) {
-        let mut new = self.workloads[w as usize].next_request(w);
+        let mut new = self.workloads[w as usize].next_request(w, self.now, &self.reporter.counters);
         if self.data.orders.tracks(w) {
             new.origin.order = self.data.orders.begin();
         }

@@ -24,8 +24,11 @@ pub(crate) enum Source {
     Closed {
         think: Sampler,
     },
-    /// A single event makes all requests.
-    Batch,
+    /// One event makes all requests of a batch.
+    Batch {
+        every: Option<Duration>,
+        jitter: Duration,
+    },
 }
 
 impl Source {
@@ -54,7 +57,8 @@ impl Source {
                 *next += 1;
                 at
             }
-            Self::Closed { .. } | Self::Batch => None,
+            Self::Batch { every, .. } => every.map(|every| now + every),
+            Self::Closed { .. } => None,
         }
     }
 

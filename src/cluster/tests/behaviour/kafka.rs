@@ -167,3 +167,22 @@ fn nothing_is_repeated_after_an_orderly_stop_or_where_each_message_is_acknowledg
         );
     }
 }
+
+#[test]
+fn five_of_200_partitions_move_when_one_of_40_consumers_leaves() {
+    for (protocol, stopped) in [("eager", 200), ("cooperative", 5)] {
+        // A partition gets 15 messages on average while it is stopped.
+        let log = run_for("4100ms", &format!(
+            "
+services:
+  api: {{workers: 50, endpoints: {{track: [publish: events]}}}}
+  desk: {{instances: 40, workers: 5, endpoints: {{handle: [compute: 1us]}}}}
+queues:
+  events: {{partitions: 200, prefetch: 9, consumer: desk.handle, sharing: {{exclusive: {{rebalance: {{protocol: {protocol}}}}}}}}}
+workloads: {{w: {{target: api.track, arrivals: {{poisson: {{rate: 1000/s}}}}}}}}
+faults: [{{at: 1s, crash: {{instance: desk-7}}}}]
+"
+        ));
+        assert_eq!(continuing(&log), [(4, stopped)], "{protocol}");
+    }
+}

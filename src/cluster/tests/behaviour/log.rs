@@ -108,6 +108,38 @@ pub(crate) fn run_for(duration: &str, text: &str) -> Log {
     log
 }
 
+/// The mean of a metric over the replications of a model, with its 95 % interval.
+pub(crate) fn measure(text: &str) -> impl Fn(&str) -> [f64; 3] + use<> {
+    let loaded =
+        model::read(text, "test.yaml", &Times, &[]).unwrap_or_else(|report| panic!("{report}"));
+    let record = study::run(
+        &loaded.model,
+        &study::Options::default(),
+        &study::Progress::new(),
+    )
+    .expect("it runs");
+    assert!(record.violations.is_empty(), "{:?}", record.violations);
+    move |name| {
+        let metric = record.metrics[name];
+        let mean = metric.mean.expect("it is measured");
+        [
+            metric.low.unwrap_or(mean),
+            mean,
+            metric.high.unwrap_or(mean),
+        ]
+    }
+}
+
+/// Asserts that an exact value is within twice the half-width of an interval, and that this is at most `share` of it.
+#[track_caller]
+pub(crate) fn assert_agrees([low, mean, high]: [f64; 3], exact: f64, share: f64) {
+    let half = (high - low) / 2.0;
+    assert!(
+        (mean - exact).abs() <= 2.0 * half && half <= share * exact,
+        "{mean} ± {half} for {exact}"
+    );
+}
+
 fn ms(at: Instant) -> f64 {
     at.since(Instant::ZERO).as_millis_f64()
 }
@@ -130,6 +162,11 @@ impl Log {
             self.edge(edge),
             |&(e, began, ended, outcome)| (e, (began, ended, outcome)),
         )
+    }
+
+    /// The ends of the finished calls of an edge, in order.
+    pub(crate) fn ends(&self, edge: &str) -> Vec<f64> {
+        self.calls(edge).iter().map(|call| call.1).collect()
     }
 
     /// The number of calls of an edge with an outcome.

@@ -16,7 +16,8 @@ pub(crate) struct Ledger {
     now: Instant,
     pub(crate) edges: Vec<Edge>,
     pub(crate) services: Vec<Service>,
-    faults: Vec<bool>,
+    /// By fault: the number of its clocks by which it is active, and of all.
+    faults: Vec<(i64, i64)>,
     transactions: BTreeMap<(usize, Instant), Transactions>,
     /// Whether instances may stop during a run.
     crashes: bool,
@@ -102,9 +103,9 @@ impl Ledger {
             let is_pause =
                 |fault: &model::Fault| matches!(fault.kind, model::FaultKind::Pause { .. });
             let pauses = model.faults.iter().any(is_pause);
-            let bound = service
-                .queue_capacity
-                .filter(|_| service.threading == Threading::Blocking && !pauses);
+            let bound = service.queue_capacity.filter(|_| {
+                service.threading == Threading::Blocking && !pauses && !service.is_fair
+            });
             // Requests that wait for a leader are in the queue, too.
             let buffer = service.replication.as_ref().map(|r| r.failover_buffer);
             let buffer = buffer.map_or(0, |buffer| buffer.capacity);
@@ -148,7 +149,9 @@ impl Ledger {
             now: Instant::ZERO,
             edges: vec![Edge::default(); edges],
             services: model.services.iter().enumerate().map(service).collect(),
-            faults: vec![false; model.faults.len()],
+            faults: (model.faults.iter())
+                .map(|fault| (0, fault.by_clock(model).len() as i64))
+                .collect(),
             transactions: BTreeMap::new(),
             // Instances that get another version are down for a while, too.
             crashes: !model.deployments.is_empty()
@@ -412,7 +415,10 @@ impl Observer for Ledger {
 
     fn fault(&mut self, now: Instant, fault: usize, active: bool) {
         self.at(now);
-        let was = core::mem::replace(&mut self.faults[fault], active);
-        self.expect(was != active, || format!("fault {fault} is {active} again"));
+        self.faults[fault].0 += if active { 1 } else { -1 };
+        let (running, clocks) = self.faults[fault];
+        self.expect((0..=clocks).contains(&running), || {
+            format!("fault {fault} is {active} again")
+        });
     }
 }

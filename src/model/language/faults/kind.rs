@@ -1,13 +1,13 @@
 //! The kinds of faults: for each its key and settings.
 
-use super::ends;
+use super::place::{End, PlaceKeys, end, ends};
 use crate::language::config::ConfigFault;
 use crate::language::distribution::NonZero;
-use crate::language::names::{Names, PlaceKind};
-use crate::language::quantity::{Number, PositiveDuration, PositiveNumber, Ratio};
+use crate::language::names::Names;
+use crate::language::quantity::{Number, PositiveDuration, PositiveNumber, PositiveRatio, Ratio};
 use crate::language::reader::{List, Reader, Spanned};
 use crate::language::shape::{record, words};
-use crate::types::{CrashMode, Distribution, FaultKind, Place};
+use crate::types::{CrashMode, Distribution, Each, FaultKind};
 use clock::Duration;
 
 record! {
@@ -21,6 +21,8 @@ record! {
         optional mtbf: NonZero,
         /// The time until it is repaired, drawn each time.
         optional mttr: Distribution,
+        /// What has its own `mtbf` and `mttr` at the place of the fault; when absent all of it fails at once.
+        optional each: Each,
         /// Instances stop and lose their requests; they restart when the fault ends.
         optional crash: CrashShape,
         /// Instances freeze, keep their requests, and go on when the fault ends.
@@ -44,7 +46,21 @@ record! {
     }
     one_of { "at", "mtbf" }
     one_of { "crash", "pause", "slow", "slow_disk", "errors", "latency", "loss", "partition", "surge", "config" }
-    requires { "for" => "at", "mtbf" => "mttr", "mttr" => "mtbf" }
+    requires { "for" => "at", "mtbf" => "mttr", "mttr" => "mtbf", "each" => "mtbf" }
+}
+
+words! {
+    /// What a recurring fault hits independently.
+    "an `each` unit": Each {
+        /// Each instance, as in garbage collection.
+        "instance" => Self::Instance,
+        /// The instances on each node.
+        "node" => Self::Node,
+        /// The instances in each zone.
+        "zone" => Self::Zone,
+        /// All instances of a service at once.
+        "service" => Self::Service,
+    }
 }
 
 /// Declares a fault of the instances at one place.
@@ -60,29 +76,24 @@ macro_rules! fault_at_place {
             $name {
                 /// One instance, such as `payment-1`.
                 optional instance: String,
-                /// All instances on a node, such as `a-1`.
+                /// The instances on a node, such as `a-1`.
                 optional node: String,
-                /// All instances of a service.
+                /// The instances of a service; with `zone` or `node`, only those that are there.
                 optional service: String,
-                /// All instances in a zone.
+                /// The instances in a zone.
                 optional zone: String,
+                /// The share of these instances that are hit, drawn whenever the fault begins; all when absent.
+                optional share: PositiveRatio,
                 $($keys)*
             }
-            one_of { "instance", "node", "service", "zone" $(, $other)? }
+            any_of { "instance", "node", "service", "zone" $(, $other)? }
             $(any_of { $($some),* })?
         }
 
         impl $name {
-            fn place(&self, names: &Names, cx: &mut Reader<'_>) -> Option<Place> {
-                let (word, kind) = [
-                    (&self.instance, PlaceKind::Instance),
-                    (&self.node, PlaceKind::Node),
-                    (&self.service, PlaceKind::Service),
-                    (&self.zone, PlaceKind::Zone),
-                ]
-                .into_iter()
-                .find(|(word, _)| word.is_some())?;
-                names.place(word.as_ref()?, &[kind], cx)
+            fn keys(&self) -> PlaceKeys<'_> {
+                let Self { instance, node, service, zone, share, .. } = self;
+                PlaceKeys { instance, node, service, zone, share }
             }
         }
     };
@@ -145,10 +156,10 @@ words! {
 record! {
     /// Messages take longer, in the given direction.
     LatencyFault {
-        /// A zone, service, workload, node or instance; any when absent.
-        optional from: String,
-        /// A zone, service, workload, node or instance; any when absent.
-        optional to: String,
+        /// A zone, service, workload, node or instance, or `{service, zone}`; any when absent.
+        optional from: End,
+        /// A zone, service, workload, node or instance, or `{service, zone}`; any when absent.
+        optional to: End,
         /// What is added to the latency of each message.
         required add: Distribution,
     }
@@ -157,10 +168,10 @@ record! {
 record! {
     /// Messages are lost, in the given direction.
     LossFault {
-        /// A zone, service, workload, node or instance; any when absent.
-        optional from: String,
-        /// A zone, service, workload, node or instance; any when absent.
-        optional to: String,
+        /// A zone, service, workload, node or instance, or `{service, zone}`; any when absent.
+        optional from: End,
+        /// A zone, service, workload, node or instance, or `{service, zone}`; any when absent.
+        optional to: End,
         /// The share of messages that are lost.
         required ratio: Ratio,
     }
@@ -170,7 +181,7 @@ record! {
     /// Messages between groups are lost.
     PartitionShape {
         /// Lists of zones, services, workloads, nodes or instances.
-        required groups: List<List<Spanned<String>, 1>, 2>,
+        required groups: List<List<End, 1>, 2>,
     }
 }
 
@@ -189,33 +200,34 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
     if let Some(crash) = fault.crash {
         let mode = crash.mode.value;
         return Some(match &crash.leader {
-            Some(leader) => FaultKind::CrashLeader {
-                service: names.replicated(leader, cx)?,
-                mode,
-            },
+            Some(leader) => {
+                crash.keys().check_alone("leader", leader, cx);
+                let service = names.replicated(leader, cx)?;
+                FaultKind::CrashLeader { service, mode }
+            }
             None => FaultKind::Crash {
-                place: crash.place(names, cx)?,
+                place: crash.keys().resolve(names, cx)?,
                 mode,
             },
         });
     }
     if let Some(pause) = fault.pause {
-        let place = pause.place(names, cx)?;
+        let place = pause.keys().resolve(names, cx)?;
         return Some(FaultKind::Pause { place });
     }
     if let Some(slow) = fault.slow {
-        let (place, factor) = (slow.place(names, cx)?, slow.factor.0);
+        let (place, factor) = (slow.keys().resolve(names, cx)?, slow.factor.0);
         return Some(FaultKind::Slow { place, factor });
     }
     if let Some(disk) = fault.slow_disk {
         return Some(FaultKind::SlowDisk {
-            place: disk.place(names, cx)?,
+            place: disk.keys().resolve(names, cx)?,
             factor: disk.factor.as_ref().map_or(1.0, |factor| factor.0),
             add: disk.add.as_ref().map_or(Duration::ZERO, |add| add.0),
         });
     }
     if let Some(errors) = fault.errors {
-        let (place, ratio) = (errors.place(names, cx)?, errors.ratio.0);
+        let (place, ratio) = (errors.keys().resolve(names, cx)?, errors.ratio.0);
         return Some(FaultKind::Errors { place, ratio });
     }
     if let Some(Spanned { value, .. }) = fault.latency {
@@ -232,7 +244,7 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
         let mut groups = Vec::new();
         for group in &partition.groups.0 {
             let places = group.0.iter();
-            let places = places.filter_map(|word| names.place(word, &PlaceKind::ALL, cx));
+            let places = places.filter_map(|place| end(place, names, cx));
             groups.push(places.collect());
         }
         return Some(FaultKind::Partition { groups });

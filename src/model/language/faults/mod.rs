@@ -1,11 +1,13 @@
 //! `faults`: what goes wrong, where, and when.
 
 mod kind;
+mod place;
 
 use crate::language::config::BadPush;
-use crate::language::names::{Names, PlaceKind};
-use crate::language::reader::{List, Reader, Spanned};
-use crate::types::{Fault, FaultKind, Occurrence, Place};
+use crate::language::names::Names;
+use crate::language::reader::{List, OptionalKey, Reader, Spanned};
+use crate::syntax::problem::Span;
+use crate::types::{Fault, FaultKind, Occurrence, Part, Place};
 use clock::Instant;
 pub(crate) use kind::FaultShape;
 
@@ -20,6 +22,7 @@ pub(crate) fn resolve(
     let mut pushes = Vec::new();
     for mut fault in faults.0 {
         let when = occurrence(&mut fault);
+        let each = fault.each.span();
         let kind = match fault.config.take() {
             Some(Spanned { value, span }) => {
                 let label = value.set.label();
@@ -40,6 +43,9 @@ pub(crate) fn resolve(
             }
             None => kind::resolve(fault, names, cx),
         };
+        if let (Some(each), Some(kind)) = (each, &kind) {
+            check_each(each, kind, cx);
+        }
         if let (Some(when), Some(kind)) = (when, kind) {
             resolved.push(Fault { when, kind });
         }
@@ -57,20 +63,25 @@ fn occurrence(fault: &mut FaultShape) -> Option<Occurrence> {
     Some(Occurrence::Renewal {
         mtbf: fault.mtbf.take()?.value.0,
         mttr: fault.mttr.take()?.value,
+        each: fault.each.as_ref().map(|each| each.value),
     })
 }
 
-/// Both ends of a direction; `None` where one names an unknown place.
-fn ends(
-    from: &Option<Spanned<String>>,
-    to: &Option<Spanned<String>>,
-    names: &Names,
-    cx: &mut Reader<'_>,
-) -> Option<(Option<Place>, Option<Place>)> {
-    let mut end = |word: &Option<Spanned<String>>| match word {
-        Some(word) => names.place(word, &PlaceKind::ALL, cx).map(Some),
-        None => Some(None),
-    };
-    let (from, to) = (end(from), end(to));
-    Some((from?, to?))
+/// Reports `each` of a fault that has no instances to divide among clocks.
+fn check_each(at: Span, kind: &FaultKind, cx: &mut Reader<'_>) {
+    match kind.place() {
+        None => {
+            cx.problem(at, "`each` needs a fault that names a service, zone or node").help(
+                "use it with `crash`, `pause`, `slow`, `slow_disk` or `errors` at such a place, or with \
+                 `latency` or `loss` that have one as `to` or `from`",
+            );
+        }
+        Some(Place::Part(Part { share: Some(_), .. })) => {
+            cx.problem(at, "`each` and `share` cannot be combined")
+                .help(
+                    "keep `each` for independent failures, or `share` for some instances at once",
+                );
+        }
+        Some(_) => {}
+    }
 }

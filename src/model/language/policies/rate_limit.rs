@@ -82,9 +82,11 @@ rate_limit! {
 }
 
 rate_limit! {
-    /// Limits the rate of requests that an instance accepts by one of these algorithms. Requests do not
-    /// wait for it.
-    AdmissionRateShape {}
+    /// Limits the rate of requests that an instance accepts by one of these algorithms.
+    AdmissionRateShape {
+        /// The longest time that a request may wait for its turn; when absent it is rejected at once.
+        optional max_wait: Duration,
+    }
 }
 
 record! {

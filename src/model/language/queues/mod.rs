@@ -8,7 +8,7 @@ use crate::language::quantity::{Count, PositiveDuration, PositiveNumber, Ratio};
 use crate::language::reader::{
     List, NamedMap, Nullable, OptionalKey, Reader, ShortOrMap, Spanned, apply_keys,
 };
-use crate::language::shape::{record, words};
+use crate::language::shape::{choice, record, words};
 use crate::types::{
     Distribution, MessageQueue, QueueId, Redelivery, Service, Sharing, Target, WhenFull,
 };
@@ -35,6 +35,11 @@ record! {
         optional partitions: Count<1, 1_000> = "1",
         /// How the instances of a consumer share the partitions.
         optional sharing: SharingShape = "competing",
+        /// The order in which `competing` consumers get the messages.
+        optional discipline: MessageOrder = "fifo",
+        /// Its share of the consumers that it has in common with other queues, whose weight is 1 unless they have one.
+        /// With 0 it is read only while those are empty.
+        optional weight: Count<0, 1_000_000>,
         /// The maximum number of messages, waiting or at consumers.
         optional capacity: Nullable<Count<1, 1_000_000_000>> = "none",
         /// What happens to a message when the queue is full.
@@ -77,6 +82,16 @@ record! {
         optional poison: Ratio = "0",
     }
     one_of { "consumer", "consumers" }
+}
+
+choice! {
+    /// The order in which consumers get the messages of a queue.
+    "a message discipline": MessageOrder {
+        /// The oldest first.
+        "fifo" => Fifo,
+        /// Tenants take turns. A tenant is a key, or a workload without keys.
+        "fair" => Fair,
+    }
 }
 
 words! {
@@ -147,7 +162,25 @@ pub(crate) fn resolve(
             }
         }
     }
+    weigh_neighbours(&mut queues);
     queues
+}
+
+/// Gives a weight of 1 to the queues without one that share consumers with a queue that has one.
+fn weigh_neighbours(queues: &mut [MessageQueue]) {
+    let mut todo = Vec::from_iter((0..queues.len()).filter(|&at| queues[at].weight.is_some()));
+    while let Some(weighed) = todo.pop() {
+        for at in 0..queues.len() {
+            let queue = &queues[at];
+            if queue.weight.is_none()
+                && queue.sharing == Sharing::Competing
+                && queue.shares_consumers(&queues[weighed])
+            {
+                queues[at].weight = Some(1);
+                todo.push(at);
+            }
+        }
+    }
 }
 
 /// Whether the dead letters of a queue come back to it.
@@ -201,6 +234,25 @@ fn queue(
         queue.ack_timeout = timeout.0.map_or(Duration::MAX, |timeout| timeout.0);
     }
     let is_exclusive = queue.sharing != Sharing::Competing;
+    let fair = shape
+        .discipline
+        .take()
+        .filter(|it| matches!(it.value, MessageOrder::Fair));
+    (queue.is_fair, queue.weight) = (fair.is_some(), shape.weight.plain());
+    for (key, at) in [
+        ("discipline: fair", fair.span()),
+        ("weight", shape.weight.span()),
+    ] {
+        if let Some(at) = at.filter(|_| is_exclusive) {
+            cx.problem(
+                at,
+                format!(
+                    "`{key}` needs `competing` consumers: an `exclusive` partition is read in order"
+                ),
+            )
+            .help(format!("write `sharing: competing`, or remove `{key}`"));
+        }
+    }
     if let Some(polls) = shape.polls {
         if polls.value && !is_exclusive {
             cx.problem(
@@ -284,10 +336,10 @@ fn resolve_broker(word: &Spanned<String>, names: &Names, cx: &mut Reader<'_>) ->
     Some(service)
 }
 
-/// The largest number of workers among the consumers.
+/// The most messages that an instance of any of the consumers can work on at once.
 fn workers(consumers: &[Target], services: &[Service]) -> u32 {
     let services = consumers.iter().filter_map(|c| services.get(c.service));
-    services.map(|service| service.workers).max().unwrap_or(1)
+    services.map(Service::at_once).max().unwrap_or(1)
 }
 
 fn resolve_redelivery(shape: RedeliveryShape, cx: &mut Reader<'_>) -> Redelivery {

@@ -52,6 +52,8 @@ pub(super) fn defaults(preset: Option<Preset>, workers: u32) -> MessageQueue {
         deduplicate_for: Duration::ZERO,
         requeue: true,
         poison: 0.0,
+        is_fair: false,
+        weight: None,
     };
     match preset {
         None => own,

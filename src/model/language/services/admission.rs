@@ -5,7 +5,7 @@ use crate::language::defs::Defs;
 use crate::language::policies::concurrency::{AdmissionConcurrency, resolve_admission_concurrency};
 use crate::language::policies::rate_limit::{AdmissionRateShape, resolve_admission_rate};
 use crate::language::quantity::{Count, Number, PositiveDuration, PositiveRatio, Rate, Ratio};
-use crate::language::reader::{List, Reader, Value};
+use crate::language::reader::{List, OptionalKey, Reader, Value, read};
 use crate::language::shape::{choice, record};
 use crate::syntax::tree::{Node, NodeKind};
 use clock::Duration;
@@ -16,6 +16,9 @@ use serde_json::{Map, Value as Json, json};
 
 /// The layers that a request must pass, in order: a map, or a list of maps with one key.
 pub(crate) struct AdmissionShape(Vec<AdmissionLayerShape>);
+
+/// The key of `rate_limit` that may also stand beside it in a map.
+const MAX_WAIT: &str = "max_wait";
 
 choice! {
     /// One layer of admission.
@@ -37,13 +40,31 @@ impl Value for AdmissionShape {
             return <List<AdmissionLayerShape>>::read(node, cx).map(|list| Self(list.0));
         };
         let mut layers = Vec::new();
-        for (key, value) in entries {
+        for (key, value) in entries.iter().filter(|(key, _)| key.text != MAX_WAIT) {
             let one = Node {
                 kind: NodeKind::Map(vec![(key.clone(), value.clone())].into()),
                 extent: node.extent,
                 span: key.span,
             };
             layers.extend(AdmissionLayerShape::read(&one, cx));
+        }
+        if let Some(max_wait) = read::<Duration>(node.get(MAX_WAIT), cx) {
+            let limit = layers.iter_mut().find_map(|layer| match layer {
+                AdmissionLayerShape::RateLimit(limit) => Some(&mut limit.value),
+                _ => None,
+            });
+            match limit {
+                Some(limit) if limit.max_wait.is_none() => limit.max_wait = Some(max_wait),
+                Some(_) => {
+                    cx.problem(max_wait.span, "`max_wait` is set twice")
+                        .help("keep the one in `rate_limit`");
+                }
+                None if node.get("rate_limit").is_none() => {
+                    cx.problem(max_wait.span, "`max_wait` needs a `rate_limit` to wait for")
+                        .help("add one, such as `rate_limit: {gcra: {rate: 100/s}}`; for a worker, requests wait in the `queue`");
+                }
+                None => {}
+            }
         }
         Some(Self(layers))
     }
@@ -59,6 +80,9 @@ impl Value for AdmissionShape {
                 properties.insert(key.clone(), schema);
             }
         }
+        let mut max_wait = Duration::schema(defs);
+        max_wait["description"] = "The same as `max_wait` in `rate_limit`.".into();
+        properties.insert(MAX_WAIT.to_owned(), max_wait);
         let map = json!({
             "type": "object",
             "properties": properties,
@@ -117,8 +141,11 @@ record! {
     any_of { "queue_length", "queue_wait" }
 }
 
-/// The admission layers of a service.
-pub(super) fn resolve_admission(shape: &AdmissionShape, cx: &mut Reader<'_>) -> AdmissionConfig {
+/// The admission layers of a service, and its [pacing](crate::Service::pacing).
+pub(super) fn resolve_admission(
+    shape: &AdmissionShape,
+    cx: &mut Reader<'_>,
+) -> (AdmissionConfig, Vec<Duration>) {
     let layer = |step: &AdmissionLayerShape| {
         Some(match step {
             AdmissionLayerShape::RateLimit(limit) => resolve_admission_rate(limit, cx)?,
@@ -146,9 +173,16 @@ pub(super) fn resolve_admission(shape: &AdmissionShape, cx: &mut Reader<'_>) -> 
             }
         })
     };
-    AdmissionConfig {
-        layers: shape.0.iter().filter_map(layer).collect(),
-    }
+    let layers = shape.0.iter().filter_map(layer).collect();
+    let waits = shape.0.iter().map(|layer| match layer {
+        AdmissionLayerShape::RateLimit(limit) => limit.max_wait.plain().unwrap_or_default(),
+        _ => Duration::ZERO,
+    });
+    let paces = waits.clone().any(|wait| !wait.is_zero());
+    (
+        AdmissionConfig { layers },
+        waits.filter(|_| paces).collect(),
+    )
 }
 
 impl DegradeShape {

@@ -97,6 +97,18 @@ choice! {
         "per_connection" => PerConnection(PerConnectionShape),
         /// In the caller's own zone while enough of its instances are healthy, then also in the others (Envoy).
         "priority" => Priority(PriorityLevelsShape),
+        /// Among a few instances that are drawn for each tenant: a key, or a workload without keys.
+        "shuffle_shard" => ShuffleShard(ShuffleShardShape),
+    }
+}
+
+record! {
+    /// Each tenant has a random set of instances, so that few tenants share all of theirs.
+    ShuffleShardShape {
+        /// The number of instances of a tenant.
+        required size: Count<1, 10_000>,
+        /// The balancer within these.
+        default within: Box<BalancerShape> = "random",
     }
 }
 
@@ -212,6 +224,8 @@ pub(super) struct Balancing {
     pub(super) reconnect: Reconnect,
     /// By these levels first.
     pub(super) priority: Option<PriorityLevels>,
+    /// Among so many instances of the tenant.
+    pub(super) shard_size: Option<u32>,
 }
 
 pub(super) fn resolve_balancing(
@@ -236,6 +250,11 @@ pub(super) fn resolve_balancing(
                 ..inner
             }
         }
+        BalancerShape::ShuffleShard(shape) => Balancing {
+            shard_size: Some(shape.size.0),
+            balancer: resolve_balancer(*shape.value.within.value, instances, cx),
+            ..Balancing::default()
+        },
         other => resolve_levels(other, instances, cx),
     }
 }
@@ -302,6 +321,7 @@ fn resolve_balancer(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -
             not_within("per_connection", span, cx)
         }
         BalancerShape::Priority(Spanned { span, .. }) => not_within("priority", span, cx),
+        BalancerShape::ShuffleShard(Spanned { span, .. }) => not_within("shuffle_shard", span, cx),
     }
 }
 

@@ -4,6 +4,7 @@ mod admission;
 mod autoscale;
 mod balancer;
 mod balancing;
+mod batching;
 mod cores;
 mod discovery;
 mod lifecycle;
@@ -18,11 +19,12 @@ use crate::language::names::Names;
 use crate::language::quantity::{
     CoreCount, Count, PositiveDuration, PositiveNumber, PositiveRatio,
 };
-use crate::language::reader::{List, NamedMap, Reader, Spanned};
+use crate::language::reader::{List, NamedMap, OptionalKey, Reader, Spanned};
 use crate::language::services::admission::{AdmissionShape, DegradeShape, resolve_admission};
 use crate::language::services::autoscale::{AutoscaleShape, resolve_autoscale};
-use crate::language::services::balancer::{BalancerKey, resolve_balancing};
+use crate::language::services::balancer::{BalancerKey, BalancerShape, resolve_balancing};
 use crate::language::services::balancing::resolve_slow_start;
+use crate::language::services::batching::{BatchingShape, resolve_batching};
 use crate::language::services::cores::{
     ContentionShape, QuotaShape, SchedulingMode, most_cpu, resolve_scheduling,
 };
@@ -42,7 +44,7 @@ use crate::language::services::standby::{leader_discovery, resolve_standby};
 use crate::language::shape::{choice, record, words};
 use crate::language::steps::{Step as StepShape, resolve_steps};
 use crate::types::{Abandoned, Contention, Endpoint, Service, ServiceId, Target, Threading};
-use policy::config::{AdmissionConfig, Codel, Discipline};
+use policy::config::{Codel, Discipline};
 
 record! {
     /// A service: instances that serve endpoints.
@@ -61,7 +63,7 @@ record! {
         /// The number of requests that one instance serves at the same time.
         default workers: Count<1, 1_000_000> = "1",
         /// Whether a request holds its worker while it waits for calls.
-        default threading: Threading = "blocking",
+        optional threading: Threading = "blocking",
         /// How requests share the workers; when absent `processor_sharing` with `cores`, `quota`, `cpu_share` or an
         /// autoscaler by `cpu`, else `fcfs`.
         optional scheduling: SchedulingMode,
@@ -75,6 +77,8 @@ record! {
         optional memory: MemoryShape,
         /// The requests that wait for a worker.
         default queue: QueueShape = "{}",
+        /// Lets a worker compute for several requests at once; one at a time when absent.
+        optional batching: BatchingShape,
         /// How much requests slow each other down while an instance computes for them; not at all when absent.
         optional contention: ContentionShape,
         /// Pools of connections, by name, which requests hold for the steps of a `hold`; each instance has its own.
@@ -152,6 +156,8 @@ choice! {
         "lifo" => Lifo,
         /// The lowest priority number first, then first in, first out; requests in service go on.
         "priority" => Priority,
+        /// Tenants take turns, and each has the `capacity` to itself. A tenant is a key, or a workload without keys.
+        "fair" => Fair,
         /// FIFO, but LIFO while the instance is overloaded.
         "adaptive_lifo" => AdaptiveLifo(CodelShape),
         /// FIFO, and drops requests that waited too long while the instance is overloaded.
@@ -198,6 +204,8 @@ fn resolve_service(
     let (scheduling, quota) = resolve_scheduling(&shape, cx);
     let most_cpu = most_cpu(&shape, scheduling);
     let (initial, instances) = (shape.instances.0, shape.instances.0.max(1));
+    let batching = resolve_batching(&shape, scheduling, cx);
+    let usual = batching.map_or(Threading::Blocking, |_| Threading::Async);
     let endpoints = resolve_endpoints(id, shape.endpoints, names, cx);
     let BalancerKey {
         kind,
@@ -223,6 +231,8 @@ fn resolve_service(
         let message = "`max_per_instance` does not work with connections or `slow_start`";
         cx.problem(most.span, message).help("remove one of them");
     }
+    let (admission, pacing) =
+        (shape.admission).map_or_else(Default::default, |layers| resolve_admission(&layers, cx));
     let queue = shape.queue.value;
     let (startup, startup_steps) = resolve_startup(shape.startup.value, id, names, cx);
     let replication = shape.replication.map(|key| key.value.0);
@@ -246,16 +256,16 @@ fn resolve_service(
             cx,
         ),
         outlier_ejection,
-        admission: shape
-            .admission
-            .map_or_else(AdmissionConfig::default, |layers| {
-                resolve_admission(&layers, cx)
-            }),
+        admission,
         degrade: shape.degrade.map(|degrade| degrade.resolve()),
         name,
         instances,
         workers: shape.workers.0,
-        threading: *shape.threading,
+        threading: shape.threading.map_or(usual, |key| key.value),
+        batching,
+        is_fair: matches!(queue.discipline.value, DisciplineShape::Fair),
+        shard_size: balancing.shard_size,
+        pacing,
         scheduling,
         quota,
         contention: shape.contention.map(|shape| Contention {
@@ -265,7 +275,7 @@ fn resolve_service(
         pools: resolve_pools(shape.pools),
         queue_capacity: queue.capacity.map(|capacity| capacity.0),
         discipline: match queue.discipline.value {
-            DisciplineShape::Fifo => Discipline::Fifo,
+            DisciplineShape::Fifo | DisciplineShape::Fair => Discipline::Fifo,
             DisciplineShape::Lifo => Discipline::Lifo,
             DisciplineShape::Priority => Discipline::Priority,
             DisciplineShape::AdaptiveLifo(shape) => Discipline::AdaptiveLifo(resolve_codel(&shape)),
@@ -319,6 +329,19 @@ fn check_combinations(shape: &ServiceShape, cx: &mut Reader<'_>) {
         cx.problem(inner.span, "`outlier_ejection` is set twice")
             .help("set it once: as a key of the service, or of its `balancer`")
             .note(own.span, "it is also set here");
+    }
+    let balancer = &shape.balancer;
+    if let BalancerShape::ShuffleShard(_) = balancer.kind
+        && let Some(at) = balancer
+            .slow_start
+            .span()
+            .or(balancer.max_per_instance.span())
+    {
+        cx.problem(
+            at,
+            "`shuffle_shard` does not work with `slow_start` or `max_per_instance`",
+        )
+        .help("remove one of them");
     }
     if let (Some(autoscale), Some(replication)) = (&shape.autoscale, &shape.replication) {
         let message = "a replicated service cannot be autoscaled: its group has a fixed size";

@@ -6,7 +6,7 @@ mod resolve;
 
 use crate::language::defs::Defs;
 use crate::language::quantity::{Count, Number, Ratio};
-use crate::language::reader::{List, Reader, Value};
+use crate::language::reader::{List, Reader, ShortOrMap, Value};
 use crate::language::shape::{record, unknown};
 use crate::language::transactions::TransactionStep;
 use crate::syntax::suggest::listed;
@@ -93,11 +93,21 @@ record! {
 record! {
     /// Several branches at the same time.
     ParallelStep {
-        /// The branches, each a list of steps.
-        required parallel: List<List<Step>, 1>,
+        /// The branches, each a list of steps; or `{times, steps}` for equal ones.
+        required parallel: ShortOrMap<List<List<Step>, 1>, EqualBranches>,
         /// How many branches must succeed: the handler goes on as soon as they have, and fails when they no
         /// longer can; all when absent.
         optional require: Count<1, 100_000>,
+    }
+}
+
+record! {
+    /// Branches with the same steps.
+    EqualBranches {
+        /// The number of branches.
+        required times: Count<1, 10_000>,
+        /// The steps of a branch.
+        required steps: List<Step>,
     }
 }
 
@@ -200,14 +210,8 @@ impl Value for Step {
                 .help(format!("a step is a map with one of {}", listed(&kinds())));
             return None;
         };
-        cx.steps += 1;
-        if cx.steps > MAX_STEPS {
-            if cx.steps == MAX_STEPS + 1 {
-                let message = format!("the model has more than {MAX_STEPS} steps");
-                cx.problem(node.span, message);
-            }
-            return None;
-        }
+        count_steps(1, node, cx)?;
+        let before = cx.steps;
         if cx.depth >= MAX_DEPTH {
             let message = format!("steps are nested more than {MAX_DEPTH} deep");
             cx.problem(node.span, message);
@@ -217,6 +221,12 @@ impl Value for Step {
         cx.depth += 1;
         let step = (kind.read)(node, cx);
         cx.depth -= 1;
+        if let Some(Self::Parallel(step)) = &step
+            && let ShortOrMap::Map(equal) = &step.parallel.value
+        {
+            let each = (cx.steps - before).max(1);
+            count_steps(each.saturating_mul(equal.times.0 - 1), node, cx)?;
+        }
         step.inspect(|step| step.check(node, cx))
     }
 
@@ -226,6 +236,17 @@ impl Value for Step {
             json!({"description": "One step of a handler.", "oneOf": kinds})
         })
     }
+}
+
+/// Counts more steps of the model; `None` if there are too many, which is reported once.
+fn count_steps(more: u32, node: &Node, cx: &mut Reader<'_>) -> Option<()> {
+    let before = cx.steps;
+    cx.steps = before.saturating_add(more);
+    if before <= MAX_STEPS && cx.steps > MAX_STEPS {
+        let message = format!("the model has more than {MAX_STEPS} steps");
+        cx.problem(node.span, message);
+    }
+    (cx.steps <= MAX_STEPS).then_some(())
 }
 
 fn kinds() -> Vec<&'static str> {
@@ -276,8 +297,12 @@ impl Step {
         match self {
             Self::Parallel(step) => {
                 // Counted in the file, because branches that could not be read are left out.
-                let branches = match node.get("parallel").map(|node| &node.kind) {
-                    Some(NodeKind::List(branches)) => branches.len(),
+                let branches = match (
+                    &step.parallel.value,
+                    node.get("parallel").map(|node| &node.kind),
+                ) {
+                    (ShortOrMap::Map(equal), _) => equal.times.0 as usize,
+                    (_, Some(NodeKind::List(branches))) => branches.len(),
                     _ => return,
                 };
                 if let Some(require) = &step.require
@@ -302,7 +327,10 @@ impl Step {
     /// The lists of steps within this one, in the order of the file.
     fn inner(&self) -> Vec<&[Self]> {
         match self {
-            Self::Parallel(step) => step.parallel.0.iter().map(|branch| &*branch.0).collect(),
+            Self::Parallel(step) => match &step.parallel.value {
+                ShortOrMap::Short(branches) => branches.0.iter().map(|branch| &*branch.0).collect(),
+                ShortOrMap::Map(equal) => vec![&*equal.steps.0],
+            },
             Self::Choose(step) => step.choose.0.iter().map(|a| &*a.steps.0).collect(),
             Self::Repeat(step) => vec![&*step.repeat.steps.0],
             Self::Hold(step) => vec![&*step.steps.0],

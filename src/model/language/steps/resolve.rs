@@ -1,9 +1,9 @@
 //! Steps with names resolved to indices.
 
 use super::conditional_writes::check_conditional_writes;
-use super::{Step, WriteStep};
+use super::{EqualBranches, Step, WriteStep};
 use crate::language::names::Names;
-use crate::language::reader::{List, Reader};
+use crate::language::reader::{List, Reader, ShortOrMap};
 use crate::language::stores::{check_owner, table};
 use crate::language::transactions;
 use crate::syntax::tree::truncated;
@@ -37,6 +37,15 @@ impl Handler<'_> {
         resolved
     }
 
+    /// The branches as if each were written out.
+    fn equal_branches(&self, equal: EqualBranches, cx: &mut Reader<'_>) -> Vec<Vec<ModelStep>> {
+        let (times, first) = (equal.times.0 as usize, cx.target_spans.len());
+        let steps = self.steps(equal.steps.value, cx);
+        let calls = cx.target_spans.split_off(first);
+        cx.target_spans.extend(calls.repeat(times));
+        vec![steps; times]
+    }
+
     fn step(&self, step: Step, cx: &mut Reader<'_>) -> Option<ModelStep> {
         let names = self.names;
         Some(match step {
@@ -52,10 +61,12 @@ impl Handler<'_> {
                 }
             }
             Step::Parallel(step) => {
-                let mut branches = Vec::new();
-                for branch in step.parallel.value.0 {
-                    branches.push(self.steps(branch, cx));
-                }
+                let branches = match step.parallel.value {
+                    ShortOrMap::Short(list) => {
+                        Vec::from_iter(list.0.into_iter().map(|branch| self.steps(branch, cx)))
+                    }
+                    ShortOrMap::Map(equal) => self.equal_branches(equal, cx),
+                };
                 let all = branches.len() as u32;
                 ModelStep::Parallel {
                     branches,

@@ -5,7 +5,7 @@ mod recording;
 use crate::language::defs::Defs;
 use crate::language::distribution::NonZero;
 use crate::language::names::Names;
-use crate::language::quantity::{Count, Number, Rate};
+use crate::language::quantity::{Count, Number, PositiveDuration, Rate};
 use crate::language::reader::{List, NamedMap, Reader, Spanned, Value};
 use crate::language::shape::{choice, record};
 use crate::syntax::tree::{Node, NodeKind};
@@ -116,8 +116,12 @@ record! {
     BatchShape {
         /// The number of requests.
         required size: Count<1, 10_000_000>,
-        /// When they arrive.
+        /// When they arrive, the first time.
         default at: Duration = "0s",
+        /// The time from one batch to the next, as with clients on a clock; only one batch when absent.
+        optional every: PositiveDuration,
+        /// The longest delay of a request; each draws its own, uniformly.
+        default jitter: Duration = "0s",
     }
 }
 
@@ -225,7 +229,17 @@ fn resolve_source(
         });
     }
     if let Some(batch) = batch {
+        let every = batch.every.as_ref().map(|every| every.0);
+        if let Some(every) = every.filter(|every| *batch.jitter > *every) {
+            cx.problem(
+                batch.jitter.span,
+                format!("`jitter` is longer than `every`, which is {every}"),
+            )
+            .help("a `jitter` as long as `every` already spreads the requests evenly");
+        }
         return Some(Source::Batch {
+            every,
+            jitter: *batch.jitter,
             size: batch.size.0,
             at: Instant::ZERO + *batch.at,
         });

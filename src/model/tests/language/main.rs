@@ -22,6 +22,7 @@ mod scenarios;
 mod services;
 mod sets;
 mod stores;
+mod tenants;
 mod transactions;
 mod workloads;
 mod yaml;
@@ -390,6 +391,10 @@ fn defaults_of_absent_keys() {
             autoscale: None,
             contention: None,
             pools: vec![],
+            is_fair: false,
+            shard_size: None,
+            batching: None,
+            pacing: vec![],
             endpoints: vec![Endpoint {
                 name: "e".to_owned(),
                 steps: vec![]

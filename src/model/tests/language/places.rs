@@ -86,6 +86,7 @@ fn all_faults() {
             when: Occurrence::Renewal {
                 mtbf: Distribution::Exponential { mean: 3.6e12 },
                 mttr: Distribution::Constant(Duration::from_secs(60)),
+                each: None,
             },
             kind: FaultKind::Pause {
                 place: Place::Node(0, 0)

@@ -49,6 +49,7 @@ fn defaults_of_absent_keys() {
             force: Distribution::Constant(Duration::ZERO),
             keys: TransactionKeys::OfRequest,
             on_conflict: OnConflict::Abort,
+            lock_timeout: None,
         }
     );
 }
@@ -75,6 +76,7 @@ fn every_key_is_read() {
                 each: 2
             },
             on_conflict: OnConflict::Wait,
+            lock_timeout: None,
         }
     );
 }

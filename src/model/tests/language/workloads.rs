@@ -53,7 +53,12 @@ fn all_sources() {
     );
     assert_eq!(
         source("batch: {size: 9, at: 3s}"),
-        Source::Batch { size: 9, at: at(3) }
+        Source::Batch {
+            size: 9,
+            at: at(3),
+            every: None,
+            jitter: Duration::ZERO
+        }
     );
 
     let millis =

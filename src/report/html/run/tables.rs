@@ -10,13 +10,14 @@ use study::figures::{ComponentKind, Row, kind};
 use study::record::{Entry, RunRecord, Value};
 
 /// The kinds of components that have tables, and the titles.
-const TABLES: [(&str, &str); 10] = [
+const TABLES: [(&str, &str); 11] = [
     ("services", "Services"),
     ("pools", "Connection pools"),
     ("calls", "Calls"),
     ("transactions", "Transactions"),
     ("groups", "Replicated services"),
     ("queues", "Message queues"),
+    ("queue_workloads", "Messages by workload"),
     ("stores", "Stores"),
     ("discovery", "Discovery"),
     ("deployments", "Deployments"),

@@ -44,6 +44,7 @@ impl ModelParts<'_> {
             Link::Abandoned { service: at } => service(K::InVain, at, RootCause::Nothing),
             Link::CacheMiss { service: at } => service(K::Missed, at, RootCause::Nothing),
             Link::Computing { service: at, why } => service(K::Computing, at, why),
+            Link::Paced { service: at } => service(K::Paced, at, RootCause::Nothing),
             Link::Sleeping { service: at, why } => service(K::Sleeping, at, why),
             Link::Failing { service: at, why } => service(K::Failing, at, why),
             Link::Conflict { service: at } => service(K::Conflict, at, RootCause::Nothing),

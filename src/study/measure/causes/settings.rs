@@ -26,7 +26,9 @@ impl Combined<'_> {
             let settings = QueueSettings {
                 consumers: consumers.clone().map(|it| it.name.clone()).collect(),
                 partitions: (queue.sharing != Sharing::Competing).then_some(queue.partitions),
-                is_prefetch_low: consumers.any(|it| queue.prefetch < it.workers),
+                is_prefetch_low: consumers.any(|it| queue.prefetch < it.at_once()),
+                is_fair: queue.is_fair,
+                has_weight: queue.weight.is_some(),
             };
             (queue.name.clone(), settings)
         });
@@ -160,6 +162,8 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
             readiness.is_some_and(|probe| probe.endpoint.is_some()),
         ),
         (F::Ejection, it.outlier_ejection.is_some()),
+        (F::Shards, it.shard_size.is_some()),
+        (F::Batching, it.batching.is_some()),
     ];
     let used = features.into_iter().filter(|(_, is_used)| *is_used);
     ServiceSettings {

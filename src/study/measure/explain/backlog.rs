@@ -25,13 +25,35 @@ pub(super) fn finding(record: &RunRecord, name: &str) -> Option<Finding> {
     // While the backlog grew to its peak.
     let low = depth[..peak].iter().rposition(|it| *it < depth[peak] / 4.0);
     let windows = low.map_or(0, |low| low + 1)..peak + 1;
-    let (kind, why, advice) = reason(&View { record, windows }, name, queue, settings);
+    let (kind, why, mut advice) = reason(&View { record, windows }, name, queue, settings);
+    advice.extend(turns(record, name, settings));
     Some(Finding {
         kind,
         at: name.to_owned(),
         words: format!("{state}: {why}"),
         advice,
     })
+}
+
+/// How a queue that is behind can get other turns: among its workloads, or among the queues of its consumers.
+fn turns(record: &RunRecord, name: &str, settings: &QueueSettings) -> Vec<Advice> {
+    let key = |key: &str| format!("queues.{name}.{key}");
+    let mut pairs = record.queue_workloads.keys();
+    let is_shared = pairs.any(|pair| pair.split('.').next() == Some(name));
+    let could_be_fair = is_shared && !settings.is_fair && settings.partitions.is_none();
+    let fair = could_be_fair.then(|| {
+        change(
+            key("discipline"),
+            "with `fair`, one workload does not wait behind the backlog of another",
+        )
+    });
+    let weight = settings.has_weight.then(|| {
+        change(
+            key("weight"),
+            "raise it, if the other queues of its consumers can wait",
+        )
+    });
+    fair.into_iter().chain(weight).collect()
 }
 
 /// How the queue fails to keep up; `None` if it does not.

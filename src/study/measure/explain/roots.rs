@@ -208,6 +208,7 @@ fn of_last(view: &View<'_>, last: &Cause) -> Key {
         C::Computing | C::Sleeping | C::Waiting | C::Missed => {
             (R::SlowWork, format!("{callee} is slow"))
         }
+        C::Paced => (R::Limit, format!("rate limit of {at}")),
         C::Failing | C::Failed => (R::Handler, format!("{callee} fails by itself")),
         C::Lost => (R::Network, format!("lost {}", between())),
         C::Travelling => (R::Network, format!("late {}", between())),

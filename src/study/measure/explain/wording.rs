@@ -61,6 +61,7 @@ pub(super) fn link(cause: &Cause) -> String {
         CauseKind::InVain => "for a caller that had given up".to_owned(),
         CauseKind::Missed => format!("{at} misses its cache"),
         CauseKind::Computing => format!("{at} computes{under}"),
+        CauseKind::Paced => format!("{at} makes it wait for its rate limit"),
         CauseKind::Sleeping => format!("{at} is in a wait step{under}"),
         CauseKind::Failing => format!("{at} fails{under}"),
         CauseKind::Conflict => format!("a write of {at} loses a conflict"),

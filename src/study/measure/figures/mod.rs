@@ -4,6 +4,7 @@
 //! a row for each figure. The record of a run, its JSON and JSON Schema, the tables of files and pages, the metrics of
 //! experiments and the reference in `docs/results.md` are made from these rows.
 
+pub(crate) mod batch;
 mod builder;
 pub(crate) mod bulkhead;
 pub(crate) mod busiest;
@@ -19,6 +20,7 @@ pub(crate) mod queue;
 pub(crate) mod service;
 pub(crate) mod store;
 mod table;
+pub(crate) mod tenants;
 pub(crate) mod times;
 pub(crate) mod transaction;
 pub(crate) mod workload;
@@ -44,6 +46,7 @@ pub fn kinds() -> &'static [ComponentKind] {
             store::kind(),
             order::kind(),
             queue::kind(),
+            tenants::kind(),
             deployment::kind(),
         ]
     });
@@ -105,7 +108,11 @@ mod tests {
         let old = fs::read_to_string(path).unwrap();
         let mut new = old.clone();
         for kind in kinds() {
-            let title = format!("### {}{}\n", kind.key[..1].to_uppercase(), &kind.key[1..]);
+            let title = format!(
+                "### {}{}\n",
+                kind.key[..1].to_uppercase(),
+                kind.key[1..].replace('_', " ")
+            );
             let section = new.find(&title).unwrap_or_else(|| panic!("no {title}"));
             let start = section + new[section..].find("| key | meaning |\n").unwrap();
             let end = start + new[start..].find("\n\n").unwrap() + 1;

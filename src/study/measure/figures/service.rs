@@ -277,6 +277,7 @@ pub(super) fn kind() -> ComponentKind {
     .only(busiest::MAY_DIFFER, busiest::has_instance);
     t.extend(busiest::of_services());
     t.extend(limit::of_services());
+    t.extend(super::batch::of_services());
     ComponentKind {
         key: "services",
         singular: "service",

@@ -36,6 +36,7 @@ struct TransactionCounts {
     compensations: u64,
     anomalies: u64,
     conflicts: u64,
+    lock_timeouts: u64,
 }
 
 impl TransactionCounts {
@@ -65,6 +66,7 @@ impl TransactionRecorder {
                 record(&mut self.doubt, time);
             }
             TransactionFact::Conflict => counts.conflicts += 1,
+            TransactionFact::LockTimeout => counts.lock_timeouts += 1,
             TransactionFact::Locked(time) => record(&mut self.locked, time),
             TransactionFact::Message => counts.messages += 1,
             TransactionFact::Forced => counts.forced_writes += 1,
@@ -131,6 +133,11 @@ pub(super) fn kind() -> ComponentKind {
         tx.locked
     })
     .help("How long participants held their keys");
+    t.sum("lock_timeouts", Less, |tx| tx.counts.lock_timeouts)
+        .help("Participants that failed because they had waited for their keys for `lock_timeout`")
+        .only("with `lock_timeout`", |parts, step| {
+            parts.transactions[step].has_lock_timeout
+        });
     t.share(
         "conflicts",
         Less,

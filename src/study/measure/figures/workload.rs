@@ -2,7 +2,7 @@
 
 use super::call::CallCounts;
 use super::times::{Statistic, Times};
-use super::{ComponentKind, Table, named};
+use super::{ComponentKind, Table, named, tenants};
 use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::{Milliseconds, PerSecond, Ratio};
 use crate::measure::observed::per;
@@ -63,6 +63,7 @@ pub(super) fn kind() -> ComponentKind {
              unanswered requests count with their age",
     );
     error_budgets(&mut t);
+    t.extend(tenants::of_workloads());
     ComponentKind {
         key: "workloads",
         singular: "workload",

@@ -14,6 +14,7 @@ mod observer;
 use crate::measure::causes::CauseRecorder;
 use crate::measure::drain::at_once;
 use crate::measure::fault_log::{FaultLog, Strikes};
+use crate::measure::figures::batch::Batches;
 use crate::measure::figures::bulkhead::BulkheadCounts;
 use crate::measure::figures::busiest::{Busiest, BusiestRecorder};
 use crate::measure::figures::call::CallCounts;
@@ -23,6 +24,7 @@ use crate::measure::figures::group::{Group, GroupRecorder, GroupTimes};
 use crate::measure::figures::queue::{Queue, QueueRecorder};
 use crate::measure::figures::service::{Extremes, ServiceTotals};
 use crate::measure::figures::store::StoreReads;
+use crate::measure::figures::tenants::{MessageRecorder, Messages};
 use crate::measure::figures::times::Times;
 use crate::measure::figures::transaction::{Transaction, TransactionRecorder};
 use crate::measure::schedule::Schedule;
@@ -36,6 +38,7 @@ use cluster::{Counters, World};
 use marks::{CallMarks, ServiceMarks, Starts};
 use model::Model;
 use stats::Histogram;
+use std::collections::BTreeMap;
 
 /// Hears how far a replication has come, and can stop it.
 pub(crate) trait Watcher {
@@ -69,6 +72,9 @@ pub(crate) struct Recorder<'a> {
     /// By service.
     discovery: Vec<DiscoveryRecorder>,
     queues: Vec<QueueRecorder>,
+    queue_workloads: MessageRecorder,
+    /// By service with batching.
+    batches: BTreeMap<usize, Batches>,
     /// By store.
     stores: Vec<StoreReads>,
     /// In the order in which the world numbers deployments and pushes.
@@ -106,6 +112,9 @@ pub(crate) struct Measured {
     pub(crate) discovery: Vec<Discovery>,
     /// By queue.
     pub(crate) queues: Vec<Queue>,
+    pub(crate) queue_workloads: Vec<Messages>,
+    /// By service with batching.
+    pub(crate) batches: BTreeMap<usize, Batches>,
     /// By queue.
     pub(crate) delays: Vec<Histogram>,
     /// By store.
@@ -143,7 +152,11 @@ impl<'a> Recorder<'a> {
         let queues = model.queues.iter().zip(at_once(model));
         let queues =
             queues.map(|(queue, at_once)| QueueRecorder::of(queue.consumers.len(), at_once));
+        let batching = model.services.iter().enumerate();
+        let batches = batching.filter_map(|(s, it)| Some((s, Batches::of(it.batching?))));
         let mut recorder = Self {
+            queue_workloads: MessageRecorder::of(model),
+            batches: batches.collect(),
             pools: vec![BulkheadCounts::default(); pools],
             groups: Vec::from_iter(
                 model
@@ -189,6 +202,8 @@ impl<'a> Recorder<'a> {
             groups: Vec::new(),
             discovery: Vec::new(),
             queues: Vec::new(),
+            queue_workloads: MessageRecorder::default(),
+            batches: BTreeMap::new(),
             stores: Vec::new(),
             deployments: Vec::new(),
             faults: FaultLog::default(),
@@ -221,14 +236,16 @@ impl<'a> Recorder<'a> {
         self
     }
 
-    /// The run has ended with messages in a queue, which were published at these times.
-    pub(crate) fn left_in_queue(
-        &mut self,
-        now: Instant,
-        queue: usize,
-        published: impl Iterator<Item = Instant>,
-    ) {
-        self.queues[queue].left(now, self.schedule.warmup_end, published);
+    /// The run has ended: counts the messages that are left in a queue.
+    pub(crate) fn left_in_queue(&mut self, now: Instant, queue: usize, world: &World) {
+        let warmup_end = self.schedule.warmup_end;
+        self.queues[queue].left(now, warmup_end, world.messages_in_queue(queue));
+        for (workload, published) in world.messages_by_workload(queue) {
+            if published >= warmup_end {
+                self.queue_workloads
+                    .count(queue, workload, now.since(published), None);
+            }
+        }
     }
 
     /// The run has ended with unanswered requests of workloads, which were issued at these times.
@@ -306,6 +323,8 @@ impl<'a> Recorder<'a> {
                 .collect(),
             discovery: discovery.collect(),
             queues: queues.collect(),
+            queue_workloads: self.queue_workloads.finish(),
+            batches: self.batches,
             delays: self.queues.iter().map(QueueRecorder::delays).collect(),
             stores: self.stores,
             latencies: self.latencies,

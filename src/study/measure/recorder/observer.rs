@@ -92,6 +92,26 @@ impl Observer for Recorder<'_> {
         self.queues[queue].count(now, self.schedule.warmup_end, published, fact);
     }
 
+    fn message_left(
+        &mut self,
+        now: Instant,
+        queue: usize,
+        workload: usize,
+        published: Instant,
+        fact: MessageFact,
+    ) {
+        if published >= self.schedule.warmup_end {
+            self.queue_workloads
+                .count(queue, workload, now.since(published), Some(fact));
+        }
+    }
+
+    fn batch(&mut self, _now: Instant, service: usize, size: u32) {
+        if let Some(batches) = self.batches.get_mut(&service).filter(|_| self.warm) {
+            batches.count(size);
+        }
+    }
+
     fn queue_depth(&mut self, now: Instant, queue: usize, depth: u64) {
         self.queues[queue].set_depth(now, depth);
     }

@@ -35,10 +35,14 @@ impl Recurring {
         let startup = startups.fold(0.0, f64::max);
         let faults = model.faults.iter().enumerate();
         let recurring = faults.filter_map(|(number, fault)| {
-            let Occurrence::Renewal { mtbf, mttr } = &fault.when else {
+            let Occurrence::Renewal { mtbf, mttr, .. } = &fault.when else {
                 return None;
             };
-            let cycle = mtbf.mean_ns() + mttr.mean_ns();
+            let clocks = fault.by_clock(model).len();
+            if clocks == 0 {
+                return None;
+            }
+            let cycle = (mtbf.mean_ns() + mttr.mean_ns()) / clocks as f64;
             Some(Self {
                 number,
                 label: fault.kind.label(model),

@@ -244,6 +244,7 @@ fn record(
         stores: by_name("stores"),
         orders,
         queues: by_name("queues"),
+        queue_workloads: by_name("queue_workloads"),
         metrics,
         violations,
         series,

@@ -2,7 +2,7 @@
 
 use super::{Op, Pc, Program, REFRESH, ServedBy, StepSite};
 use crate::core::sampler;
-use model::{Cache, Endpoint, Model, Reads, Revision, ServiceId, Step, Target};
+use model::{Cache, Endpoint, Model, Reads, Revision, Service, ServiceId, Step, Target};
 
 impl Program {
     pub(crate) fn compile(model: &Model) -> Self {
@@ -16,17 +16,20 @@ impl Program {
             program.table_owners.resize(tables as usize, owner);
         }
         program.brokers = model.queues.iter().map(|queue| queue.broker).collect();
-        let reads =
-            |service: &model::Service| service.replication.as_ref().map(|settings| settings.reads);
+        let reads = |service: &Service| service.replication.as_ref().map(|settings| settings.reads);
         program.reads = model.services.iter().map(reads).collect();
+        program.batches = model
+            .services
+            .iter()
+            .map(|it| it.batching.is_some())
+            .collect();
         for (caller, service) in model.services.iter().enumerate() {
-            let entries = program.endpoints(caller, &service.endpoints);
+            let entries = program.endpoints(caller, service);
             program.entries.push(entries);
         }
         for revision in &model.revisions {
             program.number_policies(model, revision);
-            let endpoints = &revision.settings.endpoints;
-            let entries = program.endpoints(revision.service, endpoints);
+            let entries = program.endpoints(revision.service, &revision.settings);
             program.revisions.push(entries);
         }
         program.policies.clear();
@@ -45,16 +48,23 @@ impl Program {
     }
 
     /// The first operations of the endpoints of a service.
-    fn endpoints(&mut self, service: usize, endpoints: &[Endpoint]) -> Vec<Pc> {
-        let entries = endpoints.iter().enumerate().map(|(endpoint, what)| {
-            let entry = self.here();
-            self.served_by = self.served_by(service, what);
-            if let Some(served_by) = self.served_by {
-                self.ops.push(Op::EnterGroup { served_by });
-            }
-            self.body(Target { service, endpoint }, &what.steps);
-            entry
-        });
+    fn endpoints(&mut self, service: usize, settings: &Service) -> Vec<Pc> {
+        let entries = settings
+            .endpoints
+            .iter()
+            .enumerate()
+            .map(|(endpoint, what)| {
+                let entry = self.here();
+                self.served_by = self.served_by(service, what);
+                if let Some(served_by) = self.served_by {
+                    self.ops.push(Op::EnterGroup { served_by });
+                }
+                if !settings.pacing.is_empty() {
+                    self.ops.push(Op::Pace);
+                }
+                self.body(Target { service, endpoint }, &what.steps);
+                entry
+            });
         entries.collect()
     }
 
@@ -114,7 +124,11 @@ impl Program {
         match step {
             Step::Compute(d) => {
                 let sampler = self.sampler(d);
-                self.ops.push(Op::Compute { sampler });
+                self.ops.push(if self.batches[caller.service] {
+                    Op::Batch { sampler }
+                } else {
+                    Op::Compute { sampler }
+                });
             }
             Step::Wait(d) => {
                 let sampler = self.sampler(d);

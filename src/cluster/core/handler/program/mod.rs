@@ -28,6 +28,10 @@ pub(crate) enum ServedBy {
 pub(crate) enum Op {
     /// Work that needs a worker.
     Compute { sampler: u32 },
+    /// Work that a worker does for several tasks at once.
+    Batch { sampler: u32 },
+    /// A request waits for the turn that admission has given it.
+    Pace,
     /// Time that passes.
     Wait { sampler: u32 },
     /// A call from this call site; a degraded instance skips it if it is optional.
@@ -121,6 +125,8 @@ pub(crate) struct Program {
     stores: Vec<(u32, ServiceId)>,
     /// By store: whether services other than its owner read at replicas.
     has_read_replicas: Vec<bool>,
+    /// By service: whether it computes in batches.
+    batches: Vec<bool>,
     /// By service: which replicas answer reads, where it is replicated.
     reads: Vec<Option<Reads>>,
     /// Which replicas may serve the endpoint that is being compiled, if its service is replicated.

@@ -10,6 +10,7 @@ mod queues;
 mod scaling;
 mod services;
 mod steps;
+mod tenants;
 
 use std::fmt::Write;
 
@@ -122,6 +123,7 @@ impl Generator<'_> {
         self.memory();
         self.scaling_to_zero();
         self.standby();
+        self.tenants();
     }
 
     fn add_to_service(&mut self, service: usize, key: &str) {

@@ -366,6 +366,11 @@ impl<'a> Chain<'a> {
                 "admission",
                 "raise the limit: the service has workers to spare",
             )),
+            CauseKind::Paced => Some(at(
+                service,
+                "admission",
+                "raise the rate, or lower `max_wait`, so that a request is rejected before its caller gives up",
+            )),
             CauseKind::Refused | CauseKind::Held => self.of_layer(link),
             _ => None,
         }

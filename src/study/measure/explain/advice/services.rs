@@ -26,6 +26,13 @@ pub(in crate::measure::explain) fn capacity(view: &View<'_>, service: &str) -> V
         let words = "lower it if it is beyond the peak of `contention`, where requests slow each other down";
         advice.push(at(service, "workers", words));
     }
+    if view.has(service, Feature::Batching) {
+        advice.push(at(
+            service,
+            "batching.max_size",
+            "raise it, so that more requests share the fixed time of a batch",
+        ));
+    }
     let wanted = view.of(service, |it| &it.instances);
     let max = view.max_instances(service).map(f64::from);
     match wanted {
@@ -68,6 +75,13 @@ pub(in crate::measure::explain) fn spread(view: &View<'_>, service: &str) -> Vec
         vec![larger, at(service, "replication.reads", words)]
     } else if has(Feature::Standby) {
         vec![larger]
+    } else if has(Feature::Shards) {
+        let words = "limit each key, so that one tenant cannot fill its shard";
+        let fair = "with `fair`, the other tenants of an instance do not wait behind that one";
+        vec![
+            at(service, "admission", words),
+            at(service, "queue.discipline", fair),
+        ]
     } else if has(Feature::Hashing) {
         let words = "a hot key stays on one instance: use one that does not hash, or limit each key in `admission`";
         vec![balancer(words), larger]
