@@ -57,7 +57,7 @@ impl PlacedInstance {
             instance: Place::Instance(service, number).label(model),
             zone: at.map(|(zone, _)| model.zones[zone].name.clone()),
             node: at.map(|(zone, node)| format!("{}-{}", model.zones[zone].name, node + 1)),
-            at_start: number < model.services[service].instances,
+            at_start: number < model.services[service].initial_instances(),
         });
         placed.collect()
     }

@@ -78,7 +78,7 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
 }
 
 /// Those of the warnings that a run has to repeat, because its figures would answer another question than the one
-/// that was asked: faults, deployments and recordings without effect.
+/// that was asked: faults, deployments, recordings and priorities without effect.
 pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
     without_effect(&Graph::new(&loaded.model), &mut warnings);
@@ -88,6 +88,7 @@ pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
 fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     no_effect::recordings(graph, out);
     no_effect::places(graph, out);
+    no_effect::priorities(graph, out);
     no_effect::slow_disks(graph, out);
     no_effect::slow_services(graph, out);
 }

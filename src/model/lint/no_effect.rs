@@ -1,4 +1,4 @@
-//! Faults, deployments and recordings without effect: a run would answer another question than was asked.
+//! Faults, deployments, recordings and priorities without effect: a run would answer another question than was asked.
 
 use super::graph::Graph;
 use super::rules;
@@ -7,6 +7,7 @@ use crate::types::{
     FaultKind, Occurrence, Place, RateProfile, Revision, Service, ServiceId, Source, Step,
 };
 use clock::Instant;
+use policy::config::{AdmissionLayer, Discipline};
 
 /// Warns of recordings that begin after the end of the run, or end long before it.
 pub(super) fn recordings(graph: &Graph<'_>, out: &mut Warnings<'_>) {
@@ -85,6 +86,27 @@ pub(super) fn places(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             }
             _ => {}
         }
+    }
+}
+
+/// Warns of priorities that no service looks at.
+pub(super) fn priorities(graph: &Graph<'_>, out: &mut Warnings<'_>) {
+    let model = graph.model;
+    let looks = |service: &Service| {
+        let sheds = |layer: &AdmissionLayer| matches!(layer, AdmissionLayer::PriorityShedding(_));
+        service.discipline == Discipline::Priority || service.admission.layers.iter().any(sheds)
+    };
+    let mut services = model
+        .services
+        .iter()
+        .chain(model.revisions.iter().map(|it| &it.settings));
+    let Some(last) = model.workloads.iter().max_by_key(|it| it.priority) else {
+        return;
+    };
+    if model.workloads.iter().any(|it| it.priority < last.priority) && !services.any(looks) {
+        let path = format!("workloads.{}.priority", last.name);
+        let message = "no service looks at priorities, so they have no effect";
+        out.warn(&rules::UNUSED_PRIORITY, &path, message, None);
     }
 }
 

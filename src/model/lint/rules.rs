@@ -121,6 +121,9 @@ rules! {
     ONE_CLOCK:
         "A recurring fault hits all instances of a service at the same moment",
         "add `each: instance` beside `mtbf` if each fails on its own, as in garbage collection; or `each: service` if all fail together";
+    UNUSED_PRIORITY:
+        "Workloads differ in `priority`, but no service looks at it, so it has no effect",
+        "use `queue: {discipline: priority}` or `priority_shedding` at a service; for messages, give their queues a `weight`, or `discipline: fair`";
     UNUSED_DISK:
         "A `slow_disk` hits a service that never waits for a disk, so it has no effect",
         "name a replicated service, a `broker`, or one that takes part in transactions; `slow` delays all other work";

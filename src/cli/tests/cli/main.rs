@@ -21,6 +21,7 @@ mod load;
 mod manual;
 #[cfg(unix)]
 mod packages;
+mod places;
 mod policies;
 mod prediction;
 #[cfg(unix)]

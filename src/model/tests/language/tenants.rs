@@ -143,7 +143,7 @@ fn what_is_probably_not_meant_gets_a_warning() {
         String::from_iter(
             stormglass_model::lint(&loaded)
                 .iter()
-                .map(|it| format!("{}: {}\n", it.key, it.line())),
+                .map(|it| it.line() + "\n"),
         )
     };
     let fan_out = "
@@ -173,6 +173,10 @@ workloads: {w: {target: s.e, batch: {size: 1}}}";
         (
             around_service("batching: {max_size: 2}"),
             "no step is done in batches",
+        ),
+        (
+            around_source("priority: 1, batch: {size: 1}}, v: {target: s.e, batch: {size: 1}"),
+            "no service looks at priorities",
         ),
         (with_queue("weight: 2"), "its weight has no effect"),
     ] {
