@@ -54,6 +54,8 @@ pub enum TransactionFact {
     InDoubt(Duration),
     /// A participant found a key locked by another transaction; reported once for a transaction.
     Conflict,
+    /// A participant failed, as it had waited for its keys for `lock_timeout`.
+    LockTimeout,
     /// A participant released its keys, after this time.
     Locked(Duration),
     /// A site sent a message for it.
@@ -92,6 +94,8 @@ pub enum GroupFact {
     Acknowledged,
     /// A read missed writes that had been acknowledged before; by how much time it was behind.
     StaleRead(Duration),
+    /// A write has failed, as it reached a standby or an old primary.
+    ReadOnly,
 }
 
 /// A fact about a message; from [`MessageFact::Delivered`] on, within one group of consumers.

@@ -28,13 +28,14 @@ mod run;
 mod scaling;
 mod slot_counters;
 mod span;
+mod standby;
 mod startup;
 mod stations;
 mod transactions;
 mod warm_up;
 mod world;
 
-pub use crate::core::{CallId, Edge, OrderState, Path, PathCounts, TaskId};
+pub use crate::core::{CallId, Edge, KeyCounts, OrderState, Path, PathCounts, TaskId};
 pub use cause::{ChainId, Chains, Link, RootCause};
 pub use cause_counts::{CauseCounts, Occurrences};
 pub use counters::{CallCounters, Counters, Latencies, PHASES, ServiceCounters};

@@ -5,7 +5,8 @@
 use crate::cause::{ChainId, Chains};
 use crate::config::ConfigServer;
 use crate::core::{
-    Core, Edge, InFlightAlarm, MessageId, Notice, Op, OrderState, Path, PathCounts, StepId, TimerId,
+    Core, Edge, InFlightAlarm, KeyCounts, MessageId, Notice, Op, OrderState, Path, PathCounts,
+    StepId, TimerId,
 };
 use crate::counters::Counters;
 use crate::deployments::Deployments;
@@ -16,6 +17,7 @@ use crate::limits::Violation;
 use crate::probes::Probes;
 use crate::queues::Queues;
 use crate::scaling::Scaling;
+use crate::standby::Standbys;
 use crate::startup::Startups;
 use crate::stations::Station;
 use crate::transactions::{TransactionStep, Transactions};
@@ -35,6 +37,7 @@ pub struct World {
     pub counters: Counters,
     pub(crate) core: Core,
     groups: Groups,
+    standbys: Standbys,
     transactions: Transactions,
     discovery: ServiceDiscovery,
     config: ConfigServer,
@@ -58,6 +61,7 @@ impl World {
         let mut world = Self {
             counters: Counters::default(),
             groups: Groups::new(model, &core, seed, replication),
+            standbys: Standbys::new(model, &core, seed, replication),
             transactions: Transactions::new(model, &core),
             discovery: ServiceDiscovery::new(model, &core, seed, replication),
             config: ConfigServer::new(model, &core, seed, replication),
@@ -76,8 +80,9 @@ impl World {
     }
 
     fn each_station(&mut self, notify: impl Fn(&mut dyn Station, &mut Core)) {
-        let stations: [&mut dyn Station; 10] = [
+        let stations: [&mut dyn Station; _] = [
             &mut self.groups,
+            &mut self.standbys,
             &mut self.transactions,
             &mut self.discovery,
             &mut self.config,
@@ -150,6 +155,9 @@ impl World {
                 self.startups.initialize(core, id);
             }
             Notice::Unhealthy(id) => self.deployments.restart(core, id),
+            Notice::OutOfMemory(id) => self.deployments.out_of_memory(core, id),
+            Notice::Promoted { service } => self.discovery.name_changed(core, service),
+            Notice::Wanted { service } => self.scaling.wanted(core, service),
             Notice::Step(step) => self.step(step),
             Notice::AtReplica(root) => self.groups.request(core, root),
             Notice::JobEnded(job) => {
@@ -242,6 +250,7 @@ impl World {
                 let backlog = |queue, service| self.queues.backlog(queue, service);
                 self.scaling.timer(core, timer, &backlog);
             }
+            Timer::Standby(timer) => self.standbys.timer(core, timer),
             Timer::Probe(timer) => self.probes.timer(core, timer),
             Timer::WarmUp(timer) => self.warm_ups.timer(core, timer),
             Timer::Startup(attempt) => self.startups.attempt(core, attempt),
@@ -306,6 +315,21 @@ impl World {
     /// each group of consumers that has not acknowledged them.
     pub fn messages_in_queue(&self, queue: usize) -> impl Iterator<Item = Instant> {
         self.queues.messages_in(queue)
+    }
+
+    /// The same with the workload of each message, in a queue that several workloads can reach; otherwise none.
+    pub fn messages_by_workload(&self, queue: usize) -> Vec<(usize, Instant)> {
+        self.queues.messages_by_workload(queue)
+    }
+
+    /// How the keys of a workload fared; `None` if it has none. A request that has not ended counts as failed if
+    /// `is_unanswered` accepts the time when it was issued.
+    pub fn key_counts(
+        &self,
+        workload: usize,
+        is_unanswered: &dyn Fn(Instant) -> bool,
+    ) -> Option<KeyCounts> {
+        self.core.key_counts(workload, is_unanswered)
     }
 
     /// The chains of causes that [`crate::Observer::request_failed`] refers to, if an observer wants causes.

@@ -26,7 +26,7 @@ mod weakest;
 pub use batches::Batches;
 pub use capacity::{CapacityRequest, DEFAULT_WITHIN};
 pub use change::ChangeRequest;
-pub use check::{AssumedValue, CheckRequest, CheckResult};
+pub use check::{AssumedValue, CheckRequest, CheckResult, PlacedInstance};
 pub use compare::{CompareRequest, OwnSetting};
 pub use complete::{CompleteRequest, Completion, Completions};
 pub use edit::{Change, EditRequest, EditedModel};

@@ -45,6 +45,8 @@ use faults::Fault;
 use handler::task::{Fork, Task, TaskState};
 use id::{ChannelId, ForkId, JobId, SiteId};
 use instance::admission::Permits;
+use instance::batching::Batches;
+use instance::held::Held;
 use instance::pool::Pools;
 use instance::revision::Revisions;
 use instance::{Instance, ServiceState};
@@ -57,7 +59,7 @@ use network::Network;
 use paths::Paths;
 use policy::{Action, Frame, Pushback};
 use protocol::ordered_map::OrderedMap;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use workload::Workload;
 
@@ -75,6 +77,7 @@ pub(crate) use id::{
     CacheKey, InstanceId, MessageId, OrderId, PeersId, ReplicaId, StepId, TimerId,
 };
 pub(crate) use in_flight::InFlightAlarm;
+pub(crate) use instance::Kill;
 pub(crate) use interface::detectors::WatchTarget;
 pub(crate) use interface::jobs::{NewJob, Writes};
 pub(crate) use interface::messages::{Address, TimerHandle};
@@ -87,6 +90,7 @@ pub use caller::state::Edge;
 pub use data::orders::OrderState;
 pub use id::{CallId, TaskId};
 pub use paths::{Path, PathCounts};
+pub use workload::key_counts::KeyCounts;
 
 /// Work that remains at the current instant.
 #[derive(Clone, Copy, Debug)]
@@ -150,8 +154,11 @@ pub(crate) struct Core {
     pub(crate) first_instances: Vec<InstanceId>,
     pub(crate) revisions: Revisions,
     pools: Pools,
+    /// Only of instances that compute in batches.
+    batches: BTreeMap<InstanceId, Batches>,
     /// What guarded instances store with requests.
     permits: Permits,
+    held: Held,
     pub(crate) program: Program,
     pub(crate) tasks: Slab<TaskId, Task>,
     forks: Slab<ForkId, Fork>,
@@ -242,13 +249,15 @@ impl Core {
             revisions: Revisions::new(model, &program, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
+            held: Held::new(model, instances.len()),
+            batches: Batches::all(model, &instances),
             instances,
             workloads,
             sites: Table::new(),
             channels: Table::new(),
             peers: Table::new(),
             data: Data::new(model, &program, seed, replication),
-            call_graph: CallGraph::new(model, &program),
+            call_graph: CallGraph::new(model, &program, seed, replication),
             program,
             messages,
             jobs: Slab::new(),
@@ -293,7 +302,7 @@ impl Core {
         let mut counters = Counters::new(workloads, edges, model.services.len());
         counters.pools = model.pools().map(|_| Default::default()).collect();
         for (counters, service) in counters.services.iter_mut().zip(&model.services) {
-            let instances = service.instances.into();
+            let instances = service.initial_instances().into();
             counters.up.set(0, instances);
             counters.core_parts = service.core_parts();
             if service.autoscale.is_some() {

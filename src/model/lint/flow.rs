@@ -219,7 +219,10 @@ pub(super) fn offered(source: &Source, duration: Duration) -> Option<f64> {
             let span = last.since(*first).as_secs_f64();
             (span > 0.0).then(|| (times.len() - 1) as f64 / span)
         }
-        Source::Closed { .. } | Source::Batch { .. } => None,
+        Source::Batch { size, every, .. } => {
+            every.map(|every| f64::from(*size) / every.as_secs_f64())
+        }
+        Source::Closed { .. } => None,
     }
 }
 
@@ -229,14 +232,14 @@ pub(super) fn demand(graph: &Graph<'_>, answers: &Answers, endpoint: usize) -> U
     let Target { service, .. } = node.target;
     let service = &graph.model.services[service];
     let answer = answers.of[endpoint];
-    let instances = f64::from(service.max_instances());
+    let instances = f64::from(service.max_serving());
     let share = |time: f64, slots: f64| (time / 1e9 / (instances * slots)).min(MAX);
     let all_workers = f64::from(service.workers);
     // A blocking handler holds its worker until it answers, an async one only while it computes. With shared
     // cores, that time depends on the number of requests.
     let workers = match (node.blocking, service.scheduling) {
         (true, _) => share(answer.held, all_workers),
-        (false, Scheduling::Fcfs) => share(answer.work, all_workers),
+        (false, Scheduling::Fcfs) => share(service.least_work(answer.work), all_workers),
         (false, Scheduling::ProcessorSharing { .. }) => 0.0,
     };
     let cores = match service.scheduling {

@@ -46,16 +46,18 @@ pub(super) fn check(
                 (work, cores, "core")
             }
             _ if blocking => (held, workers, "worker"),
-            _ => (work, workers, "worker"),
+            _ => (service.least_work(work), workers, "worker"),
         };
-        let instances = service.max_instances();
+        let instances = service.max_serving();
         let each = if slots.fract() == 0.0 {
             let place = match (instances, slots as u32) {
                 (1, 1) => format!("its only {place}"),
                 (1, n) | (n, 1) => format!("one of its {n} {place}s"),
                 (instances, n) => format!("one of its {instances} × {n} {place}s"),
             };
-            let waits = if time > work * (1.0 + 1e-9) {
+            let waits = if service.batching.is_some() {
+                ", in full batches"
+            } else if time > work * (1.0 + 1e-9) {
                 ", including waits"
             } else {
                 ""
@@ -95,7 +97,7 @@ pub(super) fn check(
 /// What helps a service whose load would keep so many instances busy, `hot` of them with a single key. `place` is what
 /// it lacks: `worker` or `core`.
 fn remedy(service: &Service, load: f64, hot: f64, place: &str) -> String {
-    let why_not = if service.replication.is_some() {
+    let why_not = if service.has_leader() {
         Some("more instances do not help, as the leader does the work")
     } else if service.connections.is_some() {
         Some("more instances help only if callers open `connections` to them")

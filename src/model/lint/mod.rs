@@ -25,6 +25,7 @@ mod pools;
 mod queues;
 mod retries;
 mod rules;
+mod tenants;
 #[cfg(test)]
 mod tests;
 mod timeouts;
@@ -65,8 +66,10 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
     lifecycle::liveness_calls_others(&graph, &mut warnings);
     lifecycle::startup_cycle(&graph, &mut warnings);
     balancing::never_ejects(&graph, &mut warnings);
+    tenants::check(&graph, &mut warnings);
     balancing::few_connections(&graph, &mut warnings);
     balancing::never_fails_over(&graph, &mut warnings);
+    balancing::stays_on_old_primary(&graph, &mut warnings);
     unused_settings::check(&graph, &mut warnings);
     placement::replicas(&graph, &mut warnings);
     placement::check(&graph, &mut warnings);
@@ -75,7 +78,7 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
 }
 
 /// Those of the warnings that a run has to repeat, because its figures would answer another question than the one
-/// that was asked: faults, deployments and recordings without effect.
+/// that was asked: faults, deployments, recordings and priorities without effect.
 pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
     without_effect(&Graph::new(&loaded.model), &mut warnings);
@@ -84,6 +87,8 @@ pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
 
 fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     no_effect::recordings(graph, out);
+    no_effect::places(graph, out);
+    no_effect::priorities(graph, out);
     no_effect::slow_disks(graph, out);
     no_effect::slow_services(graph, out);
 }

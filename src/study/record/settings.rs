@@ -65,6 +65,10 @@ pub enum Feature {
     Partitions,
     /// `replication`.
     Replication,
+    /// `replication` with a `standby`.
+    Standby,
+    /// `node_startup` of the autoscaler.
+    Nodes,
     /// `warm_up`.
     WarmUp,
     /// `discovery` other than `static`.
@@ -73,6 +77,10 @@ pub enum Feature {
     Readiness,
     /// `outlier_ejection`.
     Ejection,
+    /// The balancer keeps each tenant in its shard.
+    Shards,
+    /// `batching`.
+    Batching,
 }
 
 /// A message queue.
@@ -84,4 +92,10 @@ pub struct QueueSettings {
     pub partitions: Option<u32>,
     /// Whether `prefetch` leaves workers of a consumer without a message.
     pub is_prefetch_low: bool,
+    /// Whether tenants take turns.
+    #[serde(default)]
+    pub is_fair: bool,
+    /// Whether it shares its consumers by weight.
+    #[serde(default)]
+    pub has_weight: bool,
 }

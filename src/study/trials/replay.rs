@@ -138,6 +138,7 @@ impl Observer for RecentFacts<'_> {
             TransactionFact::Prepared => "a participant votes yes".to_owned(),
             TransactionFact::InDoubt(time) => format!("a participant was in doubt for {time}"),
             TransactionFact::Conflict => "a key is locked by another transaction".to_owned(),
+            TransactionFact::LockTimeout => "a participant stops waiting for a key".to_owned(),
             TransactionFact::Locked(time) => format!("keys were locked for {time}"),
             TransactionFact::Message => "a message is sent".to_owned(),
             TransactionFact::Forced => "a log write is forced".to_owned(),
@@ -161,6 +162,7 @@ impl Observer for RecentFacts<'_> {
             GroupFact::Message => "a replica sends a message".to_owned(),
             GroupFact::Forced => "a replica forces its log".to_owned(),
             GroupFact::Acknowledged => "a write is acknowledged".to_owned(),
+            GroupFact::ReadOnly => "a write fails at an instance that is read-only".to_owned(),
             GroupFact::StaleRead(behind) => format!("a read is {behind} behind"),
         };
         self.at_service(now, service, &what);

@@ -49,6 +49,7 @@ impl Core {
         let tasks = audit.live_tasks();
         audit.errors.extend(self.audit_pools(&tasks));
         audit.errors.extend(self.audit_misses(&tasks));
+        audit.errors.extend(self.audit_held(&tasks));
         audit.errors.extend(self.audit_orders());
         Some(audit.errors)
     }
@@ -160,6 +161,9 @@ impl Audit<'_> {
                         Some(sharing) => !scheduled && !frozen && sharing.contains(id, job),
                         None => scheduled != frozen && frozen == (instance.pauses > 0),
                     }
+                }
+                TaskState::InBatch(number) => {
+                    (core.batches.get(&task.instance)).is_some_and(|it| it.contains(number, id))
                 }
                 TaskState::Sleeping => task.stamp != Stamp::NONE,
                 TaskState::WaitingForSibling => {

@@ -5,6 +5,7 @@
 
 mod max_per_instance;
 mod pick;
+mod shards;
 mod slow_start;
 
 use crate::core::instance::Instance;
@@ -12,11 +13,13 @@ use crate::core::network::location::Location;
 use crate::core::{Core, InstanceId, NONE, ReplicaId};
 use crate::observer::Reporter;
 use clock::{Duration, Instant};
+use engine::stream_key;
 use max_per_instance::MaxPerInstance;
-use model::Model;
+use model::{Discovery, Model, Reconnect};
 use policy::balance::{Balancer, Connections, Zones};
 use policy::config::{BalancerConfig, ConnectionConfig, ExtendedOutlier, PriorityLevels};
 use policy::{Outcome, OutlierDetector, Usable};
+use shards::Shards;
 use slow_start::SlowStart;
 
 /// One caller instance towards one service.
@@ -42,6 +45,10 @@ pub(crate) struct Peers {
     pub(crate) balancer: Balancer,
     /// If requests follow connections: these pick the instances, with a balancer of their own.
     connections: Option<Box<Connections>>,
+    /// Whether they stay open although discovery no longer lists their instance.
+    keeps_connections: bool,
+    /// Whether they are closed when their instance refuses a write.
+    closes_on_read_only: bool,
     /// Excludes failing instances.
     pub(crate) detector: Option<Box<OutlierDetector>>,
     /// The instances that it knows of and that are in the rotation, ascending, by their numbers in the
@@ -58,6 +65,8 @@ pub(crate) struct Peers {
     slow_start: Option<Box<SlowStart>>,
     /// Passes over instances that have enough of its requests.
     max_per_instance: Option<Box<MaxPerInstance>>,
+    /// Keeps each tenant at its own instances.
+    shards: Option<Box<Shards>>,
     /// For each call between two attempts at the same instance: that instance.
     waiting: Vec<u32>,
     /// Differs between callers.
@@ -69,23 +78,32 @@ pub(crate) struct Peers {
 pub(crate) struct BalancingConfig {
     balancer: BalancerConfig,
     connections: Option<ConnectionConfig>,
+    reconnect: Reconnect,
+    has_dns: bool,
     priority: Option<PriorityLevels>,
     hash_keys: Option<u64>,
     ejection: Option<ExtendedOutlier>,
     slow_start: Option<Duration>,
     max_per_instance: Option<u32>,
+    shards: Option<Shards>,
 }
 
 impl BalancingConfig {
     /// By service.
-    pub(crate) fn of(model: &Model) -> Vec<Self> {
+    pub(crate) fn of(model: &Model, seed: u64, replication: u32) -> Vec<Self> {
         let services = model.services.iter().map(|service| Self {
             balancer: with_every_key(&service.balancer),
             connections: service.connections,
+            reconnect: service.reconnect,
+            has_dns: matches!(service.discovery, Discovery::Dns { .. }),
             priority: service.priority,
             hash_keys: hashed(&service.balancer),
             slow_start: service.slow_start,
             max_per_instance: service.max_per_instance,
+            shards: service.shard_size.map(|size| Shards {
+                size,
+                key: stream_key(seed, replication, &service.name, "shards"),
+            }),
             // The only instance is never ejected.
             ejection: (service.outlier_ejection).filter(|_| service.max_instances() > 1),
         });
@@ -121,6 +139,8 @@ impl Peers {
         Self {
             balancer: Balancer::new(&BalancerConfig::Random, instances, 0),
             connections: None,
+            keeps_connections: false,
+            closes_on_read_only: false,
             detector: None,
             tracks_attempts: false,
             tracks_outcomes: false,
@@ -136,6 +156,7 @@ impl Peers {
             slow_start: None,
             repeats: false,
             max_per_instance: None,
+            shards: None,
             waiting: Vec::new(),
             salt: 0,
             leader: NONE,
@@ -170,8 +191,14 @@ impl Peers {
             // Requests on a connection do not count for the balancer that chose its instance.
             let idle = Balancer::new(&BalancerConfig::Random, self.instances, 0);
             let balancer = std::mem::replace(&mut self.balancer, idle);
-            Box::new(Connections::new(config, balancer))
+            let connections = Connections::new(config, balancer);
+            Box::new(match choice.reconnect.jitter {
+                Some(jitter) => connections.with_jitter(jitter),
+                None => connections,
+            })
         });
+        self.keeps_connections = choice.has_dns;
+        self.closes_on_read_only = choice.reconnect.on_read_only;
         self.repeats = repeats(&choice.balancer);
         let max = choice.max_per_instance;
         self.max_per_instance = max.map(|max| Box::new(MaxPerInstance::new(max, instances)));
@@ -186,8 +213,8 @@ impl Peers {
         self.slow_start = choice
             .slow_start
             .map(|window| Box::new(SlowStart::new(window, &choice.balancer, self.instances)));
-        self.is_filtered =
-            self.tracks_outcomes || self.candidates.is_some() || self.slow_start.is_some();
+        self.shards = choice.shards.map(Box::new);
+        self.update_is_filtered();
         self.set_members();
         std::mem::take(&mut self.ejected)
     }
@@ -232,8 +259,14 @@ impl Peers {
             slow_start.learn(now, self.candidates.as_deref(), known.as_deref());
         }
         self.candidates = known;
-        self.is_filtered =
-            self.tracks_outcomes || self.candidates.is_some() || self.slow_start.is_some();
+        self.update_is_filtered();
+    }
+
+    fn update_is_filtered(&mut self) {
+        self.is_filtered = self.tracks_outcomes
+            || self.candidates.is_some()
+            || self.slow_start.is_some()
+            || self.shards.is_some();
     }
 
     /// Whether the caller knows an instance, and it is in the rotation.
@@ -334,6 +367,13 @@ impl Peers {
         }
     }
 
+    /// An instance has refused a write, as it is read-only.
+    pub(in crate::core) fn write_refused(&mut self, now: Instant, instance: u32) {
+        if self.closes_on_read_only {
+            self.disconnect(now, instance);
+        }
+    }
+
     /// An attempt has ended for its caller. If that counts for or against the instance (`is_conclusive`), the
     /// connections and the outlier detector learn how.
     #[inline(never)]
@@ -368,7 +408,8 @@ impl Core {
     /// Whether all callers of a service consider these instances of it alive, as far as callers and instances
     /// are up.
     pub(crate) fn are_known(&self, service: u32, instances: &[InstanceId]) -> bool {
-        let up = instances.iter().map(|&id| &self.instances[id]);
+        let listed = instances.iter().filter(|&&id| !self.is_read_only(id));
+        let up = listed.map(|&id| &self.instances[id]);
         let up: Vec<u32> = up.filter(|i| i.has_started()).map(|i| i.local).collect();
         self.running_callers(service).all(|peers| {
             let discovered = peers.discovered.as_ref();
@@ -400,6 +441,7 @@ impl Core {
         for peers in callers.filter(|peers| peers.service == service) {
             peers.set_rotation(self.now, serving.cloned());
         }
+        self.send_awaiting(service);
     }
 }
 

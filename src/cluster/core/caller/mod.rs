@@ -7,6 +7,7 @@
 mod attempt;
 pub(super) mod call_graph;
 pub(super) mod decision;
+mod from_zero;
 pub(super) mod state;
 
 use crate::core::handler::task::TaskState;
@@ -161,6 +162,9 @@ impl Core {
             .call_ended(self.sites[site].edge as usize, record.started, outcome);
         if self.reporter.details {
             self.reporter.span(SpanFact::CallEnds { call, outcome });
+        }
+        if !outcome.is_success() && parent == TaskId::NONE {
+            self.count_failed_key(call);
         }
         self.calls.remove(call);
         if parent == TaskId::NONE {

@@ -81,6 +81,9 @@ impl CauseTracker {
                 None => self.single(Link::Unknown),
                 Some(first) => self.wait_cause(core, first, queues),
             },
+            TaskState::Sleeping if core.program.ops[task.pc as usize] == Op::Pace => {
+                self.single(Link::Paced { service })
+            }
             TaskState::Sleeping => {
                 let why = core.faulty_revision(task.instance);
                 self.single(Link::Sleeping { service, why })
@@ -235,7 +238,9 @@ impl CauseTracker {
             self.why_any_down(core, service),
             core.network.partitioned_by(),
         ) {
-            (RootCause::Nothing, Some(fault)) => RootCause::Fault(fault),
+            (RootCause::Nothing, Some(fault)) => {
+                RootCause::Fault(core.faults[fault as usize].number)
+            }
             (why, _) => why,
         }
     }
@@ -251,12 +256,12 @@ impl CauseTracker {
     pub(super) fn why_down(&self, core: &Core, instance: InstanceId) -> RootCause {
         match self.crashed_by.get(instance.index()) {
             Some(&Some(fault)) => RootCause::Fault(fault),
-            _ => match &core.instances[instance] {
-                stopped if stopped.is_unhealthy => RootCause::Unhealthy,
-                stopped => stopped
-                    .replaced_by
-                    .map_or(RootCause::Nothing, RootCause::Deployment),
-            },
+            _ => {
+                let stopped = &core.instances[instance];
+                let killed = stopped.killed.map(RootCause::from);
+                let replaced = stopped.replaced_by.map(RootCause::Deployment);
+                killed.or(replaced).unwrap_or(RootCause::Nothing)
+            }
         }
     }
 
@@ -271,7 +276,7 @@ impl CauseTracker {
     }
 
     /// The cause of the last downtime of an instance that is up, if it ended at `from` or later.
-    fn was_down_by(&self, instance: InstanceId, from: Instant) -> RootCause {
+    pub(super) fn was_down_by(&self, instance: InstanceId, from: Instant) -> RootCause {
         match self.was_down_by.get(instance.index()) {
             Some((why, until)) if *until >= from => *why,
             _ => RootCause::Nothing,

@@ -39,6 +39,7 @@ impl Core {
         instance.load_changed(self.now);
         self.reporter.add_queued(instance.service, -waiting);
         self.close_pools(id);
+        self.drop_batches(id);
         self.data.misses.clear(id);
         for id in queued {
             if self.tasks[id].state == TaskState::Zombie {
@@ -63,6 +64,7 @@ impl Core {
             }
             self.stop_tasks(root);
             self.permits.remove(root);
+            self.end_holding(root);
             match self.tasks[root].state {
                 // The answer was sent before.
                 TaskState::AnswerInTransit | TaskState::Lost => {}

@@ -8,6 +8,7 @@ use crate::language::reader::{List, Reader, ShortOrMap, Spanned, Value};
 use crate::language::shape::{choice, record};
 use crate::syntax::problem::Span;
 use crate::syntax::tree::{Node, NodeKind};
+use crate::types::Reconnect;
 use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
 use serde_json::{Value as Json, json};
 
@@ -96,6 +97,18 @@ choice! {
         "per_connection" => PerConnection(PerConnectionShape),
         /// In the caller's own zone while enough of its instances are healthy, then also in the others (Envoy).
         "priority" => Priority(PriorityLevelsShape),
+        /// Among a few instances that are drawn for each tenant: a key, or a workload without keys.
+        "shuffle_shard" => ShuffleShard(ShuffleShardShape),
+    }
+}
+
+record! {
+    /// Each tenant has a random set of instances, so that few tenants share all of theirs.
+    ShuffleShardShape {
+        /// The number of instances of a tenant.
+        required size: Count<1, 10_000>,
+        /// The balancer within these.
+        default within: Box<BalancerShape> = "random",
     }
 }
 
@@ -208,8 +221,11 @@ pub(super) struct Balancing {
     pub(super) balancer: BalancerConfig,
     /// For these connections; `None`: for each request.
     pub(super) connections: Option<ConnectionConfig>,
+    pub(super) reconnect: Reconnect,
     /// By these levels first.
     pub(super) priority: Option<PriorityLevels>,
+    /// Among so many instances of the tenant.
+    pub(super) shard_size: Option<u32>,
 }
 
 pub(super) fn resolve_balancing(
@@ -224,14 +240,21 @@ pub(super) fn resolve_balancing(
         },
         BalancerShape::PerConnection(shape) => {
             let connections = Some(shape.value.config());
+            let reconnect = shape.value.reconnect();
             let Spanned { value, span } = shape.value.balancer;
             let inner = resolve_levels(*value, instances, cx);
             check_balancer(&inner.balancer, span, cx);
             Balancing {
                 connections,
+                reconnect,
                 ..inner
             }
         }
+        BalancerShape::ShuffleShard(shape) => Balancing {
+            shard_size: Some(shape.size.0),
+            balancer: resolve_balancer(*shape.value.within.value, instances, cx),
+            ..Balancing::default()
+        },
         other => resolve_levels(other, instances, cx),
     }
 }
@@ -247,8 +270,8 @@ fn resolve_levels(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -> 
     };
     Balancing {
         balancer,
-        connections: None,
         priority,
+        ..Balancing::default()
     }
 }
 
@@ -298,6 +321,7 @@ fn resolve_balancer(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -
             not_within("per_connection", span, cx)
         }
         BalancerShape::Priority(Spanned { span, .. }) => not_within("priority", span, cx),
+        BalancerShape::ShuffleShard(Spanned { span, .. }) => not_within("shuffle_shard", span, cx),
     }
 }
 

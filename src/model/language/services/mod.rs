@@ -4,23 +4,27 @@ mod admission;
 mod autoscale;
 mod balancer;
 mod balancing;
+mod batching;
 mod cores;
 mod discovery;
 mod lifecycle;
+mod memory;
 mod outliers;
 mod placement;
 mod pools;
 mod replication;
+mod standby;
 
 use crate::language::names::Names;
 use crate::language::quantity::{
     CoreCount, Count, PositiveDuration, PositiveNumber, PositiveRatio,
 };
-use crate::language::reader::{List, NamedMap, Reader, Spanned};
+use crate::language::reader::{List, NamedMap, OptionalKey, Reader, Spanned};
 use crate::language::services::admission::{AdmissionShape, DegradeShape, resolve_admission};
 use crate::language::services::autoscale::{AutoscaleShape, resolve_autoscale};
-use crate::language::services::balancer::{BalancerKey, resolve_balancing};
+use crate::language::services::balancer::{BalancerKey, BalancerShape, resolve_balancing};
 use crate::language::services::balancing::resolve_slow_start;
+use crate::language::services::batching::{BatchingShape, resolve_batching};
 use crate::language::services::cores::{
     ContentionShape, QuotaShape, SchedulingMode, most_cpu, resolve_scheduling,
 };
@@ -31,20 +35,23 @@ use crate::language::services::lifecycle::{
     ProbeShape, ShutdownShape, StartupKey, WarmUpShape, resolve_probe, resolve_shutdown,
     resolve_startup,
 };
+use crate::language::services::memory::{MemoryShape, resolve_memory};
 use crate::language::services::outliers::{OutlierShape, resolve_outlier};
 use crate::language::services::placement::resolve_placement;
 use crate::language::services::pools::{PoolShape, resolve_pools};
-use crate::language::services::replication::{ReplicationShape, resolve_replication};
+use crate::language::services::replication::{ReplicationKey, resolve_replication};
+use crate::language::services::standby::{leader_discovery, resolve_standby};
 use crate::language::shape::{choice, record, words};
 use crate::language::steps::{Step as StepShape, resolve_steps};
 use crate::types::{Abandoned, Contention, Endpoint, Service, ServiceId, Target, Threading};
-use policy::config::{AdmissionConfig, Codel, Discipline};
+use policy::config::{Codel, Discipline};
 
 record! {
     /// A service: instances that serve endpoints.
     ServiceShape {
-        /// The number of instances; they are named SERVICE-1, SERVICE-2, …
-        default instances: Count<1, 10_000> = "1",
+        /// The number of instances; they are named SERVICE-1, SERVICE-2, … With `autoscale` it is the number at the
+        /// start, which may be 0.
+        default instances: Count<0, 10_000> = "1",
         /// What one instance costs, in any unit; `stormglass size` then finds the cheapest instances.
         optional price: PositiveNumber,
         /// The zone of all instances. Without it and `zones` they are spread over all zones in turn.
@@ -56,7 +63,7 @@ record! {
         /// The number of requests that one instance serves at the same time.
         default workers: Count<1, 1_000_000> = "1",
         /// Whether a request holds its worker while it waits for calls.
-        default threading: Threading = "blocking",
+        optional threading: Threading = "blocking",
         /// How requests share the workers; when absent `processor_sharing` with `cores`, `quota`, `cpu_share` or an
         /// autoscaler by `cpu`, else `fcfs`.
         optional scheduling: SchedulingMode,
@@ -66,8 +73,12 @@ record! {
         optional cpu_share: PositiveRatio,
         /// Limits the core time of each period, as for a container with a CPU limit; no limit when absent.
         optional quota: QuotaShape,
+        /// The memory of an instance, which is killed if its requests need more; no limit when absent.
+        optional memory: MemoryShape,
         /// The requests that wait for a worker.
         default queue: QueueShape = "{}",
+        /// Lets a worker compute for several requests at once; one at a time when absent.
+        optional batching: BatchingShape,
         /// How much requests slow each other down while an instance computes for them; not at all when absent.
         optional contention: ContentionShape,
         /// Pools of connections, by name, which requests hold for the steps of a `hold`; each instance has its own.
@@ -84,8 +95,8 @@ record! {
         optional admission: AdmissionShape,
         /// When an overloaded instance skips its optional calls; never when absent.
         optional degrade: DegradeShape,
-        /// Makes the instances replicas of one log, with a leader.
-        optional replication: ReplicationShape,
+        /// Makes the instances replicas of one log, with a leader, or a primary and its standbys.
+        optional replication: ReplicationKey,
         /// Adapts the number of instances to the load.
         optional autoscale: AutoscaleShape,
         /// The time from the start of an instance until it is ready, or the steps that it needs for that.
@@ -145,6 +156,8 @@ choice! {
         "lifo" => Lifo,
         /// The lowest priority number first, then first in, first out; requests in service go on.
         "priority" => Priority,
+        /// Tenants take turns, and each has the `capacity` to itself. A tenant is a key, or a workload without keys.
+        "fair" => Fair,
         /// FIFO, but LIFO while the instance is overloaded.
         "adaptive_lifo" => AdaptiveLifo(CodelShape),
         /// FIFO, and drops requests that waited too long while the instance is overloaded.
@@ -190,7 +203,9 @@ fn resolve_service(
     let _ = shape.price;
     let (scheduling, quota) = resolve_scheduling(&shape, cx);
     let most_cpu = most_cpu(&shape, scheduling);
-    let instances = shape.instances.0;
+    let (initial, instances) = (shape.instances.0, shape.instances.0.max(1));
+    let batching = resolve_batching(&shape, scheduling, cx);
+    let usual = batching.map_or(Threading::Blocking, |_| Threading::Async);
     let endpoints = resolve_endpoints(id, shape.endpoints, names, cx);
     let BalancerKey {
         kind,
@@ -216,12 +231,23 @@ fn resolve_service(
         let message = "`max_per_instance` does not work with connections or `slow_start`";
         cx.problem(most.span, message).help("remove one of them");
     }
+    let (admission, pacing) =
+        (shape.admission).map_or_else(Default::default, |layers| resolve_admission(&layers, cx));
     let queue = shape.queue.value;
     let (startup, startup_steps) = resolve_startup(shape.startup.value, id, names, cx);
+    let replication = shape.replication.map(|key| key.value.0);
+    let standby = replication.as_ref().filter(|shape| shape.is_standby());
+    let standby =
+        standby.map(|shape| resolve_standby(shape, (id, instances), &endpoints, names, cx));
+    let mut discovery = resolve_discovery(&shape.discovery.value, id, names, cx);
+    if let Some(replication) = &replication {
+        let (value, span) = (discovery, shape.discovery.span);
+        discovery = leader_discovery(&replication.protocol, Spanned { value, span }, cx);
+    }
     Service {
         autoscale: shape
             .autoscale
-            .map(|autoscale| resolve_autoscale(autoscale.value, instances, most_cpu, names, cx)),
+            .map(|autoscale| resolve_autoscale(autoscale.value, initial, most_cpu, names, cx)),
         placement: resolve_placement(
             shape.zone.as_ref(),
             shape.zones.as_ref(),
@@ -230,16 +256,16 @@ fn resolve_service(
             cx,
         ),
         outlier_ejection,
-        admission: shape
-            .admission
-            .map_or_else(AdmissionConfig::default, |layers| {
-                resolve_admission(&layers, cx)
-            }),
+        admission,
         degrade: shape.degrade.map(|degrade| degrade.resolve()),
         name,
         instances,
         workers: shape.workers.0,
-        threading: *shape.threading,
+        threading: shape.threading.map_or(usual, |key| key.value),
+        batching,
+        is_fair: matches!(queue.discipline.value, DisciplineShape::Fair),
+        shard_size: balancing.shard_size,
+        pacing,
         scheduling,
         quota,
         contention: shape.contention.map(|shape| Contention {
@@ -249,7 +275,7 @@ fn resolve_service(
         pools: resolve_pools(shape.pools),
         queue_capacity: queue.capacity.map(|capacity| capacity.0),
         discipline: match queue.discipline.value {
-            DisciplineShape::Fifo => Discipline::Fifo,
+            DisciplineShape::Fifo | DisciplineShape::Fair => Discipline::Fifo,
             DisciplineShape::Lifo => Discipline::Lifo,
             DisciplineShape::Priority => Discipline::Priority,
             DisciplineShape::AdaptiveLifo(shape) => Discipline::AdaptiveLifo(resolve_codel(&shape)),
@@ -258,6 +284,7 @@ fn resolve_service(
         abandoned: *shape.abandoned,
         balancer: balancing.balancer,
         connections: balancing.connections,
+        reconnect: balancing.reconnect,
         priority: balancing.priority,
         slow_start,
         max_per_instance: max_per_instance.map(|most| most.value.0),
@@ -266,10 +293,10 @@ fn resolve_service(
         startup,
         startup_steps,
         shutdown: resolve_shutdown(&shape.shutdown.value, cx),
-        discovery: resolve_discovery(&shape.discovery.value, id, names, cx),
-        replication: shape
-            .replication
-            .map(|replication| resolve_replication(replication, instances, cx)),
+        discovery,
+        replication: replication.and_then(|shape| resolve_replication(shape, instances, cx)),
+        standby,
+        memory: shape.memory.map(|memory| resolve_memory(&memory, cx)),
         endpoints,
     }
 }
@@ -294,10 +321,27 @@ fn resolve_endpoints(
 
 /// Reports keys that do not go together.
 fn check_combinations(shape: &ServiceShape, cx: &mut Reader<'_>) {
+    if shape.instances.0 == 0 && shape.autoscale.is_none() {
+        cx.problem(shape.instances.span, "`instances` is 0, and nothing starts one")
+            .help("use 1 or more, or start them on demand: `autoscale: {min: 0, max: 10, concurrency: 1}`");
+    }
     if let (Some(inner), Some(own)) = (&shape.balancer.ejection, &shape.outlier_ejection) {
         cx.problem(inner.span, "`outlier_ejection` is set twice")
             .help("set it once: as a key of the service, or of its `balancer`")
             .note(own.span, "it is also set here");
+    }
+    let balancer = &shape.balancer;
+    if let BalancerShape::ShuffleShard(_) = balancer.kind
+        && let Some(at) = balancer
+            .slow_start
+            .span()
+            .or(balancer.max_per_instance.span())
+    {
+        cx.problem(
+            at,
+            "`shuffle_shard` does not work with `slow_start` or `max_per_instance`",
+        )
+        .help("remove one of them");
     }
     if let (Some(autoscale), Some(replication)) = (&shape.autoscale, &shape.replication) {
         let message = "a replicated service cannot be autoscaled: its group has a fixed size";

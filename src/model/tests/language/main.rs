@@ -8,6 +8,7 @@ mod connections;
 mod custom;
 mod distributions;
 mod files;
+mod lifecycle;
 mod limits;
 mod load;
 mod objectives;
@@ -21,6 +22,7 @@ mod scenarios;
 mod services;
 mod sets;
 mod stores;
+mod tenants;
 mod transactions;
 mod workloads;
 mod yaml;
@@ -383,9 +385,16 @@ fn defaults_of_absent_keys() {
             shutdown: Shutdown::default(),
             discovery: Discovery::Static,
             replication: None,
+            standby: None,
+            memory: None,
+            reconnect: Default::default(),
             autoscale: None,
             contention: None,
             pools: vec![],
+            is_fair: false,
+            shard_size: None,
+            batching: None,
+            pacing: vec![],
             endpoints: vec![Endpoint {
                 name: "e".to_owned(),
                 steps: vec![]

@@ -44,6 +44,7 @@ impl ModelParts<'_> {
             Link::Abandoned { service: at } => service(K::InVain, at, RootCause::Nothing),
             Link::CacheMiss { service: at } => service(K::Missed, at, RootCause::Nothing),
             Link::Computing { service: at, why } => service(K::Computing, at, why),
+            Link::Paced { service: at } => service(K::Paced, at, RootCause::Nothing),
             Link::Sleeping { service: at, why } => service(K::Sleeping, at, why),
             Link::Failing { service: at, why } => service(K::Failing, at, why),
             Link::Conflict { service: at } => service(K::Conflict, at, RootCause::Nothing),
@@ -55,6 +56,9 @@ impl ModelParts<'_> {
             Link::Lost { edge: at, why } => because(K::Lost, at, why),
             Link::Travelling { edge: at, why } => because(K::Travelling, at, why),
             Link::Leaderless { service: at, why } => service(K::Leaderless, at, why),
+            Link::ReadOnly { service: at, why } => service(K::ReadOnly, at, why),
+            Link::OutOfMemory { service: at } => service(K::OutOfMemory, at, RootCause::Memory),
+            Link::AwaitingInstance { service: at, why } => service(K::AwaitingInstance, at, why),
             Link::Replicating { service: at, why } => service(K::Replicating, at, why),
             Link::Transaction {
                 service: at,
@@ -97,6 +101,7 @@ impl ModelParts<'_> {
             RootCause::Quota => (DueKind::Quota, format!("CPU quota of {name}")),
             RootCause::Cold => (DueKind::ColdCode, format!("cold code of {name}")),
             RootCause::Unhealthy => (DueKind::Liveness, format!("liveness probe of {name}")),
+            RootCause::Memory => (DueKind::Memory, format!("memory limit of {name}")),
             RootCause::Version(n) => (DueKind::Deployment, format!("{name} version {n}")),
             RootCause::Deployment(n) => (DueKind::Deployment, changes(model)[n as usize].label()),
             RootCause::Config(config) => {

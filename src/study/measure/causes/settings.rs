@@ -26,7 +26,9 @@ impl Combined<'_> {
             let settings = QueueSettings {
                 consumers: consumers.clone().map(|it| it.name.clone()).collect(),
                 partitions: (queue.sharing != Sharing::Competing).then_some(queue.partitions),
-                is_prefetch_low: consumers.any(|it| queue.prefetch < it.workers),
+                is_prefetch_low: consumers.any(|it| queue.prefetch < it.at_once()),
+                is_fair: queue.is_fair,
+                has_weight: queue.weight.is_some(),
             };
             (queue.name.clone(), settings)
         });
@@ -149,6 +151,11 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
         (F::SlowStart, it.slow_start.is_some()),
         (F::Partitions, has_partitions),
         (F::Replication, it.replication.is_some()),
+        (F::Standby, it.standby.is_some()),
+        (
+            F::Nodes,
+            it.autoscale.as_ref().is_some_and(|it| it.nodes.is_some()),
+        ),
         (F::WarmUp, it.warm_up.is_some()),
         (F::Discovery, it.discovery != Discovery::Static),
         (
@@ -156,6 +163,8 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
             readiness.is_some_and(|probe| probe.endpoint.is_some()),
         ),
         (F::Ejection, it.outlier_ejection.is_some()),
+        (F::Shards, it.shard_size.is_some()),
+        (F::Batching, it.batching.is_some()),
     ];
     let used = features.into_iter().filter(|(_, is_used)| *is_used);
     ServiceSettings {

@@ -61,6 +61,7 @@ pub(super) fn link(cause: &Cause) -> String {
         CauseKind::InVain => "for a caller that had given up".to_owned(),
         CauseKind::Missed => format!("{at} misses its cache"),
         CauseKind::Computing => format!("{at} computes{under}"),
+        CauseKind::Paced => format!("{at} makes it wait for its rate limit"),
         CauseKind::Sleeping => format!("{at} is in a wait step{under}"),
         CauseKind::Failing => format!("{at} fails{under}"),
         CauseKind::Conflict => format!("a write of {at} loses a conflict"),
@@ -77,6 +78,9 @@ pub(super) fn link(cause: &Cause) -> String {
             format!("a message between {} and {to} is late{under}", caller(at))
         }
         CauseKind::Leaderless => format!("{at} has no leader{under}"),
+        CauseKind::ReadOnly => format!("a write reaches the old, read-only primary of {at}{under}"),
+        CauseKind::OutOfMemory => format!("an instance of {at} ran out of memory"),
+        CauseKind::AwaitingInstance => format!("waiting for an instance of {at} to start{under}"),
         CauseKind::Replicating => format!("{at} replicates{under}"),
         CauseKind::Transaction => format!("in a transaction of {at}"),
         CauseKind::Aborted => format!("a transaction of {at} is aborted"),

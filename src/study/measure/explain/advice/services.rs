@@ -1,6 +1,6 @@
 //! Advice about the instances of a service: how many there are, how load is spread over them, and how they start.
 
-use super::{at, calls, change};
+use super::{at, calls, change, lifecycle};
 use crate::measure::explain::findings::is_hot;
 use crate::measure::explain::record::Advice;
 use crate::measure::explain::view::View;
@@ -18,7 +18,7 @@ fn size(view: &View<'_>, service: &str, words: &str) -> Advice {
 /// Against an overload of a service.
 pub(in crate::measure::explain) fn capacity(view: &View<'_>, service: &str) -> Vec<Advice> {
     let is_uneven = !view.is_busy(service) && is_hot(view.record, service);
-    if is_uneven || view.has(service, Feature::Replication) {
+    if is_uneven || view.has(service, Feature::Replication) || view.has(service, Feature::Standby) {
         return spread(view, service);
     }
     let mut advice = Vec::new();
@@ -26,12 +26,20 @@ pub(in crate::measure::explain) fn capacity(view: &View<'_>, service: &str) -> V
         let words = "lower it if it is beyond the peak of `contention`, where requests slow each other down";
         advice.push(at(service, "workers", words));
     }
+    if view.has(service, Feature::Batching) {
+        advice.push(at(
+            service,
+            "batching.max_size",
+            "raise it, so that more requests share the fixed time of a batch",
+        ));
+    }
     let wanted = view.of(service, |it| &it.instances);
     let max = view.max_instances(service).map(f64::from);
     match wanted {
         None => advice.push(at(service, "instances", "add instances")),
         Some(_) if view.instances_up(service).is_some() => {
             let words = "shorten it: the instances that the autoscaler added are not ready yet";
+            advice.extend(lifecycle::spare(view, service));
             advice.push(at(service, "startup", words));
             advice.push(at(service, "autoscale.min", "keep more instances ready"));
         }
@@ -65,6 +73,15 @@ pub(in crate::measure::explain) fn spread(view: &View<'_>, service: &str) -> Vec
     if has(Feature::Replication) {
         let words = "`any` lets the followers answer reads";
         vec![larger, at(service, "replication.reads", words)]
+    } else if has(Feature::Standby) {
+        vec![larger]
+    } else if has(Feature::Shards) {
+        let words = "limit each key, so that one tenant cannot fill its shard";
+        let fair = "with `fair`, the other tenants of an instance do not wait behind that one";
+        vec![
+            at(service, "admission", words),
+            at(service, "queue.discipline", fair),
+        ]
     } else if has(Feature::Hashing) {
         let words = "a hot key stays on one instance: use one that does not hash, or limit each key in `admission`";
         vec![balancer(words), larger]

@@ -1,0 +1,51 @@
+//! Amounts of memory.
+
+use crate::language::defs::{Defs, parsed};
+use crate::language::reader::{Reader, Value};
+use crate::syntax::quantity::parse_bytes;
+use crate::syntax::tree::Node;
+use serde_json::Value as Json;
+
+/// A number of bytes, written as `512MiB`, `2GB`, or as in Kubernetes: `512Mi`, `2G`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Bytes(pub(crate) u64);
+
+impl Value for Bytes {
+    fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
+        let bytes = node.scalar().and_then(|(text, _)| parse_bytes(text));
+        if bytes.is_none() {
+            cx.expected("an amount of memory", node).help(
+                "write it like `512MiB`; the units are `B`, `KiB`, `MiB`, `GiB`, `TiB`, `kB`, `MB`, `GB` and `TB`",
+            );
+        }
+        bytes.map(Self)
+    }
+
+    fn schema(defs: &mut Defs) -> Json {
+        defs.named("Bytes", &|_| {
+            parsed(
+                r#"{
+                    "description": "An amount of memory: a number with its unit, such as `B`, `KiB`, `MiB`, `GiB` or `MB`.",
+                    "type": "string",
+                    "pattern": "^[0-9]+(\\.[0-9]+)?(B|kB?|[KMGT]i?B?)$",
+                    "examples": ["64KiB", "512MiB", "1.5GiB", "2GB"]
+                }"#,
+            )
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::parse_bytes as parse;
+
+    #[test]
+    fn units_are_decimal_or_binary() {
+        let read = ["0B", "2kB", "2KiB", "512Mi", "1.5GiB", "2G"].map(parse);
+        let right = [0, 2_000, 2_048, 512 << 20, 3 << 29, 2_000_000_000];
+        assert_eq!(read, right.map(Some));
+        for wrong in ["512", "512m", "MiB", "-1MiB", "1iB", "9999999TB", ""] {
+            assert_eq!(parse(wrong), None, "{wrong}");
+        }
+    }
+}
