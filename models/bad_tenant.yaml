@@ -1,5 +1,6 @@
-# One bad tenant: 200 customers share eight instances. Another one floods them with exports, which would keep 40 workers
-# busy; there are 32. Each customer may use two instances, drawn for it (shuffle sharding), and retries at the other one.
+# One bad tenant: 1,000 customers share eight instances. Another one floods them with exports, which would keep 40
+# workers busy; there are 32. Each customer may use two instances, drawn for it (shuffle sharding), and retries at the
+# other one.
 #
 # What it shows: the flood stays on two instances. Of the 28 pairs of instances, one is the same as the bad tenant's, so
 # one customer in 28 is hurt (3.6 %). Without the retry, so is every customer that shares one instance with it: 13 in
@@ -32,7 +33,7 @@ services:
       export: [{compute: 100ms}]
 
 workloads:
-  customers: {target: api.get, policy: client, keys: {count: 200}, arrivals: {poisson: {rate: 200/s}}}
+  customers: {target: api.get, policy: client, keys: {count: 1000}, arrivals: {poisson: {rate: 200/s}}}
   flood: {target: api.export, arrivals: {poisson: {rate: 400/s}}}
 
 scenarios:

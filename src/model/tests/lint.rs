@@ -266,6 +266,8 @@ fn models_of_the_repository() {
         let name = file.file_name().expect("a name").to_string_lossy();
         let warnings: Vec<_> = lint(&loaded).iter().map(|w| w.key().to_owned()).collect();
         let meant: &[&str] = match &*name {
+            // The flood is meant to be too much.
+            "bad_tenant.yaml" => &["services.api"],
             // The browser goes away while the gateway still tries.
             "checkout.yaml" => &["workloads.shoppers.policy"],
             // The same timeouts at all levels, as in the originals.

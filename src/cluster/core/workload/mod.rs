@@ -57,7 +57,11 @@ impl Workload {
             model::Source::Closed { think, .. } => Source::Closed {
                 think: sampler::lower(think),
             },
-            &model::Source::Batch { every, jitter, .. } => Source::Batch { every, jitter },
+            &model::Source::Batch { every, jitter, .. } => Source::Batch {
+                every,
+                jitter,
+                end: Instant::ZERO + model.run.duration,
+            },
         };
         let batch = if let model::Source::Batch { size, .. } = workload.source {
             size

@@ -28,6 +28,8 @@ pub(crate) enum Source {
     Batch {
         every: Option<Duration>,
         jitter: Duration,
+        /// The end of the run: a batch at that instant would only count as issued.
+        end: Instant,
     },
 }
 
@@ -57,7 +59,9 @@ impl Source {
                 *next += 1;
                 at
             }
-            Self::Batch { every, .. } => every.map(|every| now + every),
+            Self::Batch { every, end, .. } => {
+                every.map(|every| now + every).filter(|at| *at < *end)
+            }
             Self::Closed { .. } => None,
         }
     }

@@ -98,12 +98,14 @@ fn batches_on_a_clock_stay_in_step() {
     let starts = |keys: &str| {
         let service = "services: {s: {endpoints: {e: []}}}";
         let log = run(&format!(
-            "{service}\nworkloads: {{w: {{target: s.e, batch: {{at: 1s, every: 4s, {keys}}}}}}}"
+            "{service}\nworkloads: {{w: {{target: s.e, batch: {{every: 4s, {keys}}}}}}}"
         ));
         log.started("w->s.e")
     };
-    assert_eq!(starts("size: 2"), [1e3, 1e3, 5e3, 5e3, 9e3, 9e3]);
-    let jittered = starts("size: 300, jitter: 600ms");
+    // None begins when the run ends.
+    assert_eq!(starts("at: 2s, size: 1"), [2e3, 6e3]);
+    assert_eq!(starts("at: 1s, size: 2"), [1e3, 1e3, 5e3, 5e3, 9e3, 9e3]);
+    let jittered = starts("at: 1s, size: 300, jitter: 600ms");
     assert_eq!(jittered.len(), 900);
     for (batch, at) in jittered.chunks(300).zip([1e3, 5e3, 9e3]) {
         assert!(at <= batch[0] && batch[299] <= at + 600.0, "{batch:?}");

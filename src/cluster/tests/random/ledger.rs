@@ -158,7 +158,7 @@ impl Ledger {
                 || model
                     .services
                     .iter()
-                    .any(|s| s.autoscale.is_some() || s.liveness.is_some())
+                    .any(|s| s.autoscale.is_some() || s.liveness.is_some() || s.memory.is_some())
                 || model.faults.iter().any(|fault| {
                     matches!(
                         fault.kind,
