@@ -58,8 +58,13 @@ impl<'a> Group<'a> {
         let first = self.first();
         let mut lines = Vec::from_iter(listed(first.objectives.iter().map(measured), 2, ", "));
         lines.extend(cause(first).map(|cause| format!("why: {cause}")));
-        let smallest = first.smallest.as_ref().filter(|name| **name != first.name);
-        lines.extend(smallest.map(|name| format!("hurts from {name}")));
+        lines.extend(first.smallest.as_ref().map(|name| {
+            if first.hurts_at_any_size {
+                format!("hurts even at the smallest size that was tried: {name}")
+            } else {
+                format!("hurts from {name}")
+            }
+        }));
         match first.recovery_s {
             None => {
                 let from = first
@@ -77,13 +82,25 @@ impl<'a> Group<'a> {
             Some(_) => {}
         }
         let times = self.times_per_year();
-        if let Some(share) = self.share().filter(|share| *share > 0.0) {
-            lines.push(format!(
-                "{} times a year{}; {} times would use up the budget",
-                few_digits(times),
-                if first.assumed { " (assumed)" } else { "" },
+        let enough = self.share().filter(|share| *share > 0.0);
+        let enough = enough.map(|share| {
+            format!(
+                "; {} a year would use up the budget",
                 few_digits(times / share)
-            ));
+            )
+        });
+        lines.push(format!(
+            "frequency: {} a year, for {}{}{}",
+            few_digits(times),
+            seconds(self.sum(|it| it.times_per_year * it.duration_s) / times),
+            if first.assumed { " (assumed)" } else { "" },
+            enough.unwrap_or_default()
+        ));
+        if self.minutes() == 0.0 && first.loss == 0.0 {
+            lines.push(
+                "no bad minutes: requests neither fail nor exceed the highest latency limit"
+                    .to_owned(),
+            );
         }
         let others = listed(self.0[1..].iter().map(|it| it.name.clone()), 5, ", ");
         lines.extend(others.map(|names| format!("the same: {names}")));
@@ -161,7 +178,7 @@ pub(crate) fn headline(record: &Weakest) -> (Tone, String) {
 /// All but the ranking: headings with their lines.
 pub(crate) fn sections(record: &Weakest) -> Vec<(&'static str, Vec<String>)> {
     let mut sections = vec![
-        ("No weaknesses", others(record)),
+        ("Other faults", others(record)),
         ("How sure the total is", uncertainty(record)),
         ("Assumed values", record.depends.iter().map(turn).collect()),
     ];
@@ -234,11 +251,11 @@ fn uncertainty(record: &Weakest) -> Vec<String> {
             range(uncertainty.rates)
         ),
         format!(
-            "not run: about {} more if each such set stopped all requests; tried: {}{}",
+            "sets not run: {} more if each stopped all requests; tried were {}{}",
             few_digits(uncertainty.not_run),
             listed(coverage, usize::MAX, ", ").unwrap_or_else(|| "nothing".to_owned()),
             if is_partial {
-                "; more `effort` tries more"
+                "; a higher `--effort` tries more"
             } else {
                 ""
             }
@@ -281,11 +298,18 @@ pub(crate) fn frequency(rate: &Rate) -> String {
 }
 
 pub(crate) fn facts(record: &Weakest) -> String {
+    let silent = (record.reaction_to_silence_s > record.reaction_s).then(|| {
+        format!(
+            " ({} if it is silent)",
+            seconds(record.reaction_to_silence_s)
+        )
+    });
     format!(
-        "{} · judged for {}, from {} after a fault begins · (+N): with N mirror images · seed {}",
+        "{} · judged for {}, from {} after a fault begins{} · (+N): with N mirror images · seed {}",
         plural(record.runs.into(), "run"),
         seconds(record.measured_s),
         seconds(record.reaction_s),
+        silent.unwrap_or_default(),
         record.seed
     )
 }

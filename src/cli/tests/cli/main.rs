@@ -49,4 +49,5 @@ mod usage;
 mod validate;
 mod verdicts;
 #[cfg(unix)]
+mod weakest;
 mod width;

@@ -68,6 +68,7 @@ fn help() {
         "capacity",
         "size",
         "tune",
+        "weakest",
         "stability",
         "validate",
         "fit",
@@ -178,6 +179,7 @@ fn bad_input_ends_with_2_and_names_its_place() {
         "capacity",
         "size",
         "tune",
+        "weakest",
         "stability",
         "trace",
     ] {

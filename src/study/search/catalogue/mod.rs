@@ -7,6 +7,7 @@ mod entry;
 mod own;
 mod rates;
 mod stage;
+mod times;
 mod yaml;
 
 pub(crate) use entry::{DEPLOYMENTS, Entry, FAULTS, Hit, PUSHES, Size, Way};

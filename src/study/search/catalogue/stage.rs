@@ -3,24 +3,13 @@
 //! Faults begin after a lead-in. The run is measured from when callers and autoscalers have had time to react, which is
 //! also when entries begin that pass by themselves. All of it is said as sets, so that users can run the same.
 
-use super::entry::{DEPLOYMENTS, Entry, FAULTS, PUSHES};
+use super::entry::{DEPLOYMENTS, Entry, FAULTS, Kind, PUSHES};
+use super::times::Times;
 use super::yaml;
-use crate::search::size::noticing;
 use crate::trials::quantity::significant;
 use clock::{Duration, Instant};
-use model::{
-    Dimension, Discovery, Loaded, Model, Occurrence, RateProfile, Service, Set, Sharing, Source,
-    Step, Warmup, parse_quantity,
-};
+use model::{Dimension, Loaded, RateProfile, Set, Source, parse_quantity};
 use serde_json::Value;
-
-/// The measured part has enough requests for this many to fail within the objective, within these bounds.
-const ALLOWED_FAILURES: f64 = 3.0;
-const REQUESTS: (f64, f64) = (2_000.0, 20_000.0);
-/// No part of a run has more seconds.
-const MAX_SECONDS: f64 = 600.0;
-/// Recovery is awaited for about so many requests.
-const AWAITED_REQUESTS: f64 = 30_000.0;
 
 /// The rate at which a load that varies is held.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -46,6 +35,8 @@ pub(crate) struct Stage {
     pub(crate) is_held: bool,
     /// What makes the model calm and steady.
     pub(crate) calm: Vec<Set>,
+    /// `settled` and `end` if no instance is silent.
+    shorter: Option<(Duration, Duration)>,
 }
 
 impl Stage {
@@ -54,17 +45,17 @@ impl Stage {
         let rates = model.workloads.iter();
         let rates = Vec::from_iter(rates.map(|it| rate(&it.source, model.run.duration, level)));
         let rate = rates.iter().sum::<f64>().max(1e-9);
-        // Heavy loads settle in fewer seconds, which cost more.
-        let step = (20_000.0 / rate).clamp(2.0, 5.0);
-        let longest =
-            |time: fn(&Service) -> f64| model.services.iter().map(time).fold(0.0, f64::max);
-        let reaction = longest(reaction).max(rebalance(model)) + step;
-        let starting = longest(startup);
-        let seconds = |seconds: f64| Duration::from_secs_f64(seconds.min(MAX_SECONDS).ceil());
-        let onset = seconds(lead_in(model).max(longest(scaling)).max(step));
-        let settled = onset.saturating_add(seconds(reaction));
-        let measured = (requests(model) / rate).max(3.0 * step);
-        let awaited = (AWAITED_REQUESTS / rate).max(60.0);
+        let times = Times::of(model, rate);
+        let onset = times.lead_in;
+        let part = |(reaction, measured): (Duration, Duration)| {
+            let settled = onset.saturating_add(reaction);
+            (settled, settled.saturating_add(measured))
+        };
+        let ((settled, end), mut shorter) = (part(times.silent), Some(part(times.usual)));
+        // A ramp that lets caches fill stays.
+        let varies = |RateProfile(parts): &RateProfile| {
+            (parts.last()).is_some_and(|last| last.at + last.ramp > Instant::ZERO + onset)
+        };
 
         let stated = [FAULTS, DEPLOYMENTS, PUSHES].into_iter();
         let stated = stated.filter(|list| sources.value(list).is_some());
@@ -80,11 +71,12 @@ impl Stage {
         for (workload, rate) in model.workloads.iter().zip(rates) {
             let path = format!("workloads.{}", workload.name);
             let process = match &workload.source {
-                Source::Poisson(profile) if profile.0.len() > 1 => "poisson",
-                Source::Deterministic(profile) if profile.0.len() > 1 => "deterministic",
+                Source::Poisson(profile) if varies(profile) => "poisson",
+                Source::Deterministic(profile) if varies(profile) => "deterministic",
                 Source::Times(_) => "poisson",
                 Source::Batch { .. } => {
                     calm.push(Set::new(path + ".batch.at", settled.to_string()));
+                    shorter = None;
                     continue;
                 }
                 _ => continue,
@@ -101,11 +93,24 @@ impl Stage {
         Self {
             onset,
             settled,
-            end: settled.saturating_add(seconds(measured)),
-            starting: seconds(starting),
-            awaited: seconds(awaited.max(2.0 * (reaction + starting))),
+            end,
+            starting: times.starting,
+            awaited: times.awaited,
+            shorter,
             is_held,
             calm,
+        }
+    }
+
+    /// The same, but shorter if these entries are noticed sooner than a silent instance.
+    pub(crate) fn fitted(&self, entries: &[&Entry]) -> Self {
+        let may_be_silent = |entry: &&Entry| matches!(entry.kind, Kind::Silent | Kind::Own);
+        let shorter = self.shorter.filter(|_| !entries.iter().any(may_be_silent));
+        let (settled, end) = shorter.unwrap_or((self.settled, self.end));
+        Self {
+            settled,
+            end,
+            ..self.clone()
         }
     }
 
@@ -197,76 +202,4 @@ fn mean(RateProfile(parts): &RateProfile, duration: Duration) -> f64 {
         .map(|(span, part)| (span[1] - span[0]) * part.rate)
         .sum::<f64>()
         / end
-}
-
-/// The number of requests in which the strictest availability can be judged.
-fn requests(model: &Model) -> f64 {
-    let targets =
-        (0..model.workloads.len()).filter_map(|at| model.slo.of_workload(at).availability);
-    (ALLOWED_FAILURES / (1.0 - targets.fold(0.0, f64::max))).clamp(REQUESTS.0, REQUESTS.1)
-}
-
-/// Seconds in which caches fill and groups elect a leader: as many as the model gives them.
-fn lead_in(model: &Model) -> f64 {
-    let mut has_state = model.replicated().next().is_some();
-    for endpoint in model.services.iter().flat_map(|service| &service.endpoints) {
-        Step::walk(&endpoint.steps, &mut |step| {
-            has_state |= matches!(step, Step::Cache(_));
-        });
-    }
-    if !has_state {
-        return 0.0;
-    }
-    let faults = model.faults.iter().filter_map(|fault| match fault.when {
-        Occurrence::Once { at, .. } => Some(at),
-        Occurrence::Renewal { .. } => None,
-    });
-    let first = faults.chain(model.deployments.iter().map(|it| it.at)).min();
-    match model.run.warmup {
-        Warmup::Fixed(length) if !length.is_zero() => length.as_secs_f64(),
-        _ => first.map_or(
-            model.run.duration.as_secs_f64() / 10.0,
-            Instant::as_secs_f64,
-        ),
-    }
-}
-
-/// Seconds after which callers know of a refusing or silent instance, and its autoscaler has reacted.
-fn reaction(service: &Service) -> f64 {
-    let silent = match &service.discovery {
-        Discovery::Kubernetes(endpoints) => {
-            let probes = endpoints
-                .readiness
-                .map(|it| it.interval.as_secs_f64() * f64::from(it.failures + 1));
-            endpoints
-                .node_timeout
-                .as_secs_f64()
-                .max(probes.unwrap_or(0.0))
-        }
-        _ => 0.0,
-    };
-    (noticing(&service.discovery) + silent).max(scaling(service))
-}
-
-/// Seconds for two rounds of an autoscaler.
-fn scaling(service: &Service) -> f64 {
-    let scale = service.autoscale.as_ref();
-    scale.map_or(0.0, |scale| {
-        2.0 * (scale.interval.as_secs_f64() + startup(service))
-    })
-}
-
-fn startup(service: &Service) -> f64 {
-    service.startup.mean_ns() / 1e9
-}
-
-/// Seconds after which the partitions of a lost consumer have moved.
-fn rebalance(model: &Model) -> f64 {
-    let times = model.queues.iter().map(|queue| match queue.sharing {
-        Sharing::Exclusive { rebalance, session } => {
-            rebalance.saturating_add(session).as_secs_f64()
-        }
-        Sharing::Competing => 0.0,
-    });
-    times.fold(0.0, f64::max)
 }

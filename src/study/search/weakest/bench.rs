@@ -20,7 +20,9 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 const ERROR: f64 = 0.025;
 /// Searching uses replications from here on, and confirming those from 0, which `run` uses, too.
 const SEARCHING: u32 = 1 << 31;
-const MAX_REPLICATIONS: u32 = 16;
+/// Confirming ends after about so many events, within these numbers of replications.
+const CONFIRMING: u64 = 1_000_000;
+const REPLICATIONS: (u64, u64) = (4, 16);
 /// With so much of each objective left after four replications, no further ones are run.
 const WELL_MET: f64 = 0.3;
 /// The margin of an objective of which nothing was measured because no request was answered.
@@ -104,7 +106,11 @@ impl Bench<'_> {
         entries: &[&Entry],
         first: u32,
     ) -> Result<Option<Judged>, StudyError> {
-        self.test(entries, 0, first, MAX_REPLICATIONS)
+        let affordable = (CONFIRMING / self.usual_events.max(1))
+            .max(1)
+            .next_power_of_two();
+        let most = affordable.clamp(REPLICATIONS.0, REPLICATIONS.1);
+        self.test(entries, 0, first, most as u32)
     }
 
     fn test(
@@ -114,7 +120,7 @@ impl Bench<'_> {
         mut count: u32,
         most: u32,
     ) -> Result<Option<Judged>, StudyError> {
-        let Some(model) = self.model(&self.stage.sets(entries)) else {
+        let Some(model) = self.model(&self.stage.fitted(entries).sets(entries)) else {
             return Ok(None);
         };
         let mut variant = Variant::of(Cow::Owned(model), &self.options, self.progress)?;

@@ -5,10 +5,12 @@ use crate::StudyError;
 use crate::measure::objectives::ObjectiveVerdict;
 use crate::search::catalogue::{Level, Stage};
 use crate::trials::quantity::significant;
-use model::{Loaded, Set};
+use model::{Loaded, Set, Source};
 
 /// With less availability, there is nothing left for faults to break.
 const MIN_AVAILABILITY: f64 = 0.5;
+/// A lower objective for availability is at most so many points below what was measured.
+const MAX_POINTS: f64 = 10.0;
 
 /// Puts the bench on a stage on which the model meets its objectives: at the peak of its load, or else at the mean, or
 /// else with lower objectives. Returns its test there; `None` if most requests fail.
@@ -31,9 +33,13 @@ pub(super) fn settle(
                 .to_owned(),
         );
     } else if bench.stage.is_held {
-        warnings.push(
-            "the load is held at its peak; recorded arrival times at their mean rate".to_owned(),
-        );
+        let mut sources = loaded.model.workloads.iter().map(|it| &it.source);
+        let text = if sources.any(|it| matches!(it, Source::Times(_))) {
+            "recorded arrival times are replaced by a steady load at their mean rate"
+        } else {
+            "the load is held at its peak"
+        };
+        warnings.push(text.to_owned());
     }
     if calm.issued.iter().sum::<f64>() == 0.0 {
         let why = "the workloads send no requests".to_owned();
@@ -63,10 +69,11 @@ fn lowered(missed: &ObjectiveVerdict) -> Option<Set> {
     let (objective, value) = (&missed.objective, missed.value.mean?);
     let target = match &*objective.objective {
         "availability" if value <= MIN_AVAILABILITY => return None,
-        "availability" => format!(
-            "{}%",
-            significant(100.0 - significant(200.0 * (1.0 - value), 2), 8)
-        ),
+        "availability" => {
+            let failed = 100.0 * (1.0 - value);
+            let allowed = significant(failed + failed.min(MAX_POINTS), 2);
+            format!("{}%", significant(100.0 - allowed, 8))
+        }
         "degraded" => format!("{}%", significant(200.0 * value, 2).min(100.0)),
         _ => format!("{}ms", significant(2.0 * value, 2)),
     };

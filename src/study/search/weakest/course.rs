@@ -33,6 +33,8 @@ pub(super) struct Course {
     /// The share that stays if it does not recover.
     pub(super) left: f64,
     pub(super) recovery_s: f64,
+    /// From the onset to the end of the measured part.
+    pub(super) length_s: f64,
 }
 
 impl Course {
@@ -43,6 +45,7 @@ impl Course {
             loss: mean(|it| it.loss),
             left: mean(|it| it.left),
             recovery_s: mean(|it| it.recovery_s),
+            length_s: mean(|it| it.length_s),
         }
     }
 
@@ -109,15 +112,17 @@ impl Scale {
         }
     }
 
-    /// The courses of some replications, in which the faults have this `length`; none if they cannot happen together.
+    /// The courses of some replications, in which the faults end with the measured part, and may have a shorter `length`;
+    /// none if they cannot happen together.
     pub(super) fn watch(
         &self,
         bench: &Bench<'_>,
         entries: &[&Entry],
-        length: Duration,
+        length: Option<Duration>,
         replications: Range<u32>,
     ) -> Result<Vec<Course>, StudyError> {
-        let (stage, progress) = (&bench.stage, bench.progress);
+        let (stage, progress) = (bench.stage.fitted(entries), bench.progress);
+        let length = length.unwrap_or(stage.length());
         let passed = entries.iter().filter_map(|entry| entry.passes);
         let passed = passed.map(|time| stage.settled.saturating_add(time));
         let over = passed.fold(stage.end, Duration::max);
@@ -173,7 +178,7 @@ struct Watch<'a> {
     /// From here on, all instances are back.
     started: Instant,
     before: Vec<Totals>,
-    /// By part of the run: its share of bad requests, beyond the usual one.
+    /// By part of the run: the share of bad requests among those that are usually good.
     shares: Vec<f64>,
     has_recovered: bool,
 }
@@ -226,7 +231,11 @@ impl Watch<'_> {
         let usual = self.scale.usual;
         let noise = NOISE * (usual * (1.0 - usual) / requests.max(1.0)).sqrt();
         let beyond = share - usual;
-        self.shares.push(if beyond > noise { beyond } else { 0.0 });
+        self.shares.push(if beyond > noise {
+            beyond / (1.0 - usual)
+        } else {
+            0.0
+        });
     }
 
     /// The slices so far.
@@ -254,6 +263,7 @@ impl Watch<'_> {
         Course {
             bad_s: (1..parts).map(|part| share(part) * seconds(part)).sum(),
             loss: share(2),
+            length_s: seconds(1) + seconds(2),
             left: if is_stuck { last } else { 0.0 },
             recovery_s: bad_slices.map_or(0.0, |at| (at + 1) as f64 * self.slice.as_secs_f64()),
         }

@@ -93,16 +93,27 @@ impl<'a> Ledger<'a> {
 
     /// Of several faults, only what they add to the cost of each.
     pub(super) fn minutes(&self, set: &[usize]) -> Minutes {
-        let parts = set.iter().filter(|_| set.len() > 1);
-        let alone = Vec::from_iter(parts.map(|at| Course::mean(self.courses(&[*at]))));
         let (odds, unshared) = (self.odds(set), self.unshared(set));
-        let lasts = set.iter().all(|at| self.entries[*at].passes.is_none());
-        let length = self.search.examiner.bench.stage.length().as_secs_f64();
+        let lasts = |at: &usize| self.entries[*at].passes.is_none();
         let minutes = |course: &Course| {
-            let added = |of: fn(&Course) -> f64| of(course) - alone.iter().map(of).sum::<f64>();
-            let loss = if lasts { added(|it| it.loss) } else { 0.0 };
-            let once =
-                added(|it| it.bad_s) - loss * length + added(|it| it.left) * self.manual_recovery_s;
+            let mut added = *course;
+            for at in set.iter().filter(|_| set.len() > 1) {
+                let alone = Course::mean(self.courses(&[*at]));
+                let longer = if lasts(at) {
+                    course.length_s - alone.length_s
+                } else {
+                    0.0
+                };
+                added.bad_s -= alone.bad_s + alone.loss * longer;
+                added.loss -= alone.loss;
+                added.left -= alone.left;
+            }
+            let loss = if set.iter().all(lasts) {
+                added.loss
+            } else {
+                0.0
+            };
+            let once = added.bad_s - loss * course.length_s + added.left * self.manual_recovery_s;
             unshared * (odds.per_year * once + odds.share * YEAR * loss).clamp(0.0, YEAR) / 60.0
         };
         let all: Summary = self.courses(set).iter().map(minutes).collect();

@@ -154,7 +154,7 @@ fn examiner<'a>(
     calm: &Judged,
 ) -> Result<Examiner<'a>, StudyError> {
     let mut scale = Scale::of(&loaded.model, &calm.issued);
-    scale.usual = Course::mean(&scale.watch(&bench, &[], bench.stage.length(), 0..3)?).loss;
+    scale.usual = Course::mean(&scale.watch(&bench, &[], None, 0..3)?).loss;
     Ok(Examiner {
         calm: bench.screen(&[], 1)?.unwrap_or_else(|| calm.clone()),
         bench,
@@ -207,7 +207,7 @@ fn blank(bench: &Bench<'_>, loaded: &Loaded, entries: &[Entry], warnings: Vec<St
         }
     }
     let (manual_recovery_s, manual_recovery_assumed) = manual_recovery(&loaded.sources);
-    let stage = &bench.stage;
+    let stage = bench.stage.fitted(&[]);
     Weakest {
         outcome: WeakestOutcome::MissedWithoutFaults,
         model: loaded.model.name.clone(),
@@ -226,6 +226,11 @@ fn blank(bench: &Bench<'_>, loaded: &Loaded, entries: &[Entry], warnings: Vec<St
         scenarios: None,
         patch: None,
         reaction_s: stage.settled.saturating_sub(stage.onset).as_secs_f64(),
+        reaction_to_silence_s: bench
+            .stage
+            .settled
+            .saturating_sub(stage.onset)
+            .as_secs_f64(),
         measured_s: stage.measured().as_secs_f64(),
         awaited_s: stage.awaited.as_secs_f64(),
         seed: bench.options.seed_for(&loaded.model),

@@ -1,7 +1,7 @@
 //! Turns the findings of a search into ranked weaknesses, and explains and shrinks the worst of them.
 
 use super::course::Course;
-use super::minutes::Ledger;
+use super::minutes::{Ledger, Odds};
 use super::scenarios::{self, scenario, shown};
 use super::search::{Faults, Harm, Search};
 use super::{Part, Tolerated, Uncertainty, Weakest, Weakness, name};
@@ -121,7 +121,7 @@ impl<'a> Ranking<'a> {
             examiner.entries(set),
             finding.judged.as_ref()?,
         );
-        let (minutes, per_year) = (ledger.minutes(set), ledger.odds(set).per_year);
+        let (minutes, Odds { per_year, share }) = (ledger.minutes(set), ledger.odds(set));
         let (course, is_stuck) = (
             Course::mean(&finding.courses),
             Course::is_stuck(&finding.courses),
@@ -150,8 +150,9 @@ impl<'a> Ranking<'a> {
             let shown = shown(bench, &entries, is_stuck);
             scenario(bench, self.file, (&name, rank), shown, judged.replications)
         });
-        let length = missed.is_empty().then(|| bench.stage.length());
-        let elements = |list| bench.stage.elements(&entries, list, length);
+        let stage = bench.stage.fitted(&entries);
+        let length = missed.is_empty().then(|| stage.length());
+        let elements = |list| stage.elements(&entries, list, length);
         let budget_share = budget.map(|budget| minutes.mean / budget);
         Some(Weakness {
             name,
@@ -163,6 +164,7 @@ impl<'a> Ranking<'a> {
             noise: minutes.noise,
             budget_share,
             times_per_year: per_year,
+            duration_s: share * YEAR / per_year.max(f64::MIN_POSITIVE),
             times_per_year_for_budget: budget_share
                 .filter(|share| *share > 0.0)
                 .map(|share| per_year / share),
@@ -175,6 +177,7 @@ impl<'a> Ranking<'a> {
             objectives: missed.into_iter().map(|(_, one)| one.clone()).collect(),
             replications: judged.replications,
             smallest: None,
+            hurts_at_any_size: false,
             shortest_s: None,
             why: Vec::new(),
             bottleneck: judged.bottleneck.clone(),
@@ -212,15 +215,20 @@ impl<'a> Ranking<'a> {
         if whys.len().min(shrunk.len()) < order.len() {
             let (explained, shrunk, all) = (whys.len(), shrunk.len(), order.len());
             record.warnings.push(format!(
-                "of {all} different weaknesses, the first {explained} were explained and the first {shrunk} shrunk"
+                "of {all} different weaknesses, {explained} were explained and {shrunk} shrunk, the worst first"
             ));
         }
         for (at, why) in whys {
+            let first = Some(record.weaknesses[at].name.clone());
+            for mirror in record.weaknesses.iter_mut().filter(|it| it.like == first) {
+                mirror.why.clone_from(&why);
+            }
             record.weaknesses[at].why = why;
         }
         for (at, (smallest, shortest_s)) in shrunk {
             let weakness = &mut record.weaknesses[at];
-            (weakness.smallest, weakness.shortest_s) = (smallest, shortest_s);
+            weakness.hurts_at_any_size = matches!(smallest, Some((_, true)));
+            (weakness.smallest, weakness.shortest_s) = (smallest.map(|(name, _)| name), shortest_s);
         }
         outcome
     }

@@ -64,7 +64,9 @@ pub struct Weakest {
     pub patch: Option<String>,
     /// The seconds that callers and autoscalers get to react to a fault.
     pub reaction_s: f64,
-    /// The seconds after that in which the objectives are judged.
+    /// The same if an instance is silent.
+    pub reaction_to_silence_s: f64,
+    /// The seconds after that in which the objectives are judged, at least.
     pub measured_s: f64,
     /// The seconds for which recovery is awaited.
     pub awaited_s: f64,
@@ -121,6 +123,8 @@ pub struct Weakness {
     pub budget_share: Option<f64>,
     /// How often all its faults are there at the same time.
     pub times_per_year: f64,
+    /// The mean seconds for which they are.
+    pub duration_s: f64,
     /// How often that would use up the whole budget; null if it costs no bad minutes.
     pub times_per_year_for_budget: Option<f64>,
     /// Whether the rate of any part is assumed.
@@ -135,6 +139,8 @@ pub struct Weakness {
     pub replications: u32,
     /// The name with the smallest sizes that still hurt; null without sizes, and if it was not shrunk.
     pub smallest: Option<String>,
+    /// Whether these sizes are only the smallest that were tried.
+    pub hurts_at_any_size: bool,
     /// If it does not recover: the shortest length in seconds after which it does not; null if it was not shrunk.
     pub shortest_s: Option<f64>,
     /// The way of most failures, from the cause to the user; empty if no request fails, or it was not explained.

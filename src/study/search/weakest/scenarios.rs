@@ -17,7 +17,7 @@ const SECTION: &str = "scenarios:";
 
 /// The changes with which a run shows a weakness. If it does not recover, the faults end, and the run goes on.
 pub(super) fn shown(bench: &Bench<'_>, entries: &[&Entry], is_stuck: bool) -> Vec<Set> {
-    let stage = &bench.stage;
+    let stage = bench.stage.fitted(entries);
     if is_stuck {
         let duration = stage.end.saturating_add(stage.awaited);
         stage.sets_for(entries, Some(stage.length()), duration)

@@ -13,13 +13,15 @@ use crate::search::catalogue::Entry;
 use std::collections::BTreeMap;
 
 /// The events for single faults, for pairs, and for each larger size.
-const BUDGETS: [f64; 3] = [300e6, 120e6, 15e6];
+const BUDGETS: [f64; 3] = [400e6, 120e6, 8e6];
 /// No more sets of one size are looked at.
 const MAX_SETS: f64 = 12_000.0;
 /// A set is confirmed if it leaves less than this of an objective, and this much less than is left without faults.
 const SUSPECT: (f64, f64) = (0.25, 0.1);
 /// With this margin, it misses so clearly that few replications are enough.
 const FAR_MISSED: f64 = -5.0;
+/// The cost of such a set is measured twice, not three times, if a run has more events than this.
+const LONG_RUN: u64 = 200_000;
 /// A part of a weakness that leaves less than this is confirmed to be harmless.
 const CLOSE: f64 = 0.6;
 
@@ -73,13 +75,13 @@ impl Examiner<'_> {
             judged = bench.confirm(&entries, if is_far { 1 } else { 2 })?;
             harm = judged.as_ref().map_or(Harm::None, harm_of);
         }
-        let watch =
-            |replications| (self.scale).watch(bench, &entries, bench.stage.length(), replications);
+        let watch = |replications| (self.scale).watch(bench, &entries, None, replications);
         let mut courses = Vec::new();
         if set.len() == 1 || harm == Harm::Hurts {
             courses = watch(0..1)?;
             if courses.iter().any(|it| it.bad_s > 0.0 || it.left > 0.0) {
-                courses.extend(watch(1..if is_far { 2 } else { 3 })?);
+                let is_enough = is_far && bench.usual_events > LONG_RUN;
+                courses.extend(watch(1..if is_enough { 2 } else { 3 })?);
             }
             if Course::is_stuck(&courses) {
                 harm = Harm::Hurts;
@@ -134,7 +136,7 @@ impl<'a> Search<'a> {
         parts.sort_by(|a, b| shares[*b].total_cmp(&shares[*a]));
         let (mut outcome, mut is_complete) = (Ok(()), true);
         for size in 1..=max_faults + 1 {
-            let is_wanted = size <= max_faults && outcome.is_ok() && (is_complete || size == 2);
+            let is_wanted = size <= max_faults && outcome.is_ok() && is_complete;
             let pool = if !is_wanted {
                 0
             } else if size == 1 {

@@ -23,14 +23,18 @@ const MAX_SURGE: u32 = 4;
 const MAX_SLOW: u32 = 6;
 
 impl Examiner<'_> {
-    /// The name of a set with the smallest sizes that break an objective, all shrunk alike; `None` if it has no size.
-    pub(super) fn smallest(&self, entries: &[&Entry]) -> Result<Option<String>, StudyError> {
+    /// The name of a set with the smallest sizes that break an objective, all shrunk alike, and whether no size was
+    /// harmless. `None` if it has no size.
+    pub(super) fn smallest(
+        &self,
+        entries: &[&Entry],
+    ) -> Result<Option<(String, bool)>, StudyError> {
         if entries.iter().all(|entry| entry.size.is_none()) {
             return Ok(None);
         }
         let at = |level| Vec::from_iter(entries.iter().map(|entry| entry.resized(level)));
-        let level = self.bisect(1.0, &|level| self.breaks(&at(level), 1.0))?;
-        Ok(Some(super::name(&at(level))))
+        let (harmless, hurts) = self.bisect(1.0, &|level| self.breaks(&at(level), 1.0))?;
+        Ok(Some((super::name(&at(hurts)), harmless == 0.0)))
     }
 
     /// The seconds of the shortest faults after which it does not recover; `None` for deployments.
@@ -38,16 +42,16 @@ impl Examiner<'_> {
         if !entries.iter().all(|entry| entry.has_length()) {
             return Ok(None);
         }
-        let whole = self.bench.stage.length();
+        let whole = self.bench.stage.fitted(entries).length();
         let lengths = entries.iter().map(|entry| entry.passes.unwrap_or(whole));
         let longest = lengths.fold(Duration::ZERO, Duration::max).as_secs_f64();
         let seconds = |level: f64| significant(longest * libm::pow(SHORTEST, 1.0 - level), 2);
         let is_stuck = |level| {
             let length = Duration::from_secs_f64(seconds(level));
-            let courses = self.scale.watch(&self.bench, entries, length, 0..1)?;
+            let courses = self.scale.watch(&self.bench, entries, Some(length), 0..1)?;
             Ok(Course::is_stuck(&courses))
         };
-        Ok(Some(seconds(self.bisect(LONG, &is_stuck)?)))
+        Ok(Some(seconds(self.bisect(LONG, &is_stuck)?.1)))
     }
 
     /// For a harmless entry with a factor.
@@ -66,7 +70,7 @@ impl Examiner<'_> {
             if self.breaks(&with(tried), f64::INFINITY)? {
                 let at = |level| low * libm::pow(tried / low, level);
                 let load = if is_surge { tried } else { 1.0 };
-                let level = self.bisect(load, &|level| self.breaks(&with(at(level)), load))?;
+                let (_, level) = self.bisect(load, &|level| self.breaks(&with(at(level)), load))?;
                 factor = Some(significant(at(level), 3));
             }
         }
@@ -89,12 +93,12 @@ impl Examiner<'_> {
         Ok(judged.is_some_and(|judged| judged.margin() < 0.0))
     }
 
-    /// The lowest level from 0 to 1 that was seen to hurt, given that 1 does.
+    /// The highest harmless level and the lowest that hurts, given that 0 is harmless and 1 hurts.
     fn bisect(
         &self,
         weight: f64,
         hurts: &dyn Fn(f64) -> Result<bool, StudyError>,
-    ) -> Result<f64, StudyError> {
+    ) -> Result<(f64, f64), StudyError> {
         let steps = if self.affordable(weight) > 0 {
             STEPS
         } else {
@@ -109,6 +113,6 @@ impl Examiner<'_> {
                 low = middle;
             }
         }
-        Ok(high)
+        Ok((low, high))
     }
 }

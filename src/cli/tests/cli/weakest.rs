@@ -1,0 +1,237 @@
+//! `stormglass weakest`. The models in `weak/` derive their answers in their comments.
+
+use crate::support::{assert_fits_80_columns, folder, names, stormglass};
+use serde_json::{Value, json};
+use std::fs;
+
+const BREAKER: &str = include_str!("weak/breaker.yaml");
+const LOAD: &str = include_str!("weak/load.yaml");
+const QUORUM: &str = include_str!("weak/quorum.yaml");
+
+/// 100 requests a second, evenly spaced, of 8 ms each: twice as many need two workers.
+const SMALL: &str = "\
+run: {duration: 1m}
+slo: {availability: 99%, period: 30d}
+policies: {patient: [{timeout: 1s}]}
+services:
+  db: {workers: 1, abandoned: drop_queued, endpoints: {get: [{compute: 8ms}]}}
+workloads:
+  users: {target: db.get, policy: patient, arrivals: {deterministic: {rate: 100/s}}}
+";
+
+fn weakest(model: &str, options: &str) -> Value {
+    let dir = folder(&[("m.yaml", model)]);
+    let args = format!("weakest m.yaml --format json {options}");
+    serde_json::from_str(&stormglass(dir.path(), &args, 0).0).unwrap()
+}
+
+/// The names of the weaknesses without their kind, sorted.
+fn sets(found: &Value) -> Vec<String> {
+    let all = found["weaknesses"].as_array().unwrap().iter();
+    let mut names =
+        Vec::from_iter(all.map(|it| it["name"].as_str().unwrap().replace(" refusing", "")));
+    names.sort();
+    names
+}
+
+#[track_caller]
+fn assert_near(value: &Value, expected: f64, share: f64) {
+    let value = value.as_f64().unwrap();
+    assert!(
+        (value / expected - 1.0).abs() <= share,
+        "{value} for {expected}"
+    );
+}
+
+#[test]
+fn a_breaker_makes_a_partial_loss_total() {
+    let found = weakest(BREAKER, "--kinds refusing --places instance,zone");
+    let expected = [
+        "ledger-1 + ledger-2",
+        "pay-1 + pay-2",
+        "pay-1 + pay-3",
+        "pay-1 + pay-4",
+        "pay-2 + pay-3",
+        "pay-2 + pay-4",
+        "pay-3 + pay-4",
+        "zone a",
+        "zone b",
+        "zone c",
+    ];
+    assert_eq!(found["outcome"], "found");
+    assert_eq!(sets(&found), expected);
+    // Once a year for 4 h, and 30 min more because the breaker stays open.
+    let worst = &found["weaknesses"][0];
+    assert_near(&worst["bad_minutes_per_year"], 270.0, 0.01);
+    assert_eq!(
+        (&worst["recovery_s"], &worst["assumed"]),
+        (&Value::Null, &json!(true))
+    );
+    assert!(worst["why"].to_string().contains("circuit breaker"));
+
+    let dir = folder(&[("m.yaml", BREAKER)]);
+    let options = "weakest m.yaml --format json --kinds refusing --places zone --scenario";
+    let args = Vec::from_iter(options.split(' ').chain(["no breaker"]));
+    let found = serde_json::from_str(&stormglass(dir.path(), &args, 0).0).unwrap();
+    assert_eq!(sets(&found), ["zone a", "zone b + zone c"]);
+}
+
+#[test]
+fn two_harmless_faults_hurt_together_and_each_has_a_threshold() {
+    let found = weakest(LOAD, "--kinds surge,slow");
+    assert_eq!(sets(&found), ["db-1 slow x2 + users surge x2"]);
+    let pair = &found["weaknesses"][0];
+    assert_eq!(
+        pair["faults"][1]["surge"],
+        json!({"workload": "users", "factor": 2})
+    );
+    assert_near(&pair["objectives"][0]["value"]["mean"], 0.7007, 0.02);
+    let (_, factor) = pair["smallest"].as_str().unwrap().rsplit_once('x').unwrap();
+    assert_near(&factor.parse::<f64>().unwrap().into(), 1.575, 0.03);
+    assert_near(&found["thresholds"][0]["factor"], 2.48, 0.05);
+    assert_near(&found["thresholds"][1]["factor"], 2.48, 0.05);
+    assert_eq!(found["thresholds"][2]["factor"], Value::Null);
+}
+
+#[test]
+fn two_of_three_are_down_for_20_seconds_a_year() {
+    let rates = "failure_rates: {instance: {refusing: {mtbf: 90d, mttr: 1h}}}\n";
+    let found = weakest(&format!("{QUORUM}{rates}"), "--kinds refusing");
+    assert_eq!(sets(&found), ["a-1 + b-1", "a-1 + c-1", "b-1 + c-1"]);
+    assert_near(&found["bad_minutes_per_year"], 20.25 / 60.0, 0.005);
+    let pair = &found["weaknesses"][0];
+    assert_near(&pair["times_per_year"], 0.01125 / 3.0, 0.005);
+    assert_near(&pair["duration_s"], 1800.0, 0.005);
+    assert_eq!(pair["assumed"], false);
+    // Pairs of faults that are three times as frequent overlap nine times as often.
+    assert_near(&found["uncertainty"]["rates"][1], 9.0 * 20.25 / 60.0, 0.01);
+
+    let often = weakest(QUORUM, "--kinds refusing --scenario often");
+    assert_near(&often["bad_minutes_per_year"], 0.028 * 525_600.0, 0.005);
+
+    // The pairs that are not run are all that hurts.
+    let singles = weakest(
+        &format!("{QUORUM}{rates}"),
+        "--kinds refusing --max-faults 1",
+    );
+    assert_eq!(singles["outcome"], "none_found");
+    assert_near(&singles["uncertainty"]["not_run"], 20.25 / 60.0, 0.005);
+}
+
+/// A pause of t seconds leaves 200 t requests and the retries of those older than a second. Beyond the 300 that are
+/// served within the timeout, every request comes twice, which is more than the server can do: t = 1.25 s.
+#[test]
+fn a_fault_is_shrunk_to_the_length_from_which_it_never_ends() {
+    let found = weakest(
+        include_str!("../../../../models/metastable.yaml"),
+        "--kinds own",
+    );
+    let pause = &found["weaknesses"][0];
+    assert_eq!(pause["recovery_s"], Value::Null);
+    assert!((1.0..=2.0).contains(&pause["shortest_s"].as_f64().unwrap()));
+}
+
+#[test]
+fn assumed_values_and_rates_say_what_depends_on_them() {
+    let model = SMALL.replace("workers: 1", "workers: {assumed: 4, between: [1, 8]}")
+        + "failure_rates: {services: {db: {instance: {refusing: {mtbf: {assumed: 364d, between: [72d, 364d]}, mttr: 1d}}}}}";
+    let found = weakest(&model, "--kinds refusing,surge");
+    assert_eq!(sets(&found), ["db-1"]);
+    assert_near(&found["bad_minutes_per_year"], 1440.0, 0.001);
+    let (workers, rate) = (&found["depends"][0], &found["depends"][1]);
+    assert_eq!(
+        (&workers["below"], &workers["adds"]),
+        (&json!("2"), &json!(["users surge x2"]))
+    );
+    assert_near(&rate["bad_minutes_per_year"], 5.0 * 1440.0, 0.001);
+}
+
+#[test]
+fn the_scenarios_run_as_they_are_written() {
+    let model = format!("{SMALL}faults: [{{at: 10s, for: 3s, pause: {{service: db}}}}]\n");
+    let dir = folder(&[("m.yaml", &model)]);
+    let args = "weakest m.yaml --set services.db.startup=5s --max-faults 1 --effort 0.05 --out out";
+    assert_fits_80_columns(
+        stormglass(dir.path(), args, 0)
+            .0
+            .split("To run")
+            .next()
+            .unwrap(),
+    );
+    let out = dir.path().join("out");
+    for file in ["model.patch", "weakest.csv", "weakest.png"] {
+        assert!(names(&out).contains(&file.to_owned()), "{file}");
+    }
+    let read = |name| fs::read_to_string(out.join(name)).unwrap();
+    fs::write(
+        dir.path().join("kept.yaml"),
+        model + &read("scenarios.yaml"),
+    )
+    .unwrap();
+    let found: Value = serde_json::from_str(&read("weakest.json")).unwrap();
+    let all = [
+        "db bad push 50%",
+        "db pause for 3s",
+        "db restart",
+        "db-1",
+        "db-1 failing 50%",
+    ];
+    assert_eq!(
+        sets(&found),
+        [&all[..], &["db-1 silent", "db-1 slow x2", "users surge x2"]].concat()
+    );
+    for weakness in found["weaknesses"].as_array().unwrap() {
+        let name = weakness["scenario"]["name"].as_str().unwrap();
+        let args = [
+            "run",
+            "kept.yaml",
+            "--format",
+            "json",
+            "--fail-on",
+            "slo",
+            "--scenario",
+            name,
+        ];
+        stormglass(dir.path(), &args, 3);
+    }
+    stormglass(dir.path(), "report out", 0);
+    assert!(read("report.html").contains("assumed, without a source"));
+}
+
+#[test]
+fn a_model_that_is_broken_without_faults_says_so() {
+    let broken = weakest(&SMALL.replace("compute: 8ms", "fail: 90%"), "");
+    assert_eq!(broken["outcome"], "missed_without_faults");
+    let weak = weakest(
+        &SMALL.replace("compute: 8ms", "fail: 5%"),
+        "--kinds refusing,surge",
+    );
+    assert_eq!(sets(&weak), ["db-1"]);
+    assert!(
+        weak["warnings"][0]
+            .as_str()
+            .unwrap()
+            .contains("missed without faults")
+    );
+}
+
+#[test]
+fn wrong_rates_and_an_empty_catalogue_are_refused() {
+    let dir = folder(&[("m.yaml", SMALL)]);
+    for (options, expected) in [
+        (
+            "--set failure_rates.services.bd.restart=none",
+            "did you mean `db`",
+        ),
+        ("--set failure_rates.instance.mtbf=9d", "`refusing`"),
+        (
+            "--set failure_rates.surge=none --kinds surge",
+            "no faults to try",
+        ),
+        ("--kinds crash", "`refusing`"),
+        ("--effort 0", "--effort"),
+    ] {
+        let (_, error) = stormglass(dir.path(), &format!("weakest m.yaml {options}"), 2);
+        assert!(error.contains(expected), "{error}");
+    }
+}

@@ -1,0 +1,162 @@
+//! How long the parts of a stage must be for a model to warm up, to react to a fault, and to be judged.
+
+use crate::search::size::noticing;
+use clock::{Duration, Instant};
+use model::{Discovery, Model, Occurrence, Service, Sharing, Step, Warmup};
+use policy::config::{LayerConfig, Span};
+
+/// The measured part has enough requests for this many to fail within the objective, within these bounds.
+const ALLOWED_FAILURES: f64 = 3.0;
+const REQUESTS: (f64, f64) = (2_000.0, 20_000.0);
+/// Breakers and limits learn from so many requests, in at most so many seconds.
+const LEARNING: (f64, f64) = (500.0, 30.0);
+/// Recovery is awaited for about so many requests.
+const AWAITED_REQUESTS: f64 = 30_000.0;
+/// No part of a run has more seconds, and longer timeouts than this count as none.
+const MAX_SECONDS: f64 = 600.0;
+const MAX_TIMEOUT: f64 = 30.0;
+
+/// The lengths of the parts, in whole seconds.
+pub(super) struct Times {
+    pub(super) lead_in: Duration,
+    /// The time to react, and the measured time after it.
+    pub(super) usual: (Duration, Duration),
+    /// The same if an instance is silent.
+    pub(super) silent: (Duration, Duration),
+    pub(super) starting: Duration,
+    pub(super) awaited: Duration,
+}
+
+impl Times {
+    /// Under a load of this many requests a second.
+    pub(super) fn of(model: &Model, rate: f64) -> Self {
+        let longest =
+            |time: fn(&Service) -> f64| model.services.iter().map(time).fold(0.0, f64::max);
+        let seconds = |seconds: f64| Duration::from_secs_f64(seconds.min(MAX_SECONDS).ceil());
+        // Heavy loads settle in fewer seconds, which cost more.
+        let step = (20_000.0 / rate).clamp(2.0, 5.0);
+        let learning = (LEARNING.0 / rate).min(LEARNING.1);
+        let reaction = (longest(reaction).max(rebalance(model)) + step).max(learning);
+        let measured = (requests(model) / rate).max(3.0 * step.max(highest_limit(model)));
+        // Requests that wait for a timeout at the end of a shorter run would count as unanswered.
+        let (timeout, starting) = (timeout(model), longest(startup));
+        let silence = reaction.max(longest(silence) + step).max(timeout + 2.0);
+        Self {
+            lead_in: seconds(lead_in(model).max(longest(scaling)).max(step)),
+            usual: (seconds(reaction), seconds(measured)),
+            silent: (seconds(silence), seconds(measured.max(4.0 * timeout))),
+            starting: seconds(starting),
+            awaited: seconds(
+                (AWAITED_REQUESTS / rate)
+                    .max(60.0)
+                    .max(2.0 * (silence + starting)),
+            ),
+        }
+    }
+}
+
+/// The number of requests in which the strictest availability can be judged.
+fn requests(model: &Model) -> f64 {
+    let targets =
+        (0..model.workloads.len()).filter_map(|at| model.slo.of_workload(at).availability);
+    (ALLOWED_FAILURES / (1.0 - targets.fold(0.0, f64::max))).clamp(REQUESTS.0, REQUESTS.1)
+}
+
+/// Seconds in which caches fill and groups elect a leader: as many as the model gives them.
+fn lead_in(model: &Model) -> f64 {
+    let mut has_state = model.replicated().next().is_some();
+    for endpoint in model.services.iter().flat_map(|service| &service.endpoints) {
+        Step::walk(&endpoint.steps, &mut |step| {
+            has_state |= matches!(step, Step::Cache(_));
+        });
+    }
+    if !has_state {
+        return 0.0;
+    }
+    let faults = model.faults.iter().filter_map(|fault| match fault.when {
+        Occurrence::Once { at, .. } => Some(at),
+        Occurrence::Renewal { .. } => None,
+    });
+    let first = faults.chain(model.deployments.iter().map(|it| it.at)).min();
+    match model.run.warmup {
+        Warmup::Fixed(length) if !length.is_zero() => length.as_secs_f64(),
+        _ => first.map_or(
+            model.run.duration.as_secs_f64() / 10.0,
+            Instant::as_secs_f64,
+        ),
+    }
+}
+
+/// Seconds after which callers know of an instance that refuses or fails, and its autoscaler has reacted.
+fn reaction(service: &Service) -> f64 {
+    let probes = match &service.discovery {
+        Discovery::Kubernetes(endpoints) => endpoints.readiness,
+        _ => None,
+    };
+    let probes = probes.map_or(0.0, |it| {
+        it.interval.as_secs_f64() * f64::from(it.failures + 1)
+    });
+    let outliers = service.outlier_ejection.as_ref();
+    let outliers = outliers.map_or(0.0, |it| 2.0 * it.config.interval.as_secs_f64());
+    (noticing(&service.discovery) + probes)
+        .max(outliers)
+        .max(scaling(service))
+}
+
+/// Seconds after which callers know of a silent instance, if that takes longer.
+fn silence(service: &Service) -> f64 {
+    match &service.discovery {
+        Discovery::Kubernetes(it) => it.node_timeout.as_secs_f64() + noticing(&service.discovery),
+        _ => 0.0,
+    }
+}
+
+/// The seconds of the longest timeout, up to a limit.
+fn timeout(model: &Model) -> f64 {
+    let layers = model
+        .policies
+        .iter()
+        .flat_map(|policy| &policy.config.layers);
+    let times = layers.map(|layer| match layer.config {
+        LayerConfig::Timeout(Span::Constant(time)) => time.as_secs_f64(),
+        _ => 0.0,
+    });
+    times.fold(0.0, f64::max).min(MAX_TIMEOUT)
+}
+
+/// The seconds of the highest limit of a latency or a delay.
+fn highest_limit(model: &Model) -> f64 {
+    let latencies = (0..model.workloads.len()).flat_map(|at| model.slo.of_workload(at).latency);
+    let delays = model
+        .slo
+        .queues
+        .iter()
+        .flat_map(|(_, limits)| limits.clone());
+    latencies
+        .chain(delays)
+        .map(|(_, limit)| limit.as_secs_f64())
+        .fold(0.0, f64::max)
+}
+
+/// Seconds for two rounds of an autoscaler.
+fn scaling(service: &Service) -> f64 {
+    let scale = service.autoscale.as_ref();
+    scale.map_or(0.0, |scale| {
+        2.0 * (scale.interval.as_secs_f64() + startup(service))
+    })
+}
+
+fn startup(service: &Service) -> f64 {
+    service.startup.mean_ns() / 1e9
+}
+
+/// Seconds after which the partitions of a lost consumer have moved.
+fn rebalance(model: &Model) -> f64 {
+    let times = model.queues.iter().map(|queue| match queue.sharing {
+        Sharing::Exclusive { rebalance, session } => {
+            rebalance.saturating_add(session).as_secs_f64()
+        }
+        Sharing::Competing => 0.0,
+    });
+    times.fold(0.0, f64::max)
+}
