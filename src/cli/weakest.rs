@@ -34,7 +34,7 @@ pub(crate) struct WeakestArgs {
     max_faults: u32,
 
     /// Multiplies the work that the search may do.
-    #[arg(long, value_name = "FACTOR", default_value_t = WeakestRequest::default().effort)]
+    #[arg(long, value_name = "FACTOR", default_value_t = WeakestRequest::default().effort, value_parser = factor)]
     effort: f64,
 
     #[command(flatten)]
@@ -52,6 +52,14 @@ pub(crate) struct WeakestArgs {
 
     #[command(flatten)]
     output: Output,
+}
+
+fn factor(text: &str) -> Result<f64, &'static str> {
+    let factor = text
+        .parse()
+        .ok()
+        .filter(|it: &f64| *it > 0.0 && it.is_finite());
+    factor.ok_or("expected a number above 0, such as `0.1` or `5`")
 }
 
 /// Reads the model, searches, prints and saves the result.

@@ -67,16 +67,24 @@ impl Stage {
             Some((Dimension::Factor, factor)) => factor,
             _ => 1.0,
         };
-        let mut is_held = false;
+        let (mut is_held, is_steady) = (false, rates.iter().any(|rate| *rate > 0.0));
         for (workload, rate) in model.workloads.iter().zip(rates) {
             let path = format!("workloads.{}", workload.name);
             let process = match &workload.source {
                 Source::Poisson(profile) if varies(profile) => "poisson",
                 Source::Deterministic(profile) if varies(profile) => "deterministic",
                 Source::Times(_) => "poisson",
+                // A batch is a part of the peak only.
+                Source::Batch { .. } if level == Level::Mean => {
+                    let none = "{availability: none, latency: none, degraded: none}";
+                    calm.push(Set::new(format!("slo.{path}"), none));
+                    calm.push(Set::new(path + ".batch.at", "365d"));
+                    continue;
+                }
                 Source::Batch { .. } => {
                     calm.push(Set::new(path + ".batch.at", settled.to_string()));
                     shorter = None;
+                    is_held |= is_steady;
                     continue;
                 }
                 _ => continue,

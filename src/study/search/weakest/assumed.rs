@@ -171,7 +171,10 @@ impl<'a> Retry<'a> {
         let Some(first) = first else {
             return Ok(None);
         };
-        let flips = |value: &str| self.flips(assumption, value, first, false);
+        // The threshold must be a value that the model allows, so not 1.5 workers.
+        let is_invalid = |value: &str| self.with(assumption, value).0.model(&[]).is_none();
+        let flips =
+            |value: &str| Ok(is_invalid(value) || self.flips(assumption, value, first, false)?);
         (turn.below, turn.above) = threshold(assumption, end, &flips)?;
         Ok(Some(turn))
     }

@@ -29,7 +29,7 @@ pub(super) fn settle(
         bench.stage = Stage::of(loaded, Level::Mean);
         calm = test(bench)?;
         warnings.push(
-            "the load is held at its mean: at its peak, the objectives are missed without faults"
+            "the load is held at its mean, without any batch: at its peak, the objectives are missed without faults"
                 .to_owned(),
         );
     } else if bench.stage.is_held {
