@@ -40,6 +40,7 @@ pub use store::output::{
     signature::{CommentSyntax, write_signed},
     write_files,
 };
+pub use trials::cache::ReplicationCache;
 pub use trials::knob::Knob;
 pub use trials::load::{Load, Share};
 pub use trials::loss::Loss;

@@ -8,6 +8,7 @@
     reason = "only to name exports and imports; there is no unsafe block"
 )]
 
+use api::study::ReplicationCache;
 use api::{Progress, Project};
 use std::cell::RefCell;
 
@@ -24,6 +25,7 @@ unsafe extern "C" {
 thread_local! {
     /// The message, and then its reply.
     static BUFFER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+    static CACHE: ReplicationCache = ReplicationCache::default();
 }
 
 /// Makes room for a message.
@@ -41,7 +43,8 @@ pub extern "C" fn ask() -> *const u8 {
         panicked(text.as_ptr(), text.len());
     }));
     let message = String::from_utf8(BUFFER.take()).unwrap_or_default();
-    let watched = Progress::new()
+    let watched = CACHE
+        .with(|cache| Progress::new().with_cache(cache))
         .with_clock(|| seconds())
         .with_callback(|own| progress(own.fraction()));
     BUFFER.set(Project::default().ask_json(&message, &watched).into());

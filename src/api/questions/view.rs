@@ -57,6 +57,9 @@ impl Question for ViewRequest {
             move |progress| {
                 let mut record = study::run(&loaded.model, &options, progress)?;
                 record.set_assumptions(assumed);
+                for warning in &mut record.warnings {
+                    *warning = warning.replace("use `--replications`", "add replications");
+                }
                 let (view, violations) = (View::new(&record, &before), record.violations.len());
                 Ok(Answer::new(
                     violations as u64,

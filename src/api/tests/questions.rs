@@ -1,5 +1,7 @@
 //! Every question as JSON, in memory. These tests also pass without the feature `files`.
 
+mod interactive;
+
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};

@@ -4,6 +4,7 @@
 //! `stopping` says when they are enough. `knob`, `load` and `loss` make variants. `run`, `split`, `trace` and `replay`
 //! answer questions about a single one. `Progress` connects a study with its host.
 
+pub(crate) mod cache;
 pub(crate) mod evaluate;
 pub(crate) mod knob;
 pub(crate) mod load;

@@ -1,6 +1,7 @@
 //! What connects a study with its host: its progress, a way to stop it, and a clock.
 
 use crate::measure::recorder::Watcher;
+use crate::trials::cache::ReplicationCache;
 use crate::trials::memory_limit::MemoryBudget;
 use clock::{Duration, Instant};
 use cluster::Tick;
@@ -25,6 +26,7 @@ pub struct Progress {
     clock: Clock,
     callback: Option<Box<Callback>>,
     budget: Arc<MemoryBudget>,
+    pub(super) cache: Option<ReplicationCache>,
 }
 
 type Callback = dyn Fn(&Progress) + Send + Sync;
@@ -66,6 +68,12 @@ impl Progress {
     /// [`stop`](Self::stop) the study.
     pub fn with_callback(mut self, callback: impl Fn(&Self) + Send + Sync + 'static) -> Self {
         self.callback = Some(Box::new(callback));
+        self
+    }
+
+    /// Takes replications from this cache where it has them, and adds those of runs.
+    pub fn with_cache(mut self, cache: &ReplicationCache) -> Self {
+        self.cache = Some(cache.clone());
         self
     }
 

@@ -2,10 +2,11 @@
 
 use crate::measure::figures::ModelParts;
 use crate::measure::observed::{Observed, Pooled};
-use crate::measure::recorder::Recorder;
+use crate::measure::recorder::{Recorder, Watcher};
 use crate::measure::schedule::Schedule;
 use crate::measure::within_run::is_steady;
 use crate::record::Violation;
+use crate::trials::cache::Key;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::trial::Trial;
@@ -28,6 +29,7 @@ pub(crate) struct Simulator<'a> {
 }
 
 /// One replication that has ended.
+#[derive(Clone)]
 pub(crate) struct Simulated {
     pub(crate) number: u32,
     pub(crate) ended: Ended,
@@ -71,6 +73,26 @@ impl<'a> Simulator<'a> {
         if self.progress.is_stopped() {
             return None;
         }
+        let Some(cache) = &self.progress.cache else {
+            return Some(self.simulate(number));
+        };
+        let key = Key::of(self);
+        if let Some(measured) = cache.get(&key, number) {
+            let trial = || Trial::new(self.model, &self.options, self.progress, number);
+            (self.parts).get_or_init(|| ModelParts::of(self.model, &trial().world));
+            self.progress.advance(self.model.run.duration);
+            self.progress.finish_one();
+            return Some(measured);
+        }
+        let measured = self.simulate(number);
+        // One with its causes serves every study.
+        if self.causes && measured.0.ended.reason != EndReason::Stopped {
+            cache.put(key, &measured);
+        }
+        Some(measured)
+    }
+
+    fn simulate(&self, number: u32) -> (Simulated, Pooled) {
         let schedule = &self.schedule;
         let mut trial = Trial::new(self.model, &self.options, self.progress, number);
         let parts = (self.parts).get_or_init(|| ModelParts::of(self.model, &trial.world));
@@ -113,7 +135,7 @@ impl<'a> Simulator<'a> {
             observed,
             violations,
         };
-        Some((simulated, own))
+        (simulated, own)
     }
 }
 

@@ -12,6 +12,7 @@ mod guard;
 mod http;
 
 use crate::{Error, Model, document};
+use api::study::ReplicationCache;
 use api::{Progress, Project};
 use file::{ModelFile, Saved};
 use guard::Guard;
@@ -39,6 +40,7 @@ pub struct Server {
     listener: TcpListener,
     guard: Guard,
     project: Project,
+    cache: ReplicationCache,
     file: Option<ModelFile>,
 }
 
@@ -76,6 +78,7 @@ impl Server {
             listener,
             guard,
             project,
+            cache: ReplicationCache::default(),
             file,
         })
     }
@@ -171,7 +174,7 @@ impl Server {
         connection.respond("200 OK", "text/plain")?;
         let mut stream = connection.stream;
         stream.set_read_timeout(None)?;
-        let progress = &Progress::new();
+        let progress = &Progress::new().with_cache(&self.cache);
         let (sender, replies) = mpsc::channel();
         thread::scope(|scope| {
             scope.spawn(move || sender.send(self.answer(message, progress)));

@@ -49,6 +49,14 @@ impl Change {
         Self { id, value }
     }
 
+    /// Anything else could change more than its place.
+    fn is_one_value(&self, project: &Project) -> bool {
+        let list = format!("[{}]", self.value.trim());
+        let is_yaml = project.template_of(list.clone(), &project.file).is_ok();
+        let is_single = |list: Document| list.root.children().len() <= 1;
+        is_yaml && !list.contains(['\n', '\r']) && Document::new(list).is_some_and(is_single)
+    }
+
     fn write(&self, document: Document) -> Option<Document> {
         let (id, value) = (&*self.id, self.value.trim());
         if let Some((policy, setting)) = Setting::of(id, "policies")
@@ -76,12 +84,7 @@ impl Question for EditRequest {
         let mut text = project.text(file)?;
         let mut template = project.template_of(text.clone(), file)?;
         for change in &self.changes {
-            // A value must be YAML by itself, and on one line, or it could change more than its place.
-            let is_alone = !change.value.trim().contains(['\n', '\r'])
-                && project
-                    .template_of(format!("{{value: {}}}", change.value), file)
-                    .is_ok();
-            let document = Document::new(text).filter(|_| is_alone);
+            let document = Document::new(text).filter(|_| change.is_one_value(project));
             let Some(written) = document.and_then(|document| change.write(document)) else {
                 let error = Error::input(format!("`{}` cannot be written here", change.value));
                 let error = error

@@ -45,6 +45,8 @@ mod support;
 mod sweep;
 mod trace;
 mod tune;
+#[cfg(unix)]
+mod ui;
 mod usage;
 mod validate;
 mod verdicts;

@@ -1,0 +1,48 @@
+// Runs every shipped model natively and as WebAssembly in Chromium. Fails unless all results are the same to the last
+// digit, and the live report has at most 4 MB. Prints the ratios of the times. Needs STORMGLASS_ENGINE.
+import assert from "node:assert/strict";
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { launch, ROOT, shipped, stormglass, withPage } from "./support.js";
+
+/** In the page: the record of one replication, from the page's own engine and worker. */
+async function runInWorker({ main, files }) {
+  const textOf = id => document.getElementById(id).textContent;
+  if (!window.tested) {
+    const packed = new Blob([Uint8Array.from(atob(textOf("engine")), letter => letter.charCodeAt(0))]);
+    const bytes = await new Response(packed.stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+    window.tested = { module: await WebAssembly.compile(bytes), worker: new Worker(URL.createObjectURL(new Blob([textOf("worker")]))) };
+  }
+  const { module, worker } = window.tested, request = { run: { replications: 1, as_assumed: true } };
+  worker.postMessage({ module, message: new TextEncoder().encode(JSON.stringify({ request, main, files })) });
+  return new Promise(resolve => {
+    worker.onmessage = ({ data }) => "fraction" in data || resolve(data.reply ?? JSON.stringify(data));
+  });
+}
+
+const models = join(ROOT, "models");
+const inFolder = (folder, ending) => readdirSync(join(models, folder)).filter(name => name.endsWith(ending)).map(name => join(folder, name));
+const data = Object.fromEntries(inFolder("data", ".csv").map(name => [name, shipped(name)]));
+
+const browser = await launch();
+try {
+  await withPage(browser, { transport: "wasm" }, async (page, { folder }) => {
+    await page.waitForLoadState();
+    const total = { native: 0, wasm: 0 };
+    for (const main of [...inFolder("", ".yaml"), ...inFolder("validation", ".yaml")]) {
+      const native = JSON.parse(stormglass(models, "run", main, "--replications", "1", "--as-assumed", "--format", "json"));
+      const reply = await page.evaluate(runInWorker, { main, files: { ...data, [main]: shipped(main) } });
+      const wasm = JSON.parse(reply).answer?.result.run ?? assert.fail(`${main}: ${reply}`);
+      assert.deepEqual({ ...wasm, wall_s: 0 }, { ...native, wall_s: 0 }, main);
+      total.native += native.wall_s;
+      total.wasm += wasm.wall_s;
+      console.log(main.padEnd(32), wasm.fingerprint, `${(wasm.wall_s / native.wall_s).toFixed(2)} times ${native.wall_s.toFixed(2)} s`);
+    }
+    stormglass(folder, "report", join(models, "online_boutique.yaml"), "--live", "--out", "live.html");
+    const megabytes = statSync(join(folder, "live.html")).size / 1e6;
+    console.log(`in all ${(total.wasm / total.native).toFixed(2)} times the native time; a live report has ${megabytes.toFixed(2)} MB`);
+    assert.ok(megabytes <= 4);
+  });
+} finally {
+  await browser.close();
+}
