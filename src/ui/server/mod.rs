@@ -24,7 +24,7 @@ use std::io::{self, Read};
 use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
-use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
@@ -183,18 +183,7 @@ impl Server {
                 let _ = stream.read(&mut [0]);
                 progress.stop();
             });
-            let sent = (|| loop {
-                match replies.recv_timeout(TICK) {
-                    Ok(reply) => return connection.write(&reply),
-                    Err(RecvTimeoutError::Timeout) => {
-                        connection.write(&format!("{:.3}\n", progress.fraction()))?;
-                    }
-                    Err(RecvTimeoutError::Disconnected) => {
-                        let why = "the engine has crashed: this is a bug in stormglass; please report it with the model";
-                        return connection.write(&failure("bug", why).to_string());
-                    }
-                }
-            })();
+            let sent = relay(&replies, progress, connection);
             sent.and(stream.shutdown(Shutdown::Both))
         })
     }
@@ -231,6 +220,20 @@ impl Server {
         }
         model.files = project.data_files()?;
         document::standalone(Some(model))
+    }
+}
+
+/// Sends the progress until there is a reply, and then that.
+fn relay(replies: &Receiver<String>, progress: &Progress, to: &Connection<'_>) -> io::Result<()> {
+    loop {
+        match replies.recv_timeout(TICK) {
+            Ok(reply) => return to.write(&reply),
+            Err(RecvTimeoutError::Timeout) => to.write(&format!("{:.3}\n", progress.fraction()))?,
+            Err(RecvTimeoutError::Disconnected) => {
+                let why = "the engine has crashed: this is a bug in stormglass; please report it with the model";
+                return to.write(&failure("bug", why).to_string());
+            }
+        }
     }
 }
 

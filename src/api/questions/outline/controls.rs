@@ -218,7 +218,7 @@ fn value_in(layer: &LayerConfig, setting: Setting) -> Option<String> {
     let role = match layer {
         LayerConfig::Timeout(_) => return (setting == Setting::Timeout).then(String::new),
         LayerConfig::Retry(retry) => Role::Retry(retry.clone()),
-        LayerConfig::CircuitBreaker(breaker) => Role::CircuitBreaker(breaker.clone()),
+        LayerConfig::CircuitBreaker(breaker) => Role::CircuitBreaker(*breaker),
         LayerConfig::Custom(custom) => custom.role.clone(),
         _ => return None,
     };

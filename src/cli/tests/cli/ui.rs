@@ -143,7 +143,7 @@ fn nothing_outside_of_the_models_folder_is_read() {
     for way in ["../", "missing/../../", "up/", "link-", &absolute] {
         let (model, times) = (format!("{way}web.yaml"), format!("{way}times.csv"));
         let compose = format!("include: [{model}]\nservices: {{a: {{image: nginx}}}}");
-        let experiment = format!("model: {model}\nvary: {{run.seed: [1, 2]}}");
+        let experiment = format!("model: {model}\nvary: {{services.web.workers: [1, 2]}}");
         for message in [
             recording(&times),
             json!({"request": {"edit": {}}, "main": model}),
@@ -213,7 +213,7 @@ fn long_work_tells_its_progress_and_stops_with_its_connection() {
     let dir = folder(&FILES);
     let server = Server::start(dir.path(), "web.yaml");
     let sets = [
-        "run.duration=3650d",
+        "run.duration=100d",
         "workloads.users.arrivals={poisson: {rate: 50/s}}",
         "run.warmup=1s",
     ];
