@@ -5,46 +5,56 @@ use crate::values::values;
 use crate::{Answer, Error, File, Job, Progress, Project, Question, Render, Set, Style, Written};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use schemars::JsonSchema;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+/// Declares a type for some requests, and one for their results.
 macro_rules! questions {
-    ($($name:ident($request:ty),)*) => {
+    ($vis:vis $requests:ident, $results:ident; $($name:ident($request:ty),)*) => {
         /// Any request. Its JSON has one key, the name of the question: `{"run": {"seed": 2}}`.
         #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
         #[serde(rename_all = "snake_case")]
         #[non_exhaustive]
         #[allow(missing_docs, reason = "the requests have the documentation")]
-        pub enum Request { $($name($request),)* }
+        $vis enum $requests { $($name($request),)* }
 
         /// The result of a [`Request`], under the same name.
         #[derive(Clone, Debug, Serialize, JsonSchema)]
         #[serde(rename_all = "snake_case")]
         #[non_exhaustive]
         #[allow(missing_docs, reason = "the results have the documentation")]
-        pub enum AnyResult { $($name(Box<<$request as Question>::Result>),)* }
+        $vis enum $results { $($name(Box<<$request as Question>::Result>),)* }
 
-        impl Question for Request {
-            type Result = AnyResult;
+        impl Question for $requests {
+            type Result = $results;
 
-            fn prepare(self, project: &Project) -> Result<Job<AnyResult>, Error> {
+            fn prepare(self, project: &Project) -> Result<Job<$results>, Error> {
                 Ok(match self {
-                    $(Self::$name(it) => it.prepare(project)?.map(|it| AnyResult::$name(it.into())),)*
+                    $(Self::$name(it) => it.prepare(project)?.map(|it| $results::$name(it.into())),)*
                 })
             }
         }
 
-        impl AnyResult {
-            /// For its page, files and report.
-            pub fn render(&self) -> &dyn Render {
-                match self { $(Self::$name(result) => &**result,)* }
+        impl Render for $results {
+            fn page(&self, style: &Style) -> String {
+                match self { $(Self::$name(result) => Render::page(&**result, style),)* }
+            }
+
+            fn files(&self) -> Result<Vec<File>, Error> {
+                match self { $(Self::$name(result) => Render::files(&**result),)* }
+            }
+
+            fn report(&self, title: Option<&str>) -> Option<String> {
+                match self { $(Self::$name(result) => Render::report(&**result, title),)* }
             }
         }
     };
 }
 
 questions! {
+    pub Request, AnyResult;
     Check(CheckRequest),
     Run(RunRequest),
     Replay(ReplayRequest),
@@ -70,12 +80,34 @@ questions! {
     View(ViewRequest),
 }
 
+questions! {
+    PageRequest, PageResult;
+    Run(RunRequest),
+    Compare(CompareRequest),
+    Capacity(CapacityRequest),
+    Size(SizeRequest),
+    Weakest(WeakestRequest),
+    Stability(StabilityRequest),
+    Import(ImportRequest),
+    Outline(OutlineRequest),
+    Edit(EditRequest),
+    Complete(CompleteRequest),
+    View(ViewRequest),
+}
+
+impl AnyResult {
+    /// For its page, files and report.
+    pub fn render(&self) -> &dyn Render {
+        self
+    }
+}
+
 /// A request, and what it adds to the project.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-struct Message {
+struct Message<Q> {
     /// The question.
-    request: Request,
+    request: Q,
     /// The name of the model or the experiment; by default the project's, or `model.yaml`.
     main: Option<PathBuf>,
     /// Files, by name.
@@ -108,9 +140,9 @@ enum Part {
 /// An answer or an error.
 #[derive(Serialize, JsonSchema)]
 #[serde(untagged)]
-enum Reply {
+enum Reply<R> {
     Answered {
-        answer: Answer<AnyResult>,
+        answer: Answer<R>,
         /// The summary as text.
         #[serde(skip_serializing_if = "Option::is_none")]
         page: Option<String>,
@@ -129,13 +161,23 @@ enum Reply {
 impl Project {
     /// Answers a message of [`message_schema`] with a reply of [`reply_schema`]. The project itself stays as it is.
     pub fn ask_json(&self, message: &str, progress: &Progress) -> String {
-        let reply = self.reply(message, progress);
-        let reply = reply.unwrap_or_else(|error| Reply::Failed { error });
-        serde_json::to_string(&reply).expect("the maps of results have names as keys")
+        as_json(self.reply::<Request>(message, progress, Render::files))
     }
 
-    fn reply(&self, message: &str, progress: &Progress) -> Result<Reply, Error> {
-        let message: Message = serde_json::from_str(message)
+    /// The same for only the requests of the interactive page, and without the part `files`. A program that calls only
+    /// this is much smaller, which matters for WebAssembly.
+    pub fn ask_page_json(&self, message: &str, progress: &Progress) -> String {
+        let no_files = |_: &_| Err(Error::input("this engine makes no `files`").of_key("render"));
+        as_json(self.reply::<PageRequest>(message, progress, no_files))
+    }
+
+    fn reply<Q: Question<Result: Render + 'static> + DeserializeOwned>(
+        &self,
+        message: &str,
+        progress: &Progress,
+        files: impl Fn(&Q::Result) -> Result<Vec<File>, Error>,
+    ) -> Result<Reply<Q::Result>, Error> {
+        let message: Message<Q> = serde_json::from_str(message)
             .map_err(|error| Error::input(format!("the message is not valid: {error}")))?;
         let mut project = self.clone().with_sets(values(&message.set));
         project.file = message.main.unwrap_or(project.file);
@@ -148,8 +190,8 @@ impl Project {
             project = project.with_file(name, bytes);
         }
         let answer = project.ask(message.request, progress)?;
-        let wanted = |part| (message.render.contains(&part)).then(|| answer.result.render());
-        let files = wanted(Part::Files).map(Render::files).transpose()?;
+        let wanted = |part| message.render.contains(&part).then_some(&answer.result);
+        let files = wanted(Part::Files).map(files).transpose()?;
         Ok(Reply::Answered {
             page: wanted(Part::Page).map(|it| it.page(&Style::default())),
             report: wanted(Part::Report).and_then(|it| it.report(None)),
@@ -159,6 +201,11 @@ impl Project {
     }
 }
 
+fn as_json<R: Serialize>(reply: Result<Reply<R>, Error>) -> String {
+    let reply = reply.unwrap_or_else(|error| Reply::Failed { error });
+    serde_json::to_string(&reply).expect("the maps of results have names as keys")
+}
+
 fn as_text(file: File) -> Option<(String, String)> {
     let text = String::from_utf8(file.bytes).ok()?;
     (!file.name.ends_with(".parquet")).then_some((file.name, text))
@@ -166,10 +213,10 @@ fn as_text(file: File) -> Option<(String, String)> {
 
 /// The JSON Schema of the messages of [`Project::ask_json`], with all requests and their defaults.
 pub fn message_schema() -> String {
-    study::to_json(&schemars::schema_for!(Message))
+    study::to_json(&schemars::schema_for!(Message<Request>))
 }
 
 /// The JSON Schema of its replies.
 pub fn reply_schema() -> String {
-    study::schema_of::<Reply>()
+    study::schema_of::<Reply<AnyResult>>()
 }

@@ -1,4 +1,4 @@
-//! [`Project::ask_json`] as WebAssembly. `src/ui/page/worker.js` is its host.
+//! [`Project::ask_page_json`] as WebAssembly. `src/ui/page/worker.js` is its host.
 //!
 //! The host writes a message at `reserve(length)`, and reads `length()` bytes of the reply at `ask()`. Both are UTF-8.
 
@@ -47,7 +47,7 @@ pub extern "C" fn ask() -> *const u8 {
         .with(|cache| Progress::new().with_cache(cache))
         .with_clock(|| seconds())
         .with_callback(|own| progress(own.fraction()));
-    BUFFER.set(Project::default().ask_json(&message, &watched).into());
+    BUFFER.set(Project::default().ask_page_json(&message, &watched).into());
     BUFFER.with_borrow(Vec::as_ptr)
 }
 

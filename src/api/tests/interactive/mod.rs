@@ -126,7 +126,7 @@ fn cached_replications_give_the_same_replies_without_being_simulated() {
         let hits = cache.hits();
         let progress = Progress::new().with_cache(&cache);
         assert_eq!(
-            project.ask_json(&message, &progress),
+            project.ask_page_json(&message, &progress),
             project.ask_json(&message, &Progress::new())
         );
         assert_eq!(
