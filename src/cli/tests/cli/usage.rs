@@ -75,6 +75,7 @@ fn help() {
         "trace",
         "explain",
         "report",
+        "ui",
         "schema",
         "new",
         "completions",
