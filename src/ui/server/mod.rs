@@ -12,6 +12,7 @@ mod guard;
 mod http;
 
 use crate::{Error, Model, document};
+use api::study::ReplicationCache;
 use api::{Progress, Project};
 use file::{ModelFile, Saved};
 use guard::Guard;
@@ -23,7 +24,7 @@ use std::io::{self, Read};
 use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
-use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
@@ -39,6 +40,7 @@ pub struct Server {
     listener: TcpListener,
     guard: Guard,
     project: Project,
+    cache: ReplicationCache,
     file: Option<ModelFile>,
 }
 
@@ -76,6 +78,7 @@ impl Server {
             listener,
             guard,
             project,
+            cache: ReplicationCache::default(),
             file,
         })
     }
@@ -171,7 +174,7 @@ impl Server {
         connection.respond("200 OK", "text/plain")?;
         let mut stream = connection.stream;
         stream.set_read_timeout(None)?;
-        let progress = &Progress::new();
+        let progress = &Progress::new().with_cache(&self.cache);
         let (sender, replies) = mpsc::channel();
         thread::scope(|scope| {
             scope.spawn(move || sender.send(self.answer(message, progress)));
@@ -180,18 +183,7 @@ impl Server {
                 let _ = stream.read(&mut [0]);
                 progress.stop();
             });
-            let sent = (|| loop {
-                match replies.recv_timeout(TICK) {
-                    Ok(reply) => return connection.write(&reply),
-                    Err(RecvTimeoutError::Timeout) => {
-                        connection.write(&format!("{:.3}\n", progress.fraction()))?;
-                    }
-                    Err(RecvTimeoutError::Disconnected) => {
-                        let why = "the engine has crashed: this is a bug in stormglass; please report it with the model";
-                        return connection.write(&failure("bug", why).to_string());
-                    }
-                }
-            })();
+            let sent = relay(&replies, progress, connection);
             sent.and(stream.shutdown(Shutdown::Both))
         })
     }
@@ -228,6 +220,20 @@ impl Server {
         }
         model.files = project.data_files()?;
         document::standalone(Some(model))
+    }
+}
+
+/// Sends the progress until there is a reply, and then that.
+fn relay(replies: &Receiver<String>, progress: &Progress, to: &Connection<'_>) -> io::Result<()> {
+    loop {
+        match replies.recv_timeout(TICK) {
+            Ok(reply) => return to.write(&reply),
+            Err(RecvTimeoutError::Timeout) => to.write(&format!("{:.3}\n", progress.fraction()))?,
+            Err(RecvTimeoutError::Disconnected) => {
+                let why = "the engine has crashed: this is a bug in stormglass; please report it with the model";
+                return to.write(&failure("bug", why).to_string());
+            }
+        }
     }
 }
 

@@ -46,8 +46,11 @@ mod support;
 mod sweep;
 mod trace;
 mod tune;
+#[cfg(unix)]
+mod ui;
 mod usage;
 mod validate;
 mod verdicts;
 #[cfg(unix)]
+mod weakest;
 mod width;
