@@ -24,7 +24,7 @@ pub(crate) struct WeakestArgs {
     #[arg(long, value_name = "KIND,…", value_delimiter = ',')]
     kinds: Vec<Kind>,
 
-    /// Only these places: `instance`, `node`, `zone`, `dependency` (a whole service) [default: all].
+    /// Only these places: `instance`, `node`, `zone`, `dependency` (a whole service), `part` (a service in one zone) [default: all].
     #[arg(long, value_name = "PLACE,…", value_delimiter = ',')]
     places: Vec<Scope>,
 

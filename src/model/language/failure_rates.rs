@@ -17,6 +17,10 @@ record! {
         optional zone: Nullable<PlaceRates>,
         /// Each service that another one calls, with all its instances.
         optional dependency: Nullable<PlaceRates>,
+        /// The instances of each service in each zone, if it has several there and others elsewhere.
+        optional part: Nullable<PlaceRates>,
+        /// The primary of each service with a standby is down for a moment.
+        optional failover: Nullable<RestartRate>,
         /// More requests of each workload, and of all together.
         optional surge: Nullable<FactorRate>,
         /// A deployment of each service that changes nothing.
@@ -37,6 +41,10 @@ record! {
         optional instance: Nullable<PlaceRates>,
         /// All its instances together.
         optional dependency: Nullable<PlaceRates>,
+        /// Its instances in each zone.
+        optional part: Nullable<PlaceRates>,
+        /// Its primary is down for a moment.
+        optional failover: Nullable<RestartRate>,
         /// A deployment that changes nothing.
         optional restart: Nullable<RestartRate>,
         /// A deployment that makes requests fail.
@@ -51,6 +59,8 @@ record! {
         optional refusing: Nullable<CrashRate>,
         /// It is down, and does not answer.
         optional silent: Nullable<CrashRate>,
+        /// It freezes for `mttr`, as in a garbage collection. This is tried only if it is stated.
+        optional paused: Nullable<CrashRate>,
         /// Its work takes longer.
         optional slow: Nullable<FactorRate>,
         /// Some of its requests fail.
@@ -96,9 +106,9 @@ rate! {
 }
 
 record! {
-    /// How often a service is restarted.
+    /// How often a service is restarted, or fails over.
     RestartRate {
-        /// The mean time between two restarts.
+        /// The mean time from one to the next.
         optional mtbf: PositiveDuration,
     }
 }

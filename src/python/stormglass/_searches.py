@@ -155,7 +155,7 @@ class Searches:
         Args:
             kinds: Only some of `refusing`, `silent`, `slow`, `failing`, `surge`, `restart`,
                 `bad_push` and `own`.
-            places: Only some of `instance`, `node`, `zone` and `dependency`.
+            places: Only some of `instance`, `node`, `zone`, `dependency` and `part`.
             max_faults: The largest number of faults in a set.
             effort: Multiplies the work that the search may do.
             scenario: One of the model's `scenarios`.

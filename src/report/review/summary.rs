@@ -254,10 +254,12 @@ pub(crate) fn events(risks: &Weakest) -> Vec<(&'static str, Vec<&Weakness>)> {
             Some((_, Some(Scope::Instance))) => "one instance fails",
             Some((_, Some(Scope::Node))) => "a node fails",
             Some((_, Some(Scope::Zone))) => "a zone fails",
+            Some((_, Some(Scope::Part))) => "a part of a service fails",
             Some((Kind::Slow, Some(_))) => "a whole service is slow",
             Some((_, Some(_))) => "a whole service fails",
             Some((Kind::BadPush, _)) => "a bad version is released",
             Some((Kind::Restart, _)) => "a service is restarted",
+            Some((Kind::Failover, _)) => "a database fails over",
             Some((Kind::Surge, _)) => "the load surges",
             _ => "a fault that the model describes",
         };

@@ -171,7 +171,7 @@ fn the_scenarios_run_as_they_are_written() {
     let found: Value = serde_json::from_str(&read("weakest.json")).unwrap();
     let all = [
         "db bad push 50%",
-        "db pause for 3s",
+        "db paused for 3s",
         "db restart",
         "db-1",
         "db-1 failing 50%",
@@ -234,4 +234,55 @@ fn wrong_rates_and_an_empty_catalogue_are_refused() {
         let (_, error) = stormglass(dir.path(), &format!("weakest m.yaml {options}"), 2);
         assert!(error.contains(expected), "{error}");
     }
+}
+
+/// Each of two instances is down for 1 of 1,000 parts of the year, and takes half of the requests with it.
+#[test]
+fn a_fault_of_each_instance_counts_for_each() {
+    let model = SMALL.replace("workers: 1,", "instances: 2, workers: 1,")
+        + "faults: [{mtbf: 999h, mttr: 1h, each: instance, errors: {service: db, ratio: 100%}}]";
+    let found = weakest(&model, "--kinds own --max-faults 1");
+    assert_eq!(sets(&found), ["db-1 failing 100%", "db-2 failing 100%"]);
+    assert_near(&found["bad_minutes_per_year"], 525.6, 0.05);
+}
+
+#[test]
+fn a_service_can_fail_in_one_zone_or_pause() {
+    let model = SMALL.replace("workers: 1,", "instances: 4, workers: 1,")
+        + "zones: {a: {nodes: 2}, b: {nodes: 2}}\n\
+           failure_rates: {services: {db: {instance: {paused: {mtbf: 1h, mttr: 5s}}}}}";
+    let found = weakest(&model, "--kinds failing --places part --max-faults 1");
+    assert_eq!(
+        sets(&found),
+        ["db in zone a failing 50%", "db in zone b failing 50%"]
+    );
+    assert_near(&found["weaknesses"][0]["loss"], 0.25, 0.1);
+    let found = weakest(&model, "--kinds paused --max-faults 1");
+    assert_eq!(sets(&found)[0], "db-1 paused for 5s");
+}
+
+/// Connections without a lifetime stay on the old primary. If they close on the error, the promotion and the TTL remain.
+#[test]
+fn a_failover_strands_connections() {
+    let model = "\
+run: {duration: 1m}
+slo: {availability: 99%}
+services:
+  app: {workers: 10, endpoints: {save: [{call: db.write}]}}
+  db:
+    instances: 2
+    replication: {protocol: standby, promotion: 6s}
+    discovery: {dns: {ttl: 2s}}
+    balancer: {per_connection: {connections: 4}}
+    endpoints: {write: [{compute: 1ms}]}
+workloads:
+  users: {target: app.save, arrivals: {deterministic: {rate: 100/s}}}
+";
+    let found = weakest(model, "--kinds failover");
+    assert_eq!(sets(&found), ["db failover"]);
+    assert_eq!(found["weaknesses"][0]["recovery_s"], Value::Null);
+    let closing = "--set services.db.balancer.per_connection.close_on_read_only=true";
+    let found = weakest(model, &format!("--kinds failover {closing}"));
+    let seconds = 60.0 * found["bad_minutes_per_year"].as_f64().unwrap();
+    assert!((5.9..=8.1).contains(&seconds), "{seconds}");
 }

@@ -1,5 +1,7 @@
 //! One thing that can go wrong, as plain data: its name, what it hits, and what it adds to a model.
 
+use super::ROLLOUT;
+use super::places::{instances, place_keys};
 use super::rates::Rate;
 use crate::record::keywords::keywords;
 use crate::trials::quantity::significant;
@@ -15,12 +17,16 @@ keywords! {
         Refusing = "refusing",
         /// Instances are down, and do not answer.
         Silent = "silent",
+        /// Instances freeze.
+        Paused = "paused",
         /// Work takes longer.
         Slow = "slow",
         /// Some requests fail.
         Failing = "failing",
         /// More requests come.
         Surge = "surge",
+        /// A primary is down for a moment, and its standby is promoted.
+        Failover = "failover",
         /// A service is deployed without a change.
         Restart = "restart",
         /// A service is deployed with errors.
@@ -41,16 +47,20 @@ keywords! {
         Zone = "zone",
         /// All instances of a service that another one uses.
         Dependency = "dependency",
+        /// A part of a service, such as its instances in one zone.
+        Part = "part",
     }
 }
 
 impl Kind {
-    const ALL: [Self; 8] = [
+    const ALL: [Self; 10] = [
         Self::Refusing,
         Self::Silent,
+        Self::Paused,
         Self::Slow,
         Self::Failing,
         Self::Surge,
+        Self::Failover,
         Self::Restart,
         Self::BadPush,
         Self::Own,
@@ -69,7 +79,13 @@ impl std::str::FromStr for Scope {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let all = [Self::Instance, Self::Node, Self::Zone, Self::Dependency];
+        let all = [
+            Self::Instance,
+            Self::Node,
+            Self::Zone,
+            Self::Dependency,
+            Self::Part,
+        ];
         one_of(&all, Self::name, text)
     }
 }
@@ -86,6 +102,8 @@ fn one_of<T: Copy>(all: &[T], name: fn(T) -> &'static str, text: &str) -> Result
 pub(crate) enum Way {
     Refusing,
     Silent,
+    /// For so long; `None`: until it is repaired.
+    Paused(Option<Duration>),
     /// By this factor.
     Slow(f64),
     /// For this share of requests.
@@ -200,28 +218,33 @@ impl Entry {
 
     /// A place that fails in some way.
     pub(crate) fn at(model: &Model, place: Place, way: Way) -> Self {
-        let label = place.label(model);
-        let (key, scope, service) = match place {
-            Place::Instance(service, _) => ("instance", Scope::Instance, Some(service)),
-            Place::Service(service) => ("service", Scope::Dependency, Some(service)),
-            Place::Node(..) => ("node", Scope::Node, None),
-            Place::Zone(_) | Place::Workload(_) => ("zone", Scope::Zone, None),
+        let (scope, service) = match place {
+            Place::Instance(service, _) => (Scope::Instance, Some(service)),
+            Place::Service(service) => (Scope::Dependency, Some(service)),
+            Place::Part(part) => (Scope::Part, part.service),
+            Place::Node(..) => (Scope::Node, None),
+            Place::Zone(_) | Place::Workload(_) => (Scope::Zone, None),
         };
-        let name = label.rsplit(' ').next().unwrap_or_default();
-        let fault = |keys| Element::of(FAULTS, keys);
+        let fault = |kind: &str, more: Option<(&str, Value)>| {
+            let mut keys = place_keys(model, place);
+            keys.extend(more.map(|(key, value)| (key.to_owned(), value)));
+            Element::of(FAULTS, json!({kind: keys}))
+        };
         let (kind, size, element) = match way {
-            Way::Refusing => (Kind::Refusing, None, fault(json!({"crash": {key: name}}))),
-            Way::Silent => {
-                let keys = json!({"crash": {key: name, "mode": "blackhole"}});
-                (Kind::Silent, None, fault(keys))
-            }
+            Way::Refusing => (Kind::Refusing, None, fault("crash", None)),
+            Way::Silent => (
+                Kind::Silent,
+                None,
+                fault("crash", Some(("mode", "blackhole".into()))),
+            ),
+            Way::Paused(_) => (Kind::Paused, None, fault("pause", None)),
             Way::Slow(factor) => {
                 let stretches = service.and_then(|service| only_waits(model, service));
                 let element = if stretches.is_some() {
-                    let keys = json!({"latency": {"to": format!("{key}:{name}"), "add": 0}});
-                    fault(keys).sized("/latency/add")
+                    let keys = json!({"latency": {"to": place_keys(model, place), "add": 0}});
+                    Element::of(FAULTS, keys).sized("/latency/add")
                 } else {
-                    fault(json!({"slow": {key: name, "factor": 0}})).sized("/slow/factor")
+                    fault("slow", Some(("factor", 0.into()))).sized("/slow/factor")
                 };
                 let element = Element {
                     stretches,
@@ -230,18 +253,32 @@ impl Entry {
                 (Kind::Slow, Some(Size::Factor(factor)), element)
             }
             Way::Failing(ratio) => {
-                let element = fault(json!({"errors": {key: name, "ratio": 0}}));
+                let element = fault("errors", Some(("ratio", 0.into())));
                 let size = Some(Size::Ratio(ratio));
                 (Kind::Failing, size, element.sized("/errors/ratio"))
             }
         };
+        let passes = match way {
+            Way::Paused(time) => time.filter(|time| !time.is_zero() && *time <= ROLLOUT),
+            _ => None,
+        };
+        let length = passes
+            .map(|time| format!(" for {time}"))
+            .unwrap_or_default();
+        let name = format!("{} {}{length}", place.label(model), kind.name());
+        let hits = instances(model, place);
         Self {
             scope: Some(scope),
             service,
             size,
-            effect: kind.name().to_owned(),
-            hits: instances(model, place),
-            ..Self::new(format!("{label} {}", kind.name()), kind, vec![element])
+            effect: if hits.is_empty() {
+                name.clone()
+            } else {
+                kind.name().to_owned()
+            },
+            hits,
+            passes,
+            ..Self::new(name, kind, vec![element])
         }
     }
 
@@ -311,31 +348,6 @@ impl Entry {
     pub(crate) fn has_length(&self) -> bool {
         self.elements.iter().all(|element| element.list == FAULTS)
     }
-}
-
-/// The instances at a place, with those that an autoscaler may add.
-pub(super) fn instances(model: &Model, place: Place) -> Vec<Hit> {
-    let (zone, node) = match place {
-        Place::Instance(service, number) => return vec![Hit::Instance(service, number)],
-        Place::Service(service) => {
-            let numbers = 0..model.services[service].max_instances();
-            return numbers
-                .map(|number| Hit::Instance(service, number))
-                .collect();
-        }
-        Place::Workload(_) => return Vec::new(),
-        Place::Zone(zone) => (zone, None),
-        Place::Node(zone, node) => (zone, Some(node)),
-    };
-    let mut hits = Vec::new();
-    for (service, places) in model.places().into_iter().enumerate() {
-        for (number, place) in (0..).zip(places) {
-            if place.is_some_and(|(z, n)| z == zone && node.is_none_or(|node| node == n)) {
-                hits.push(Hit::Instance(service, number));
-            }
-        }
-    }
-    hits
 }
 
 /// The mean `wait` of a service without `compute`, on which `slow` would have no effect.

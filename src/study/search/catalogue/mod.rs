@@ -5,6 +5,7 @@
 
 mod entry;
 mod own;
+mod places;
 mod rates;
 mod stage;
 mod times;
@@ -12,14 +13,16 @@ mod yaml;
 
 pub(crate) use entry::{DEPLOYMENTS, Entry, FAULTS, Hit, PUSHES, Size, Way};
 pub use entry::{Kind, Scope};
+pub(crate) use places::dependencies;
 pub use rates::Rate;
 pub(crate) use rates::{SECTION, YEAR, manual_recovery};
 pub(crate) use stage::{Level, Stage};
 pub(crate) use yaml::yaml;
 
 use clock::Duration;
-use entry::{Element, instances};
-use model::{Discovery, Loaded, Model, Place, ServiceId, Source, Step};
+use entry::Element;
+use model::{Discovery, Loaded, Model, Place, ServiceId, Source};
+use places::{groups, inside, instances};
 use rates::stated;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -29,7 +32,13 @@ pub(crate) fn catalogue(
     loaded: &Loaded,
     wanted: &dyn Fn(Kind, Option<Scope>) -> bool,
 ) -> Vec<Entry> {
-    let implied = [places(loaded), surges(loaded), deployments(loaded)].concat();
+    let implied = [
+        failures(loaded),
+        surges(loaded),
+        failovers(loaded),
+        deployments(loaded),
+    ]
+    .concat();
     let (mut entries, mut positions) = (Vec::<Entry>::new(), BTreeMap::new());
     for entry in implied {
         if !wanted(entry.kind, entry.scope) {
@@ -82,59 +91,18 @@ fn identity(model: &Model, entry: &Entry) -> (String, Option<Scope>, Vec<Hit>) {
     (effect, scope, entry.hits.clone())
 }
 
-/// The services that others use: all but those which only workloads call.
-pub(crate) fn dependencies(model: &Model) -> Vec<ServiceId> {
-    let mut is_used = vec![true; model.services.len()];
-    for workload in &model.workloads {
-        is_used[workload.target.service] = false;
-    }
-    for (caller, service) in model.services.iter().enumerate() {
-        for endpoint in &service.endpoints {
-            Step::walk(&endpoint.steps, &mut |step| match step {
-                Step::Call { target, .. } if target.service != caller => {
-                    is_used[target.service] = true;
-                }
-                _ => {}
-            });
-        }
-    }
-    (0..is_used.len()).filter(|at| is_used[*at]).collect()
-}
-
-fn inside(model: &Model) -> impl Iterator<Item = ServiceId> {
-    (0..model.services.len()).filter(|service| !model.is_external(*service))
-}
-
-/// Each place, in each way. A model without zones has no nodes but its instances.
-fn places(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
-    let mut groups: Vec<(Scope, Option<ServiceId>, Vec<Place>)> = Vec::new();
-    for service in inside(model) {
-        let numbers = 0..model.services[service].instances;
-        let places = numbers.map(|number| Place::Instance(service, number));
-        groups.push((Scope::Instance, Some(service), places.collect()));
-    }
-    let used = model.places().into_iter().flatten().flatten();
-    let mut nodes = Vec::from_iter(used.filter(|(zone, _)| model.zones[*zone].nodes.is_some()));
-    nodes.sort_unstable();
-    nodes.dedup();
-    let mut zones = Vec::from_iter(nodes.iter().map(|(zone, _)| Place::Zone(*zone)));
-    zones.dedup();
-    let nodes = nodes.iter().map(|(zone, node)| Place::Node(*zone, *node));
-    groups.extend([
-        (Scope::Zone, None, zones),
-        (Scope::Node, None, nodes.collect()),
-    ]);
-    for service in dependencies(model) {
-        groups.push((
-            Scope::Dependency,
-            Some(service),
-            vec![Place::Service(service)],
-        ));
-    }
+/// Each place, in each way.
+fn failures(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
     let mut entries = Vec::new();
-    for (scope, service, places) in groups {
+    for (scope, service, places) in groups(model) {
         let service = service.map(|service| &*model.services[service].name);
-        for kind in [Kind::Refusing, Kind::Silent, Kind::Slow, Kind::Failing] {
+        for kind in [
+            Kind::Refusing,
+            Kind::Silent,
+            Kind::Paused,
+            Kind::Slow,
+            Kind::Failing,
+        ] {
             let key = format!("{}.{}", scope.name(), kind.name());
             let Some(stated) = stated(sources, service, &key) else {
                 continue;
@@ -142,6 +110,7 @@ fn places(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
             let way = match kind {
                 Kind::Refusing => Way::Refusing,
                 Kind::Silent => Way::Silent,
+                Kind::Paused => Way::Paused(Some(Duration::from_secs_f64(stated.rate.mttr_s))),
                 Kind::Slow => Way::Slow(stated.factor),
                 _ => Way::Failing(stated.ratio),
             };
@@ -170,6 +139,31 @@ fn surges(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
         .into_iter()
         .chain(all.chunks(1))
         .map(surge)
+        .collect()
+}
+
+/// The worst failover of each service with a standby: the old primary is back before its name has moved, so that new
+/// connections still reach it.
+fn failovers(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
+    let failover = |(at, service): (usize, &model::Service)| {
+        let promotion = service.standby.as_ref()?.promotion.mean_ns() / 1e9;
+        let stated = stated(sources, Some(&service.name), Kind::Failover.name())?;
+        let element = Element::of(FAULTS, json!({"crash": {"leader": service.name}}));
+        let name = format!("{} failover", service.name);
+        Some(Entry {
+            service: Some(at),
+            passes: Some(Duration::from_secs_f64(
+                (promotion / 3.0).ceil().clamp(1.0, 10.0),
+            )),
+            rates: vec![stated.rate],
+            ..Entry::new(name, Kind::Failover, vec![element])
+        })
+    };
+    model
+        .services
+        .iter()
+        .enumerate()
+        .filter_map(failover)
         .collect()
 }
 
@@ -231,7 +225,7 @@ const ROLLOUT: Duration = Duration::from_secs(60);
 fn strategy(model: &Model, at: ServiceId) -> Value {
     let service = &model.services[at];
     let is_fixed =
-        service.replication.is_some() || model.queues.iter().any(|queue| queue.broker == Some(at));
+        service.has_leader() || model.queues.iter().any(|queue| queue.broker == Some(at));
     if matches!(service.discovery, Discovery::Kubernetes(_)) && !is_fixed {
         json!({"rolling": {"max_surge": "25%"}})
     } else {

@@ -1,10 +1,11 @@
 //! The faults, deployments and pushes that a model has, as entries of its catalogue.
 
 use super::ROLLOUT;
-use super::entry::{DEPLOYMENTS, Element, Entry, FAULTS, Kind, PUSHES, Way, instances};
+use super::entry::{DEPLOYMENTS, Element, Entry, FAULTS, Kind, PUSHES, Way};
+use super::places::place_keys;
 use super::rates::{Rate, is_assumed};
 use clock::Duration;
-use model::{CrashMode, Fault, FaultKind, Loaded, Model, Occurrence, Sources};
+use model::{CrashMode, FaultKind, Loaded, Model, Occurrence, Sources};
 use serde_json::Value;
 
 /// Each with whether it recurs, and so has a rate.
@@ -14,7 +15,7 @@ pub(super) fn entries(Loaded { model, sources }: &Loaded) -> Vec<(Entry, bool)> 
         let key = format!("{FAULTS}.{at}");
         let rate = match &fault.when {
             Occurrence::Once { .. } => None,
-            Occurrence::Renewal { mtbf, mttr } => {
+            Occurrence::Renewal { mtbf, mttr, .. } => {
                 let times = (mtbf.mean_ns() / 1e9, mttr.mean_ns() / 1e9);
                 let assumed =
                     ["mtbf", "mttr"].map(|time| is_assumed(sources, &format!("{key}.{time}")));
@@ -22,9 +23,12 @@ pub(super) fn entries(Loaded { model, sources }: &Loaded) -> Vec<(Entry, bool)> 
             }
         };
         let recurs = rate.is_some();
-        let mut entry = of_fault(model, fault, keys);
-        entry.rates.push(rate.unwrap_or_else(|| Rate::guessed(key)));
-        entries.push((entry, recurs));
+        let rate = rate.unwrap_or_else(|| Rate::guessed(key));
+        for kind in fault.by_clock(model) {
+            let mut entry = of_fault(model, &kind, &fault.when, &keys);
+            entry.rates.push(rate.clone());
+            entries.push((entry, recurs));
+        }
     }
     for path in [DEPLOYMENTS, PUSHES] {
         for (at, keys) in list(sources, path).into_iter().enumerate() {
@@ -53,17 +57,13 @@ pub(super) fn list(sources: &Sources, path: &str) -> Vec<Value> {
         return Vec::new();
     };
     for keys in elements.iter_mut().filter_map(Value::as_object_mut) {
-        keys.retain(|key, _| !["at", "for", "mtbf", "mttr"].contains(&key.as_str()));
+        keys.retain(|key, _| !["at", "for", "mtbf", "mttr", "each"].contains(&key.as_str()));
     }
     elements
 }
 
-fn of_fault(model: &Model, fault: &Fault, keys: Value) -> Entry {
-    let other = || {
-        let elements = vec![Element::of(FAULTS, keys.clone())];
-        Entry::new(fault.kind.label(model), Kind::Own, elements)
-    };
-    match fault.kind {
+fn of_fault(model: &Model, kind: &FaultKind, when: &Occurrence, keys: &Value) -> Entry {
+    match *kind {
         FaultKind::Crash { place, mode } => match mode {
             CrashMode::Refuse => Entry::at(model, place, Way::Refusing),
             CrashMode::Blackhole => Entry::at(model, place, Way::Silent),
@@ -76,18 +76,28 @@ fn of_fault(model: &Model, fault: &Fault, keys: Value) -> Entry {
             Entry::surge(model, &[workload], factor)
         }
         FaultKind::Pause { place } => {
-            let passes = match &fault.when {
+            let lasts = match when {
                 Occurrence::Once { lasts, .. } => *lasts,
                 Occurrence::Renewal { mttr, .. } => Some(Duration::from_nanos_f64(mttr.mean_ns())),
             };
-            let mut entry = other();
-            (entry.effect, entry.hits) = ("pause".to_owned(), instances(model, place));
-            entry.passes = passes.filter(|time| !time.is_zero() && *time <= ROLLOUT);
-            if let Some(time) = entry.passes {
-                entry.name += &format!(" for {time}");
+            Entry {
+                kind: Kind::Own,
+                ..Entry::at(model, place, Way::Paused(lasts))
             }
-            entry
         }
-        _ => other(),
+        _ => {
+            let mut keys = keys.clone();
+            // With `each`, the place is that of one clock.
+            let settings = keys.as_object_mut().and_then(|it| it.values_mut().next());
+            if let (Some(place), Some(Value::Object(settings))) = (kind.place(), settings) {
+                settings.retain(|key, _| !["service", "zone", "node"].contains(&key.as_str()));
+                settings.extend(place_keys(model, place));
+            }
+            Entry::new(
+                kind.label(model),
+                Kind::Own,
+                vec![Element::of(FAULTS, keys)],
+            )
+        }
     }
 }

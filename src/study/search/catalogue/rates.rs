@@ -13,7 +13,7 @@ const MINUTE: f64 = 60.0;
 /// The section of a model.
 pub(crate) const SECTION: &str = "failure_rates";
 
-/// The defaults: key, `mtbf`, `mttr`, and the source of those that have one.
+/// The defaults: key, `mtbf`, `mttr`, and the source of those that have one. Other faults happen only if they are stated.
 const DEFAULTS: &[(&str, f64, f64, Option<&str>)] = &[
     ("instance.refusing", 30.0 * DAY, 5.0 * MINUTE, None),
     ("instance.silent", YEAR, 15.0 * MINUTE, None),
@@ -31,6 +31,8 @@ const DEFAULTS: &[(&str, f64, f64, Option<&str>)] = &[
     ("dependency.silent", YEAR, 30.0 * MINUTE, None),
     ("dependency.slow", 90.0 * DAY, 30.0 * MINUTE, None),
     ("dependency.failing", YEAR, 30.0 * MINUTE, None),
+    ("part.failing", 4.0 * YEAR, 30.0 * MINUTE, None),
+    ("failover", YEAR, MINUTE, None),
     ("surge", 90.0 * DAY, 30.0 * MINUTE, None),
     ("restart", 7.0 * DAY, MINUTE, None),
     ("bad_push", 70.0 * DAY, 30.0 * MINUTE, Some(DORA)),
@@ -118,12 +120,15 @@ pub(super) fn stated(sources: &Sources, service: Option<&str>, key: &str) -> Opt
         paths.find_map(|path| Some((number(sources, &path)?, is_assumed(sources, &path))))
     };
     let default = DEFAULTS.iter().find(|(known, ..)| *known == key);
+    if default.is_none() && paths.is_empty() {
+        return None;
+    }
     let (mtbf_s, mttr_s) = default.map_or(OTHER, |(_, mtbf, mttr, _)| (*mtbf, *mttr));
     let source = default.and_then(|(.., source)| *source);
     let source = source.filter(|_| read("mtbf").is_none());
     let mtbf = read("mtbf").unwrap_or((mtbf_s, true));
-    // A restart has no `mttr`.
-    let mttr = read("mttr").unwrap_or((mttr_s, key != "restart"));
+    // These have no `mttr`.
+    let mttr = read("mttr").unwrap_or((mttr_s, !["restart", "failover"].contains(&key)));
     let path = paths.first().cloned();
     let path = path.unwrap_or_else(|| format!("{SECTION}.{key}"));
     Some(Stated {

@@ -49,6 +49,7 @@ impl Times {
             awaited: seconds(
                 (AWAITED_REQUESTS / rate)
                     .max(60.0)
+                    .max(longest(reconnecting))
                     .max(2.0 * (silence + starting)),
             ),
         }
@@ -98,9 +99,20 @@ fn reaction(service: &Service) -> f64 {
     });
     let outliers = service.outlier_ejection.as_ref();
     let outliers = outliers.map_or(0.0, |it| 2.0 * it.config.interval.as_secs_f64());
-    (noticing(&service.discovery) + probes)
+    (promotion(service) + noticing(&service.discovery) + probes)
         .max(outliers)
         .max(scaling(service))
+}
+
+fn promotion(service: &Service) -> f64 {
+    (service.standby.as_ref()).map_or(0.0, |it| it.promotion.mean_ns() / 1e9)
+}
+
+/// Seconds after which no connection is left on an old primary.
+fn reconnecting(service: &Service) -> f64 {
+    let lifetime = service.standby.as_ref().and(service.connections.as_ref());
+    let lifetime = lifetime.and_then(|connections| connections.lifetime);
+    lifetime.map_or(0.0, |time| reaction(service) + 1.5 * time.as_secs_f64())
 }
 
 /// Seconds after which callers know of a silent instance, if that takes longer.

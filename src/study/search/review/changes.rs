@@ -159,7 +159,7 @@ impl<'a> Changes<'a> {
     pub(super) fn more(self, short: &[(&Bottleneck, f64)]) -> Option<Change> {
         let (mut words, mut sets) = (Vec::new(), Vec::<Set>::new());
         for (it, times) in short {
-            let Some(service) = self.own(&it.service).filter(|it| it.replication.is_none()) else {
+            let Some(service) = self.own(&it.service).filter(|it| !it.has_leader()) else {
                 continue;
             };
             let (now, name) = (service.max_instances(), &service.name);
@@ -529,7 +529,7 @@ impl<'a> Changes<'a> {
         let model = self.model;
         let is_free = move |(at, it): &(usize, &Service)| {
             let is_broker = model.queues.iter().any(|queue| queue.broker == Some(*at));
-            !model.is_external(*at) && it.replication.is_none() && !is_broker
+            !model.is_external(*at) && !it.has_leader() && !is_broker
         };
         model
             .services

@@ -135,7 +135,7 @@ fn fixed(model: &Model, used: &Bottleneck) -> Option<String> {
         Resource::Partition if used.share.is_some() => "one partition gets most messages",
         Resource::Partition => "a partition has one consumer at a time",
         _ if model.is_external(at) => "it is external",
-        _ if model.services[at].replication.is_some() => "all writes go through one leader",
+        _ if model.services[at].has_leader() => "all writes go through one leader",
         _ if used.busy_of_all.is_some() => "one instance gets more than the others",
         _ => return None,
     };

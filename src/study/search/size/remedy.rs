@@ -106,7 +106,7 @@ fn discovery(model: &Model, trial: &Trial) -> Option<Change> {
     trial.unaware.first()?;
     let services = model.services.iter().filter(|it| {
         let is_inside = it.placement != Placement::External;
-        it.discovery == Discovery::Static && it.replication.is_none() && is_inside
+        it.discovery == Discovery::Static && !it.has_leader() && is_inside
     });
     let sets = services.map(|it| set(it, "discovery", "health_check"));
     let words = "health checks, by which callers avoid lost instances";

@@ -124,5 +124,5 @@ fn are_alike(model: &Model, at: ServiceId) -> bool {
             | BalancerConfig::LeastRequests { .. }
             | BalancerConfig::PeakEwma { .. }
     );
-    is_even && service.replication.is_none() && !has_partitions && !is_registry
+    is_even && !service.has_leader() && !has_partitions && !is_registry
 }

@@ -1,0 +1,113 @@
+//! The places of a model that can fail: how a fault names one, and what it hits there.
+
+use super::entry::{Hit, Scope};
+use model::{Model, Part, Place, ServiceId, Step};
+use serde_json::{Map, Value};
+
+/// Places of one scope, and their service if they have one.
+pub(super) type Group = (Scope, Option<ServiceId>, Vec<Place>);
+
+/// All places. A model without zones has no nodes but its instances.
+pub(super) fn groups(model: &Model) -> Vec<Group> {
+    let (mut groups, places) = (Vec::new(), model.places());
+    for service in inside(model) {
+        let numbers = 0..model.services[service].instances;
+        let places = numbers.map(|number| Place::Instance(service, number));
+        groups.push((Scope::Instance, Some(service), places.collect()));
+    }
+    let used = places.iter().flatten().flatten().copied();
+    let mut nodes = Vec::from_iter(used.filter(|(zone, _)| model.zones[*zone].nodes.is_some()));
+    nodes.sort_unstable();
+    nodes.dedup();
+    let mut zones = Vec::from_iter(nodes.iter().map(|(zone, _)| Place::Zone(*zone)));
+    zones.dedup();
+    let nodes = nodes.iter().map(|(zone, node)| Place::Node(*zone, *node));
+    groups.extend([
+        (Scope::Zone, None, zones),
+        (Scope::Node, None, nodes.collect()),
+    ]);
+    for service in dependencies(model) {
+        groups.push((
+            Scope::Dependency,
+            Some(service),
+            vec![Place::Service(service)],
+        ));
+    }
+    for service in inside(model) {
+        let own = &places[service];
+        let is_part = |zone: &usize| {
+            let there = own.iter().flatten().filter(|(at, _)| at == zone);
+            (2..own.len()).contains(&there.count())
+        };
+        let part = |zone| Part {
+            service: Some(service),
+            zone: Some(zone),
+            node: None,
+            share: None,
+        };
+        let parts = (0..model.zones.len()).filter(is_part).map(part);
+        groups.push((Scope::Part, Some(service), parts.map(Place::Part).collect()));
+    }
+    groups
+}
+
+/// The services that others use: all but those which only workloads call.
+pub(crate) fn dependencies(model: &Model) -> Vec<ServiceId> {
+    let mut is_used = vec![true; model.services.len()];
+    for workload in &model.workloads {
+        is_used[workload.target.service] = false;
+    }
+    for (caller, service) in model.services.iter().enumerate() {
+        for endpoint in &service.endpoints {
+            Step::walk(&endpoint.steps, &mut |step| match step {
+                Step::Call { target, .. } if target.service != caller => {
+                    is_used[target.service] = true;
+                }
+                _ => {}
+            });
+        }
+    }
+    (0..is_used.len()).filter(|at| is_used[*at]).collect()
+}
+
+pub(super) fn inside(model: &Model) -> impl Iterator<Item = ServiceId> {
+    (0..model.services.len()).filter(|service| !model.is_external(*service))
+}
+
+/// The keys with which a fault names a place.
+pub(super) fn place_keys(model: &Model, place: Place) -> Map<String, Value> {
+    let key = |key: &str, place: Place| {
+        let label = place.label(model);
+        let name = label.rsplit(' ').next().unwrap_or_default();
+        (key.to_owned(), Value::from(name))
+    };
+    let (Some(part), false) = (place.part(), matches!(place, Place::Instance(..))) else {
+        return Map::from_iter([key("instance", place)]);
+    };
+    let service = part.service.map(|it| key("service", Place::Service(it)));
+    let machines = part.zone.map(|zone| match part.node {
+        Some(node) => key("node", Place::Node(zone, node)),
+        None => key("zone", Place::Zone(zone)),
+    });
+    let percent = |share| 100.0 * f64::from(share) / f64::from(Part::WHOLE);
+    let share = (part.share).map(|it| ("share".to_owned(), format!("{}%", percent(it)).into()));
+    [service, machines, share].into_iter().flatten().collect()
+}
+
+/// The instances at a place, with those that an autoscaler may add; none if a fault draws them by chance.
+pub(super) fn instances(model: &Model, place: Place) -> Vec<Hit> {
+    if let Place::Instance(service, number) = place {
+        return vec![Hit::Instance(service, number)];
+    }
+    let Some(part) = place.part().filter(|part| part.share.is_none()) else {
+        return Vec::new();
+    };
+    let mut hits = Vec::new();
+    for (service, places) in model.places().into_iter().enumerate() {
+        let there = (0..)
+            .zip(places)
+            .filter(|(_, at)| part.contains(service, *at));
+        hits.extend(there.map(|(number, _)| Hit::Instance(service, number)));
+    }
+    hits
+}
