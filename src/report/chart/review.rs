@@ -4,7 +4,6 @@ use super::picture::{Body, Cell, Column, Interval, Intervals, Map, Maps, Picture
 use super::plot::{Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat};
 use crate::review::words::{self, load, months, whole_percent};
 use crate::size::metric;
-use crate::style::verdict_mark;
 use crate::units::figure;
 use paint::color::Rgb;
 use study::objectives::Verdict;
@@ -57,7 +56,7 @@ pub(crate) fn objectives(record: &Review) -> Option<Picture> {
     });
     let maps = Maps {
         down: "load".to_owned(),
-        across: "with".to_owned(),
+        across: "case".to_owned(),
         rows: record
             .loads
             .iter()
@@ -82,7 +81,7 @@ pub(crate) fn objectives(record: &Review) -> Option<Picture> {
 }
 
 fn verdict(cell: &review::Cell) -> Cell {
-    let (mark, _) = verdict_mark(Some(cell.trial.verdict));
+    let mark = cell.trial.verdict.name();
     let closest = cell.trial.objectives.first().map(|it| {
         let value = figure(
             it.value.mean.unwrap_or(f64::NAN),
@@ -215,10 +214,10 @@ pub(crate) fn dependencies(record: &Review, most: usize) -> Option<Picture> {
     ))
 }
 
-/// The answers in time during and after each surge; for the last one also with the changes.
+/// The answers in time during and after each surge; the hardest first, and also with the changes.
 pub(crate) fn overload(record: &Review) -> Option<Picture> {
     let last = record.overloads.len().checked_sub(1)?;
-    let plots = record.overloads.iter().enumerate().map(|(at, it)| {
+    let plots = record.overloads.iter().enumerate().rev().map(|(at, it)| {
         let changed = record
             .together
             .as_ref()

@@ -1,6 +1,6 @@
 //! The first screen of a review, in words for those who do not know the model.
 
-use super::words::{comes_back, gain, load, minutes, months, price, resource, whole_percent};
+use super::words::{amplified, comes_back, gain, load, minutes, months, price, resource, whole_percent};
 use crate::style::Tone;
 use crate::units::{listed, plural, significant};
 use study::capacity::Outcome;
@@ -75,20 +75,15 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
                 ),
             },
             Concern::Outages => {
-                let risks = record.risks.as_ref()?;
-                let times = risks.bad_minutes_per_year / risks.budget_minutes_per_year?;
-                if times.is_finite() {
-                    format!(
-                        "Failures would cost {} times the downtime that the objectives allow.",
-                        significant(times, 2)
-                    )
-                } else {
-                    "Failures would cost downtime, and the objectives allow none.".to_owned()
+                let risks = record.risks.as_ref();
+                let times = risks.and_then(|it| Some(it.bad_minutes_per_year / it.budget_minutes_per_year?));
+                match times {
+                    Some(times) if times.is_finite() => format!("Failures would cost {} times the downtime that the objectives allow.", significant(times, 2)),
+                    Some(_) => "Failures would cost downtime, and the objectives allow none.".to_owned(),
+                    None => "The loss of a single instance can stop it.".to_owned(),
                 }
             }
-            Concern::Overload => {
-                "After a short overload it does not come back by itself.".to_owned()
-            }
+            Concern::Overload => return None,
             Concern::OwnFaults => {
                 let causes = listed(record.own_faults.as_ref()?.causes.iter().cloned(), 2, "; ");
                 let causes = causes
@@ -99,7 +94,20 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
             Concern::Deployments => "It misses them while new versions are deployed.".to_owned(),
         })
     });
-    depends.into_iter().chain(each).collect()
+    depends.into_iter().chain(each).chain(stays_down(record)).collect()
+}
+
+/// Also if that takes more load than is expected.
+fn stays_down(record: &Review) -> Option<String> {
+    let at = record.overloads.iter().position(|it| !it.comes_back())?;
+    let surge = &record.overloads[at];
+    let retry = amplified(surge).next().map(|it| format!(": retries of `{}` add to it", it.call.split(['>', '.']).nth(1).unwrap_or(&it.call)));
+    let retry = retry.unwrap_or_default();
+    Some(if at == 0 {
+        format!("After a short overload it does not come back{retry}.")
+    } else {
+        format!("At {} it would not come back after a short overload{retry}.", load(surge.load))
+    })
 }
 
 /// The parts that were finished, each as one figure.
@@ -140,7 +148,7 @@ fn today(record: &Review) -> Option<Tile> {
     };
     let notes = [
         Some(row.load.map_or("with everything up".to_owned(), |it| {
-            format!("at {} with everything up", load(it))
+            format!("at {} requests a second (/s)", significant(it, 3))
         })),
         names(true).map(|names| format!("also with {names}")),
         names(false)
@@ -233,8 +241,8 @@ fn overload(record: &Review) -> Option<Tile> {
     let (first, last) = record.overloads.first().zip(record.overloads.last())?;
     let (value, tone) = match (first.comes_back(), last.comes_back()) {
         (false, _) => ("stays down", Tone::Bad),
-        (true, false) => ("comes back, for now", Tone::Warning),
-        (true, true) => ("comes back", Tone::Good),
+        (true, false) => ("recovers today", Tone::Warning),
+        (true, true) => ("recovers", Tone::Good),
     };
     let each = record.overloads.iter();
     let notes = each.map(|it| format!("from {}: {}", load(it.load), comes_back(it)));
@@ -292,7 +300,7 @@ pub(crate) fn risks(record: &Review) -> Vec<Item> {
                 "{} bad minutes a year, {share} of all",
                 minutes(total(&all))
             );
-            let places = listed(places, SHOWN, ", ").map(|names| format!("mostly {names}"));
+            let places = listed(places.into_iter().take(SHOWN), SHOWN, ", ").map(|names| format!("worst with {names}"));
             (event.to_owned(), [size].into_iter().chain(places).collect())
         });
     each.take(SHOWN).collect()

@@ -3,7 +3,7 @@
 use crate::units::{amount, plural, seconds, significant};
 use study::capacity::{Bottleneck, Resource};
 use study::review::{
-    Case, Concern, Effect, Level, LoadRow, NotRecommended, Overload, Recommendation, Rejection,
+    Case, Concern, Effect, Level, LoadRow, NotRecommended, Overload, Recommendation, Rejection, Retries,
     Review,
 };
 
@@ -12,6 +12,8 @@ pub(crate) use crate::units::rate as load;
 /// A smaller share of requests is noise, and so is a smaller factor of a latency.
 const MIN_SHARE: f64 = 0.01;
 const MIN_SLOWER: f64 = 1.5;
+/// From this many attempts per call on, retries add to an overload.
+const AMPLIFIED: f64 = 1.1;
 
 pub(crate) fn minutes(minutes: f64) -> String {
     if minutes > 0.0 && minutes < 0.1 {
@@ -96,6 +98,11 @@ pub(crate) fn effect(it: &Effect) -> (usize, String) {
     }
 }
 
+/// The retries that add to an overload.
+pub(crate) fn amplified(it: &Overload) -> impl Iterator<Item = &Retries> {
+    it.retries.iter().filter(|it| it.attempts >= AMPLIFIED)
+}
+
 /// `back in 12 s`.
 pub(crate) fn comes_back(it: &Overload) -> String {
     let watched = seconds(it.watched_s);
@@ -165,7 +172,7 @@ pub(crate) fn interval(it: &Recommendation) -> String {
 
 pub(crate) fn price(instances: u32, cost: Option<f64>, drawback: Option<&str>) -> String {
     let count = match instances {
-        0 => "no more instances".to_owned(),
+        0 => "no new instances".to_owned(),
         1 => "1 more instance".to_owned(),
         more => format!("{more} more instances"),
     };
@@ -185,7 +192,8 @@ pub(crate) fn rejection(record: &Review, it: &NotRecommended) -> String {
         Rejection::NoGain => "gains too little",
         Rejection::NotConfirmed => "not certain on fresh seeds",
         Rejection::Harmful => "does harm while everything is up",
-        Rejection::Alternative => "helps, too",
+        Rejection::Alternative => "an alternative",
+        Rejection::Duplicate => "recommended above, and helps here, too",
     };
     format!("{why}: {}", change(record, it.against, it.before, it.after))
 }

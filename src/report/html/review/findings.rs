@@ -15,8 +15,6 @@ use maud::{Markup, html};
 use study::objectives::Verdict;
 use study::review::{Measurements, Overload, Review, ReviewOutcome, SURGE};
 
-/// From this many attempts per call on, retries add to an overload.
-const AMPLIFIED: f64 = 1.1;
 /// The kinds of events whose causes are told.
 const CAUSES: usize = 3;
 
@@ -242,12 +240,19 @@ pub(super) fn risks(record: &Review, plots: &mut Plots) -> Markup {
             p {
                 (percent(worst.loss)) " of the requests fail or are too slow while it lasts"
                 @if worst.recovery_s.is_none() { ", and the system does not recover by itself" } ". "
-                @if let Some(cause) = cause(worst) { (prose(&capital(&cause))) "." }
+                @if let Some(cause) = cause(worst) { "Why: " (prose(&cause)) "." }
             }
         }
         @if !risks.weaknesses.is_empty() { (picture::draw([&chart::of_weakest(risks)], plots)) }
-        @for warning in &risks.warnings { p.about { (prose(&capital(warning))) "." } }
-        details { summary { "The rates of failure; state your own under " code { "failure_rates" } } (rates.draw("rates")) }
+        @for it in risks.coverage.iter().filter(|it| it.tried < it.sets) {
+            p.note { "Only the " (it.tried) " most likely of " (it.sets) " faults were tried, so the total is too low; a higher " code { "--effort" } " tries more." }
+        }
+        details {
+            summary { "The rates of failure, and notes" }
+            p { "State your own rates under " code { "failure_rates" } "." }
+            (rates.draw("rates"))
+            (list(&risks.warnings))
+        }
     }
 }
 
@@ -300,10 +305,7 @@ fn causes(it: &Overload) -> Vec<String> {
             words::resource(full)
         )
     });
-    let retries = it
-        .retries
-        .iter()
-        .filter(|it| it.attempts >= AMPLIFIED)
+    let retries = words::amplified(it)
         .take(3)
         .map(|it| {
             format!(

@@ -74,7 +74,7 @@ fn first_screen(record: &Review) -> Markup {
         }
         @if let Some(line) = summary::together(record) { p { (line) } }
         p.about {
-            "A bad minute is a minute in which all requests fail or are too slow. All figures are " (facts(record)) ". "
+            "A bad minute is a minute in which all requests fail or are too slow. All figures are " (facts(record).replace(" · ", ", with ")) ". "
             (lacks.unwrap_or_default())
         }
     } }

@@ -48,7 +48,8 @@ pub(super) enum Kind {
     Redundancy,
     Avoidance,
     Timeout,
-    Fallback,
+    /// For the service at this position.
+    Fallback(usize),
     Rollback,
     Shutdown,
 }
@@ -63,6 +64,11 @@ impl Change {
             drawback,
             kind,
         })
+    }
+
+    /// Whether it sets the same paths.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        self.sets.iter().map(|set| &set.path).eq(other.sets.iter().map(|set| &set.path))
     }
 
     fn but(self, drawback: &str) -> Self {
@@ -97,9 +103,9 @@ impl<'a> Changes<'a> {
         let drawback = if short.iter().any(|(it, _)| it.resource == Resource::Cores) {
             "larger instances"
         } else if short.iter().any(|(it, _)| it.resource == Resource::Workers) {
-            "a setting, if the machines have the CPU and memory for it"
+            "more workers need more CPU and memory"
         } else {
-            "a setting"
+            "what lies behind it gets more load"
         };
         Some(Change::new(Kind::Capacity, format!("raise {}", listed(words)), sets)?.but(drawback))
     }
@@ -405,7 +411,8 @@ impl<'a> Changes<'a> {
 
     /// Makes the calls of a service optional, if it seems to only read and no user asks for it alone.
     pub(super) fn fallback(self, service: &str) -> Option<Change> {
-        let it = self.model.services.iter().find(|it| it.name == service)?;
+        let at = self.model.services.iter().position(|it| it.name == service)?;
+        let it = &self.model.services[at];
         let reads = |name: &str| {
             READS
                 .iter()
@@ -424,15 +431,15 @@ impl<'a> Changes<'a> {
             .filter(|path| self.sources.value(path).is_none())
             .map(|path| Set::new(path, "true"));
         let change = Change::new(
-            Kind::Fallback,
+            Kind::Fallback(at),
             format!("answer without `{service}` when it fails"),
             sets.collect(),
         );
-        Some(change?.but("only if an answer without it is of use"))
+        Some(change?.but("users get less, so the product must allow it"))
     }
 
     /// An automatic rollback for the deployments of these services. A model states one with a deployment, so those that
-    /// have none get a restart.
+    /// have none get one that changes nothing.
     pub(super) fn rollback(self, services: &[&str]) -> Option<Change> {
         let own = Vec::from_iter(
             (0..).map_while(|at| self.sources.value(&format!("{DEPLOYMENTS}.{at}"))),
@@ -444,7 +451,7 @@ impl<'a> Changes<'a> {
             let mut deployments = self.model.deployments.iter().zip(0..);
             match deployments.find(|(it, _)| it.service == at) {
                 _ if !services.contains(&&**name) => continue,
-                Some((it, _)) if it.rollback.mode == RollbackMode::Automatic => continue,
+                Some((it, _)) if it.restart || it.rollback.mode == RollbackMode::Automatic => continue,
                 Some((_, number)) => sets.push(Set::new(
                     format!("{DEPLOYMENTS}.{number}.rollback"),
                     ROLLBACK,
@@ -454,7 +461,7 @@ impl<'a> Changes<'a> {
                         restart.elements(DEPLOYMENTS, self.model.run.duration.mul_f64(0.5), None);
                     added.extend(elements.iter().filter_map(|it| {
                         Some(format!(
-                            "{}, rollback: {ROLLBACK}}}",
+                            "{}, change: {{slow: 1}}, rollback: {ROLLBACK}}}",
                             yaml(it).strip_suffix('}')?
                         ))
                     }));

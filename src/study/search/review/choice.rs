@@ -16,13 +16,13 @@ const NEARLY: f64 = 0.75;
 /// A change is harmful if this share of a workload's requests fails because of it, with everything up.
 const HARM: f64 = 0.002;
 
-/// Measures a concern with some changes; `None` if the model is not valid with them.
+/// Measures what a change does to a concern; `None` if the model is not valid with it.
 pub(super) trait Gauge {
-    /// The figure, on the seeds of the search.
-    fn look(&self, changes: &[Set]) -> Result<Option<f64>, StudyError>;
+    /// The figure without the change and with it, on the seeds of the search. Both have the `given` sets.
+    fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError>;
 
-    /// The figure without the changes and with them, on fresh seeds.
-    fn confirm(&self, changes: &[Set]) -> Result<Option<Gain>, StudyError>;
+    /// The same on fresh seeds.
+    fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError>;
 }
 
 /// What a change does to the figure of a concern.
@@ -76,67 +76,54 @@ impl<'a> Choice<'a> {
     }
 
     /// Adds the changes that help, the one with the largest gain first. Fewer retries come before them, because they
-    /// remove a cause.
+    /// remove a cause, and fallbacks after them, because they change what users get.
     pub(super) fn among(
         &mut self,
         against: Concern,
         changes: Vec<Change>,
         gauge: &dyn Gauge,
     ) -> Result<(), StudyError> {
-        let Some(before) = changes.first().map_or(Ok(None), |_| gauge.look(&[]))? else {
-            return Ok(());
-        };
         let mut looked = Vec::new();
         for change in changes {
-            looked.extend(gauge.look(&change.sets)?.map(|after| (change, after)));
+            looked.extend(gauge.look(&change, &[])?.map(|figures| (change, figures)));
         }
-        let gain = |after: f64| improvement(against, before, after);
+        let gain = |figures: &[f64; 2]| improvement(against, *figures);
         let best = |kind: Kind| {
             let of_kind = looked.iter().filter(|(it, _)| it.kind == kind);
-            of_kind.map(|(_, after)| gain(*after)).fold(0.0, f64::max)
+            of_kind.map(|(_, figures)| gain(figures)).fold(0.0, f64::max)
         };
-        let (first, others): (Vec<_>, Vec<_>) = looked
-            .iter()
-            .partition(|(it, after)| gain(*after) >= NEARLY * best(it.kind));
-        let start = self.chosen.len();
-        for (change, after) in first.into_iter().chain(others) {
-            let why = if gain(*after) <= MIN_GAIN * before {
+        let is_good = |(it, figures): &&(Change, [f64; 2])| gain(figures) >= NEARLY * best(it.kind);
+        let (first, others): (Vec<_>, Vec<_>) = looked.iter().partition(is_good);
+        let (start, mut taken) = (self.chosen.len(), Vec::new());
+        for (change, figures @ [before, after]) in first.into_iter().chain(others) {
+            let why = if gain(figures) <= MIN_GAIN * before {
                 Rejection::NoGain
+            } else if self.chosen.iter().any(|it| it.change.is_like(change)) {
+                taken.push(change.kind);
+                Rejection::Duplicate
             } else if self.is_harmful(change)? {
                 Rejection::Harmful
-            } else if self.chosen[start..]
-                .iter()
-                .any(|it| it.change.kind == change.kind)
-            {
+            } else if taken.contains(&change.kind) {
                 Rejection::Alternative
-            } else if let Some(confirmed) = gauge.confirm(&change.sets)?.filter(|it| it.low > 0.0) {
-                let not_if = self.not_if(against, change, gauge, gain(*after))?;
-                self.chosen.push(Chosen {
-                    against,
-                    change: change.clone(),
-                    gain: confirmed,
-                    not_if,
-                });
+            } else if let Some(confirmed) = gauge.confirm(change)?.filter(|it| it.low > 0.0) {
+                let not_if = self.not_if(against, change, gauge, gain(figures))?;
+                taken.push(change.kind);
+                self.chosen.push(Chosen { against, change: change.clone(), gain: confirmed, not_if });
                 continue;
             } else {
                 Rejection::NotConfirmed
             };
-            self.rejected.push(NotRecommended {
-                against,
-                change: change.words.clone(),
-                why,
-                before,
-                after: *after,
-            });
+            let (change, before, after) = (change.words.clone(), *before, *after);
+            self.rejected.push(NotRecommended { against, change, why, before, after });
         }
         self.chosen[start..].sort_by(|a, b| {
             let order = |it: &Chosen| {
                 (
                     it.change.kind != Kind::FewerRetries,
-                    it.change.kind == Kind::Fallback,
+                    matches!(it.change.kind, Kind::Fallback(_)),
                 )
             };
-            let gain = |it: &Chosen| improvement(against, it.gain.before, it.gain.after);
+            let gain = |it: &Chosen| improvement(against, [it.gain.before, it.gain.after]);
             order(a).cmp(&order(b)).then(gain(b).total_cmp(&gain(a)))
         });
         Ok(())
@@ -165,11 +152,8 @@ impl<'a> Choice<'a> {
     ) -> Result<Vec<String>, StudyError> {
         let mut found = Vec::new();
         for doubt in &self.doubts {
-            let both = gauge
-                .look(doubt)?
-                .zip(gauge.look(&[&doubt[..], &change.sets].concat())?);
-            if both.is_some_and(|(before, after)| improvement(against, before, after) < usual / 2.0)
-            {
+            let figures = gauge.look(change, doubt)?;
+            if figures.is_some_and(|it| improvement(against, it) < usual / 2.0) {
                 found.push(Vec::from_iter(doubt.iter().map(Set::to_string)).join(" and "));
             }
         }
@@ -178,7 +162,7 @@ impl<'a> Choice<'a> {
 }
 
 /// A capacity improves by rising, all other figures by falling.
-fn improvement(against: Concern, before: f64, after: f64) -> f64 {
+fn improvement(against: Concern, [before, after]: [f64; 2]) -> f64 {
     if against == Concern::Capacity {
         after - before
     } else {

@@ -1,41 +1,41 @@
 //! How the gain of a change is measured: in capacity, in bad minutes, or in lost requests.
 
 use super::bench::Bench;
+use super::changes::Change;
 use super::choice::{Gain, Gauge};
 use super::episode::Episode;
-use super::{headroom, risks};
+use super::headroom;
+use super::risks::{Class, Classes};
 use crate::StudyError;
 use crate::search::capacity::Capacity;
-use crate::search::weakest::Weakest;
+use crate::search::catalogue::catalogue;
+use crate::search::weakest::costs;
 use model::Set;
 use stats::Summary;
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// The replications of a search, and those that confirm. All others of a review begin at 0.
-const LOOKS: Range<u32> = 1000..1002;
-const FRESH: Range<u32> = 2000..2006;
+/// The first replication of a search, and the first that confirms. All others of a review begin at 0.
+const LOOKS: u32 = 1000;
+const FRESH: u32 = 2000;
+/// All changes together are tried on so many classes of faults.
+const TOGETHER: usize = 48;
 
-/// What was measured, by the changes.
-struct Kept<T>(RefCell<Vec<(Vec<Set>, T)>>);
+/// What was measured: by the changes and the first replication.
+type Kept<T> = RefCell<BTreeMap<(Vec<String>, u32), T>>;
 
-impl<T: Clone> Kept<T> {
-    fn new(known: impl IntoIterator<Item = (Vec<Set>, T)>) -> Self {
-        Self(RefCell::new(known.into_iter().collect()))
+fn key(changes: &[Set], first: u32) -> (Vec<String>, u32) {
+    (changes.iter().map(Set::to_string).collect(), first)
+}
+
+fn kept<T: Clone>(all: &Kept<T>, key: (Vec<String>, u32), measure: impl FnOnce() -> Result<T, StudyError>) -> Result<T, StudyError> {
+    if let Some(known) = all.borrow().get(&key) {
+        return Ok(known.clone());
     }
-
-    fn get(
-        &self,
-        changes: &[Set],
-        measure: impl FnOnce() -> Result<T, StudyError>,
-    ) -> Result<T, StudyError> {
-        if let Some((_, known)) = self.0.borrow().iter().find(|(of, _)| of == changes) {
-            return Ok(known.clone());
-        }
-        let new = measure()?;
-        self.0.borrow_mut().push((changes.to_vec(), new.clone()));
-        Ok(new)
-    }
+    let new = measure()?;
+    all.borrow_mut().insert(key, new.clone());
+    Ok(new)
 }
 
 /// The capacity. Its own search confirms it on fresh seeds.
@@ -48,93 +48,104 @@ pub(super) struct OfCapacity<'a> {
 
 impl<'a> OfCapacity<'a> {
     pub(super) fn new(bench: &'a Bench<'a>, today: &Capacity, likely: f64) -> Self {
-        let kept = Kept::new([(Vec::new(), Some(today.clone()))]);
-        Self {
-            bench,
-            likely,
-            kept,
-        }
+        let kept = BTreeMap::from([(key(&[], 0), Some(today.clone()))]).into();
+        Self { bench, likely, kept }
     }
 
-    fn with(&self, changes: &[Set]) -> Result<Option<Capacity>, StudyError> {
-        self.kept
-            .get(changes, || headroom::with(self.bench, self.likely, changes))
-    }
-}
-
-impl Gauge for OfCapacity<'_> {
-    fn look(&self, changes: &[Set]) -> Result<Option<f64>, StudyError> {
-        Ok(self
-            .with(changes)?
-            .map(|it| headroom::limit(&it).unwrap_or(0.0)))
-    }
-
-    fn confirm(&self, changes: &[Set]) -> Result<Option<Gain>, StudyError> {
-        let ends = |it: Option<Capacity>| {
-            let it = it?;
-            let (limit, case) = (headroom::limit(&it)?, &it.cases[0]);
-            Some((limit, case.low.unwrap_or(limit), case.high.unwrap_or(limit)))
-        };
-        let both = ends(self.with(&[])?).zip(ends(self.with(changes)?));
-        Ok(both.map(|(before, after)| Gain {
-            before: before.0,
-            after: after.0,
-            low: after.1 - before.2,
-            high: after.2 - before.1,
+    /// The lowest that it may be with these changes, its estimate, and the highest; all 0 if no load meets the objectives.
+    pub(super) fn with(&self, changes: &[Set]) -> Result<Option<[f64; 3]>, StudyError> {
+        let found = kept(&self.kept, key(changes, 0), || headroom::with(self.bench, self.likely, changes))?;
+        Ok(found.map(|it| {
+            let (limit, case) = (headroom::limit(&it).unwrap_or(0.0), &it.cases[0]);
+            [case.low.unwrap_or(limit), limit, case.high.unwrap_or(limit)]
         }))
     }
 }
 
-/// The bad minutes a year. The search looks at the largest risks only; all faults confirm.
+impl Gauge for OfCapacity<'_> {
+    fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
+        let both = self.with(given)?.zip(self.with(&[given, &change.sets].concat())?);
+        Ok(both.map(|(before, after)| [before[1], after[1]]))
+    }
+
+    fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError> {
+        let both = self.with(&[])?.zip(self.with(&change.sets)?);
+        Ok(both.map(|(before, after)| Gain {
+            before: before[1],
+            after: after[1],
+            low: after[0] - before[2],
+            high: after[2] - before[0],
+        }))
+    }
+}
+
+/// The bad minutes a year. The faults on which a change is not tried keep those that they have today.
 pub(super) struct OfOutages<'a> {
     bench: &'a Bench<'a>,
-    largest: Vec<String>,
-    looks: Kept<Option<f64>>,
-    fresh: Kept<Option<Weakest>>,
+    pub(super) classes: Classes,
+    today: f64,
+    /// By class, then by replication.
+    kept: Kept<BTreeMap<Class, Vec<f64>>>,
 }
 
 impl<'a> OfOutages<'a> {
-    pub(super) fn new(bench: &'a Bench<'a>, today: &Weakest) -> Self {
-        Self {
-            bench,
-            largest: risks::largest(today),
-            looks: Kept::new([]),
-            fresh: Kept::new([]),
-        }
+    pub(super) fn new(bench: &'a Bench<'a>, classes: Classes, today: f64) -> Self {
+        Self { bench, classes, today, kept: Kept::default() }
     }
 
-    /// The ranking on fresh seeds.
-    pub(super) fn with(&self, changes: &[Set]) -> Result<Option<Weakest>, StudyError> {
-        self.fresh.get(changes, || {
-            risks::again(self.bench, changes, Vec::new(), FRESH.start)
-        })
+    /// The total with all these changes.
+    pub(super) fn total(&self, changes: &[Set]) -> Result<Option<f64>, StudyError> {
+        let (classes, today): (Vec<Class>, Vec<f64>) = self.classes.0.iter().take(TOGETHER).cloned().unzip();
+        let others = (self.today - today.iter().sum::<f64>()).max(0.0);
+        Ok(self.minutes(changes, &classes, LOOKS..LOOKS + 1)?.map(|it| others + it[0]))
+    }
+
+    /// Of some classes together, by replication.
+    fn minutes(&self, changes: &[Set], classes: &[Class], numbers: Range<u32>) -> Result<Option<Vec<f64>>, StudyError> {
+        let (bench, sets) = (self.bench, self.bench.as_written(changes));
+        let Ok(loaded) = bench.template.loaded(&sets) else {
+            return Ok(None);
+        };
+        let mut all = self.kept.borrow_mut();
+        let known = all.entry(key(changes, numbers.start)).or_default();
+        let mut entries = catalogue(&loaded, &|_, _| true);
+        entries.retain(|it| classes.contains(&Class::of(it)) && !known.contains_key(&Class::of(it)));
+        if !entries.is_empty() {
+            let (each, violations) = costs(bench.template, (&loaded, &sets), &entries, numbers.clone(), bench.progress)?;
+            bench.count(violations);
+            for (entry, minutes) in entries.iter().zip(each) {
+                add(known.entry(Class::of(entry)).or_insert(vec![0.0; numbers.len()]), &minutes);
+            }
+        }
+        let mut sums = vec![0.0; numbers.len()];
+        classes.iter().filter_map(|class| known.get(class)).for_each(|minutes| add(&mut sums, minutes));
+        Ok(Some(sums))
+    }
+
+    fn gain(&self, change: &Change, given: &[Set], numbers: Range<u32>) -> Result<Option<Gain>, StudyError> {
+        let classes = self.classes.for_change(change);
+        let before = self.minutes(given, &classes, numbers.clone())?;
+        let after = self.minutes(&[given, &change.sets].concat(), &classes, numbers)?;
+        Ok(paired(before, after).map(|gain| Gain {
+            before: self.today,
+            after: (self.today - (gain.before - gain.after)).max(0.0),
+            ..gain
+        }))
     }
 }
 
 impl Gauge for OfOutages<'_> {
-    fn look(&self, changes: &[Set]) -> Result<Option<f64>, StudyError> {
-        self.looks.get(changes, || {
-            let found = risks::again(self.bench, changes, self.largest.clone(), LOOKS.start)?;
-            Ok(found.map(|it| it.bad_minutes_per_year))
-        })
+    fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
+        Ok(self.gain(change, given, LOOKS..LOOKS + 1)?.map(|it| [it.before, it.after]))
     }
 
-    fn confirm(&self, changes: &[Set]) -> Result<Option<Gain>, StudyError> {
-        let half = |it: &Weakest| (it.uncertainty.noise[1] - it.uncertainty.noise[0]) / 2.0;
-        Ok(self
-            .with(&[])?
-            .zip(self.with(changes)?)
-            .map(|(before, after)| {
-                let half = libm::hypot(half(&before), half(&after));
-                let (before, after) = (before.bad_minutes_per_year, after.bad_minutes_per_year);
-                Gain {
-                    before,
-                    after,
-                    low: before - after - half,
-                    high: before - after + half,
-                }
-            }))
+    fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError> {
+        self.gain(change, &[], FRESH..FRESH + 3)
     }
+}
+
+fn add(sums: &mut [f64], values: &[f64]) {
+    sums.iter_mut().zip(values).for_each(|(sum, value)| *sum += value);
 }
 
 /// Runs some replications of an episode with changes.
@@ -143,47 +154,44 @@ type Run<'a> = dyn Fn(&[Set], Range<u32>) -> Result<Option<Episode>, StudyError>
 /// The share of the requests of an episode that fail or are late.
 pub(super) struct OfEpisode<'a> {
     run: &'a Run<'a>,
-    looks: Kept<Option<Vec<f64>>>,
-    fresh: Kept<Option<Vec<f64>>>,
+    kept: Kept<Option<Vec<f64>>>,
 }
 
 impl<'a> OfEpisode<'a> {
     pub(super) fn new(run: &'a Run<'a>) -> Self {
-        Self {
-            run,
-            looks: Kept::new([]),
-            fresh: Kept::new([]),
-        }
+        Self { run, kept: Kept::default() }
     }
 
-    fn lost(&self, changes: &[Set], numbers: Range<u32>) -> Result<Option<Vec<f64>>, StudyError> {
-        let episode = (self.run)(changes, numbers)?;
-        Ok(episode.map(|it| it.courses.iter().map(|course| course.lost).collect()))
+    fn gain(&self, change: &Change, given: &[Set], numbers: Range<u32>) -> Result<Option<Gain>, StudyError> {
+        let lost = |changes: &[Set]| {
+            kept(&self.kept, key(changes, numbers.start), || {
+                let episode = (self.run)(changes, numbers.clone())?;
+                Ok(episode.map(|it| it.courses.iter().map(|course| course.lost).collect()))
+            })
+        };
+        Ok(paired(lost(given)?, lost(&[given, &change.sets].concat())?))
     }
 }
 
 impl Gauge for OfEpisode<'_> {
-    fn look(&self, changes: &[Set]) -> Result<Option<f64>, StudyError> {
-        let lost = self.looks.get(changes, || self.lost(changes, LOOKS))?;
-        Ok(lost.and_then(mean))
+    fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
+        Ok(self.gain(change, given, LOOKS..LOOKS + 2)?.map(|it| [it.before, it.after]))
     }
 
-    /// Both have the same requests, so the interval is that of the differences.
-    fn confirm(&self, changes: &[Set]) -> Result<Option<Gain>, StudyError> {
-        let lost = |changes| self.fresh.get(changes, || self.lost(changes, FRESH));
-        Ok(lost(&[])?.zip(lost(changes)?).and_then(|(before, after)| {
-            let gains: Summary = before.iter().zip(&after).map(|(a, b)| a - b).collect();
-            let interval = gains.interval(0.95)?;
-            Some(Gain {
-                before: mean(before)?,
-                after: mean(after)?,
-                low: interval.low,
-                high: interval.high,
-            })
-        }))
+    fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError> {
+        self.gain(change, &[], FRESH..FRESH + 4)
     }
 }
 
-fn mean(values: Vec<f64>) -> Option<f64> {
-    Summary::from_iter(values).mean()
+/// Of a loss in replications with the same requests. A single one has no bounds.
+fn paired(before: Option<Vec<f64>>, after: Option<Vec<f64>>) -> Option<Gain> {
+    let (before, after) = before.zip(after)?;
+    let gains: Summary = before.iter().zip(&after).map(|(a, b)| a - b).collect();
+    let (gain, half) = (gains.mean()?, gains.half_width(0.95).unwrap_or(f64::INFINITY));
+    Some(Gain {
+        before: Summary::from_iter(before).mean()?,
+        after: Summary::from_iter(after).mean()?,
+        low: gain - half,
+        high: gain + half,
+    })
 }

@@ -62,7 +62,7 @@ pub(super) fn row(
     let model = bench.valid(&sets)?;
     let mut cells = Vec::new();
     for case in cases(&model) {
-        let (trial, margin) = match case {
+        let (mut trial, margin) = match case {
             Case::AllUp => bench.test(&model, None)?,
             Case::Instance => bench.test(&model, Some(Survive::Instance))?,
             Case::Node => bench.test(&model, Some(Survive::Node))?,
@@ -72,6 +72,8 @@ pub(super) fn row(
                 _ => continue,
             },
         };
+        // If no request is answered, the availability says more than a latency without a value.
+        trial.objectives.sort_by_key(|it| it.value.mean.is_none());
         cells.push(Cell {
             case,
             margin,

@@ -40,7 +40,7 @@ use recommend::Adviser;
 
 /// The runs that the progress expects of the parts, in their order: the loads, the headroom, the dependencies, the
 /// risks, the overloads and the recommendations.
-const USUAL_RUNS: [u64; 6] = [150, 60, 20, 100, 10, 500];
+const USUAL_RUNS: [u64; 6] = [100, 40, 30, 400, 10, 600];
 /// Changes are tried against the model's own faults if its run has at most this many events.
 const MAX_OWN_EVENTS: u64 = 5_000_000;
 /// An unclear verdict with a smaller margin makes that of the review unclear.
@@ -256,12 +256,13 @@ fn concerns(record: &Review) -> Vec<Concern> {
         .risks
         .as_ref()
         .and_then(|it| Some(it.budget_minutes_per_year? - it.bad_minutes_per_year));
+    let is_fragile = holds.is_some_and(|row| misses(row, Case::Instance));
     let all = [
         (
             Concern::Capacity,
             expected.any(|row| misses(row, Case::AllUp)),
         ),
-        (Concern::Outages, budget.is_some_and(|left| left < 0.0)),
+        (Concern::Outages, budget.map_or(is_fragile, |left| left < 0.0)),
         (
             Concern::Overload,
             record

@@ -2,14 +2,16 @@
 
 use super::bench::Bench;
 use super::changes::{Change, Changes, short};
-use super::choice::{Choice, Chosen, Gauge};
+use super::choice::{Choice, Chosen};
 use super::episode::{Episode, episode};
 use super::gauges::{OfCapacity, OfEpisode, OfOutages};
 use super::overload::Surge;
+use super::risks::Classes;
 use super::patch::{advice, merged};
-use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads, risks};
+use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads};
 use crate::StudyError;
 use crate::search::capacity::Outcome;
+use crate::search::catalogue::Kind;
 use crate::trials::quantity::{number, significant};
 use clock::Instant;
 use model::{Loaded, Model, Set};
@@ -44,10 +46,11 @@ impl Adviser<'_> {
     /// After an error, the record has what was confirmed until then.
     pub(super) fn fill(&self, record: &mut Review) -> Result<(), StudyError> {
         let mut choice = Choice::new(self.bench, self.doubts(record))?;
-        let outages = record
-            .risks
-            .as_ref()
-            .map(|it| OfOutages::new(self.bench, it));
+        // Outages are measured at the peak, so the objectives must hold there.
+        let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
+        let outages = record.risks.as_ref().filter(|_| holds).map(|it| {
+            OfOutages::new(self.bench, Classes::of(self.own, it), it.bad_minutes_per_year)
+        });
         let capacity = record.headroom.as_ref().map(|it| {
             let likely = 1.5 * it.limit().unwrap_or(1.0) / it.capacity.own_load;
             OfCapacity::new(self.bench, &it.capacity, likely)
@@ -70,11 +73,11 @@ impl Adviser<'_> {
             .filter(|_| !all.is_empty() && self.bench.model(&all).is_some())
         {
             let (instances, cost) = self.price(&all);
-            let risks = outages.map(|it| it.with(&all)).transpose()?.flatten();
+            let capacity = capacity.map(|it| it.with(&all)).transpose()?.flatten();
             record.together = Some(Together {
                 peak: loads::row(self.bench, self.own, (peak.level, 1.0), &all)?,
-                capacity: capacity.map(|it| it.look(&all)).transpose()?.flatten(),
-                bad_minutes_per_year: risks.map(|it| it.bad_minutes_per_year),
+                capacity: capacity.map(|[_, estimate, _]| estimate),
+                bad_minutes_per_year: outages.map(|it| it.total(&all)).transpose()?.flatten(),
                 overload: self
                     .surge
                     .map(|it| it.overload(self.bench, &all))
@@ -116,7 +119,7 @@ impl Adviser<'_> {
             )?;
         }
         if let Some(gauge) = outages {
-            choice.among(Concern::Outages, self.for_outages(record), gauge)?;
+            choice.among(Concern::Outages, self.for_outages(record, &gauge.classes), gauge)?;
         }
         let run = |model: Option<Model>, numbers| {
             model
@@ -202,22 +205,11 @@ impl Adviser<'_> {
         proposed
     }
 
-    fn for_outages(&self, record: &Review) -> Vec<Change> {
+    fn for_outages(&self, record: &Review, classes: &Classes) -> Vec<Change> {
         let changes = Changes::of(self.own);
-        let mut hurt = record
-            .risks
-            .as_ref()
-            .map(risks::services)
-            .unwrap_or_default();
+        let hurt = classes.services(self.own, |kind| kind != Kind::BadPush);
+        let pushed = classes.services(self.own, |kind| kind == Kind::BadPush);
         let cells = Vec::from_iter(record.peak().into_iter().flat_map(|row| &row.cells));
-        hurt.extend(
-            cells
-                .iter()
-                .flat_map(|it| &it.trial.lost)
-                .map(String::as_str)
-                .filter(|it| !hurt.contains(it))
-                .collect::<Vec<_>>(),
-        );
         // What is left after a loss may be too little.
         let losses = cells
             .iter()
@@ -233,7 +225,7 @@ impl Adviser<'_> {
             changes.health_checks(),
             changes.second_instances(&hurt),
             changes.more(&short),
-            changes.rollback(&hurt),
+            changes.rollback(&pushed),
             changes.timeouts(&hurt, significant(TIMEOUT * slowest_s(record), 1)),
         ];
         let fallbacks = hurt

@@ -34,7 +34,7 @@ keywords! {
     Concern {
         /// The load is beyond the capacity, or will be within a year of the growth.
         Capacity = "capacity",
-        /// Faults cost more bad minutes than the error budget has.
+        /// Faults cost more bad minutes than the error budget has; without a budget, one lost instance is too much.
         Outages = "outages",
         /// The system does not come back after an overload.
         Overload = "overload",
@@ -428,6 +428,8 @@ keywords! {
         Harmful = "harmful",
         /// It helps, but a recommended change does the same job.
         Alternative = "alternative",
+        /// It helps, and is already recommended against another concern.
+        Duplicate = "duplicate",
     }
 }
 

@@ -1,86 +1,114 @@
-//! What single faults cost in a year, as `weakest` ranks them.
+//! What single faults cost in a year, as `weakest` ranks them, and which of them a change is tried on.
 
 use super::bench::Bench;
+use super::changes::{Change, Kind as Does};
 use crate::StudyError;
 use crate::search::advice::ModelFile;
+use crate::search::catalogue::{Entry, Kind, Scope, catalogue};
 use crate::search::weakest::{Weakest, WeakestOutcome, WeakestPlan, weakest};
-use model::Set;
+use model::{Loaded, ServiceId};
+use std::collections::BTreeMap;
 
-/// The number of faults on which a search tries its changes.
-const LARGEST: usize = 16;
-/// The share of the usual effort of `weakest` that a ranking with changes gets.
-const EFFORT: f64 = 0.25;
+/// The share of the usual effort of `weakest` that the ranking gets.
+const EFFORT: f64 = 0.5;
+/// A change is tried on at most so many classes, which have this share of the minutes that it might save.
+const MAX_CLASSES: usize = 16;
+const MOST: f64 = 0.9;
 
 /// The ranking of the model as it is; `None` if it fails without any fault, or has turned all off.
 pub(super) fn risks(bench: &Bench<'_>) -> Result<Option<Weakest>, StudyError> {
-    let mut found = rank(bench, &[], WeakestPlan::default())?;
-    if let Some(found) = found.as_mut().filter(|_| bench.is_derived()) {
+    let sets = bench.as_written(&[]);
+    let Ok(loaded) = bench.template.loaded(&sets) else {
+        return Ok(None);
+    };
+    let plan = WeakestPlan {
+        // With less, not even the single faults of a small model are all tried.
+        effort: EFFORT * bench.effort.max(0.2),
+        max_faults: 1,
+        as_assumed: true,
+        ..WeakestPlan::default()
+    };
+    let file = ModelFile { sets: &sets, ..bench.file };
+    let mut found = match weakest(bench.template, &loaded, file, &plan, bench.progress) {
+        Err(StudyError::NoFaults { .. }) => return Ok(None),
+        other => other?,
+    };
+    bench.count(found.violations);
+    bench.goes_on()?;
+    if bench.is_derived() {
         // No budget was promised.
         found.budget_minutes_per_year = None;
         for weakness in &mut found.weaknesses {
             (weakness.budget_share, weakness.times_per_year_for_budget) = (None, None);
         }
     }
-    Ok(found)
-}
-
-/// Ranks the faults with these names, or all, with changes and another seed.
-pub(super) fn again(
-    bench: &Bench<'_>,
-    changes: &[Set],
-    names: Vec<String>,
-    number: u32,
-) -> Result<Option<Weakest>, StudyError> {
-    let plan = WeakestPlan {
-        names,
-        seed: Some(bench.model.run.seed.wrapping_add(number.into())),
-        effort: EFFORT,
-        rank_only: true,
-        ..WeakestPlan::default()
-    };
-    rank(bench, changes, plan)
-}
-
-/// The names of the faults that cost most; of mirror images, one.
-pub(super) fn largest(risks: &Weakest) -> Vec<String> {
-    let groups = risks.groups().into_iter().take(LARGEST);
-    groups.map(|group| group[0].name.clone()).collect()
-}
-
-/// The services whose own faults hurt, the most costly first.
-pub(super) fn services(risks: &Weakest) -> Vec<&str> {
-    let mut services = Vec::new();
-    let parts = risks.weaknesses.iter().flat_map(|it| &it.parts);
-    for name in parts.filter_map(|part| part.service.as_deref()) {
-        services.extend((!services.contains(&name)).then_some(name));
-    }
-    services
-}
-
-fn rank(
-    bench: &Bench<'_>,
-    changes: &[Set],
-    plan: WeakestPlan,
-) -> Result<Option<Weakest>, StudyError> {
-    let sets = bench.as_written(changes);
-    let Ok(loaded) = bench.template.loaded(&sets) else {
-        return Ok(None);
-    };
-    let plan = WeakestPlan {
-        effort: plan.effort * bench.effort,
-        max_faults: 1,
-        as_assumed: true,
-        ..plan
-    };
-    let file = ModelFile {
-        sets: &sets,
-        ..bench.file
-    };
-    let found = match weakest(bench.template, &loaded, file, &plan, bench.progress) {
-        Err(StudyError::NoFaults { .. }) => return Ok(None),
-        other => other?,
-    };
-    bench.count(found.violations);
-    bench.goes_on()?;
     Ok((found.outcome != WeakestOutcome::MissedWithoutFaults).then_some(found))
+}
+
+/// Faults that stay the same thing when a model gets more instances: those of one kind, at all places of one kind.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Class {
+    kind: Kind,
+    scope: Option<Scope>,
+    service: Option<ServiceId>,
+    /// Of one of the model's own faults.
+    name: Option<String>,
+}
+
+impl Class {
+    pub(super) fn of(entry: &Entry) -> Self {
+        let name = (entry.kind == Kind::Own).then(|| entry.label());
+        Self { kind: entry.kind, scope: entry.scope, service: entry.service, name }
+    }
+
+    /// Whether a change may make these faults cost less, or more.
+    fn feels(&self, change: &Change) -> bool {
+        match change.kind {
+            Does::Rollback => self.kind == Kind::BadPush,
+            Does::Timeout => matches!(self.kind, Kind::Silent | Kind::Slow),
+            Does::Fallback(service) => self.service.is_none_or(|own| own == service),
+            _ => self.kind != Kind::BadPush && self.scope != Some(Scope::Dependency),
+        }
+    }
+}
+
+/// The classes that cost anything, with their bad minutes a year, the most costly first.
+pub(super) struct Classes(pub(super) Vec<(Class, f64)>);
+
+impl Classes {
+    pub(super) fn of(own: &Loaded, risks: &Weakest) -> Self {
+        let hurting = risks.weaknesses.iter().map(|it| (&it.name, it.bad_minutes_per_year));
+        let tolerated = risks.tolerated.iter().map(|it| (&it.name, it.bad_minutes_per_year));
+        let minutes = BTreeMap::from_iter(hurting.chain(tolerated));
+        let mut sums = BTreeMap::new();
+        for entry in catalogue(own, &|_, _| true) {
+            *sums.entry(Class::of(&entry)).or_insert(0.0) += minutes.get(&entry.label()).unwrap_or(&0.0);
+        }
+        let mut all = Vec::from_iter(sums.into_iter().filter(|(_, minutes)| *minutes > 0.0));
+        all.sort_by(|a, b| b.1.total_cmp(&a.1));
+        Self(all)
+    }
+
+    /// Those on which a change is tried.
+    pub(super) fn for_change(&self, change: &Change) -> Vec<Class> {
+        let felt = self.0.iter().filter(|(class, _)| class.feels(change));
+        let mut left = MOST * felt.clone().map(|(_, minutes)| minutes).sum::<f64>();
+        let most = felt.take(MAX_CLASSES).take_while(|(_, minutes)| {
+            let is_needed = left > 0.0;
+            left -= minutes;
+            is_needed
+        });
+        most.map(|(class, _)| class.clone()).collect()
+    }
+
+    /// The services whose faults of some kinds cost anything, the most costly first.
+    pub(super) fn services<'m>(&self, own: &'m Loaded, is_wanted: fn(Kind) -> bool) -> Vec<&'m str> {
+        let mut names = Vec::new();
+        let classes = self.0.iter().filter(|(class, _)| is_wanted(class.kind));
+        for at in classes.filter_map(|(class, _)| class.service) {
+            let name = &*own.model.services[at].name;
+            names.extend((!names.contains(&name)).then_some(name));
+        }
+        names
+    }
 }
