@@ -1,6 +1,8 @@
 //! The first screen of a review, in words for those who do not know the model.
 
-use super::words::{amplified, comes_back, gain, load, minutes, months, price, resource, whole_percent};
+use super::words::{
+    amplified, comes_back, gain, load, minutes, months, price, resource, whole_percent,
+};
 use crate::style::Tone;
 use crate::units::{listed, plural, significant};
 use study::capacity::Outcome;
@@ -76,10 +78,16 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
             },
             Concern::Outages => {
                 let risks = record.risks.as_ref();
-                let times = risks.and_then(|it| Some(it.bad_minutes_per_year / it.budget_minutes_per_year?));
+                let times = risks
+                    .and_then(|it| Some(it.bad_minutes_per_year / it.budget_minutes_per_year?));
                 match times {
-                    Some(times) if times.is_finite() => format!("Failures would cost {} times the downtime that the objectives allow.", significant(times, 2)),
-                    Some(_) => "Failures would cost downtime, and the objectives allow none.".to_owned(),
+                    Some(times) if times.is_finite() => format!(
+                        "Failures would cost {} times the downtime that the objectives allow.",
+                        significant(times, 2)
+                    ),
+                    Some(_) => {
+                        "Failures would cost downtime, and the objectives allow none.".to_owned()
+                    }
                     None => "The loss of a single instance can stop it.".to_owned(),
                 }
             }
@@ -94,19 +102,31 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
             Concern::Deployments => "It misses them while new versions are deployed.".to_owned(),
         })
     });
-    depends.into_iter().chain(each).chain(stays_down(record)).collect()
+    depends
+        .into_iter()
+        .chain(each)
+        .chain(stays_down(record))
+        .collect()
 }
 
 /// Also if that takes more load than is expected.
 fn stays_down(record: &Review) -> Option<String> {
     let at = record.overloads.iter().position(|it| !it.comes_back())?;
     let surge = &record.overloads[at];
-    let retry = amplified(surge).next().map(|it| format!(": retries of `{}` add to it", it.call.split(['>', '.']).nth(1).unwrap_or(&it.call)));
+    let retry = amplified(surge).next().map(|it| {
+        format!(
+            ": retries of `{}` add to it",
+            it.call.split(['>', '.']).nth(1).unwrap_or(&it.call)
+        )
+    });
     let retry = retry.unwrap_or_default();
     Some(if at == 0 {
         format!("After a short overload it does not come back{retry}.")
     } else {
-        format!("At {} it would not come back after a short overload{retry}.", load(surge.load))
+        format!(
+            "At {} it would not come back after a short overload{retry}.",
+            load(surge.load)
+        )
     })
 }
 
@@ -300,7 +320,8 @@ pub(crate) fn risks(record: &Review) -> Vec<Item> {
                 "{} bad minutes a year, {share} of all",
                 minutes(total(&all))
             );
-            let places = listed(places.into_iter().take(SHOWN), SHOWN, ", ").map(|names| format!("worst with {names}"));
+            let places = listed(places.into_iter().take(SHOWN), SHOWN, ", ")
+                .map(|names| format!("worst with {names}"));
             (event.to_owned(), [size].into_iter().chain(places).collect())
         });
     each.take(SHOWN).collect()

@@ -3,8 +3,8 @@
 use crate::units::{amount, plural, seconds, significant};
 use study::capacity::{Bottleneck, Resource};
 use study::review::{
-    Case, Concern, Effect, Level, LoadRow, NotRecommended, Overload, Recommendation, Rejection, Retries,
-    Review,
+    Case, Concern, Effect, Level, LoadRow, NotRecommended, Overload, Recommendation, Rejection,
+    Retries, Review,
 };
 
 pub(crate) use crate::units::rate as load;

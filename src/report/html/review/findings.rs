@@ -305,15 +305,13 @@ fn causes(it: &Overload) -> Vec<String> {
             words::resource(full)
         )
     });
-    let retries = words::amplified(it)
-        .take(3)
-        .map(|it| {
-            format!(
-                "the retry of `{}` adds to the overload: {} attempts per call (policy `{}`)",
-                it.call,
-                three_digits(it.attempts),
-                it.policy
-            )
-        });
+    let retries = words::amplified(it).take(3).map(|it| {
+        format!(
+            "the retry of `{}` adds to the overload: {} attempts per call (policy `{}`)",
+            it.call,
+            three_digits(it.attempts),
+            it.policy
+        )
+    });
     full.chain(retries).collect()
 }

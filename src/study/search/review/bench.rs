@@ -3,7 +3,7 @@
 
 use crate::StudyError;
 use crate::measure::metrics::find_metric;
-use crate::measure::objectives::objectives_of;
+use crate::measure::objectives::{Objective, objectives_of};
 use crate::record::replication::{summary, violations};
 use crate::record::unit::Unit;
 use crate::search::advice::ModelFile;
@@ -17,6 +17,7 @@ use crate::trials::progress::Progress;
 use crate::trials::quantity::{significant, written};
 use crate::trials::run::Options;
 use crate::trials::variant::Variant;
+use clock::Duration;
 use model::{Dimension, Loaded, Model, ScaleMetric, Set, Slo, Source, Template};
 use std::borrow::Cow;
 use std::cell::Cell;
@@ -30,6 +31,25 @@ const MAX_SECONDS: f64 = 600.0;
 const OBJECTIVES: f64 = 5.0;
 /// The most replications of a case or of a load.
 pub(super) const MAX_REPLICATIONS: u32 = 16;
+
+/// The parts of a review, in their order.
+#[derive(Clone, Copy)]
+pub(super) enum Part {
+    Loads,
+    Headroom,
+    Dependencies,
+    Risks,
+    Overloads,
+    AgainstCapacity,
+    AgainstOverload,
+    AgainstOutages,
+    AgainstOthers,
+    Together,
+    End,
+}
+
+/// The runs that the progress expects of each.
+const USUAL_RUNS: [u64; 11] = [150, 60, 40, 700, 15, 100, 50, 700, 60, 400, 0];
 
 /// Makes and runs the models of a review.
 pub(super) struct Bench<'a> {
@@ -53,6 +73,8 @@ pub(super) struct Bench<'a> {
     /// Multiplies the length of the runs.
     pub(super) effort: f64,
     pub(super) progress: &'a Progress,
+    /// The number of parts that have begun.
+    parts: Cell<usize>,
     pub(super) violations: Cell<u64>,
 }
 
@@ -83,6 +105,7 @@ impl<'a> Bench<'a> {
             stage,
             effort,
             progress,
+            parts: 0.into(),
             violations: 0.into(),
         };
         bench.model = bench.valid(&[])?;
@@ -178,15 +201,32 @@ impl<'a> Bench<'a> {
         if sources.any(|it| matches!(it, Source::Batch { .. })) {
             return own + self.stage.length().as_secs_f64();
         }
-        let objectives = objectives_of(&self.model).into_iter();
-        let times = objectives.filter(|it| it.unit == Unit::Milliseconds);
-        let longest = times.map(|it| it.target / 1e3).fold(0.0, f64::max);
-        let least = MIN_SECONDS.max(own.min(OBJECTIVES * longest));
+        let least = self.shortest(|_| true);
         let seconds = EVENTS / (self.events * factor);
         significant(
             least.max(self.effort * seconds.min(MAX_SECONDS.max(own))),
             2,
         )
+    }
+
+    /// The shortest time in which some objectives can be judged.
+    pub(super) fn shortest(&self, counts: fn(&Objective) -> bool) -> f64 {
+        let objectives = objectives_of(&self.model).into_iter();
+        let times = objectives.filter(|it| it.unit == Unit::Milliseconds && counts(it));
+        let longest = times.map(|it| it.target / 1e3).fold(0.0, f64::max);
+        MIN_SECONDS.max((OBJECTIVES * longest).min(self.model.run.duration.as_secs_f64()))
+    }
+
+    /// Tells the progress that a part begins; the first call tells it of all.
+    pub(super) fn begin(&self, part: Part) {
+        let once = Duration::from_secs_f64(self.warmup_s + self.seconds(2.0));
+        let time = |runs: &[u64]| once.saturating_mul(runs.iter().sum());
+        let (done, next) = (self.parts.replace(part as usize + 1), part as usize + 1);
+        if done == 0 {
+            self.progress.expect(time(&USUAL_RUNS));
+        }
+        // With the parts that were left out.
+        self.progress.begin_part(time(&USUAL_RUNS[done..next]));
     }
 
     /// Runs these replications of a model.

@@ -68,7 +68,10 @@ impl Change {
 
     /// Whether it sets the same paths.
     pub(super) fn is_like(&self, other: &Self) -> bool {
-        self.sets.iter().map(|set| &set.path).eq(other.sets.iter().map(|set| &set.path))
+        self.sets
+            .iter()
+            .map(|set| &set.path)
+            .eq(other.sets.iter().map(|set| &set.path))
     }
 
     fn but(self, drawback: &str) -> Self {
@@ -411,7 +414,11 @@ impl<'a> Changes<'a> {
 
     /// Makes the calls of a service optional, if it seems to only read and no user asks for it alone.
     pub(super) fn fallback(self, service: &str) -> Option<Change> {
-        let at = self.model.services.iter().position(|it| it.name == service)?;
+        let at = self
+            .model
+            .services
+            .iter()
+            .position(|it| it.name == service)?;
         let it = &self.model.services[at];
         let reads = |name: &str| {
             READS
@@ -451,7 +458,9 @@ impl<'a> Changes<'a> {
             let mut deployments = self.model.deployments.iter().zip(0..);
             match deployments.find(|(it, _)| it.service == at) {
                 _ if !services.contains(&&**name) => continue,
-                Some((it, _)) if it.restart || it.rollback.mode == RollbackMode::Automatic => continue,
+                Some((it, _)) if it.restart || it.rollback.mode == RollbackMode::Automatic => {
+                    continue;
+                }
                 Some((_, number)) => sets.push(Set::new(
                     format!("{DEPLOYMENTS}.{number}.rollback"),
                     ROLLBACK,

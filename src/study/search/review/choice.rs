@@ -90,7 +90,9 @@ impl<'a> Choice<'a> {
         let gain = |figures: &[f64; 2]| improvement(against, *figures);
         let best = |kind: Kind| {
             let of_kind = looked.iter().filter(|(it, _)| it.kind == kind);
-            of_kind.map(|(_, figures)| gain(figures)).fold(0.0, f64::max)
+            of_kind
+                .map(|(_, figures)| gain(figures))
+                .fold(0.0, f64::max)
         };
         let is_good = |(it, figures): &&(Change, [f64; 2])| gain(figures) >= NEARLY * best(it.kind);
         let (first, others): (Vec<_>, Vec<_>) = looked.iter().partition(is_good);
@@ -108,13 +110,24 @@ impl<'a> Choice<'a> {
             } else if let Some(confirmed) = gauge.confirm(change)?.filter(|it| it.low > 0.0) {
                 let not_if = self.not_if(against, change, gauge, gain(figures))?;
                 taken.push(change.kind);
-                self.chosen.push(Chosen { against, change: change.clone(), gain: confirmed, not_if });
+                self.chosen.push(Chosen {
+                    against,
+                    change: change.clone(),
+                    gain: confirmed,
+                    not_if,
+                });
                 continue;
             } else {
                 Rejection::NotConfirmed
             };
             let (change, before, after) = (change.words.clone(), *before, *after);
-            self.rejected.push(NotRecommended { against, change, why, before, after });
+            self.rejected.push(NotRecommended {
+                against,
+                change,
+                why,
+                before,
+                after,
+            });
         }
         self.chosen[start..].sort_by(|a, b| {
             let order = |it: &Chosen| {

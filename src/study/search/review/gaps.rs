@@ -86,10 +86,14 @@ pub(super) fn not_covered(own: &Loaded, untried: usize, repeats_own: bool) -> Ve
                 .any(|line| line.starts_with("scenarios:")),
             "the model's `scenarios`; `run --scenario all` runs them",
         ),
+        (
+            !model.queues.is_empty(),
+            "the backlogs of queues after an overload, and while a dependency fails: those parts count only the requests of workloads",
+        ),
         (untried > 0, &dependencies),
         (
             !repeats_own,
-            "changes against the model's own faults: its run is too long to repeat so often",
+            "changes against the model's own faults: its run is too long to repeat so often at this effort",
         ),
     ])
 }

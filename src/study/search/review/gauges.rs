@@ -29,7 +29,11 @@ fn key(changes: &[Set], first: u32) -> (Vec<String>, u32) {
     (changes.iter().map(Set::to_string).collect(), first)
 }
 
-fn kept<T: Clone>(all: &Kept<T>, key: (Vec<String>, u32), measure: impl FnOnce() -> Result<T, StudyError>) -> Result<T, StudyError> {
+fn kept<T: Clone>(
+    all: &Kept<T>,
+    key: (Vec<String>, u32),
+    measure: impl FnOnce() -> Result<T, StudyError>,
+) -> Result<T, StudyError> {
     if let Some(known) = all.borrow().get(&key) {
         return Ok(known.clone());
     }
@@ -49,12 +53,18 @@ pub(super) struct OfCapacity<'a> {
 impl<'a> OfCapacity<'a> {
     pub(super) fn new(bench: &'a Bench<'a>, today: &Capacity, likely: f64) -> Self {
         let kept = BTreeMap::from([(key(&[], 0), Some(today.clone()))]).into();
-        Self { bench, likely, kept }
+        Self {
+            bench,
+            likely,
+            kept,
+        }
     }
 
     /// The lowest that it may be with these changes, its estimate, and the highest; all 0 if no load meets the objectives.
     pub(super) fn with(&self, changes: &[Set]) -> Result<Option<[f64; 3]>, StudyError> {
-        let found = kept(&self.kept, key(changes, 0), || headroom::with(self.bench, self.likely, changes))?;
+        let found = kept(&self.kept, key(changes, 0), || {
+            headroom::with(self.bench, self.likely, changes)
+        })?;
         Ok(found.map(|it| {
             let (limit, case) = (headroom::limit(&it).unwrap_or(0.0), &it.cases[0]);
             [case.low.unwrap_or(limit), limit, case.high.unwrap_or(limit)]
@@ -64,7 +74,9 @@ impl<'a> OfCapacity<'a> {
 
 impl Gauge for OfCapacity<'_> {
     fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
-        let both = self.with(given)?.zip(self.with(&[given, &change.sets].concat())?);
+        let both = self
+            .with(given)?
+            .zip(self.with(&[given, &change.sets].concat())?);
         Ok(both.map(|(before, after)| [before[1], after[1]]))
     }
 
@@ -90,18 +102,31 @@ pub(super) struct OfOutages<'a> {
 
 impl<'a> OfOutages<'a> {
     pub(super) fn new(bench: &'a Bench<'a>, classes: Classes, today: f64) -> Self {
-        Self { bench, classes, today, kept: Kept::default() }
+        Self {
+            bench,
+            classes,
+            today,
+            kept: Kept::default(),
+        }
     }
 
     /// The total with all these changes.
     pub(super) fn total(&self, changes: &[Set]) -> Result<Option<f64>, StudyError> {
-        let (classes, today): (Vec<Class>, Vec<f64>) = self.classes.0.iter().take(TOGETHER).cloned().unzip();
+        let (classes, today): (Vec<Class>, Vec<f64>) =
+            self.classes.0.iter().take(TOGETHER).cloned().unzip();
         let others = (self.today - today.iter().sum::<f64>()).max(0.0);
-        Ok(self.minutes(changes, &classes, LOOKS..LOOKS + 1)?.map(|it| others + it[0]))
+        Ok(self
+            .minutes(changes, &classes, LOOKS..LOOKS + 1)?
+            .map(|it| others + it[0]))
     }
 
     /// Of some classes together, by replication.
-    fn minutes(&self, changes: &[Set], classes: &[Class], numbers: Range<u32>) -> Result<Option<Vec<f64>>, StudyError> {
+    fn minutes(
+        &self,
+        changes: &[Set],
+        classes: &[Class],
+        numbers: Range<u32>,
+    ) -> Result<Option<Vec<f64>>, StudyError> {
         let (bench, sets) = (self.bench, self.bench.as_written(changes));
         let Ok(loaded) = bench.template.loaded(&sets) else {
             return Ok(None);
@@ -109,20 +134,40 @@ impl<'a> OfOutages<'a> {
         let mut all = self.kept.borrow_mut();
         let known = all.entry(key(changes, numbers.start)).or_default();
         let mut entries = catalogue(&loaded, &|_, _| true);
-        entries.retain(|it| classes.contains(&Class::of(it)) && !known.contains_key(&Class::of(it)));
+        entries
+            .retain(|it| classes.contains(&Class::of(it)) && !known.contains_key(&Class::of(it)));
         if !entries.is_empty() {
-            let (each, violations) = costs(bench.template, (&loaded, &sets), &entries, numbers.clone(), bench.progress)?;
+            let (each, violations) = costs(
+                bench.template,
+                (&loaded, &sets),
+                &entries,
+                numbers.clone(),
+                bench.progress,
+            )?;
             bench.count(violations);
             for (entry, minutes) in entries.iter().zip(each) {
-                add(known.entry(Class::of(entry)).or_insert(vec![0.0; numbers.len()]), &minutes);
+                add(
+                    known
+                        .entry(Class::of(entry))
+                        .or_insert(vec![0.0; numbers.len()]),
+                    &minutes,
+                );
             }
         }
         let mut sums = vec![0.0; numbers.len()];
-        classes.iter().filter_map(|class| known.get(class)).for_each(|minutes| add(&mut sums, minutes));
+        classes
+            .iter()
+            .filter_map(|class| known.get(class))
+            .for_each(|minutes| add(&mut sums, minutes));
         Ok(Some(sums))
     }
 
-    fn gain(&self, change: &Change, given: &[Set], numbers: Range<u32>) -> Result<Option<Gain>, StudyError> {
+    fn gain(
+        &self,
+        change: &Change,
+        given: &[Set],
+        numbers: Range<u32>,
+    ) -> Result<Option<Gain>, StudyError> {
         let classes = self.classes.for_change(change);
         let before = self.minutes(given, &classes, numbers.clone())?;
         let after = self.minutes(&[given, &change.sets].concat(), &classes, numbers)?;
@@ -136,7 +181,9 @@ impl<'a> OfOutages<'a> {
 
 impl Gauge for OfOutages<'_> {
     fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
-        Ok(self.gain(change, given, LOOKS..LOOKS + 1)?.map(|it| [it.before, it.after]))
+        Ok(self
+            .gain(change, given, LOOKS..LOOKS + 1)?
+            .map(|it| [it.before, it.after]))
     }
 
     fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError> {
@@ -145,7 +192,9 @@ impl Gauge for OfOutages<'_> {
 }
 
 fn add(sums: &mut [f64], values: &[f64]) {
-    sums.iter_mut().zip(values).for_each(|(sum, value)| *sum += value);
+    sums.iter_mut()
+        .zip(values)
+        .for_each(|(sum, value)| *sum += value);
 }
 
 /// Runs some replications of an episode with changes.
@@ -159,10 +208,18 @@ pub(super) struct OfEpisode<'a> {
 
 impl<'a> OfEpisode<'a> {
     pub(super) fn new(run: &'a Run<'a>) -> Self {
-        Self { run, kept: Kept::default() }
+        Self {
+            run,
+            kept: Kept::default(),
+        }
     }
 
-    fn gain(&self, change: &Change, given: &[Set], numbers: Range<u32>) -> Result<Option<Gain>, StudyError> {
+    fn gain(
+        &self,
+        change: &Change,
+        given: &[Set],
+        numbers: Range<u32>,
+    ) -> Result<Option<Gain>, StudyError> {
         let lost = |changes: &[Set]| {
             kept(&self.kept, key(changes, numbers.start), || {
                 let episode = (self.run)(changes, numbers.clone())?;
@@ -175,7 +232,9 @@ impl<'a> OfEpisode<'a> {
 
 impl Gauge for OfEpisode<'_> {
     fn look(&self, change: &Change, given: &[Set]) -> Result<Option<[f64; 2]>, StudyError> {
-        Ok(self.gain(change, given, LOOKS..LOOKS + 2)?.map(|it| [it.before, it.after]))
+        Ok(self
+            .gain(change, given, LOOKS..LOOKS + 2)?
+            .map(|it| [it.before, it.after]))
     }
 
     fn confirm(&self, change: &Change) -> Result<Option<Gain>, StudyError> {
@@ -187,7 +246,10 @@ impl Gauge for OfEpisode<'_> {
 fn paired(before: Option<Vec<f64>>, after: Option<Vec<f64>>) -> Option<Gain> {
     let (before, after) = before.zip(after)?;
     let gains: Summary = before.iter().zip(&after).map(|(a, b)| a - b).collect();
-    let (gain, half) = (gains.mean()?, gains.half_width(0.95).unwrap_or(f64::INFINITY));
+    let (gain, half) = (
+        gains.mean()?,
+        gains.half_width(0.95).unwrap_or(f64::INFINITY),
+    );
     Some(Gain {
         before: Summary::from_iter(before).mean()?,
         after: Summary::from_iter(after).mean()?,

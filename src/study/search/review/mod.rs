@@ -32,17 +32,13 @@ use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumptions::{Assumed, Ranges, of_run};
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run};
-use bench::{Bench, has_own_faults, mean};
-use clock::Duration;
+use bench::{Bench, Part, has_own_faults, mean};
 use model::{Loaded, Template};
 use overload::Surge;
 use recommend::Adviser;
 
-/// The runs that the progress expects of the parts, in their order: the loads, the headroom, the dependencies, the
-/// risks, the overloads and the recommendations.
-const USUAL_RUNS: [u64; 6] = [100, 40, 30, 400, 10, 600];
 /// Changes are tried against the model's own faults if its run has at most this many events.
-const MAX_OWN_EVENTS: u64 = 5_000_000;
+const MAX_OWN_EVENTS: f64 = 5e6;
 /// An unclear verdict with a smaller margin makes that of the review unclear.
 const CLOSE: f64 = 0.1;
 
@@ -122,22 +118,17 @@ fn fill(
     own: &Loaded,
     plan: &ReviewPlan,
 ) -> Result<(), StudyError> {
-    let (progress, growth) = (bench.progress, plan.growth.as_ref().map(|it| it.0));
-    let once = Duration::from_secs_f64(bench.warmup_s + bench.seconds(1.0));
-    progress.expect(once.saturating_mul(USUAL_RUNS.iter().sum()));
-    let mut parts = USUAL_RUNS.into_iter();
-    let mut next_part = || progress.begin_part(once.saturating_mul(parts.next().unwrap_or(0)));
-
-    next_part();
+    let growth = plan.growth.as_ref().map(|it| it.0);
+    bench.begin(Part::Loads);
     for level in loads::levels(bench, own, growth) {
         record.loads.push(loads::row(bench, own, level, &[])?);
     }
     let mut repeats_own = true;
     if has_own_faults(&own.model) {
         let (found, events) = own_faults(bench)?;
-        (record.own_faults, repeats_own) = (found, events <= MAX_OWN_EVENTS);
+        (record.own_faults, repeats_own) = (found, events as f64 <= MAX_OWN_EVENTS * bench.effort);
     }
-    next_part();
+    bench.begin(Part::Headroom);
     record.headroom = bench
         .peak
         .map(|peak| headroom::headroom(bench, peak, growth))
@@ -147,13 +138,13 @@ fn fill(
             assumptions(bench, own, record.headroom.as_ref())?.or(record.assumptions.take());
         bench.goes_on()?;
     }
-    next_part();
+    bench.begin(Part::Dependencies);
     let (dependencies, untried) = dependencies::dependencies(bench)?;
     record.dependencies = dependencies;
     record.not_covered = gaps::not_covered(own, untried, repeats_own);
-    next_part();
+    bench.begin(Part::Risks);
     record.risks = risks::risks(bench)?;
-    next_part();
+    bench.begin(Part::Overloads);
     let surges = record
         .headroom
         .as_ref()
@@ -162,7 +153,7 @@ fn fill(
     for surge in &surges {
         record.overloads.extend(surge.overload(bench, &[])?);
     }
-    next_part();
+    bench.begin(Part::AgainstCapacity);
     record.concerns = concerns(record);
     let (surge, as_assumed) = (surges.last().copied(), plan.as_assumed);
     Adviser {
@@ -173,7 +164,7 @@ fn fill(
         as_assumed,
     }
     .fill(record)?;
-    next_part();
+    bench.begin(Part::End);
     Ok(())
 }
 
@@ -262,7 +253,10 @@ fn concerns(record: &Review) -> Vec<Concern> {
             Concern::Capacity,
             expected.any(|row| misses(row, Case::AllUp)),
         ),
-        (Concern::Outages, budget.map_or(is_fragile, |left| left < 0.0)),
+        (
+            Concern::Outages,
+            budget.map_or(is_fragile, |left| left < 0.0),
+        ),
         (
             Concern::Overload,
             record

@@ -38,7 +38,7 @@ impl Surge {
         let factors = [1.0].into_iter().chain(busy.filter(|it| *it > CLEARLY));
         let surge = |factor| {
             let lasts_s = bench
-                .seconds(f64::INFINITY)
+                .shortest(|it| it.objective.starts_with("latency"))
                 .max(bench.seconds(factor).min(MAX_SECONDS));
             Self {
                 factor,

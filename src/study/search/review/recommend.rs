@@ -1,13 +1,13 @@
 //! The recommendations: which changes are tried against which concern, and what all confirmed ones do together.
 
-use super::bench::Bench;
+use super::bench::{Bench, Part};
 use super::changes::{Change, Changes, short};
 use super::choice::{Choice, Chosen};
 use super::episode::{Episode, episode};
 use super::gauges::{OfCapacity, OfEpisode, OfOutages};
 use super::overload::Surge;
-use super::risks::Classes;
 use super::patch::{advice, merged};
+use super::risks::Classes;
 use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads};
 use crate::StudyError;
 use crate::search::capacity::Outcome;
@@ -21,6 +21,9 @@ use std::ops::Range;
 const RESERVE: f64 = 1.2;
 /// If no more is needed: what fills within this factor of the bottleneck is enlarged with it.
 const CLOSE: f64 = 1.15;
+/// A resource is short from this share on. If no load meets the objectives, it is multiplied by the second number.
+const BUSY: f64 = 0.7;
+const MUCH_MORE: f64 = 4.0;
 /// An overload that loses fewer requests needs no change.
 const MIN_LOST: f64 = 0.02;
 /// A timeout is this many times the slowest p99 of a workload, and requests may wait for the second factor of it.
@@ -49,7 +52,11 @@ impl Adviser<'_> {
         // Outages are measured at the peak, so the objectives must hold there.
         let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
         let outages = record.risks.as_ref().filter(|_| holds).map(|it| {
-            OfOutages::new(self.bench, Classes::of(self.own, it), it.bad_minutes_per_year)
+            OfOutages::new(
+                self.bench,
+                Classes::of(self.own, it),
+                it.bad_minutes_per_year,
+            )
         });
         let capacity = record.headroom.as_ref().map(|it| {
             let likely = 1.5 * it.limit().unwrap_or(1.0) / it.capacity.own_load;
@@ -63,6 +70,7 @@ impl Adviser<'_> {
         let all = merged(&chosen);
         record.advice = advice(self.bench.file, &all);
         searched?;
+        self.bench.begin(Part::Together);
         for (recommended, chosen) in record.recommendations.iter_mut().zip(&chosen) {
             if let Some(surge) = self.surge.filter(|_| chosen.against == Concern::Overload) {
                 recommended.overload = surge.overload(self.bench, &chosen.change.sets)?;
@@ -105,6 +113,7 @@ impl Adviser<'_> {
                 gauge,
             )?;
         }
+        bench.begin(Part::AgainstOverload);
         let is_worth = record
             .overloads
             .last()
@@ -118,9 +127,15 @@ impl Adviser<'_> {
                 &OfEpisode::new(&run),
             )?;
         }
+        bench.begin(Part::AgainstOutages);
         if let Some(gauge) = outages {
-            choice.among(Concern::Outages, self.for_outages(record, &gauge.classes), gauge)?;
+            choice.among(
+                Concern::Outages,
+                self.for_outages(record, &gauge.classes),
+                gauge,
+            )?;
         }
+        bench.begin(Part::AgainstOthers);
         let run = |model: Option<Model>, numbers| {
             model
                 .map(|it| episode(bench, it, Instant::ZERO, numbers))
@@ -170,20 +185,22 @@ impl Adviser<'_> {
     /// Twice the bottleneck, or as much as the last row needs: in larger instances, or in more.
     fn for_capacity(&self, record: &Review, headroom: &Headroom) -> Vec<Change> {
         let case = &headroom.capacity.cases[0];
-        let first = case
-            .bottleneck
-            .as_ref()
-            .filter(|_| case.outcome == Outcome::Found);
-        let (Some(first), Some(limit)) = (first, headroom.limit()) else {
-            return Vec::new();
-        };
         let rows = record.loads.iter().filter(|row| row.level != Level::More);
         let needed = rows.filter_map(|row| row.load).fold(0.0, f64::max);
-        let short = short(
-            first,
-            &headroom.fills,
-            (RESERVE * needed / limit).max(CLOSE),
-        );
+        let short = match (case.outcome, &case.bottleneck, headroom.limit()) {
+            (Outcome::Found, Some(first), Some(limit)) => short(
+                first,
+                &headroom.fills,
+                (RESERVE * needed / limit).max(CLOSE),
+            ),
+            (Outcome::Below, ..) => {
+                let full = record
+                    .peak()
+                    .and_then(|row| row.cells[0].trial.bottleneck.as_ref());
+                Vec::from_iter(full.filter(|it| it.busy >= BUSY).map(|it| (it, MUCH_MORE)))
+            }
+            _ => Vec::new(),
+        };
         let changes = Changes::of(self.own);
         [changes.larger(&short), changes.more(&short)]
             .into_iter()
@@ -217,10 +234,10 @@ impl Adviser<'_> {
         let trials = losses
             .map(|it| &it.trial)
             .filter(|it| !it.holds && it.lost.is_empty());
-        let short = Vec::from_iter(
-            trials
-                .filter_map(|it| Some((it.bottleneck.as_ref().filter(|it| it.busy >= 0.7)?, 1.5))),
-        );
+        let short =
+            Vec::from_iter(trials.filter_map(|it| {
+                Some((it.bottleneck.as_ref().filter(|it| it.busy >= BUSY)?, 1.5))
+            }));
         let proposed = [
             changes.health_checks(),
             changes.second_instances(&hurt),

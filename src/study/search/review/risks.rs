@@ -28,7 +28,10 @@ pub(super) fn risks(bench: &Bench<'_>) -> Result<Option<Weakest>, StudyError> {
         as_assumed: true,
         ..WeakestPlan::default()
     };
-    let file = ModelFile { sets: &sets, ..bench.file };
+    let file = ModelFile {
+        sets: &sets,
+        ..bench.file
+    };
     let mut found = match weakest(bench.template, &loaded, file, &plan, bench.progress) {
         Err(StudyError::NoFaults { .. }) => return Ok(None),
         other => other?,
@@ -58,7 +61,12 @@ pub(super) struct Class {
 impl Class {
     pub(super) fn of(entry: &Entry) -> Self {
         let name = (entry.kind == Kind::Own).then(|| entry.label());
-        Self { kind: entry.kind, scope: entry.scope, service: entry.service, name }
+        Self {
+            kind: entry.kind,
+            scope: entry.scope,
+            service: entry.service,
+            name,
+        }
     }
 
     /// Whether a change may make these faults cost less, or more.
@@ -77,12 +85,19 @@ pub(super) struct Classes(pub(super) Vec<(Class, f64)>);
 
 impl Classes {
     pub(super) fn of(own: &Loaded, risks: &Weakest) -> Self {
-        let hurting = risks.weaknesses.iter().map(|it| (&it.name, it.bad_minutes_per_year));
-        let tolerated = risks.tolerated.iter().map(|it| (&it.name, it.bad_minutes_per_year));
+        let hurting = risks
+            .weaknesses
+            .iter()
+            .map(|it| (&it.name, it.bad_minutes_per_year));
+        let tolerated = risks
+            .tolerated
+            .iter()
+            .map(|it| (&it.name, it.bad_minutes_per_year));
         let minutes = BTreeMap::from_iter(hurting.chain(tolerated));
         let mut sums = BTreeMap::new();
         for entry in catalogue(own, &|_, _| true) {
-            *sums.entry(Class::of(&entry)).or_insert(0.0) += minutes.get(&entry.label()).unwrap_or(&0.0);
+            *sums.entry(Class::of(&entry)).or_insert(0.0) +=
+                minutes.get(&entry.label()).unwrap_or(&0.0);
         }
         let mut all = Vec::from_iter(sums.into_iter().filter(|(_, minutes)| *minutes > 0.0));
         all.sort_by(|a, b| b.1.total_cmp(&a.1));
@@ -102,7 +117,11 @@ impl Classes {
     }
 
     /// The services whose faults of some kinds cost anything, the most costly first.
-    pub(super) fn services<'m>(&self, own: &'m Loaded, is_wanted: fn(Kind) -> bool) -> Vec<&'m str> {
+    pub(super) fn services<'m>(
+        &self,
+        own: &'m Loaded,
+        is_wanted: fn(Kind) -> bool,
+    ) -> Vec<&'m str> {
         let mut names = Vec::new();
         let classes = self.0.iter().filter(|(class, _)| is_wanted(class.kind));
         for at in classes.filter_map(|(class, _)| class.service) {

@@ -36,6 +36,13 @@ impl Odds {
         }
         all
     }
+
+    /// The bad minutes a year of incidents with this course. The loss of one that `lasts` goes on for its whole duration.
+    pub(super) fn minutes(self, course: &Course, lasts: bool, manual_recovery_s: f64) -> f64 {
+        let loss = if lasts { course.loss } else { 0.0 };
+        let once = course.bad_s - loss * course.length_s + course.left * manual_recovery_s;
+        (self.per_year * once + self.share * YEAR * loss).clamp(0.0, YEAR) / 60.0
+    }
 }
 
 /// A mean with its 95 % interval.
@@ -108,13 +115,7 @@ impl<'a> Ledger<'a> {
                 added.loss -= alone.loss;
                 added.left -= alone.left;
             }
-            let loss = if set.iter().all(lasts) {
-                added.loss
-            } else {
-                0.0
-            };
-            let once = added.bad_s - loss * course.length_s + added.left * self.manual_recovery_s;
-            unshared * (odds.per_year * once + odds.share * YEAR * loss).clamp(0.0, YEAR) / 60.0
+            unshared * odds.minutes(&added, set.iter().all(lasts), self.manual_recovery_s)
         };
         let all: Summary = self.courses(set).iter().map(minutes).collect();
         let (mean, half) = (

@@ -7,6 +7,7 @@
 mod assumed;
 mod bench;
 mod calm;
+mod costs;
 mod course;
 mod minutes;
 mod mirrors;
@@ -17,6 +18,7 @@ mod search;
 mod shrink;
 
 pub use crate::search::catalogue::{Kind, Rate, Scope};
+pub(crate) use costs::costs;
 pub use record::{
     Coverage, Part, Scenario, Threshold, Tolerated, Turn, Uncertainty, Weakest, WeakestOutcome,
     Weakness,
