@@ -5,7 +5,6 @@ use super::words::{
 };
 use crate::style::Tone;
 use crate::units::{listed, plural, significant};
-use study::capacity::Outcome;
 use study::objectives::Verdict;
 use study::review::{Concern, Level, Review, ReviewOutcome};
 use study::weakest::{Kind, Scope, Weakest, Weakness};
@@ -192,7 +191,7 @@ fn headroom(record: &Review) -> Option<Tile> {
     let headroom = record.headroom.as_ref()?;
     let (name, case) = ("Room to grow", headroom.capacity.cases.first()?);
     let Some(limit) = headroom.limit() else {
-        let notes = vec!["no load clearly meets the objectives".to_owned()];
+        let notes = vec!["no load meets the objectives".to_owned()];
         return Some(Tile {
             name,
             value: "none".to_owned(),
@@ -201,7 +200,7 @@ fn headroom(record: &Review) -> Option<Tile> {
         });
     };
     let times = limit / headroom.capacity.own_load;
-    let is_open = case.outcome != Outcome::Found;
+    let is_open = headroom.is_open();
     let value = match times {
         _ if is_open => format!("over {} times", significant(times, 2)),
         ..1.0 => "none".to_owned(),

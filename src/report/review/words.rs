@@ -154,7 +154,7 @@ pub(crate) fn gain(record: &Review, it: &Recommendation) -> String {
     }
 }
 
-/// The 95 % interval of a gain.
+/// The 95 % interval of a gain; for a capacity, from the loads that were tested around it.
 pub(crate) fn interval(it: &Recommendation) -> String {
     let written = |value: f64| match it.against {
         Concern::Capacity => load(value),
@@ -167,7 +167,7 @@ pub(crate) fn interval(it: &Recommendation) -> String {
         _ => "points",
     };
     let [low, high] = [it.gain.low, it.gain.high].map(|end| written(end.unwrap_or(f64::NAN)));
-    format!("{low} to {high} {unit}")
+    format!("{low} and {high} {unit}")
 }
 
 pub(crate) fn price(instances: u32, cost: Option<f64>, drawback: Option<&str>) -> String {

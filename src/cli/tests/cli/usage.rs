@@ -64,6 +64,7 @@ fn help() {
         "check",
         "sweep",
         "merge",
+        "review",
         "compare",
         "capacity",
         "size",

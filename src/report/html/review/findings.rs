@@ -149,7 +149,17 @@ pub(super) fn headroom(record: &Review, plots: &mut Plots) -> Markup {
         return missing(record, "No workload has a rate that could grow.");
     };
     let capacity = &headroom.capacity;
-    let ((_, answer), details) = crate::capacity::answer(capacity, &capacity.cases[0]);
+    let case = &capacity.cases[0];
+    let ((_, mut answer), mut details) = crate::capacity::answer(capacity, case);
+    if let Some(limit) = headroom.limit().filter(|_| case.low.is_none()) {
+        answer = format!("about {}", load(limit));
+        details = Vec::from_iter(
+            case.bottleneck
+                .iter()
+                .map(crate::capacity::bottleneck::words),
+        );
+        details.push("that is by the means: the runs are too short to tell with 95 % confidence, and `capacity` makes longer ones".to_owned());
+    }
     let date = headroom.months.zip(record.growth.as_ref());
     let date = date.map(|(left, growth)| {
         format!(

@@ -40,7 +40,7 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
     html! { li {
         b { (prose(&capital(&it.change))) }
         dl.why {
-            dt { "gain" } dd { (words::gain(record, it)) " " small.soft { "(95 %: " (words::interval(it)) ")" } }
+            dt { "gain" } dd { (words::gain(record, it)) " " small.soft { "(between " (words::interval(it)) ")" } }
             dt { "price" } dd { (words::price(it.instances, it.cost, it.drawback.as_deref())) }
             @if let Some(values) = not_if { dt { "unless" } dd { (prose(&values)) ": with that instead of the assumed value, it gains less than half as much" } }
         }

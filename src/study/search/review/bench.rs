@@ -29,8 +29,9 @@ const MIN_SECONDS: f64 = 20.0;
 const MAX_SECONDS: f64 = 600.0;
 /// It is also measured for this many times the longest time that an objective allows.
 const OBJECTIVES: f64 = 5.0;
-/// The most replications of a case or of a load.
-pub(super) const MAX_REPLICATIONS: u32 = 16;
+/// The most replications of a single case, and of each of the cases with a loss.
+const MAX_REPLICATIONS: u32 = 64;
+const MAX_WITH_LOSS: u32 = 16;
 
 /// The parts of a review, in their order.
 #[derive(Clone, Copy)]
@@ -250,7 +251,8 @@ impl<'a> Bench<'a> {
         model: &Model,
         survive: Option<Survive>,
     ) -> Result<(Trial, f64), StudyError> {
-        let (trial, margin, violations) = test(model, survive, MAX_REPLICATIONS, self.progress)?;
+        let most = survive.map_or(MAX_REPLICATIONS, |_| MAX_WITH_LOSS);
+        let (trial, margin, violations) = test(model, survive, most, self.progress)?;
         self.count(violations);
         Ok((trial, margin))
     }

@@ -420,6 +420,13 @@ impl<'a> Changes<'a> {
             .iter()
             .position(|it| it.name == service)?;
         let it = &self.model.services[at];
+        let calls = calls(self.model);
+        let mut own = calls
+            .iter()
+            .filter(|(call, _)| edge::callee(call) == service);
+        if own.all(|(_, it)| has(it, "fallback")) {
+            return None;
+        }
         let reads = |name: &str| {
             READS
                 .iter()

@@ -11,6 +11,8 @@ use model::Set;
 
 /// A change must improve a figure by this share of it.
 const MIN_GAIN: f64 = 0.05;
+/// And by this share of what the best change gains.
+const OF_BEST: f64 = 0.15;
 /// Of one kind, the change that was proposed first is chosen if it has this share of the best gain.
 const NEARLY: f64 = 0.75;
 /// A change is harmful if this share of a workload's requests fails because of it, with everything up.
@@ -94,11 +96,12 @@ impl<'a> Choice<'a> {
                 .map(|(_, figures)| gain(figures))
                 .fold(0.0, f64::max)
         };
+        let largest = looked.iter().map(|(_, it)| gain(it)).fold(0.0, f64::max);
         let is_good = |(it, figures): &&(Change, [f64; 2])| gain(figures) >= NEARLY * best(it.kind);
         let (first, others): (Vec<_>, Vec<_>) = looked.iter().partition(is_good);
         let (start, mut taken) = (self.chosen.len(), Vec::new());
         for (change, figures @ [before, after]) in first.into_iter().chain(others) {
-            let why = if gain(figures) <= MIN_GAIN * before {
+            let why = if gain(figures) <= (MIN_GAIN * before).max(OF_BEST * largest) {
                 Rejection::NoGain
             } else if self.chosen.iter().any(|it| it.change.is_like(change)) {
                 taken.push(change.kind);

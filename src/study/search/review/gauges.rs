@@ -65,10 +65,7 @@ impl<'a> OfCapacity<'a> {
         let found = kept(&self.kept, key(changes, 0), || {
             headroom::with(self.bench, self.likely, changes)
         })?;
-        Ok(found.map(|it| {
-            let (limit, case) = (headroom::limit(&it).unwrap_or(0.0), &it.cases[0]);
-            [case.low.unwrap_or(limit), limit, case.high.unwrap_or(limit)]
-        }))
+        Ok(found.map(|it| headroom::bounds(&it).unwrap_or_default()))
     }
 }
 

@@ -1,16 +1,20 @@
 //! How far the load can grow: the capacity, and the order in which resources fill.
 
-use super::bench::{Bench, MAX_REPLICATIONS, scaled_out};
+use super::bench::{Bench, scaled_out};
 use super::{Fill, Growth, Headroom};
 use crate::StudyError;
+use crate::record::Verdict;
 use crate::search::assumptions::{Assumed, Ranges};
 use crate::search::capacity::{
-    Bottleneck, Capacity, CapacityPlan, Resource, capacity, ranges, resources,
+    Bottleneck, Capacity, CapacityPlan, LoadRecord, Outcome, Resource, capacity, ranges, resources,
 };
 use model::{Loaded, Model, Set};
 
 /// The width of the interval of a capacity, as a share of it.
 const WITHIN: f64 = 0.08;
+/// The most replications of a load, for the model as it is and with changes.
+const REPLICATIONS: u32 = 32;
+const WITH_CHANGES: u32 = 8;
 /// The further loads of its curve.
 const POINTS: u32 = 6;
 /// Resources are measured at no more than this share of the capacity: beyond it, callers fill by waiting for others.
@@ -27,9 +31,11 @@ pub(super) fn headroom(
     growth: Option<Growth>,
 ) -> Result<Headroom, StudyError> {
     let mut fills = fills(bench, peak, 1.0)?;
-    let likely = fills.first().map_or(FURTHEST, |first| first.full_at / peak);
+    let likely = fills
+        .first()
+        .map_or(FURTHEST, |first| CALM * first.full_at / peak);
     let sets = conditions(bench, likely, &[]);
-    let capacity = search(bench, &bench.valid(&sets)?, POINTS)?;
+    let capacity = search(bench, &bench.valid(&sets)?, &plan(REPLICATIONS, POINTS))?;
     let mut headroom = Headroom {
         capacity,
         months: None,
@@ -50,10 +56,24 @@ pub(super) fn headroom(
     Ok(headroom)
 }
 
-/// The capacity, or else the highest load that met the objectives; `None` if none did.
-pub(super) fn limit(found: &Capacity) -> Option<f64> {
+/// The highest load that meets the objectives on average, the capacity, and the lowest load that certainly misses them;
+/// `None` if no load meets them. Runs are often too short to show that a rare workload meets a strict availability, so
+/// the capacity may rest on means.
+pub(super) fn bounds(found: &Capacity) -> Option<[f64; 3]> {
     let case = found.cases.first()?;
-    case.capacity.or(case.low)
+    let meets = |point: &&LoadRecord| {
+        let mut each = found.objectives.iter().zip(&point.objectives);
+        let is_below = case.high.is_none_or(|high| point.load < high);
+        is_below
+            && point.verdict != Verdict::Missed
+            && each.all(|(it, at)| at.value.mean.is_none_or(|mean| it.is_met_by(mean)))
+    };
+    let low = case.loads.iter().rfind(meets).map(|point| point.load);
+    let low = low.or(case.low)?;
+    let next = case.loads.iter().find(|point| point.load > low);
+    let between = next.map_or(low, |next| f64::midpoint(low, next.load));
+    let estimate = case.capacity.unwrap_or(between);
+    Some([low.min(estimate), estimate, case.high.unwrap_or(estimate)])
 }
 
 /// Tries the ranges of the assumed values on the capacity.
@@ -67,7 +87,11 @@ pub(super) fn over_assumptions(
         .map_or(1.0, |limit| limit / headroom.capacity.own_load);
     let sets = bench.sets(&conditions(bench, likely, &[]));
     let assumed = Assumed::new(bench.template, &sets, own);
-    ranges(&assumed, &plan(0), &headroom.capacity, bench.progress)
+    let mut found = headroom.capacity.clone();
+    if found.cases[0].outcome == Outcome::Below {
+        found.cases[0].capacity = headroom.limit();
+    }
+    ranges(&assumed, &plan(REPLICATIONS, 0), &found, bench.progress)
 }
 
 /// The capacity with changes, which is likely to be this multiple of the peak; `None` if they are not valid.
@@ -77,7 +101,9 @@ pub(super) fn with(
     changes: &[Set],
 ) -> Result<Option<Capacity>, StudyError> {
     let model = bench.model(&conditions(bench, likely, changes));
-    model.map(|model| search(bench, &model, 0)).transpose()
+    model
+        .map(|model| search(bench, &model, &plan(WITH_CHANGES, 0)))
+        .transpose()
 }
 
 /// Autoscalers have had time to reach their maximum.
@@ -87,20 +113,20 @@ fn conditions(bench: &Bench<'_>, likely: f64, changes: &[Set]) -> Vec<Set> {
     [changes, &timed, &most.unwrap_or_default()].concat()
 }
 
-fn plan(points: u32) -> CapacityPlan {
+fn plan(most: u32, points: u32) -> CapacityPlan {
     CapacityPlan {
         workload: None,
         without: Vec::new(),
         seed: None,
         replications: 4,
-        most: MAX_REPLICATIONS,
+        most,
         within: WITHIN,
         points,
     }
 }
 
-fn search(bench: &Bench<'_>, model: &Model, points: u32) -> Result<Capacity, StudyError> {
-    let found = capacity(model, &plan(points), bench.progress)?;
+fn search(bench: &Bench<'_>, model: &Model, plan: &CapacityPlan) -> Result<Capacity, StudyError> {
+    let found = capacity(model, plan, bench.progress)?;
     bench.count(found.violations);
     bench.goes_on().map(|()| found)
 }

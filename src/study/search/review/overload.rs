@@ -33,7 +33,7 @@ pub(super) struct Surge {
 impl Surge {
     /// One from the peak, and one from near the capacity.
     pub(super) fn all(bench: &Bench<'_>, headroom: &Headroom) -> Vec<Self> {
-        let found = headroom.capacity.cases[0].capacity;
+        let found = headroom.limit().filter(|_| !headroom.is_open());
         let busy = found.map(|it| significant(BUSY * it, 2) / headroom.capacity.own_load);
         let factors = [1.0].into_iter().chain(busy.filter(|it| *it > CLEARLY));
         let surge = |factor| {

@@ -10,7 +10,6 @@ use super::patch::{advice, merged};
 use super::risks::Classes;
 use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads};
 use crate::StudyError;
-use crate::search::capacity::Outcome;
 use crate::search::catalogue::Kind;
 use crate::trials::quantity::{number, significant};
 use clock::Instant;
@@ -20,7 +19,7 @@ use std::ops::Range;
 /// A change aims at a capacity of this many times the load of the last row.
 const RESERVE: f64 = 1.2;
 /// If no more is needed: what fills within this factor of the bottleneck is enlarged with it.
-const CLOSE: f64 = 1.15;
+const CLOSE: f64 = 1.5;
 /// A resource is short from this share on. If no load meets the objectives, it is multiplied by the second number.
 const BUSY: f64 = 0.7;
 const MUCH_MORE: f64 = 4.0;
@@ -58,8 +57,9 @@ impl Adviser<'_> {
                 it.bad_minutes_per_year,
             )
         });
-        let capacity = record.headroom.as_ref().map(|it| {
-            let likely = 1.5 * it.limit().unwrap_or(1.0) / it.capacity.own_load;
+        let limited = record.headroom.as_ref().filter(|it| !it.is_open());
+        let capacity = limited.map(|it| {
+            let likely = 1.5 * it.limit().map_or(1.0, |limit| limit / it.capacity.own_load);
             OfCapacity::new(self.bench, &it.capacity, likely)
         });
         let searched = self.search(record, &mut choice, capacity.as_ref(), outages.as_ref());
@@ -187,13 +187,14 @@ impl Adviser<'_> {
         let case = &headroom.capacity.cases[0];
         let rows = record.loads.iter().filter(|row| row.level != Level::More);
         let needed = rows.filter_map(|row| row.load).fold(0.0, f64::max);
-        let short = match (case.outcome, &case.bottleneck, headroom.limit()) {
-            (Outcome::Found, Some(first), Some(limit)) => short(
+        let short = match (&case.bottleneck, headroom.limit()) {
+            _ if headroom.is_open() => Vec::new(),
+            (Some(first), Some(limit)) => short(
                 first,
                 &headroom.fills,
                 (RESERVE * needed / limit).max(CLOSE),
             ),
-            (Outcome::Below, ..) => {
+            (_, None) => {
                 let full = record
                     .peak()
                     .and_then(|row| row.cells[0].trial.bottleneck.as_ref());

@@ -269,9 +269,14 @@ pub struct Headroom {
 }
 
 impl Headroom {
-    /// The capacity, or else the highest load that met the objectives; `None` if none did.
+    /// The capacity, by means where the runs do not tell with certainty; `None` if no load meets the objectives.
     pub fn limit(&self) -> Option<f64> {
-        super::headroom::limit(&self.capacity)
+        super::headroom::bounds(&self.capacity).map(|[_, estimate, _]| estimate)
+    }
+
+    /// Whether no load that was tried misses the objectives.
+    pub fn is_open(&self) -> bool {
+        self.capacity.cases.iter().all(|case| case.high.is_none())
     }
 }
 
