@@ -29,9 +29,11 @@ CASES: dict[str, Callable[[Model], Result]] = {
     "compare --under-faults --with policies.patient.retry.attempts=1": lambda model: (
         model.compare_under_faults({"policies.patient.retry.attempts": 1})
     ),
-    "weakest --max-faults 1 --effort 0.2": lambda model: model.weakest(max_faults=1, effort=0.2),
-    "review --growth 5%/month --effort 0.1": lambda model: model.review(
-        growth="5%/month", effort=0.1
+    "weakest --max-faults 1 --effort 0.2 --load 4/s": lambda model: model.weakest(
+        max_faults=1, effort=0.2, load="4/s"
+    ),
+    "review --growth 5%/month --effort 0.1 --load 4/s --set services.web.workers=1": lambda model: (
+        model.with_({"services.web.workers": 1}).review(growth="5%/month", effort=0.1, load="4/s")
     ),
     "size --load 4x --vary services.web.workers=1..8": lambda model: model.size(
         load="4x", vary={"services.web.workers": (1, 8)}
@@ -41,7 +43,8 @@ CASES: dict[str, Callable[[Model], Result]] = {
 
 @pytest.mark.parametrize("line", CASES)
 def test_the_same_json(shop: Model, command: Command, line: str) -> None:
-    expected = json.loads(command(*line.split(), "shop.yaml", "--format", "json").stdout)
+    code = 3 if "--under-faults" in line else 0  # The change is for the worse.
+    expected = json.loads(command(*line.split(), "shop.yaml", "--format", "json", code=code).stdout)
     result = CASES[line](shop)
     assert result.data | {"wall_s": 0} == expected | {"wall_s": 0}
     assert not Path("output").exists()
