@@ -15,8 +15,6 @@ use maud::{Markup, html};
 use study::objectives::Verdict;
 use study::review::{Measurements, Overload, Review, ReviewOutcome, SURGE};
 
-/// From this many attempts per call on, retries add to an overload.
-const AMPLIFIED: f64 = 1.1;
 /// The kinds of events whose causes are told.
 const CAUSES: usize = 3;
 
@@ -151,7 +149,17 @@ pub(super) fn headroom(record: &Review, plots: &mut Plots) -> Markup {
         return missing(record, "No workload has a rate that could grow.");
     };
     let capacity = &headroom.capacity;
-    let ((_, answer), details) = crate::capacity::answer(capacity, &capacity.cases[0]);
+    let case = &capacity.cases[0];
+    let ((_, mut answer), mut details) = crate::capacity::answer(capacity, case);
+    if let Some(limit) = headroom.limit().filter(|_| case.low.is_none()) {
+        answer = format!("about {}", load(limit));
+        details = Vec::from_iter(
+            case.bottleneck
+                .iter()
+                .map(crate::capacity::bottleneck::words),
+        );
+        details.push("that is by the means: the runs are too short to tell with 95 % confidence, and `capacity` makes longer ones".to_owned());
+    }
     let date = headroom.months.zip(record.growth.as_ref());
     let date = date.map(|(left, growth)| {
         format!(
@@ -242,12 +250,19 @@ pub(super) fn risks(record: &Review, plots: &mut Plots) -> Markup {
             p {
                 (percent(worst.loss)) " of the requests fail or are too slow while it lasts"
                 @if worst.recovery_s.is_none() { ", and the system does not recover by itself" } ". "
-                @if let Some(cause) = cause(worst) { (prose(&capital(&cause))) "." }
+                @if let Some(cause) = cause(worst) { "Why: " (prose(&cause)) "." }
             }
         }
         @if !risks.weaknesses.is_empty() { (picture::draw([&chart::of_weakest(risks)], plots)) }
-        @for warning in &risks.warnings { p.about { (prose(&capital(warning))) "." } }
-        details { summary { "The rates of failure; state your own under " code { "failure_rates" } } (rates.draw("rates")) }
+        @for it in risks.coverage.iter().filter(|it| it.tried < it.sets) {
+            p.note { "Only the " (it.tried) " most likely of " (it.sets) " faults were tried, so the total is too low; a higher " code { "--effort" } " tries more." }
+        }
+        details {
+            summary { "The rates of failure, and notes" }
+            p { "State your own rates under " code { "failure_rates" } "." }
+            (rates.draw("rates"))
+            (list(&risks.warnings))
+        }
     }
 }
 
@@ -300,18 +315,13 @@ fn causes(it: &Overload) -> Vec<String> {
             words::resource(full)
         )
     });
-    let retries = it
-        .retries
-        .iter()
-        .filter(|it| it.attempts >= AMPLIFIED)
-        .take(3)
-        .map(|it| {
-            format!(
-                "the retry of `{}` adds to the overload: {} attempts per call (policy `{}`)",
-                it.call,
-                three_digits(it.attempts),
-                it.policy
-            )
-        });
+    let retries = words::amplified(it).take(3).map(|it| {
+        format!(
+            "the retry of `{}` adds to the overload: {} attempts per call (policy `{}`)",
+            it.call,
+            three_digits(it.attempts),
+            it.policy
+        )
+    });
     full.chain(retries).collect()
 }

@@ -1,15 +1,16 @@
 //! The recommendations: which changes are tried against which concern, and what all confirmed ones do together.
 
-use super::bench::Bench;
+use super::bench::{Bench, Part};
 use super::changes::{Change, Changes, short};
-use super::choice::{Choice, Chosen, Gauge};
+use super::choice::{Choice, Chosen};
 use super::episode::{Episode, episode};
 use super::gauges::{OfCapacity, OfEpisode, OfOutages};
 use super::overload::Surge;
 use super::patch::{advice, merged};
-use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads, risks};
+use super::risks::Classes;
+use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads};
 use crate::StudyError;
-use crate::search::capacity::Outcome;
+use crate::search::catalogue::Kind;
 use crate::trials::quantity::{number, significant};
 use clock::Instant;
 use model::{Loaded, Model, Set};
@@ -18,7 +19,10 @@ use std::ops::Range;
 /// A change aims at a capacity of this many times the load of the last row.
 const RESERVE: f64 = 1.2;
 /// If no more is needed: what fills within this factor of the bottleneck is enlarged with it.
-const CLOSE: f64 = 1.15;
+const CLOSE: f64 = 1.5;
+/// A resource is short from this share on. If no load meets the objectives, it is multiplied by the second number.
+const BUSY: f64 = 0.7;
+const MUCH_MORE: f64 = 4.0;
 /// An overload that loses fewer requests needs no change.
 const MIN_LOST: f64 = 0.02;
 /// A timeout is this many times the slowest p99 of a workload, and requests may wait for the second factor of it.
@@ -44,12 +48,18 @@ impl Adviser<'_> {
     /// After an error, the record has what was confirmed until then.
     pub(super) fn fill(&self, record: &mut Review) -> Result<(), StudyError> {
         let mut choice = Choice::new(self.bench, self.doubts(record))?;
-        let outages = record
-            .risks
-            .as_ref()
-            .map(|it| OfOutages::new(self.bench, it));
-        let capacity = record.headroom.as_ref().map(|it| {
-            let likely = 1.5 * it.limit().unwrap_or(1.0) / it.capacity.own_load;
+        // Outages are measured at the peak, so the objectives must hold there.
+        let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
+        let outages = record.risks.as_ref().filter(|_| holds).map(|it| {
+            OfOutages::new(
+                self.bench,
+                Classes::of(self.own, it),
+                it.bad_minutes_per_year,
+            )
+        });
+        let limited = record.headroom.as_ref().filter(|it| !it.is_open());
+        let capacity = limited.map(|it| {
+            let likely = 1.5 * it.limit().map_or(1.0, |limit| limit / it.capacity.own_load);
             OfCapacity::new(self.bench, &it.capacity, likely)
         });
         let searched = self.search(record, &mut choice, capacity.as_ref(), outages.as_ref());
@@ -60,6 +70,7 @@ impl Adviser<'_> {
         let all = merged(&chosen);
         record.advice = advice(self.bench.file, &all);
         searched?;
+        self.bench.begin(Part::Together);
         for (recommended, chosen) in record.recommendations.iter_mut().zip(&chosen) {
             if let Some(surge) = self.surge.filter(|_| chosen.against == Concern::Overload) {
                 recommended.overload = surge.overload(self.bench, &chosen.change.sets)?;
@@ -70,11 +81,11 @@ impl Adviser<'_> {
             .filter(|_| !all.is_empty() && self.bench.model(&all).is_some())
         {
             let (instances, cost) = self.price(&all);
-            let risks = outages.map(|it| it.with(&all)).transpose()?.flatten();
+            let capacity = capacity.map(|it| it.with(&all)).transpose()?.flatten();
             record.together = Some(Together {
                 peak: loads::row(self.bench, self.own, (peak.level, 1.0), &all)?,
-                capacity: capacity.map(|it| it.look(&all)).transpose()?.flatten(),
-                bad_minutes_per_year: risks.map(|it| it.bad_minutes_per_year),
+                capacity: capacity.map(|[_, estimate, _]| estimate),
+                bad_minutes_per_year: outages.map(|it| it.total(&all)).transpose()?.flatten(),
                 overload: self
                     .surge
                     .map(|it| it.overload(self.bench, &all))
@@ -102,6 +113,7 @@ impl Adviser<'_> {
                 gauge,
             )?;
         }
+        bench.begin(Part::AgainstOverload);
         let is_worth = record
             .overloads
             .last()
@@ -115,9 +127,15 @@ impl Adviser<'_> {
                 &OfEpisode::new(&run),
             )?;
         }
+        bench.begin(Part::AgainstOutages);
         if let Some(gauge) = outages {
-            choice.among(Concern::Outages, self.for_outages(record), gauge)?;
+            choice.among(
+                Concern::Outages,
+                self.for_outages(record, &gauge.classes),
+                gauge,
+            )?;
         }
+        bench.begin(Part::AgainstOthers);
         let run = |model: Option<Model>, numbers| {
             model
                 .map(|it| episode(bench, it, Instant::ZERO, numbers))
@@ -167,20 +185,23 @@ impl Adviser<'_> {
     /// Twice the bottleneck, or as much as the last row needs: in larger instances, or in more.
     fn for_capacity(&self, record: &Review, headroom: &Headroom) -> Vec<Change> {
         let case = &headroom.capacity.cases[0];
-        let first = case
-            .bottleneck
-            .as_ref()
-            .filter(|_| case.outcome == Outcome::Found);
-        let (Some(first), Some(limit)) = (first, headroom.limit()) else {
-            return Vec::new();
-        };
         let rows = record.loads.iter().filter(|row| row.level != Level::More);
         let needed = rows.filter_map(|row| row.load).fold(0.0, f64::max);
-        let short = short(
-            first,
-            &headroom.fills,
-            (RESERVE * needed / limit).max(CLOSE),
-        );
+        let short = match (&case.bottleneck, headroom.limit()) {
+            _ if headroom.is_open() => Vec::new(),
+            (Some(first), Some(limit)) => short(
+                first,
+                &headroom.fills,
+                (RESERVE * needed / limit).max(CLOSE),
+            ),
+            (_, None) => {
+                let full = record
+                    .peak()
+                    .and_then(|row| row.cells[0].trial.bottleneck.as_ref());
+                Vec::from_iter(full.filter(|it| it.busy >= BUSY).map(|it| (it, MUCH_MORE)))
+            }
+            _ => Vec::new(),
+        };
         let changes = Changes::of(self.own);
         [changes.larger(&short), changes.more(&short)]
             .into_iter()
@@ -202,22 +223,11 @@ impl Adviser<'_> {
         proposed
     }
 
-    fn for_outages(&self, record: &Review) -> Vec<Change> {
+    fn for_outages(&self, record: &Review, classes: &Classes) -> Vec<Change> {
         let changes = Changes::of(self.own);
-        let mut hurt = record
-            .risks
-            .as_ref()
-            .map(risks::services)
-            .unwrap_or_default();
+        let hurt = classes.services(self.own, |kind| kind != Kind::BadPush);
+        let pushed = classes.services(self.own, |kind| kind == Kind::BadPush);
         let cells = Vec::from_iter(record.peak().into_iter().flat_map(|row| &row.cells));
-        hurt.extend(
-            cells
-                .iter()
-                .flat_map(|it| &it.trial.lost)
-                .map(String::as_str)
-                .filter(|it| !hurt.contains(it))
-                .collect::<Vec<_>>(),
-        );
         // What is left after a loss may be too little.
         let losses = cells
             .iter()
@@ -225,15 +235,15 @@ impl Adviser<'_> {
         let trials = losses
             .map(|it| &it.trial)
             .filter(|it| !it.holds && it.lost.is_empty());
-        let short = Vec::from_iter(
-            trials
-                .filter_map(|it| Some((it.bottleneck.as_ref().filter(|it| it.busy >= 0.7)?, 1.5))),
-        );
+        let short =
+            Vec::from_iter(trials.filter_map(|it| {
+                Some((it.bottleneck.as_ref().filter(|it| it.busy >= BUSY)?, 1.5))
+            }));
         let proposed = [
             changes.health_checks(),
             changes.second_instances(&hurt),
             changes.more(&short),
-            changes.rollback(&hurt),
+            changes.rollback(&pushed),
             changes.timeouts(&hurt, significant(TIMEOUT * slowest_s(record), 1)),
         ];
         let fallbacks = hurt

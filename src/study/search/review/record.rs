@@ -34,7 +34,7 @@ keywords! {
     Concern {
         /// The load is beyond the capacity, or will be within a year of the growth.
         Capacity = "capacity",
-        /// Faults cost more bad minutes than the error budget has.
+        /// Faults cost more bad minutes than the error budget has; without a budget, one lost instance is too much.
         Outages = "outages",
         /// The system does not come back after an overload.
         Overload = "overload",
@@ -269,9 +269,14 @@ pub struct Headroom {
 }
 
 impl Headroom {
-    /// The capacity, or else the highest load that met the objectives; `None` if none did.
+    /// The capacity, by means where the runs do not tell with certainty; `None` if no load meets the objectives.
     pub fn limit(&self) -> Option<f64> {
-        super::headroom::limit(&self.capacity)
+        super::headroom::bounds(&self.capacity).map(|[_, estimate, _]| estimate)
+    }
+
+    /// Whether no load that was tried misses the objectives.
+    pub fn is_open(&self) -> bool {
+        self.capacity.cases.iter().all(|case| case.high.is_none())
     }
 }
 
@@ -428,6 +433,8 @@ keywords! {
         Harmful = "harmful",
         /// It helps, but a recommended change does the same job.
         Alternative = "alternative",
+        /// It helps, and is already recommended against another concern.
+        Duplicate = "duplicate",
     }
 }
 
