@@ -18,7 +18,7 @@ Examples:
   stormglass report output/checkout --title 'Checkout, week 12' --out review.html
   stormglass report output/checkout --live")]
 pub(crate) struct ReportArgs {
-    /// The folder that `run`, `sweep`, `compare`, `capacity`, `size` or `stability` wrote.
+    /// The folder that `run`, `sweep`, `compare` or a search such as `size` wrote.
     dir: PathBuf,
 
     /// The file to write [default: DIR/report.html].

@@ -19,8 +19,8 @@ pub(crate) struct WeakestArgs {
     #[arg(value_parser = input_file())]
     file: PathBuf,
 
-    /// Only these kinds of faults: `refusing` (a crash), `silent`, `slow`, `failing`, `surge`, `restart`, `bad_push`,
-    /// or the model's `own` [default: all].
+    /// Only these kinds of faults: `refusing` (a crash), `silent`, `paused`, `slow`, `failing`, `surge`, `failover`,
+    /// `restart`, `bad_push`, or the model's `own` [default: all].
     #[arg(long, value_name = "KIND,…", value_delimiter = ',')]
     kinds: Vec<Kind>,
 

@@ -153,8 +153,8 @@ class Searches:
         """Finds the smallest sets of faults that hurt, and ranks them by bad minutes a year.
 
         Args:
-            kinds: Only some of `refusing`, `silent`, `slow`, `failing`, `surge`, `restart`,
-                `bad_push` and `own`.
+            kinds: Only some of `refusing`, `silent`, `paused`, `slow`, `failing`, `surge`,
+                `failover`, `restart`, `bad_push` and `own`.
             places: Only some of `instance`, `node`, `zone`, `dependency` and `part`.
             max_faults: The largest number of faults in a set.
             effort: Multiplies the work that the search may do.

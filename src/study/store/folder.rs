@@ -1,8 +1,7 @@
 //! Reads an output folder.
 //!
-//! Each command writes one file that determines the kind of result in the folder (`result.json`, `sweep.json`,
-//! `comparison.json`, `capacity.json`, `stability.json`, `size.json`). An error names the missing or broken file, and the
-//! command that creates it.
+//! Each command writes one file that determines the kind of result in the folder (`ResultKind::file`). An error names the
+//! missing or broken file, and the command that creates it.
 
 use crate::StudyError;
 use crate::measure::json::{to_json, write_json};
@@ -227,7 +226,7 @@ fn unknown(folder: &Path) -> StudyError {
     let why = if folder.join(ResultKind::Traces.file()).is_file() {
         "it contains only request traces; open them with Perfetto or Jaeger"
     } else if folder.is_dir() {
-        "it contains no result.json, sweep.json, comparison.json, capacity.json, stability.json or size.json"
+        "it contains no result.json, sweep.json or other result"
     } else if folder.exists() {
         "it is not a folder"
     } else {
@@ -236,8 +235,7 @@ fn unknown(folder: &Path) -> StudyError {
     StudyError::Folder {
         path: folder.to_owned(),
         why: why.to_owned(),
-        way_out: "`stormglass run FILE` writes a folder and prints its path; `sweep`, `compare`, `capacity`, \
-                  `stability`, `size` and `tune` do, too"
+        way_out: "`stormglass run FILE` writes a folder and prints its path; `sweep`, `compare` and the searches do, too"
             .to_owned(),
     }
 }
