@@ -226,6 +226,7 @@ macro_rules! choice {
         $(#[doc = $doc])*
         $(#[derive($($derive),*)])?
         #[allow(dead_code, reason = "some settings only allow a word to stand in a map")]
+        #[allow(clippy::large_enum_variant, reason = "it lives only while a file is read")]
         pub(crate) enum $name {
             $( $(#[doc = $vdoc])* $variant $( ($crate::language::reader::Spanned<$ty>) )? ),*
         }
