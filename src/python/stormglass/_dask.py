@@ -22,6 +22,7 @@ from .errors import ClusterError
 try:
     import cloudpickle
     import distributed
+    from distributed.comm.addressing import resolve_address
 except ModuleNotFoundError as error:
     raise ModuleNotFoundError("Dask is not installed: pip install distributed") from error
 
@@ -89,7 +90,7 @@ def spread_at(address: str, batches: _native.Batches) -> Generator[int, None, No
     logging.getLogger("distributed.client").setLevel(logging.CRITICAL)
     try:
         # A client with a malformed address would take a minute to close.
-        distributed.comm.resolve_address(address)
+        resolve_address(address)
         client = distributed.Client(address, set_as_default=False)
     except (OSError, ValueError) as error:
         raise ClusterError(f"cannot reach a Dask scheduler at `{address}`: {error}") from error
