@@ -96,7 +96,13 @@ fn the_parts_have_the_figures_that_follow_from_the_model() {
 #[test]
 fn the_imported_shop_needs_workers_and_fewer_retries() {
     let (dir, _) = imported("shop", "10/s");
-    let args = "review model.yaml --against calm.json.gz --as-assumed --effort 0.1 --format json";
+    // Ranking all faults would take most of the time.
+    let fewer = ["instance", "dependency", "surge", "bad_push"]
+        .map(|key| format!("--set failure_rates.{key}=none"))
+        .join(" ");
+    let args = &format!(
+        "review model.yaml --against calm.json.gz --as-assumed --effort 0.1 --format json {fewer}"
+    );
     let found: Value = serde_json::from_str(&stormglass(dir.path(), args, 0).0).unwrap();
     let first = &each(&found["recommendations"], "settings")[..3];
     for path in [

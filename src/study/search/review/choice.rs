@@ -136,7 +136,7 @@ impl<'a> Choice<'a> {
             let order = |it: &Chosen| {
                 (
                     it.change.kind != Kind::FewerRetries,
-                    matches!(it.change.kind, Kind::Fallback(_)),
+                    it.change.is_fallback(),
                 )
             };
             let gain = |it: &Chosen| improvement(against, [it.gain.before, it.gain.after]);

@@ -35,7 +35,8 @@ pub(super) fn headroom(
         .first()
         .map_or(FURTHEST, |first| CALM * first.full_at / peak);
     let sets = conditions(bench, likely, &[]);
-    let capacity = search(bench, &bench.valid(&sets)?, &plan(REPLICATIONS, POINTS))?;
+    let most = ((bench.effort * f64::from(REPLICATIONS)) as u32).clamp(WITH_CHANGES, REPLICATIONS);
+    let capacity = search(bench, &bench.valid(&sets)?, &plan(most, POINTS))?;
     let mut headroom = Headroom {
         capacity,
         months: None,

@@ -80,7 +80,7 @@ pub(super) fn row(
             trial,
         });
     }
-    let load = bench.peak.map(|peak| factor * peak);
+    let load = bench.peak.map(|peak| significant(factor * peak, 4));
     Ok(LoadRow { level, load, cells })
 }
 

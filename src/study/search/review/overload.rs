@@ -105,7 +105,7 @@ impl Surge {
             [0.5, 1.0].map(|part| ((self.from_s + part * self.lasts_s) / window_s) as usize);
         let recoveries = Vec::from_iter(courses.iter().filter_map(|it| it.recovery));
         Ok(Some(Overload {
-            load: self.factor * bench.peak.unwrap_or_default(),
+            load: significant(self.factor * bench.peak.unwrap_or_default(), 4),
             from_s: self.from_s,
             lasts_s: self.lasts_s,
             watched_s: AFTER * self.lasts_s,

@@ -81,7 +81,10 @@ impl Adviser<'_> {
             .filter(|_| !all.is_empty() && self.bench.model(&all).is_some())
         {
             let (instances, cost) = self.price(&all);
-            let capacity = capacity.map(|it| it.with(&all)).transpose()?.flatten();
+            // A fallback would pass off a starved service as more capacity.
+            chosen.retain(|it| !it.change.is_fallback());
+            let whole = merged(&chosen);
+            let capacity = capacity.map(|it| it.with(&whole)).transpose()?.flatten();
             record.together = Some(Together {
                 peak: loads::row(self.bench, self.own, (peak.level, 1.0), &all)?,
                 capacity: capacity.map(|[_, estimate, _]| estimate),
@@ -246,8 +249,11 @@ impl Adviser<'_> {
             changes.rollback(&pushed),
             changes.timeouts(&hurt, significant(TIMEOUT * slowest_s(record), 1)),
         ];
+        // What fills first does the main work.
+        let first = record.headroom.as_ref().and_then(|it| it.fills.first());
         let fallbacks = hurt
             .iter()
+            .filter(|name| first.is_none_or(|it| it.used.service != **name))
             .filter_map(|it| changes.fallback(it))
             .take(MAX_FALLBACKS);
         proposed
