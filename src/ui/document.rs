@@ -1,6 +1,6 @@
 //! The page as one HTML file. Its content policy lets only its own script run, and lets it load nothing.
 
-use crate::engine::engine;
+use crate::engine::{as_text, engine};
 use crate::gallery::gallery;
 use crate::{Error, Model};
 use api::report::view::{json, shared_script, shared_style};
@@ -22,9 +22,10 @@ pub(crate) fn served(model: Option<Model>) -> String {
 /// # Errors
 /// This build has no engine.
 pub fn standalone(model: Option<Model>) -> Result<String, Error> {
-    let engine = BASE64_STANDARD.encode(engine()?);
+    let engine = engine()?;
+    let (length, engine) = (engine.len(), as_text(&engine));
     let parts = format!(
-        "<script id=\"engine\" type=\"text/plain\">{engine}</script>\n\
+        "<script id=\"engine\" type=\"text/plain\" data-bytes=\"{length}\">{engine}</script>\n\
          <script id=\"worker\" type=\"text/plain\">{WORKER}</script>\n"
     );
     Ok(document(

@@ -1,18 +1,19 @@
 // Runs every shipped model natively and as WebAssembly in Chromium. Fails unless all results are the same to the last
 // digit, and the live report has at most 4 MB. Prints the ratios of the times. Needs STORMGLASS_ENGINE.
 import assert from "node:assert/strict";
-import { readdirSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { launch, ROOT, shipped, stormglass, withPage } from "./support.js";
 
-/** In the page: the record of one replication, from the page's own engine and worker. */
-async function runInWorker({ main, files }) {
-  const textOf = id => document.getElementById(id).textContent;
-  if (!window.tested) {
-    const packed = new Blob([Uint8Array.from(atob(textOf("engine")), letter => letter.charCodeAt(0))]);
-    const bytes = await new Response(packed.stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
-    window.tested = { module: await WebAssembly.compile(bytes), worker: new Worker(URL.createObjectURL(new Blob([textOf("worker")]))) };
-  }
+/** In the page: starts its worker for this engine, which is in Base64. */
+async function startWorker(engine) {
+  const module = await WebAssembly.compile(Uint8Array.from(atob(engine), letter => letter.charCodeAt(0)));
+  window.tested = { module, worker: new Worker(URL.createObjectURL(new Blob([document.getElementById("worker").textContent]))) };
+}
+
+/** In the page: the record of one replication. */
+function runInWorker({ main, files }) {
   const { module, worker } = window.tested, request = { run: { replications: 1, as_assumed: true } };
   worker.postMessage({ module, message: new TextEncoder().encode(JSON.stringify({ request, main, files })) });
   return new Promise(resolve => {
@@ -28,6 +29,7 @@ const browser = await launch();
 try {
   await withPage(browser, { transport: "wasm" }, async (page, { folder }) => {
     await page.waitForLoadState();
+    await page.evaluate(startWorker, gunzipSync(readFileSync(process.env.STORMGLASS_ENGINE)).toString("base64"));
     const total = { native: 0, wasm: 0 };
     for (const main of [...inFolder("", ".yaml"), ...inFolder("validation", ".yaml")]) {
       const native = JSON.parse(stormglass(models, "run", main, "--replications", "1", "--as-assumed", "--format", "json"));

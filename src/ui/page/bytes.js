@@ -23,13 +23,34 @@ export const base64Of = blob => new Promise((resolve, reject) => {
 export const pack = async text =>
   base64Of(await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream("gzip"))).blob());
 
+/** @param {string} base64 */
+export const bytesOfBase64 = base64 => Uint8Array.from(atob(base64), letter => letter.charCodeAt(0));
+
 /**
- * @param {string} base64 of compressed bytes
+ * Reads what `as_text` in `engine.rs` has written.
+ * @param {string} text
+ * @param {number} length in bytes
+ */
+export function bytesOfText(text, length) {
+  const bytes = new Uint8Array(length);
+  let bits = 0, count = 0, end = 0;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code > 127) {
+      bits = bits << 7 | "\0\n\r<".charCodeAt((code >> 7) - 2);
+      count += 7;
+    }
+    bits = bits << 7 | code & 127;
+    for (count += 7; count >= 8; count -= 8) bytes[end++] = bits >> count - 8;
+  }
+  return bytes;
+}
+
+/**
+ * @param {Uint8Array<ArrayBuffer>} bytes that are compressed
  * @param {number} most bytes that they may become
  */
-export function unpack(base64, most) {
-  const letters = atob(base64), bytes = new Uint8Array(letters.length);
-  for (let at = 0; at < bytes.length; at++) bytes[at] = letters.charCodeAt(at);
+export function unpack(bytes, most) {
   let size = 0;
   const limit = new TransformStream({
     transform(chunk, next) {

@@ -1,5 +1,5 @@
 // How the page reaches the engine: by HTTP at `stormglass ui`, or in workers if the page contains it.
-import { base64Of, failure, pack, unpack } from "./bytes.js";
+import { base64Of, bytesOfBase64, failure, pack, unpack } from "./bytes.js";
 import { askWorker, hasEngine } from "./workers.js";
 
 /** @typedef {{signal?: AbortSignal, onProgress?: (fraction: number) => void}} AskOptions */
@@ -116,7 +116,7 @@ export async function fromLink() {
   if (!location.hash.startsWith(LINK_START)) return null;
   try {
     const base64 = location.hash.slice(LINK_START.length).replaceAll("-", "+").replaceAll("_", "/");
-    const { name, text, files = {}, title = null } = JSON.parse(new TextDecoder().decode(await unpack(base64, MAX_LINKED)));
+    const { name, text, files = {}, title = null } = JSON.parse(new TextDecoder().decode(await unpack(bytesOfBase64(base64), MAX_LINKED)));
     if ([name, text, title ?? "", ...Object.values(files)].every(it => typeof it === "string")) return { name, text, files, title };
   } catch {
     // The same message as for other content.

@@ -1,5 +1,5 @@
 // Asks the engine that the page contains. Each message has a worker to itself, and is cancelled by ending that.
-import { failure, unpack } from "./bytes.js";
+import { bytesOfText, failure, unpack } from "./bytes.js";
 
 /** A worker keeps its memory; one with more bytes than this is ended. */
 const MAX_IDLE_MEMORY = 256 << 20;
@@ -7,11 +7,12 @@ const MAX_IDLE_WORKERS = 3;
 
 /** @type {Worker[]} The last one has the most recent replications. */
 const idleWorkers = [];
-const engineText = document.getElementById("engine")?.textContent;
+const engineElement = document.getElementById("engine");
 const workerUrl = URL.createObjectURL(new Blob([document.getElementById("worker")?.textContent ?? ""]));
-const compiledEngine = engineText ? unpack(engineText, Infinity).then(bytes => WebAssembly.compile(bytes)) : undefined;
+const compiledEngine = engineElement &&
+  unpack(bytesOfText(engineElement.textContent, Number(engineElement.dataset.bytes)), Infinity).then(bytes => WebAssembly.compile(bytes));
 
-export const hasEngine = Boolean(engineText);
+export const hasEngine = Boolean(engineElement);
 
 /** @param {{crash: string, isFull?: boolean}} end */
 const crashed = ({ crash, isFull }) => isFull

@@ -258,7 +258,7 @@ fn a_live_report_has_the_model_as_it_was_run_with_its_data() {
         assert_eq!(without.status.code(), Some(1));
     }
     assert_eq!(live("web.yaml").status.code(), Some(2));
-    // The browser tests run a real one.
+    // The browser tests run a real one. In groups of seven bits, this one is 0001111 1100010 1100000.
     fs::write(dir.path().join("engine"), b"\x1f\x8b").unwrap();
     assert!(live("engine").status.success());
     let page = fs::read_to_string(dir.path().join("result/report.html")).unwrap();
@@ -267,7 +267,7 @@ fn a_live_report_has_the_model_as_it_was_run_with_its_data() {
         "seed: 5",
         "a note",
         r#""times.csv":"0.25\n"#,
-        ">H4s=<",
+        ">\x0f\x62\x60<",
     ] {
         assert!(page.contains(part), "{part}");
     }
