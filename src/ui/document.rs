@@ -39,7 +39,10 @@ pub fn standalone(model: Option<Model>) -> Result<String, Error> {
 fn document(model: Option<Model>, allowed: &str, parts: &str) -> String {
     let (style, script) = (shared_style() + STYLE, shared_script() + SCRIPT);
     let hash = BASE64_STANDARD.encode(Sha256::digest(&script));
-    let (model, gallery) = (json(&model), json(&gallery()));
+    // A live report is about one model, and is sent by mail.
+    let is_report = model.is_some() && !parts.is_empty();
+    let gallery = if is_report { Vec::new() } else { gallery() };
+    let (model, gallery) = (json(&model), json(&gallery));
     let version = env!("CARGO_PKG_VERSION");
     format!(
         r#"<!DOCTYPE html>

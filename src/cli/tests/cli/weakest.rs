@@ -122,10 +122,7 @@ fn two_of_three_are_down_for_20_seconds_a_year() {
 /// served within the timeout, every request comes twice, which is more than the server can do: t = 1.25 s.
 #[test]
 fn a_fault_is_shrunk_to_the_length_from_which_it_never_ends() {
-    let found = weakest(
-        include_str!("../../../../models/metastable.yaml"),
-        "--kinds own",
-    );
+    let found = weakest(include_str!("weak/metastable.yaml"), "--kinds own");
     let pause = &found["weaknesses"][0];
     assert_eq!(pause["recovery_s"], Value::Null);
     assert!((1.0..=2.0).contains(&pause["shortest_s"].as_f64().unwrap()));

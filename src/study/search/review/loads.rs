@@ -4,6 +4,7 @@ use super::bench::Bench;
 use super::{Case, Cell, Growth, Level, LoadRow};
 use crate::StudyError;
 use crate::search::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
+use crate::search::rounded;
 use crate::search::size::Survive;
 use crate::trials::load::Load;
 use crate::trials::quantity::significant;
@@ -30,7 +31,8 @@ pub(super) fn levels(bench: &Bench<'_>, own: &Loaded, growth: Option<Growth>) ->
     } else {
         vec![(Level::Today, 1.0)]
     };
-    levels.push(growth.map_or((Level::More, MORE), |it| (Level::Grown, it.after(MONTHS))));
+    let grown = |growth: Growth| (Level::Grown, rounded(growth.after(MONTHS)));
+    levels.push(growth.map_or((Level::More, MORE), grown));
     levels
 }
 

@@ -95,7 +95,7 @@ impl Changes<'_> {
         Some(change?.but("while it is open, all these calls fail"))
     }
 
-    /// A timeout for the calls of these services that wait for ever.
+    /// A timeout for the calls of these services that have none.
     pub(crate) fn timeouts(self, services: &[&str], seconds: f64) -> Option<Change> {
         let layer = format!("{{timeout: {}}}", time(seconds));
         let is_open = |call: &str, it: &CallSettings| {
