@@ -54,6 +54,8 @@ pub(super) struct Tested {
     pub(super) trial: Trial,
     /// The smallest margin of an objective; below 0 if it is missed.
     pub(super) margin: f64,
+    /// The measured time in which that was seen.
+    pub(super) seconds: f64,
     /// How far all objectives together are from being met.
     pub(super) shortfall: f64,
     /// By service: the number of instances that it keeps busy.
@@ -242,6 +244,7 @@ impl Judged {
         let lost = without.map(|loss| gone(model, loss)).transpose()?;
         Ok(Tested {
             margin,
+            seconds: variant.measured_seconds() * runs.len() as f64,
             shortfall: margins.map(|it| libm::log1p(-it.clamp(WORST, 0.0))).sum(),
             demand: demand.collect(),
             trial: Trial {

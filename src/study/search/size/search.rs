@@ -9,6 +9,7 @@
 use super::bench::{Bench, Effort, Tested};
 use super::dials::{Dial, Kind, Point, sets, valid};
 use crate::StudyError;
+use crate::measure::objectives::Verdict;
 use model::Set;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -304,10 +305,19 @@ impl<'a> Search<'a> {
         Ok((self.result(point)).map_or(f64::INFINITY, |tested| tested.shortfall))
     }
 
-    /// Whether a point holds by a thorough test, which replaces the quick one.
+    /// Whether a point holds by a thorough test, which replaces the quick one. If it stays unclear, what the quick one
+    /// has seen counts, too: a rare burst of failures may be in either.
     fn confirm(&mut self, point: &Point) -> Found<bool> {
         if self.confirmed.insert(valid(self.dials, point)) {
+            let missed = self.result(point).filter(|it| !it.trial.holds).cloned();
             self.test(point, Effort::Thorough)?;
+            if let (Some(quick), Some(thorough)) = (missed, self.result(point))
+                && thorough.trial.holds
+                && thorough.trial.verdict == Verdict::Unclear
+                && quick.margin * quick.seconds + thorough.margin * thorough.seconds < 0.0
+            {
+                self.tried.insert(valid(self.dials, point), Some(quick));
+            }
         }
         self.holds(point)
     }
