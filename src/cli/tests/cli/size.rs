@@ -132,6 +132,14 @@ fn the_answer_says_what_it_assumes() {
     assert!((54..=60).contains(&above.parse().unwrap()), "{above}");
 }
 
+/// 30 requests a second keep 1.5 workers busy.
+#[test]
+fn a_threshold_is_a_value_that_the_model_allows() {
+    let workers = "workers: {assumed: 4, between: [1, 8]}\n    balancer";
+    let found = size(&EVEN.replace("balancer", workers), "--load 30/s");
+    assert_eq!(found["depends"][0]["below"], "2");
+}
+
 /// Three days of 10 requests a second, which 2 instances carry, and one minute of 50.
 #[test]
 fn a_long_recording_is_sized_for_its_peak() {

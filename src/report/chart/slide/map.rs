@@ -170,10 +170,10 @@ impl Sizes {
     fn frame<'a>(&self, sheet: &Sheet<'a>, maps: &Maps, place: Area) -> Frame<'a> {
         let (wide, high) = self.cell;
         let every = |needed: f64, room: f64| (needed / room).ceil().max(1.0) as usize;
-        let across = every(
-            widest(maps.columns.iter(), self.label).min(160.0) + 12.0,
-            wide,
-        );
+        let needed = widest(maps.columns.iter(), self.label).min(160.0) + 12.0;
+        // A few columns all get a label, as they may be names that have no order.
+        let is_few = maps.columns.len() <= 6 && wide >= 60.0;
+        let across = if is_few { 1 } else { every(needed, wide) };
         let x = named(
             maps.columns.iter(),
             across,

@@ -30,13 +30,16 @@ pub(super) fn turns(
         let turns_at = |value: &str, effort| {
             let sets = Vec::from_iter(assumption.sets(value).chain(numbers.clone()));
             let tested = bench.test(&sets, effort, &[])?;
-            Ok::<_, StudyError>(tested.is_some_and(|tested| tested.trial.holds != held))
+            Ok::<_, StudyError>(tested.map(|tested| tested.trial.holds != held))
         };
         for end in assumption.ends() {
-            if !(turns_at(end, Effort::Quick)? && turns_at(end, Effort::Thorough)?) {
+            let turns_there = |effort| turns_at(end, effort).map(|it| it == Some(true));
+            if !(turns_there(Effort::Quick)? && turns_there(Effort::Thorough)?) {
                 continue;
             }
-            let (below, above) = threshold(assumption, end, &|it| turns_at(it, Effort::Quick))?;
+            // The threshold must be a value that the model allows, so not 1.1 workers.
+            let is_beyond = |value: &str| Ok(turns_at(value, Effort::Quick)?.unwrap_or(true));
+            let (below, above) = threshold(assumption, end, &is_beyond)?;
             let mut turn = Turn {
                 path: assumption.path().to_owned(),
                 below,
