@@ -4,11 +4,16 @@ use crate::{Error, File, Style};
 use report::About;
 use study::Replay;
 use study::capacity::Capacity;
+use study::change::Change;
 use study::compare::Comparison;
 use study::explain::Explanation;
 use study::folder::SavedResult;
+use study::review::Review;
+use study::size::Size;
 use study::stability::Stability;
 use study::trace::record::Traces;
+use study::tune::Tune;
+use study::weakest::Weakest;
 
 /// A result that can be shown.
 pub trait Render {
@@ -41,7 +46,7 @@ pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<S
 
 /// The results of searches, which have a page, files and a report.
 macro_rules! searches {
-    ($($result:ident: $page:ident, $files:ident $(, $markdown:ident)?;)*) => {$(
+    ($($result:ident: $page:ident, $files:ident, $html:ident $(, $markdown:ident)?;)*) => {$(
         impl Render for $result {
             fn page(&self, style: &Style) -> String {
                 report::$page(self, style)
@@ -56,16 +61,22 @@ macro_rules! searches {
             }
 
             fn report(&self, title: Option<&str>) -> Option<String> {
-                Some(html(&SavedResult::$result(Box::new(self.clone())), title, None))
+                let (title, manifest) = (title.map(str::to_owned), None);
+                Some(report::$html(self, &About { title, manifest }))
             }
         }
     )*};
 }
 
 searches! {
-    Comparison: compare_page, compare_files, compare_markdown;
-    Capacity: capacity_page, capacity_files;
-    Stability: stability_page, stability_files;
+    Comparison: compare_page, compare_files, compare_html, compare_markdown;
+    Change: change_page, change_files, change_html, change_markdown;
+    Capacity: capacity_page, capacity_files, capacity_html;
+    Stability: stability_page, stability_files, stability_html;
+    Size: size_page, size_files, size_html;
+    Tune: tune_page, tune_files, tune_html;
+    Weakest: weakest_page, weakest_files, weakest_html;
+    Review: review_page, review_files, review_html;
 }
 
 impl Render for Traces {

@@ -39,6 +39,7 @@ pub use capacity::{capacity_files, capacity_page};
 pub use change::{change_files, change_markdown, change_page};
 pub use compare::{compare_files, compare_markdown, compare_page};
 pub use html::{About, change_html, html, review_html, size_html, tune_html, view, weakest_html};
+pub use html::{capacity_html, compare_html, stability_html};
 pub use review::{review_files, review_page};
 pub use size::{size_files, size_page};
 pub use stability::{stability_files, stability_page};

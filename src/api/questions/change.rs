@@ -4,8 +4,7 @@ use super::compare::{OwnSetting, check_names, destination, wanted};
 use crate::project::Input;
 use crate::question::request;
 use crate::values::values;
-use crate::{Answer, Error, File, Job, Project, Question, Render, Style, Variant, Written, limits};
-use report::About;
+use crate::{Answer, Error, Job, Project, Question, Variant, Written, limits};
 use std::path::PathBuf;
 use study::change::{Change, ChangePlan, Version};
 
@@ -74,24 +73,5 @@ impl Question for ChangeRequest {
             let record = study::change::change(versions, &scenarios, &plan, progress)?;
             Ok(Answer::new(record.violations, true, record))
         }))
-    }
-}
-
-impl Render for Change {
-    fn page(&self, style: &Style) -> String {
-        report::change_page(self, style)
-    }
-
-    fn markdown(&self) -> Option<String> {
-        Some(report::change_markdown(self))
-    }
-
-    fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::change_files(self)?)
-    }
-
-    fn report(&self, title: Option<&str>) -> Option<String> {
-        let (title, manifest) = (title.map(str::to_owned), None);
-        Some(report::change_html(self, &About { title, manifest }))
     }
 }

@@ -2,9 +2,7 @@
 
 use crate::measured::traced;
 use crate::question::request;
-use crate::{Agreement, Answer, Destination, Error, File, Job, Project, Question, Render};
-use crate::{Set, Style, Written};
-use report::About;
+use crate::{Agreement, Answer, Destination, Error, Job, Project, Question, Set, Written};
 use std::path::PathBuf;
 use study::advice::ModelFile;
 use study::review::{Growth, Measurements, Review, ReviewPlan};
@@ -65,20 +63,5 @@ impl Question for ReviewRequest {
             record.measurements = agreement.map(|it| Measurements::new(&it.figures, it.undecided));
             Ok(Answer::new(record.violations, true, record))
         }))
-    }
-}
-
-impl Render for Review {
-    fn page(&self, style: &Style) -> String {
-        report::review_page(self, style)
-    }
-
-    fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::review_files(self)?)
-    }
-
-    fn report(&self, title: Option<&str>) -> Option<String> {
-        let (title, manifest) = (title.map(str::to_owned), None);
-        Some(report::review_html(self, &About { title, manifest }))
     }
 }

@@ -2,9 +2,7 @@
 
 use crate::question::request;
 use crate::values::values;
-use crate::{Answer, Destination, Error, File, Job, Project, Question, Render};
-use crate::{Set, Style, Written, limits};
-use report::About;
+use crate::{Answer, Destination, Error, Job, Project, Question, Set, Written, limits};
 use study::advice::ModelFile;
 use study::size::{Size, SizePlan, Survive, Varied};
 
@@ -69,20 +67,5 @@ impl Question for SizeRequest {
             }
             Ok(Answer::new(record.violations, true, record))
         }))
-    }
-}
-
-impl Render for Size {
-    fn page(&self, style: &Style) -> String {
-        report::size_page(self, style)
-    }
-
-    fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::size_files(self)?)
-    }
-
-    fn report(&self, title: Option<&str>) -> Option<String> {
-        let (title, manifest) = (title.map(str::to_owned), None);
-        Some(report::size_html(self, &About { title, manifest }))
     }
 }

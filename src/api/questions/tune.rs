@@ -1,8 +1,7 @@
 //! The best setting of an experiment's space that meets the objectives.
 
 use crate::question::request;
-use crate::{Answer, Destination, Error, File, Job, Project, Question, Render, Style, limits};
-use report::About;
+use crate::{Answer, Destination, Error, Job, Project, Question, limits};
 use study::StudyError;
 use study::advice::ModelFile;
 use study::tune::{Tune, TunePlan};
@@ -69,20 +68,5 @@ impl Question for TuneRequest {
             })?;
             Ok(Answer::new(record.violations, true, record))
         }))
-    }
-}
-
-impl Render for Tune {
-    fn page(&self, style: &Style) -> String {
-        report::tune_page(self, style)
-    }
-
-    fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::tune_files(self)?)
-    }
-
-    fn report(&self, title: Option<&str>) -> Option<String> {
-        let (title, manifest) = (title.map(str::to_owned), None);
-        Some(report::tune_html(self, &About { title, manifest }))
     }
 }

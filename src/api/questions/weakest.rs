@@ -2,9 +2,7 @@
 
 use super::scenarios;
 use crate::question::request;
-use crate::{Answer, Destination, Error, File, Job, Project, Question, Render};
-use crate::{Style, limits};
-use report::About;
+use crate::{Answer, Destination, Error, Job, Project, Question, limits};
 use study::advice::ModelFile;
 use study::weakest::{Kind, Scope, Weakest, WeakestPlan};
 
@@ -61,20 +59,5 @@ impl Question for WeakestRequest {
                 .map_err(|error| Error::located(error, &input.file, &loaded))?;
             Ok(Answer::new(record.violations, true, record))
         }))
-    }
-}
-
-impl Render for Weakest {
-    fn page(&self, style: &Style) -> String {
-        report::weakest_page(self, style)
-    }
-
-    fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::weakest_files(self)?)
-    }
-
-    fn report(&self, title: Option<&str>) -> Option<String> {
-        let (title, manifest) = (title.map(str::to_owned), None);
-        Some(report::weakest_html(self, &About { title, manifest }))
     }
 }

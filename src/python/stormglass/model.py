@@ -134,9 +134,13 @@ class Model(Searches):
         """
         return Model(self._project.changed(changes, policies))
 
-    def check(self) -> Check:
-        """Lists what is probably unintended, what is assumed, and the scenarios."""
-        return Check(self._project.ask(request("check")))
+    def check(self, *, places: bool = False) -> Check:
+        """Lists what is probably unintended, what is assumed, and the scenarios.
+
+        Args:
+            places: Also lists the zone and the node of each instance.
+        """
+        return Check(self._project.ask(request("check", places=places)))
 
     def run(
         self,

@@ -18,6 +18,12 @@ ENDLESS = "10000h"
 posix = pytest.mark.skipif(os.name != "posix", reason="needs signals and fork")
 
 
+@pytest.fixture(autouse=True)
+def hear_ctrl_c() -> None:
+    """A shell starts its background jobs with Ctrl-C ignored."""
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
 def test_ctrl_c_from_a_thread_that_needs_the_gil(shop: Model) -> None:
     running = threading.Event()
 

@@ -13,7 +13,7 @@ use maud::{Markup, html};
 use study::capacity::{Capacity, Case};
 
 /// The whole report of a capacity.
-pub(super) fn report(record: &Capacity, about: &About) -> String {
+pub fn capacity_html(record: &Capacity, about: &About) -> String {
     let mut plots = Plots::default();
     let title = about.title(&format!(
         "Capacity of {} for {}",

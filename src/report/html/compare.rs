@@ -20,7 +20,7 @@ use study::objectives;
 const SHOWN: usize = 6;
 
 /// The whole report of a comparison.
-pub(super) fn report(record: &Comparison, about: &About) -> String {
+pub fn compare_html(record: &Comparison, about: &About) -> String {
     let Some((first, rest)) = record.settings.split_first() else {
         return page("Comparison", &html! {}, &[], &Plots::default());
     };

@@ -24,9 +24,12 @@ mod tune;
 pub mod view;
 mod weakest;
 
+pub use capacity::capacity_html;
 pub use change::change_html;
+pub use compare::compare_html;
 pub use review::review_html;
 pub use size::size_html;
+pub use stability::stability_html;
 pub use tune::tune_html;
 pub use weakest::weakest_html;
 
@@ -51,9 +54,9 @@ pub fn html(found: &SavedResult, about: &About) -> String {
     match found {
         SavedResult::Run(run) => run::report(run, about),
         SavedResult::Sweep(sweep) => sweep::report(sweep, about),
-        SavedResult::Comparison(record) => compare::report(record, about),
-        SavedResult::Capacity(record) => capacity::report(record, about),
-        SavedResult::Stability(record) => stability::report(record, about),
+        SavedResult::Comparison(record) => compare_html(record, about),
+        SavedResult::Capacity(record) => capacity_html(record, about),
+        SavedResult::Stability(record) => stability_html(record, about),
     }
 }
 

@@ -12,7 +12,7 @@ use maud::{Markup, html};
 use study::stability::{SettingRecord, Stability};
 
 /// The whole report of a stability.
-pub(super) fn report(record: &Stability, about: &About) -> String {
+pub fn stability_html(record: &Stability, about: &About) -> String {
     let title = about.title(&format!(
         "Stability of {} under {}",
         record.model,

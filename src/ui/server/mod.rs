@@ -218,7 +218,7 @@ impl Server {
         for (name, text) in model.files.iter().chain([(&model.name, &model.text)]) {
             project = project.with_file(name, &**text);
         }
-        model.files = project.data_files()?;
+        model.files.extend(project.data_files()?);
         document::standalone(Some(model))
     }
 }

@@ -19,7 +19,7 @@ use crate::trials::variant::{Variant, run_variants};
 use cases::{Case, OVERLOAD, cases};
 use clock::Duration;
 use judge::{Rules, figures};
-use model::{Alternatives, Loaded, Scenario, Set, Template, Warmup};
+use model::{Loaded, Scenario, Set, Template, Warmup};
 use std::borrow::Cow;
 
 /// The events for cases, then for more replications of them, then for other assumed values.
@@ -295,11 +295,7 @@ impl<'a> Study<'a> {
             if self.plan.as_assumed || self.events >= FOR_ASSUMPTIONS {
                 break;
             }
-            let ends = match &assumption.range {
-                Alternatives::Between(low, high) => vec![low, high],
-                Alternatives::Or(others) => others.iter().collect(),
-            };
-            for value in ends.into_iter().filter(|it| **it != assumption.assumed) {
+            for value in assumption.ends() {
                 let mut case = case.clone();
                 let before = old.iter().filter(|it| it.path() == assumption.path());
                 case.sets[0].extend(before.flat_map(|it| it.sets(value)));
@@ -312,7 +308,7 @@ impl<'a> Study<'a> {
                 {
                     self.depends.push(OtherOutcome {
                         path: assumption.path().to_owned(),
-                        value: value.clone(),
+                        value: value.to_owned(),
                         case: case.name,
                         outcome: other,
                     });
