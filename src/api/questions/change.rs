@@ -36,10 +36,7 @@ impl Question for ChangeRequest {
         let enough = limits::REPLICATIONS_FOR_INTERVAL;
         limits::check("max_replications", self.max_replications, enough)?;
         if !(0.01..=100.0).contains(&self.tolerance) {
-            let why = format!(
-                "`tolerance` is {}; it must be from 0.01 to 100",
-                self.tolerance
-            );
+            let why = format!("{} is not from 0.01 to 100", self.tolerance);
             return Err(Error::input(why).of_key("tolerance"));
         }
         let files = std::iter::once(&project.file).chain(&self.others);
