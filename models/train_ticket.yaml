@@ -28,7 +28,7 @@
 # Zones, discovery and objectives are ours: a Kubernetes cluster over three zones.
 #
 # Try
-#   stormglass size models/train_ticket.yaml --calm --survive zone
+#   stormglass size models/train_ticket.yaml --calm --survive zone              # takes minutes
 #   stormglass run models/train_ticket.yaml --set faults.0.surge.factor=2         # half the rush, the same end
 #   stormglass run models/train_ticket.yaml --set services.ts-seat-service.queue.capacity=16 \
 #                                           --set services.ts-travel-service.queue.capacity=16   # it recovers
@@ -37,7 +37,12 @@
 #   stormglass run models/train_ticket.yaml --set services.ts-seat-service.workers=64            # the wrong cure
 name: train-ticket
 run: {duration: 8m, warmup: 30s, seed: 12}
-slo: {availability: 99%, degraded: 2%, latency: {p50: 600ms, p99: 2s}}
+slo:
+  availability: 99%
+  degraded: 2%
+  latency: {p50: 600ms, p99: 2s}
+  workloads:
+    plan: {latency: {p50: 2s, p99: 4s}}           # takes 1.2 s without faults
 
 zones: {a: {nodes: 3}, b: {nodes: 3}, c: {nodes: 3}}
 
