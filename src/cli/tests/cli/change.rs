@@ -56,6 +56,20 @@ fn new_names_and_new_faults_are_no_regression() {
 }
 
 #[test]
+fn a_workload_of_one_model_is_named() {
+    let more = format!(
+        "{SHOP}  robots: {{target: api.buy, arrivals: {{deterministic: {{rate: 1/s}}}}}}\n"
+    );
+    let dir = folder(&[("old.yaml", &more), ("new.yaml", SHOP)]);
+    let args = "compare old.yaml new.yaml --under-faults --format markdown";
+    let (text, _) = stormglass(dir.path(), args, 0);
+    assert!(
+        text.contains("robots is not judged: only the old model"),
+        "{text}"
+    );
+}
+
+#[test]
 fn a_new_dependency_is_tried() {
     let new = SHOP.replace("{compute: 10ms},", "{compute: 10ms}, {call: tax.get},");
     let new = new.replace("workloads:", "  tax: {endpoints: {get: []}}\nworkloads:");

@@ -5,6 +5,7 @@ use super::record::{ChangeOutcome, ChangedFigure};
 use crate::measure::metrics::{Unit, find_metric};
 use crate::measure::objectives::objectives_of;
 use crate::trials::variant::Variant;
+use model::Model;
 use stats::Paired;
 
 /// The tolerances of a share and of a time, without and with a fault. That of a time is a part of its old value.
@@ -29,10 +30,7 @@ pub(super) struct Rules {
 /// The figures of the model before and after the change; the one that decides is the first.
 pub(super) fn figures(both: &[Variant<'_>; 2], rules: Rules) -> Vec<ChangedFigure> {
     let judge = Judge { both, rules };
-    let [old, new] = both.each_ref().map(|it| {
-        let workloads = it.model.workloads.iter();
-        Vec::from_iter(workloads.map(|it| &*it.name))
-    });
+    let [old, new] = both.each_ref().map(|it| workloads(&it.model));
     let mut figures = Vec::new();
     for (name, before) in new.iter().zip(counterparts(&old, &new)) {
         let Some(before) = before else { continue };
@@ -44,6 +42,25 @@ pub(super) fn figures(both: &[Variant<'_>; 2], rules: Rules) -> Vec<ChangedFigur
     }
     figures.sort_by(ChangedFigure::order);
     figures
+}
+
+/// A warning for each workload that only one of the models has.
+pub(super) fn not_judged(both: [&Model; 2]) -> Vec<String> {
+    let [old, new] = both.map(workloads);
+    let mut warnings = Vec::new();
+    for (own, others, side) in [(&old, &new, "old"), (&new, &old, "new")] {
+        let pairs = own.iter().zip(counterparts(others, own));
+        for (name, _) in pairs.filter(|(_, other)| other.is_none()) {
+            warnings.push(format!(
+                "`{name}` is not judged: only the {side} model has this workload"
+            ));
+        }
+    }
+    warnings
+}
+
+fn workloads(model: &Model) -> Vec<&str> {
+    model.workloads.iter().map(|it| &*it.name).collect()
 }
 
 struct Judge<'a> {

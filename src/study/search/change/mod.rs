@@ -18,7 +18,7 @@ use crate::trials::run::Options;
 use crate::trials::variant::{Variant, run_variants};
 use cases::{Case, OVERLOAD, cases};
 use clock::Duration;
-use judge::{Rules, figures};
+use judge::{Rules, figures, not_judged};
 use model::{Loaded, Scenario, Set, Template, Warmup};
 use std::borrow::Cow;
 
@@ -106,7 +106,7 @@ pub fn change(
         violations: 0,
         tried: Vec::new(),
         depends: Vec::new(),
-        warnings: Vec::new(),
+        warnings: not_judged(versions.map(|it| &it.loaded.model)),
     };
     let mut waiting = &cases[..];
     match study.run(&mut waiting) {
