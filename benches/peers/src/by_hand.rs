@@ -1,5 +1,6 @@
 //! The limit: loops that can do nothing but their one workload.
 
+use crate::storm::{Storm, StormEvent, Totals};
 use crate::workloads::{Latencies, MM1_GAP, Random, ThreeTiers, TierEvent, Workload};
 use crate::{Measured, measured};
 use std::cmp::Reverse;
@@ -38,16 +39,25 @@ pub fn mm1(requests: u64) -> Measured {
     })
 }
 
-/// A heap for what takes a random time. Timeouts fall due in the order in which they were set, so a queue is enough.
 pub fn three_tier(requests: u64) -> Measured {
+    run(ThreeTiers::new(requests))
+}
+
+pub fn storm(requests: u64) -> Measured<Totals> {
+    run(Storm::new(requests))
+}
+
+/// A heap for what takes a random time. Timeouts fall due in the order in which they were set, so a queue is enough.
+fn run<W: Workload<Event: Packed>>(mut workload: W) -> Measured<W::Result> {
+    // The time comes first: the bits of positive numbers are in their order.
+    let key = |time: f64, bits: u32| Reverse(u128::from(time.to_bits()) << 64 | u128::from(bits));
     measured(|| {
-        let mut tiers = ThreeTiers::new(requests);
         let mut events = BinaryHeap::with_capacity(64);
         let mut timeouts = VecDeque::new();
-        let (first, _) = tiers.begin();
-        events.push(Reverse(packed(first, 0)));
-        while let Some(&Reverse(event)) = events.peek() {
-            let due = f64::from_bits((event >> 64) as u64);
+        let (time, first) = workload.begin();
+        events.extend(first.packed().map(|bits| key(time, bits)));
+        while let Some(&Reverse(next)) = events.peek() {
+            let due = f64::from_bits((next >> 64) as u64);
             let (now, event) = match timeouts.front() {
                 Some(&(at, timeout)) if at < due => {
                     timeouts.pop_front();
@@ -55,31 +65,61 @@ pub fn three_tier(requests: u64) -> Measured {
                 }
                 _ => {
                     events.pop();
-                    (due, unpacked(event))
+                    (due, Packed::unpacked(next as u32))
                 }
             };
-            tiers.happen(now, event, &mut |delay, event| match event {
-                TierEvent::Arrival => events.push(Reverse(packed(now + delay, 0))),
-                TierEvent::Done { request } => {
-                    events.push(Reverse(packed(now + delay, request + 1)))
-                }
-                TierEvent::Timeout { .. } => timeouts.push_back((now + delay, event)),
+            workload.happen(now, event, &mut |delay, event| match event.packed() {
+                Some(bits) => events.push(key(now + delay, bits)),
+                None => timeouts.push_back((now + delay, event)),
             });
         }
-        tiers.latencies()
+        workload.result()
     })
 }
 
-/// The time comes first: the bits of positive numbers are in their order.
-fn packed(time: f64, event: u32) -> u128 {
-    u128::from(time.to_bits()) << 64 | u128::from(event)
+/// An event as 32 bits.
+trait Packed {
+    /// `None` for a timeout.
+    fn packed(self) -> Option<u32>;
+    fn unpacked(bits: u32) -> Self;
 }
 
-fn unpacked(event: u128) -> TierEvent {
-    match event as u32 {
-        0 => TierEvent::Arrival,
-        number => TierEvent::Done {
-            request: number - 1,
-        },
+impl Packed for TierEvent {
+    fn packed(self) -> Option<u32> {
+        match self {
+            Self::Arrival => Some(0),
+            Self::Done { request } => Some(request + 1),
+            Self::Timeout { .. } => None,
+        }
+    }
+
+    fn unpacked(bits: u32) -> Self {
+        match bits.checked_sub(1) {
+            None => Self::Arrival,
+            Some(request) => Self::Done { request },
+        }
+    }
+}
+
+impl Packed for StormEvent {
+    fn packed(self) -> Option<u32> {
+        match self {
+            Self::Arrival => Some(0),
+            Self::Deliver(request) => Some(request << 3 | 1),
+            Self::Done(request) => Some(request << 3 | 2),
+            Self::Answer(request) => Some(request << 3 | 3),
+            Self::Retry(call) => Some(call << 3 | 4),
+            Self::Timeout { .. } => None,
+        }
+    }
+
+    fn unpacked(bits: u32) -> Self {
+        match bits & 7 {
+            0 => Self::Arrival,
+            1 => Self::Deliver(bits >> 3),
+            2 => Self::Done(bits >> 3),
+            3 => Self::Answer(bits >> 3),
+            _ => Self::Retry(bits >> 3),
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! desque: events are values with a method, in a binary heap.
 
+use crate::storm::{Storm, Totals};
 use crate::workloads::{Following, OneQueue, ThreeTiers, Workload};
 use crate::{Measured, measured};
 use desque::serial::{Event, Simulation};
@@ -12,6 +13,10 @@ pub fn mm1(requests: u64) -> Measured {
 
 pub fn three_tier(requests: u64) -> Measured {
     run(ThreeTiers::new(requests))
+}
+
+pub fn storm(requests: u64) -> Measured<Totals> {
+    run(Storm::new(requests))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
@@ -46,13 +51,13 @@ impl<W: Workload> Event<State<W>, Time> for Happens<W> {
     }
 }
 
-fn run<W: Workload>(mut workload: W) -> Measured {
+fn run<W: Workload>(mut workload: W) -> Measured<W::Result> {
     let (time, first) = workload.begin();
     let mut simulation = Simulation::new(State(workload), Time(0.0));
     let first = simulation.schedule(Happens::<W>(first), Time(time));
     first.expect("it is in the future");
     measured(|| {
         simulation.run().expect("no event fails");
-        simulation.state().0.latencies()
+        simulation.state().0.result()
     })
 }

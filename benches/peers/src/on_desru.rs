@@ -1,5 +1,6 @@
 //! desru: events are closures.
 
+use crate::storm::{Storm, Totals};
 use crate::workloads::{Following, OneQueue, ThreeTiers, Workload};
 use crate::{Measured, measured};
 use desru::{Event, EventScheduler};
@@ -12,6 +13,10 @@ pub fn mm1(requests: u64) -> Measured {
 
 pub fn three_tier(requests: u64) -> Measured {
     run(ThreeTiers::new(requests))
+}
+
+pub fn storm(requests: u64) -> Measured<Totals> {
+    run(Storm::new(requests))
 }
 
 fn schedule<W: Workload>(
@@ -33,7 +38,7 @@ fn schedule<W: Workload>(
     scheduler.schedule(Event::new(time, Some(Box::new(happen)), None));
 }
 
-fn run<W: Workload>(mut workload: W) -> Measured {
+fn run<W: Workload>(mut workload: W) -> Measured<W::Result> {
     let (delay, first) = workload.begin();
     let workload = Rc::new(RefCell::new(workload));
     let mut scheduler = EventScheduler::new();
@@ -41,6 +46,6 @@ fn run<W: Workload>(mut workload: W) -> Measured {
     measured(|| {
         // Without the second function, which drops all of it, the scheduler keeps a log of every event.
         scheduler.run(Box::new(|_| false), Some(Box::new(|_, _| false)));
-        workload.borrow().latencies()
+        workload.borrow().result()
     })
 }

@@ -1,9 +1,9 @@
-//! The two workloads, without any engine: what happens at an event, and which events follow.
+//! What a workload is, without any engine: what happens at an event, and which events follow.
 //!
-//! They are those of `models/mm1.yaml` and `models/three_tier.yaml`, which derive the exact means.
+//! The two here are those of `models/mm1.yaml` and `models/three_tier.yaml`, which derive the exact means.
 
 use rand::{RngExt, SeedableRng};
-use rand_distr::Exp1;
+use rand_distr::{Exp1, StandardNormal};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::VecDeque;
 use std::fmt::Debug;
@@ -44,6 +44,16 @@ impl Random {
         drawn * mean
     }
 
+    pub fn lognormal(&mut self, median: f64, sigma: f64) -> f64 {
+        let drawn: f64 = self.0.sample(StandardNormal);
+        median * (sigma * drawn).exp()
+    }
+
+    /// From 0 to 1.
+    pub fn unit(&mut self) -> f64 {
+        self.0.random()
+    }
+
     /// One of the instances 0 to 3.
     pub fn instance(&mut self) -> usize {
         (self.0.random::<u64>() >> 62) as usize
@@ -67,6 +77,7 @@ impl Latencies {
 /// A workload for engines that run events one after the other.
 pub trait Workload: Debug + 'static {
     type Event: Copy + Debug + 'static;
+    type Result;
 
     /// The first event, and its time.
     fn begin(&mut self) -> (f64, Self::Event);
@@ -74,7 +85,7 @@ pub trait Workload: Debug + 'static {
     /// Does what happens now, and gives `schedule` the events that follow, each with its delay.
     fn happen(&mut self, now: f64, event: Self::Event, schedule: &mut impl FnMut(f64, Self::Event));
 
-    fn latencies(&self) -> Latencies;
+    fn result(&self) -> Self::Result;
 }
 
 /// The events that follow another, where an engine cannot take them at once.
@@ -128,6 +139,7 @@ impl OneQueue {
 
 impl Workload for OneQueue {
     type Event = QueueEvent;
+    type Result = Latencies;
 
     fn begin(&mut self) -> (f64, QueueEvent) {
         (self.random.exponential(MM1_GAP), QueueEvent::Arrival)
@@ -158,7 +170,7 @@ impl Workload for OneQueue {
         }
     }
 
-    fn latencies(&self) -> Latencies {
+    fn result(&self) -> Latencies {
         self.latencies
     }
 }
@@ -271,6 +283,7 @@ impl ThreeTiers {
 
 impl Workload for ThreeTiers {
     type Event = TierEvent;
+    type Result = Latencies;
 
     fn begin(&mut self) -> (f64, TierEvent) {
         (self.random.exponential(THREE_TIER_GAP), TierEvent::Arrival)
@@ -308,7 +321,7 @@ impl Workload for ThreeTiers {
         }
     }
 
-    fn latencies(&self) -> Latencies {
+    fn result(&self) -> Latencies {
         self.latencies
     }
 }
