@@ -258,6 +258,7 @@ pub enum Link {
 
 impl Link {
     /// What was in effect there.
+    #[inline(always)]
     pub(crate) fn why(self) -> RootCause {
         match self {
             Self::Changed { why, .. }
@@ -296,6 +297,8 @@ pub struct Chains {
 #[derive(Clone, Copy, Debug)]
 struct Node {
     link: Link,
+    /// See [`Link::key`].
+    key: u128,
     rest: ChainId,
     length: u32,
 }
@@ -312,6 +315,7 @@ impl Default for Chains {
         Self {
             nodes: vec![Node {
                 link: Link::Unknown,
+                key: 0,
                 rest: ChainId::EMPTY,
                 length: 0,
             }],
@@ -323,27 +327,44 @@ impl Default for Chains {
 impl Chains {
     /// The chain that begins with `link` and continues with `rest`. A link is not repeated directly after
     /// itself.
+    #[inline(always)]
     pub(crate) fn push(&mut self, link: Link, rest: ChainId) -> ChainId {
-        if rest != ChainId::EMPTY && self.nodes[rest.0 as usize].link == link {
-            return rest;
-        }
-        let length = self.nodes[rest.0 as usize].length + 1;
-        let mut place = hash(link, rest) as usize % TABLE_SIZE;
+        self.find_or_add(link.key(rest), &link, rest)
+    }
+
+    #[inline(never)]
+    fn find_or_add(&mut self, key: u128, link: &Link, rest: ChainId) -> ChainId {
+        const FACTOR: u64 = 0x9e37_79b9_7f4a_7c15;
+        let hash = (((key >> 64) as u64).wrapping_mul(FACTOR) ^ key as u64).wrapping_mul(FACTOR);
+        let mut place = (hash >> (64 - TABLE_SIZE.ilog2())) as usize;
         loop {
-            match self.table[place] {
-                0 if length > MAX_LENGTH || self.nodes.len() == MAX_CHAINS => return rest,
-                0 => break,
-                number => {
-                    let node = &self.nodes[number as usize];
-                    if (node.link, node.rest) == (link, rest) {
-                        return ChainId(number);
-                    }
-                }
+            let number = self.table[place];
+            if number == 0 {
+                return self.add(place, key, *link, rest);
+            }
+            let node = &self.nodes[number as usize];
+            if node.key == key && !node.link.names_another_layer(link) {
+                return ChainId(number);
             }
             place = (place + 1) % TABLE_SIZE;
         }
+    }
+
+    #[cold]
+    fn add(&mut self, place: usize, key: u128, link: Link, rest: ChainId) -> ChainId {
+        let next = &self.nodes[rest.0 as usize];
+        let length = next.length + 1;
+        let is_repeated = rest != ChainId::EMPTY && next.link == link;
+        if is_repeated || length > MAX_LENGTH || self.nodes.len() == MAX_CHAINS {
+            return rest;
+        }
         let number = self.nodes.len() as u32;
-        self.nodes.push(Node { link, rest, length });
+        self.nodes.push(Node {
+            link,
+            key,
+            rest,
+            length,
+        });
         self.table[place] = number;
         ChainId(number)
     }
@@ -361,59 +382,72 @@ impl Chains {
     }
 }
 
-/// The hash of a chain. Only the speed depends on its quality.
-fn hash(link: Link, rest: ChainId) -> u64 {
-    let why = match link.why() {
-        RootCause::Nothing => 0,
-        RootCause::Fault(number) => 1 + 4 * u64::from(number),
-        RootCause::Version(number) => 2 + 4 * u64::from(number),
-        RootCause::Config(number) => 3 + 4 * u64::from(number),
-        RootCause::Deployment(number) => 4 + 4 * u64::from(number),
-        RootCause::Quota => u64::from(u32::MAX),
-        RootCause::Cold => u64::MAX,
-        RootCause::Unhealthy => u64::MAX - 1,
-        RootCause::Memory => u64::MAX - 2,
-    };
-    let of = |service: u32| u64::from(service);
-    let (kind, id, more) = match link {
-        Link::Failed { edge, outcome } => (1, edge as u64, outcome as u64),
-        Link::Waiting { edge } => (2, edge as u64, 0),
-        Link::BackingOff { edge } => (3, edge as u64, 0),
-        Link::Refused { edge, layer } => (4, edge as u64, layer.len() as u64),
-        Link::Limited { edge } => (5, edge as u64, 0),
-        Link::Changed { service, .. } => (6, of(service), 0),
-        Link::Queued { service, .. } => (7, of(service), 0),
-        Link::QueueFull { service, .. } => (8, of(service), 0),
-        Link::WaitedTooLong { service, .. } => (9, of(service), 0),
-        Link::Admission { service } => (10, of(service), 0),
-        Link::Abandoned { service } => (11, of(service), 0),
-        Link::CacheMiss { service } => (12, of(service), 0),
-        Link::Computing { service, .. } => (13, of(service), 0),
-        Link::Paced { service } => (35, of(service), 0),
-        Link::Sleeping { service, .. } => (14, of(service), 0),
-        Link::Failing { service, .. } => (15, of(service), 0),
-        Link::Conflict { service } => (16, of(service), 0),
-        Link::Down { service, .. } => (17, of(service), 0),
-        Link::Paused { service, .. } => (18, of(service), 0),
-        Link::NoInstance { edge, .. } => (19, edge as u64, 0),
-        Link::Lost { edge, .. } => (20, edge as u64, 0),
-        Link::Travelling { edge, .. } => (21, edge as u64, 0),
-        Link::Leaderless { service, .. } => (22, of(service), 0),
-        Link::Replicating { service, .. } => (23, of(service), 0),
-        Link::Transaction {
-            service, aborted, ..
-        } => (24, of(service), u64::from(aborted)),
-        Link::Publishing { queue, full, .. } => (25, of(queue), u64::from(full)),
-        Link::Connection { pool, refused } => (27, of(pool), u64::from(refused)),
-        Link::Ejected { edge, .. } => (28, edge as u64, 0),
-        Link::Locked { service } => (29, of(service), 0),
-        Link::ReadOnly { service, .. } => (40, of(service), 0),
-        Link::OutOfMemory { service } => (41, of(service), 0),
-        Link::AwaitingInstance { service, .. } => (42, of(service), 0),
-        Link::Unknown => (26, 0, 0),
-    };
-    let all = kind | id << 8 | (more | why << 1) << 40;
-    (all ^ (u64::from(rest.0) << 20)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32
+impl Link {
+    /// The chain of this link and a rest as one number, which has all but the name of a layer. Where the kind of the link
+    /// is known, computing it takes a few instructions.
+    #[inline(always)]
+    fn key(self, rest: ChainId) -> u128 {
+        let (why, number) = match self.why() {
+            RootCause::Nothing => (0, 0),
+            RootCause::Fault(number) => (1, number),
+            RootCause::Version(number) => (2, number),
+            RootCause::Deployment(number) => (3, number),
+            RootCause::Config(number) => (4, number),
+            RootCause::Quota => (5, 0),
+            RootCause::Cold => (6, 0),
+            RootCause::Unhealthy => (7, 0),
+            RootCause::Memory => (8, 0),
+        };
+        let of = |service: u32| u64::from(service);
+        let (kind, id, more) = match self {
+            Self::Failed { edge, outcome } => (1, edge as u64, outcome as u64),
+            Self::Waiting { edge } => (2, edge as u64, 0),
+            Self::BackingOff { edge } => (3, edge as u64, 0),
+            Self::Refused { edge, .. } => (4, edge as u64, 0),
+            Self::Limited { edge } => (5, edge as u64, 0),
+            Self::Changed { service, .. } => (6, of(service), 0),
+            Self::Queued { service, .. } => (7, of(service), 0),
+            Self::QueueFull { service, .. } => (8, of(service), 0),
+            Self::WaitedTooLong { service, .. } => (9, of(service), 0),
+            Self::Admission { service } => (10, of(service), 0),
+            Self::Abandoned { service } => (11, of(service), 0),
+            Self::CacheMiss { service } => (12, of(service), 0),
+            Self::Computing { service, .. } => (13, of(service), 0),
+            Self::Paced { service } => (35, of(service), 0),
+            Self::Sleeping { service, .. } => (14, of(service), 0),
+            Self::Failing { service, .. } => (15, of(service), 0),
+            Self::Conflict { service } => (16, of(service), 0),
+            Self::Down { service, .. } => (17, of(service), 0),
+            Self::Paused { service, .. } => (18, of(service), 0),
+            Self::NoInstance { edge, .. } => (19, edge as u64, 0),
+            Self::Lost { edge, .. } => (20, edge as u64, 0),
+            Self::Travelling { edge, .. } => (21, edge as u64, 0),
+            Self::Leaderless { service, .. } => (22, of(service), 0),
+            Self::Replicating { service, .. } => (23, of(service), 0),
+            Self::Transaction {
+                service, aborted, ..
+            } => (24, of(service), u64::from(aborted)),
+            Self::Publishing { queue, full, .. } => (25, of(queue), u64::from(full)),
+            Self::Connection { pool, refused } => (27, of(pool), u64::from(refused)),
+            Self::Ejected { edge, .. } => (28, edge as u64, 0),
+            Self::Locked { service } => (29, of(service), 0),
+            Self::ReadOnly { service, .. } => (40, of(service), 0),
+            Self::OutOfMemory { service } => (41, of(service), 0),
+            Self::AwaitingInstance { service, .. } => (42, of(service), 0),
+            Self::Unknown => (26, 0, 0),
+        };
+        let low: u64 = kind | more << 8 | why << 16 | id << 32;
+        u128::from(rest.0) << 96 | u128::from(number) << 64 | u128::from(low)
+    }
+
+    #[inline(always)]
+    fn names_another_layer(&self, other: &Self) -> bool {
+        let (Self::Refused { layer: one, .. }, Self::Refused { layer: other, .. }) = (self, other)
+        else {
+            return false;
+        };
+        !std::ptr::eq(*one, *other) && one != other
+    }
 }
 
 #[cfg(test)]

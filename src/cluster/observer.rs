@@ -13,8 +13,11 @@ use crate::span::{Activity, SpanFact};
 use clock::{Duration, Instant};
 use policy::Outcome;
 
-/// Counts the most frequent facts, and keeps the others until the observer of the run is informed: at the same
-/// instant, before anything else happens.
+/// The observer is informed when there are this many new facts.
+const BATCH: usize = 128;
+
+/// Counts the most frequent facts, and keeps the others until the observer of the run is informed: in batches, and
+/// before it sees the counters.
 #[derive(Debug, Default)]
 pub(crate) struct Reporter {
     pub(crate) counters: Counters,
@@ -22,35 +25,39 @@ pub(crate) struct Reporter {
     pub(crate) details: bool,
     /// The world's time.
     pub(crate) now: Instant,
-    pending: Vec<Fact>,
+    pending: Vec<(Instant, Fact)>,
+    /// The number of pending facts at which the observer has to be informed.
+    due_at: usize,
 }
 
 impl Reporter {
-    /// Whether the observer knows all facts.
+    /// Whether the observer has to be informed before anything else happens.
     #[inline]
-    pub(crate) fn is_flushed(&self) -> bool {
-        self.pending.is_empty()
+    pub(crate) fn is_due(&self) -> bool {
+        self.pending.len() >= self.due_at
+    }
+
+    #[inline]
+    pub(crate) fn flush_if_due(&mut self, observer: &mut dyn Observer) {
+        if self.is_due() {
+            self.flush(observer);
+        }
     }
 
     /// Reports to an observer the facts that it does not know yet.
-    #[inline]
+    #[inline(never)]
     pub(crate) fn flush(&mut self, observer: &mut dyn Observer) {
-        if !self.pending.is_empty() {
-            self.flush_pending(observer);
+        for (at, fact) in &self.pending {
+            fact.deliver(*at, observer, &self.counters);
         }
-    }
-
-    #[cold]
-    fn flush_pending(&mut self, observer: &mut dyn Observer) {
-        for fact in self.pending.drain(..) {
-            fact.deliver(self.now, observer, &self.counters);
-        }
+        self.pending.clear();
+        self.due_at = BATCH;
     }
 
     /// Separate, as few observers want single requests.
     #[cold]
     fn buffer(&mut self, fact: Fact) {
-        self.pending.push(fact);
+        self.pending.push((self.now, fact));
     }
 
     /// So many more requests wait in the queues of a service, or fewer.
@@ -84,8 +91,10 @@ impl Reporter {
         std::mem::take(&mut self.counters)
     }
 
+    /// The observer gets it with the counters of this moment.
     pub(crate) fn deployment(&mut self, change: usize, fact: DeploymentFact) {
-        self.pending.push(Fact::deployment { change, fact });
+        self.buffer(Fact::deployment { change, fact });
+        self.due_at = 0;
     }
 }
 
@@ -152,8 +161,9 @@ macro_rules! facts {
                 }
             )*
             $(
+                #[inline]
                 pub(crate) fn $buffered(&mut self, $($buffered_name: $buffered_type),*) {
-                    self.pending.push(Fact::$buffered { $($buffered_name),* });
+                    self.pending.push((self.now, Fact::$buffered { $($buffered_name),* }));
                 }
             )*
         }
@@ -168,8 +178,8 @@ macro_rules! facts {
         }
 
         impl Fact {
-            fn deliver(self, now: Instant, observer: &mut dyn Observer, counters: &Counters) {
-                match self {
+            fn deliver(&self, now: Instant, observer: &mut dyn Observer, counters: &Counters) {
+                match *self {
                     $(Self::$counted { $($counted_name),* } => observer.$counted(now, $($counted_name),*),)*
                     $(Self::$buffered { $($buffered_name),* } => observer.$buffered(now, $($buffered_name),*),)*
                     Self::deployment { change, fact } => {

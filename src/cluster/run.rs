@@ -34,6 +34,7 @@ impl World {
         let alarm_at = alarm.map_or(usize::MAX, |alarm| alarm.from);
         self.core.in_flight_check_at = alarm_at.min(self.core.limits.in_flight);
         let reason = self.events(observer, until);
+        self.core.reporter.flush(observer);
         // Simulated time advances to the end, even without an event there.
         let at = if reason == EndReason::Finished {
             until
@@ -95,12 +96,12 @@ impl World {
                     self.core.steps_left = self.core.steps_left.saturating_sub(1);
                 }
             }
-            self.core.reporter.flush(observer);
+            self.core.reporter.flush_if_due(observer);
             while self.core.steps_left > 0
                 && let Some(item) = self.next_agenda_item(observer)
             {
                 self.run_agenda_item(item);
-                self.core.reporter.flush(observer);
+                self.core.reporter.flush_if_due(observer);
                 self.core.steps_left -= 1;
                 if self.core.steps_left.is_multiple_of(1024) && self.core.is_full() {
                     return self.in_flight_limit_reached();
@@ -152,6 +153,7 @@ impl World {
 
     #[inline(never)]
     fn call_observer(&mut self, observer: &mut dyn Observer, now: Instant) -> Tick {
+        self.core.reporter.flush(observer);
         if observer.wants_readings(now) {
             self.core.take_readings();
         }
@@ -202,12 +204,12 @@ impl World {
         self.core.agenda.pop()
     }
 
-    #[cold]
+    #[inline(never)]
     fn do_urgent(&mut self, observer: &mut dyn Observer) {
         while self.core.urgent {
             self.core.urgent = false;
             self.dispatch_notices();
-            self.core.reporter.flush(observer);
+            self.core.reporter.flush_if_due(observer);
             // Before anything else of the core, so that nothing reaches a caller that is gone.
             self.core.abandon_calls();
             self.core.wake();
@@ -221,7 +223,7 @@ impl World {
                     _ => self.dispatch(event, stamp),
                 }
             }
-            self.core.reporter.flush(observer);
+            self.core.reporter.flush_if_due(observer);
             self.core.urgent |= !self.core.urgent_work.deferred_events.is_empty();
             if !self.core.agenda.is_empty() {
                 break;

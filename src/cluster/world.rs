@@ -124,7 +124,6 @@ impl World {
     }
 
     /// Passes the core's notices to the stations.
-    #[cold]
     pub(crate) fn dispatch_notices(&mut self) {
         while let Some(notice) = self.core.urgent_work.notices.pop_front() {
             self.dispatch_notice(notice);
@@ -209,7 +208,7 @@ impl World {
     }
 
     /// A message of a station has arrived.
-    #[cold]
+    #[inline(never)]
     pub(crate) fn message(&mut self, slot: MessageId, stamp: Stamp) {
         let core = &mut self.core;
         let Some(arrived) = core.take_message(slot, stamp) else {
@@ -233,7 +232,7 @@ impl World {
     }
 
     /// A timer of a station is due.
-    #[cold]
+    #[inline(never)]
     pub(crate) fn timer(&mut self, slot: TimerId, stamp: Stamp) {
         let core = &mut self.core;
         let Some((owner, timer)) = core.take_timer(slot, stamp) else {

@@ -8,6 +8,7 @@ use crate::config::{Backoff, Jitter};
 use clock::Duration;
 
 /// The delay before retry `n` (from 1), before jitter.
+#[inline]
 pub(crate) fn base(backoff: Backoff, n: u32) -> Duration {
     let step = n.saturating_sub(1);
     match backoff {
@@ -78,6 +79,7 @@ const POLLY_SCALE: f64 = 1.0 / 1.4;
 
 /// `RetryHelper.cs` of Polly v8. The maximum limits the drawn delay, not the range of the draw; `memory` is the
 /// formula's last value. Polly cuts delays to whole ticks of 100 ns.
+#[inline(never)]
 fn polly(backoff: Backoff, n: u32, memory: &mut u64, random: &mut impl FnMut() -> u64) -> Duration {
     let (initial, max) = bounds(backoff);
     let Backoff::Exponential { .. } = backoff else {
@@ -158,6 +160,7 @@ fn bounds(backoff: Backoff) -> (Duration, Duration) {
 }
 
 /// Uniform on the whole nanoseconds of `[low, high]`; takes no random bits when they are equal.
+#[inline]
 fn uniform(low: Duration, high: Duration, random: &mut impl FnMut() -> u64) -> Duration {
     let values = u128::from(high.saturating_sub(low).as_nanos()) + 1;
     if values == 1 {

@@ -55,6 +55,22 @@ pub type TimerId = u8;
 /// A call as its driver names it; the pipeline only hands it back.
 pub type Token = u32;
 
+/// What has happened to a call: see [`crate::Pipeline::handle`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum CallEvent {
+    /// As [`crate::Pipeline::start`].
+    Start,
+    /// As [`crate::Pipeline::on_attempt_end`].
+    Ended(Attempt, Outcome),
+    /// As [`crate::Pipeline::on_timer`].
+    Timer(TimerId),
+    /// As [`crate::Pipeline::on_wake`].
+    Wake,
+    /// As [`crate::Pipeline::abandon`].
+    Abandon,
+}
+
 /// What the driver has to do, in order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Action {

@@ -6,7 +6,7 @@
 //! frame minus one. The hedge decides when to send a copy.
 
 use crate::config::HedgeConfig;
-use crate::driver::{Action, Attempt, Env, Sink, TimerId, Token};
+use crate::driver::{Action, Attempt, CallEvent, Env, Sink, TimerId, Token};
 use crate::frame::{Frame, Root};
 use crate::hedge::{CopyEnd, Hedge, Verdict};
 use crate::outcome::Outcome;
@@ -84,6 +84,7 @@ impl Pipeline {
         (0..HedgeConfig::MOST_ATTEMPTS as usize).filter(move |copy| live >> copy & 1 != 0)
     }
 
+    #[inline]
     pub(crate) fn slot_owner(&self, slot: TimerId) -> Option<SlotOwner> {
         let slot = usize::from(slot);
         if slot < self.outside {
@@ -98,8 +99,60 @@ impl Pipeline {
         (copy < copies && at > 0).then(|| SlotOwner::Inside(copy, at - 1))
     }
 
+    /// [`Self::handle`] with a hedge.
+    #[inline(never)]
+    pub(crate) fn handle_hedged(
+        &mut self,
+        now: Instant,
+        token: Token,
+        call: &mut [Frame],
+        event: CallEvent,
+        env: &mut impl Env,
+        out: &mut impl Sink,
+    ) {
+        match event {
+            CallEvent::Start => self.walk_outside(now, token, call, Step::Down(0), env, out),
+            CallEvent::Ended(attempt, outcome) => {
+                self.copy_ended(now, token, call, attempt, outcome, env, out);
+            }
+            CallEvent::Timer(timer) => match self.slot_owner(timer) {
+                Some(SlotOwner::Hedge) => self.fire_hedge(now, token, call, env, out),
+                Some(SlotOwner::Outside(at))
+                    if let Some(step) = self.outside(call).fire(now, at, env, out) =>
+                {
+                    if let Step::Up(..) = step {
+                        self.give_up(now, call, at + 1, out);
+                    }
+                    self.walk_outside(now, token, call, step, env, out);
+                }
+                Some(SlotOwner::Inside(copy, at))
+                    if let mut path = self.inside(call, copy)
+                        && let Some(step) = path.fire(now, at, env, out) =>
+                {
+                    if let Step::Up(..) = step {
+                        path.give_up(now, at + 1, out);
+                    }
+                    self.walk_inside(now, token, call, copy, step, env, out);
+                }
+                _ => {}
+            },
+            CallEvent::Wake if let Some(at) = self.outside(call).wake(out) => {
+                self.walk_outside(now, token, call, Step::Down(at + 1), env, out);
+            }
+            // One wake-up can be for several copies: all that were admitted continue.
+            CallEvent::Wake => {
+                for copy in self.live(call) {
+                    if let Some(at) = self.inside(call, copy).wake(out) {
+                        self.walk_inside(now, token, call, copy, Step::Down(at + 1), env, out);
+                    }
+                }
+            }
+            CallEvent::Abandon => self.give_up(now, call, 0, out),
+        }
+    }
+
     /// An attempt of one of the copies has ended.
-    pub(crate) fn copy_ended(
+    fn copy_ended(
         &mut self,
         now: Instant,
         token: Token,
@@ -119,7 +172,7 @@ impl Pipeline {
     }
 
     /// Continues a copy, and then the whole call if the hedge decides so.
-    pub(crate) fn walk_inside(
+    fn walk_inside(
         &mut self,
         now: Instant,
         token: Token,
@@ -134,7 +187,7 @@ impl Pipeline {
     }
 
     /// The hedge's timer has fired.
-    pub(crate) fn fire_hedge(
+    fn fire_hedge(
         &mut self,
         now: Instant,
         token: Token,
@@ -164,7 +217,7 @@ impl Pipeline {
 
     /// Continues the call outside of the hedge, and inside if it gets there.
     #[inline(never)]
-    pub(crate) fn walk_outside(
+    fn walk_outside(
         &mut self,
         now: Instant,
         token: Token,
@@ -215,7 +268,7 @@ impl Pipeline {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) -> Verdict {
-        match self.outside(call).walk(now, token, step, env, out) {
+        match walk(&mut self.outside(call), now, token, step, env, out) {
             Reached::Bottom => {
                 let (hedge, frame, more) = self.hedge(call);
                 hedge.begin(now, more, frame, out)
@@ -241,7 +294,7 @@ impl Pipeline {
         out: &mut impl Sink,
     ) -> Verdict {
         let mut path = self.inside(call, copy);
-        let reached = path.walk(now, token, step, env, out);
+        let reached = walk(&mut path, now, token, step, env, out);
         let ended = path.end(now, reached, out);
         // A refusal by an inner layer is not an answer of the callee.
         let refused = ended == Some(Outcome::Rejected) && path.root.is_refused();
@@ -281,4 +334,17 @@ impl Pipeline {
             .expect("asked only where there is a hedge");
         (hedge, &mut frames[self.outside], Root(root).can_send())
     }
+}
+
+/// [`Path::walk`], compiled once for the layers outside and inside.
+#[inline(never)]
+fn walk(
+    path: &mut Path<'_>,
+    now: Instant,
+    token: Token,
+    step: Step,
+    env: &mut impl Env,
+    out: &mut impl Sink,
+) -> Reached {
+    path.walk(now, token, step, env, out)
 }

@@ -95,6 +95,7 @@ impl Layer {
     }
 
     /// The name in the model language.
+    #[inline]
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Fallback(_) => "fallback",
@@ -178,7 +179,7 @@ impl Layer {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn fire(
         &mut self,
         id: TimerId,
@@ -203,6 +204,7 @@ impl Layer {
 
     /// Whether a rejection that its timer causes is a refusal by this layer, and not an earlier outcome that it
     /// has kept.
+    #[inline]
     pub(crate) fn refuses(&self) -> bool {
         !matches!(self, Self::Retry(_))
     }

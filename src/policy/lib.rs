@@ -76,7 +76,7 @@ pub use client_throttle::ClientThrottle;
 pub use codel::Codel;
 pub use concurrency::{ConcurrencyLimit, Held};
 pub use degrade::Degrader;
-pub use driver::{Action, Actions, Attempt, Env, Pushback, Sink, TimerId, Token};
+pub use driver::{Action, Actions, Attempt, CallEvent, Env, Pushback, Sink, TimerId, Token};
 pub use frame::Frame;
 pub use outcome::{Outcome, OutcomeSet};
 pub use outlier::OutlierDetector;

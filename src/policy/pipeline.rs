@@ -5,15 +5,16 @@
 
 use crate::bulkhead::BulkheadCounts;
 use crate::config::{ExtendedPolicy, LayerConfig, PolicyConfig};
-use crate::driver::{Action, Attempt, Env, Sink, TimerId, Token};
-use crate::frame::{Frame, Root};
+use crate::driver::{Action, Attempt, CallEvent, Env, Sink, TimerId, Token};
+use crate::frame::Frame;
 use crate::hedge::Hedge;
 use crate::hedged_call::SlotOwner;
-use crate::layer::{Fired, Layer};
+use crate::layer::Layer;
 use crate::outcome::Outcome;
 use crate::shortcut::Shortcut;
-use crate::walk::{Reached, Step};
+use crate::walk::Step;
 use clock::{Duration, Instant};
+use core::ops::Range;
 
 /// The layers of one scope (a caller instance and a target service), with the state that its calls share. The
 /// state of a single call is in its frames.
@@ -44,6 +45,8 @@ pub struct Pipeline {
     pub(crate) outside: usize,
     pub(crate) hedge: Option<Box<Hedge>>,
     slots: usize,
+    /// All layers that may be circuit breakers are among these.
+    breakers: Range<usize>,
     pub(crate) shortcut: Option<Shortcut>,
 }
 
@@ -82,7 +85,12 @@ impl Pipeline {
         }
         let (outside, hedge) =
             outside.map_or((layers.len(), None), |(at, hedge)| (at, Some(hedge)));
+        let may_break =
+            |layer: &Layer| matches!(layer, Layer::CircuitBreaker(_) | Layer::Custom(_));
+        let first = layers.iter().position(may_break).unwrap_or(0);
+        let last = layers.iter().rposition(may_break);
         Self {
+            breakers: first..last.map_or(0, |last| last + 1),
             layers: layers.into_boxed_slice(),
             outside,
             hedge,
@@ -108,6 +116,7 @@ impl Pipeline {
     }
 
     /// The model language's name of the layer that a timer belongs to.
+    #[inline]
     pub fn layer_name(&self, timer: TimerId) -> Option<&'static str> {
         match self.slot_owner(timer)? {
             SlotOwner::Outside(at) => Some(self.layers[at].name()),
@@ -131,11 +140,11 @@ impl Pipeline {
     }
 
     /// The number of open and of half-open circuit breakers; `None` without a breaker. A breaker becomes
-    /// half-open with the first call after its open time, not before. Costs one addition per layer.
+    /// half-open with the first call after its open time, not before.
     #[inline]
     pub fn breaker_state(&self) -> Option<(u32, u32)> {
         let mut sum = None;
-        for layer in &self.layers {
+        for layer in &self.layers[self.breakers.clone()] {
             let counts = match layer {
                 Layer::CircuitBreaker(breaker) => Some(breaker.counts()),
                 Layer::Custom(custom) => custom.counts(),
@@ -200,11 +209,7 @@ impl Pipeline {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) {
-        if self.hedge.is_some() {
-            self.walk(now, token, call, Step::Down(0), env, out);
-        } else {
-            self.down(now, token, call, 0, env, out);
-        }
+        self.handle(now, token, call, CallEvent::Start, env, out);
     }
 
     /// An attempt has ended: its answer has arrived, or the driver knows that there will be none.
@@ -219,11 +224,8 @@ impl Pipeline {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) {
-        if self.hedge.is_some() {
-            self.copy_ended(now, token, call, attempt, outcome, env, out);
-        } else if Root(&mut call[0]).end(attempt) {
-            self.up(now, token, call, self.layers.len(), outcome, env, out);
-        }
+        let event = CallEvent::Ended(attempt, outcome);
+        self.handle(now, token, call, event, env, out);
     }
 
     /// A timer has fired that was not cancelled.
@@ -236,33 +238,7 @@ impl Pipeline {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) {
-        match self.slot_owner(timer) {
-            None => {}
-            Some(SlotOwner::Hedge) => self.fire_hedge(now, token, call, env, out),
-            Some(SlotOwner::Outside(at)) => {
-                let step = match self.outside(call).fire(now, at, env, out) {
-                    Fired::Stale | Fired::Wait => return,
-                    Fired::Descend => Step::Down(at + 1),
-                    Fired::GiveUp(outcome) => {
-                        self.give_up(now, call, at + 1, out);
-                        Step::Up(at, outcome)
-                    }
-                };
-                self.walk(now, token, call, step, env, out);
-            }
-            Some(SlotOwner::Inside(copy, at)) => {
-                let mut path = self.inside(call, copy);
-                let step = match path.fire(now, at, env, out) {
-                    Fired::Stale | Fired::Wait => return,
-                    Fired::Descend => Step::Down(at + 1),
-                    Fired::GiveUp(outcome) => {
-                        path.give_up(now, at + 1, out);
-                        Step::Up(at, outcome)
-                    }
-                };
-                self.walk_inside(now, token, call, copy, step, env, out);
-            }
-        }
+        self.handle(now, token, call, CallEvent::Timer(timer), env, out);
     }
 
     /// Continues a call that was named by [`Action::Wake`].
@@ -274,15 +250,7 @@ impl Pipeline {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) {
-        if let Some(at) = self.outside(call).wake(out) {
-            return self.walk(now, token, call, Step::Down(at + 1), env, out);
-        }
-        // One wake-up can be for several copies: all that were admitted continue.
-        for copy in self.live(call) {
-            if let Some(at) = self.inside(call, copy).wake(out) {
-                self.walk_inside(now, token, call, copy, Step::Down(at + 1), env, out);
-            }
-        }
+        self.handle(now, token, call, CallEvent::Wake, env, out);
     }
 
     /// The caller gives up the call: releases all permits and queue places, and cancels attempts in flight. No
@@ -297,60 +265,44 @@ impl Pipeline {
         self.give_up(now, call, 0, out);
     }
 
-    /// Continues the call until it waits or ends; through the hedge, if there is one.
-    #[inline(never)]
-    fn walk(
+    /// Any of the above, for a driver that has one place for all of them. It is then compiled once, in one piece.
+    #[inline(always)]
+    pub fn handle(
         &mut self,
         now: Instant,
         token: Token,
         call: &mut [Frame],
-        step: Step,
+        event: CallEvent,
         env: &mut impl Env,
         out: &mut impl Sink,
     ) {
         if self.hedge.is_some() {
-            return self.walk_outside(now, token, call, step, env, out);
+            return self.handle_hedged(now, token, call, event, env, out);
         }
-        match step {
-            Step::Down(at) => self.down(now, token, call, at, env, out),
-            Step::Up(at, outcome) => self.up(now, token, call, at, outcome, env, out),
-        }
-    }
-
-    /// Walks inwards from the layer `at`, in a pipeline without a hedge.
-    #[inline(always)]
-    fn down(
-        &mut self,
-        now: Instant,
-        token: Token,
-        call: &mut [Frame],
-        at: usize,
-        env: &mut impl Env,
-        out: &mut impl Sink,
-    ) {
         let mut path = self.outside(call);
-        let reached = path.down(now, token, at, env, out);
+        let layers = path.layers.len();
+        let step = match event {
+            CallEvent::Start => Step::Down(0),
+            CallEvent::Ended(attempt, outcome) if path.root.end(attempt) => {
+                Step::Up(layers, outcome)
+            }
+            CallEvent::Timer(timer)
+                if usize::from(timer) < layers
+                    && let Some(step) = path.fire(now, timer.into(), env, out) =>
+            {
+                if let Step::Up(at, _) = step {
+                    path.give_up(now, at + 1, out);
+                }
+                step
+            }
+            CallEvent::Wake if let Some(at) = path.wake(out) => Step::Down(at + 1),
+            CallEvent::Abandon => return path.give_up(now, 0, out),
+            // The call no longer waits for it.
+            _ => return,
+        };
+        let reached = path.walk(now, token, step, env, out);
         if let Some(outcome) = path.end(now, reached, out) {
             out.push(Action::Finish(outcome));
-        }
-    }
-
-    /// Walks outwards from the layer `at - 1`, in a pipeline without a hedge.
-    #[inline(always)]
-    fn up(
-        &mut self,
-        now: Instant,
-        token: Token,
-        call: &mut [Frame],
-        at: usize,
-        outcome: Outcome,
-        env: &mut impl Env,
-        out: &mut impl Sink,
-    ) {
-        match self.outside(call).ascend(now, at, outcome, env, out) {
-            Ok(next) => self.walk(now, token, call, Step::Down(next), env, out),
-            Err(Reached::Top(outcome)) => out.push(Action::Finish(outcome)),
-            Err(_) => {}
         }
     }
 }

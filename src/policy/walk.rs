@@ -40,45 +40,63 @@ pub(crate) enum Reached {
 // that most calls need are inlined, rare ones are not.
 #[allow(clippy::too_many_arguments)]
 impl Path<'_> {
-    /// Inwards, from the layer `at`.
+    /// Walks in the direction of the step, and turns where a layer says so.
     #[inline(always)]
-    pub(crate) fn down(
+    pub(crate) fn walk(
+        &mut self,
+        now: Instant,
+        token: Token,
+        mut step: Step,
+        env: &mut impl Env,
+        out: &mut impl Sink,
+    ) -> Reached {
+        loop {
+            let from = match step {
+                Step::Down(at) => at,
+                Step::Up(at, outcome) => match self.ascend(now, at, outcome, env, out) {
+                    Ok(next) => next,
+                    Err(reached) => return reached,
+                },
+            };
+            step = match self.descend(now, token, from, env, out) {
+                Ok(refused_at) => Step::Up(refused_at, Outcome::Rejected),
+                Err(reached) => return reached,
+            };
+        }
+    }
+
+    /// Walks inwards from the layer `at`. Returns the layer that has refused the call, or where it has stopped.
+    #[inline(always)]
+    fn descend(
         &mut self,
         now: Instant,
         token: Token,
         mut at: usize,
         env: &mut impl Env,
         out: &mut impl Sink,
-    ) -> Reached {
-        // A refusal may end at a retry that goes down again at once: a loop, not a recursion.
-        loop {
-            loop {
-                let (Some(layer), Some(frame)) = (self.layers.get_mut(at), self.frames.get_mut(at))
-                else {
-                    return Reached::Bottom;
-                };
-                let id = (self.first + at) as TimerId;
-                match layer.admit(id, now, token, &mut self.root, frame, env, out) {
-                    Descend::Pass => at += 1,
-                    Descend::Wait => {
-                        out.rests(id);
-                        return Reached::Waiting;
-                    }
-                    Descend::Refuse => break,
+    ) -> Result<usize, Reached> {
+        while let (Some(layer), Some(frame)) = (self.layers.get_mut(at), self.frames.get_mut(at)) {
+            let id = (self.first + at) as TimerId;
+            match layer.admit(id, now, token, &mut self.root, frame, env, out) {
+                Descend::Pass => at += 1,
+                Descend::Wait => {
+                    out.rests(id);
+                    return Err(Reached::Waiting);
+                }
+                Descend::Refuse => {
+                    out.turned_back(id);
+                    self.root.set_refused(true);
+                    return Ok(at);
                 }
             }
-            // Reborrowed, so that the path itself can stay in registers.
-            match self.reborrow().refused(now, at, env, out) {
-                Ok(next) => at = next,
-                Err(reached) => return reached,
-            }
         }
+        Err(Reached::Bottom)
     }
 
     /// Walks outwards with an outcome, from the layer `at - 1`. Returns the layer from which the call goes inwards
     /// again at once, or where it has stopped.
     #[inline(always)]
-    pub(crate) fn ascend(
+    fn ascend(
         &mut self,
         now: Instant,
         at: usize,
@@ -101,48 +119,6 @@ impl Path<'_> {
         Err(Reached::Top(outcome))
     }
 
-    #[inline(never)]
-    fn refused(
-        &mut self,
-        now: Instant,
-        at: usize,
-        env: &mut impl Env,
-        out: &mut impl Sink,
-    ) -> Result<usize, Reached> {
-        out.turned_back((self.first + at) as TimerId);
-        self.root.set_refused(true);
-        self.ascend(now, at, Outcome::Rejected, env, out)
-    }
-
-    fn reborrow(&mut self) -> Path<'_> {
-        Path {
-            layers: &mut *self.layers,
-            frames: &mut *self.frames,
-            root: Root(&mut *self.root.0),
-            first: self.first,
-        }
-    }
-
-    /// Walks in the direction of the step, and turns where a layer says so.
-    #[inline(never)]
-    pub(crate) fn walk(
-        &mut self,
-        now: Instant,
-        token: Token,
-        step: Step,
-        env: &mut impl Env,
-        out: &mut impl Sink,
-    ) -> Reached {
-        let at = match step {
-            Step::Down(at) => at,
-            Step::Up(at, outcome) => match self.ascend(now, at, outcome, env, out) {
-                Ok(next) => next,
-                Err(reached) => return reached,
-            },
-        };
-        self.down(now, token, at, env, out)
-    }
-
     /// The end of a walk in front of the network: sends an attempt, or returns the outcome with which the call
     /// has left the outermost layer.
     #[inline(always)]
@@ -159,6 +135,7 @@ impl Path<'_> {
             }
             // Other copies have used up the attempt numbers in the meantime.
             Reached::Bottom => {
+                core::hint::cold_path();
                 self.give_up(now, 0, out);
                 self.root.set_refused(true);
                 Some(Outcome::Rejected)
@@ -168,23 +145,31 @@ impl Path<'_> {
         }
     }
 
+    /// The timer of the layer `at` has fired. Returns where the walk continues, if it does.
+    #[inline(always)]
     pub(crate) fn fire(
         &mut self,
         now: Instant,
         at: usize,
         env: &mut impl Env,
         out: &mut impl Sink,
-    ) -> Fired {
+    ) -> Option<Step> {
         let id = (self.first + at) as TimerId;
-        let frame = &mut self.frames[at];
-        let fired = self.layers[at].fire(id, now, &mut self.root, frame, env, out);
-        if fired == Fired::GiveUp(Outcome::Rejected) && self.layers[at].refuses() {
-            self.root.set_refused(true);
+        let (layer, frame) = (&mut self.layers[at], &mut self.frames[at]);
+        match layer.fire(id, now, &mut self.root, frame, env, out) {
+            Fired::Stale | Fired::Wait => None,
+            Fired::Descend => Some(Step::Down(at + 1)),
+            Fired::GiveUp(outcome) => {
+                if outcome == Outcome::Rejected && layer.refuses() {
+                    self.root.set_refused(true);
+                }
+                Some(Step::Up(at, outcome))
+            }
         }
-        fired
     }
 
     /// The layer in which the call was waiting, if it can now continue.
+    #[inline(always)]
     pub(crate) fn wake(&mut self, out: &mut impl Sink) -> Option<usize> {
         let mut layers = self.layers.iter_mut().zip(&mut *self.frames).enumerate();
         layers.find_map(|(at, (layer, frame))| {
@@ -194,6 +179,7 @@ impl Path<'_> {
     }
 
     /// Releases everything from the layer `from` inwards, innermost first.
+    #[inline(always)]
     pub(crate) fn give_up(&mut self, now: Instant, from: usize, out: &mut impl Sink) {
         if let Some(attempt) = self.root.give_up() {
             out.push(Action::Cancel(attempt));

@@ -77,12 +77,14 @@ pub(crate) fn unfinished(
 }
 
 impl Key for Site {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         self.0.append_to(number)
     }
 }
 
 impl Key for Txn {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         self.0.append_to(number)
     }

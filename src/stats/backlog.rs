@@ -30,7 +30,10 @@ impl Backlog {
 
     /// The queue is empty.
     pub fn clear(&mut self) {
-        self.waiting.clear();
+        // Clearing would also free the memory of an empty map.
+        if !self.waiting.is_empty() {
+            self.waiting.clear();
+        }
     }
 
     /// The time since the oldest message was published; 0 for an empty queue.

@@ -59,6 +59,7 @@ macro_rules! ids {
         }
 
         impl Key for $name {
+            #[inline]
             fn append_to(&self, number: u128) -> u128 {
                 self.0.append_to(number)
             }
@@ -118,6 +119,7 @@ pub(crate) struct StepId {
 }
 
 impl Key for StepId {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         (self.number, self.task).append_to(number)
     }

@@ -18,6 +18,7 @@ const DEAD: u64 = 0x6465_6164_0000_0000;
 
 impl Queues {
     /// Calls a broker and carries out its actions, unless that is in progress already.
+    #[inline(always)]
     pub(super) fn with_broker(
         &mut self,
         core: &mut Core,
@@ -26,22 +27,36 @@ impl Queues {
         call: impl FnOnce(&mut Broker, &mut Vec<Action>),
     ) {
         let host = &mut self.queues[queue as usize].brokers[broker as usize];
-        call(&mut host.machine, &mut self.out);
-        for action in &self.out {
+        let first = self.actions.len();
+        call(&mut host.machine, &mut self.actions);
+        self.carry_out(core, queue, broker, first);
+    }
+
+    /// A broker has asked for the actions from `first` on.
+    #[inline(never)]
+    fn carry_out(&mut self, core: &mut Core, queue: u32, broker: u32, first: usize) {
+        let host = &mut self.queues[queue as usize].brokers[broker as usize];
+        for action in &self.actions[first..] {
             host.checker.heard(action);
+            self.askers.push((queue, broker));
         }
-        let wanted = self.out.drain(..).map(|action| (queue, broker, action));
-        self.actions.extend(wanted);
-        if let Err(at) = self.touched.binary_search(&Reverse((queue, broker))) {
-            self.touched.insert(at, Reverse((queue, broker)));
+        let touched = Reverse((queue, broker));
+        if self.touched.last().is_none_or(|last| *last < touched) {
+            self.touched.push(touched);
+        } else if let Err(at) = self.touched.binary_search(&touched) {
+            self.touched.insert(at, touched);
         }
         if self.is_applying {
             return;
         }
         self.is_applying = true;
-        while let Some((queue, broker, action)) = self.actions.pop_front() {
-            self.apply_action(core, queue, broker, action);
+        let mut next = 0;
+        while let Some(&(queue, broker)) = self.askers.get(next) {
+            self.apply_action(core, queue, broker, next);
+            next += 1;
         }
+        self.actions.clear();
+        self.askers.clear();
         self.is_applying = false;
         while let Some(Reverse((queue, broker))) = self.touched.pop() {
             self.after_broker_call(core, queue, broker);
@@ -100,10 +115,11 @@ impl Queues {
         }
     }
 
-    fn apply_action(&mut self, core: &mut Core, queue: u32, broker: u32, action: Action) {
+    /// Carries out the action at a position.
+    fn apply_action(&mut self, core: &mut Core, queue: u32, broker: u32, at: usize) {
         let number = queue as usize;
-        self.count_in_partition(core, number, &action);
-        match action {
+        self.count_in_partition(core, number, &self.actions[at]);
+        match self.actions[at] {
             Action::Force => self.force_log(core, queue, broker),
             Action::Taken(message) => self.ledger.retain(message),
             Action::Gone(message) => self.ledger.release(message),
@@ -300,8 +316,8 @@ impl Queues {
         });
         // Our reference is released after the log has taken its own.
         if self.is_applying {
-            let taken = (queue, broker, Action::Gone(letter));
-            self.actions.push_back(taken);
+            self.actions.push(Action::Gone(letter));
+            self.askers.push((queue, broker));
         } else {
             self.ledger.release(letter);
         }

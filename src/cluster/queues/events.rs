@@ -6,13 +6,13 @@ use protocol::broker::{Message, Publish, Receipt};
 use protocol::ordered_map::Key;
 
 /// What brokers, producers and consumers send to each other.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) struct Packet {
     pub(super) queue: u32,
     pub(super) body: Body,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) enum Body {
     /// To a broker: store this message.
     Publish(Publish),
@@ -49,6 +49,7 @@ pub(super) struct Poller {
 }
 
 impl Key for Poller {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         let host = (self.instance, self.queue, self.broker);
         (host, self.group).append_to(number)

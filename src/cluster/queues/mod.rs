@@ -27,7 +27,7 @@ use protocol::broker::{Action, Message, Publish};
 use protocol::ordered_map::OrderedMap;
 use setup::{BrokerHost, HostedQueue};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use weights::SharedConsumers;
 
 /// All queues.
@@ -48,16 +48,15 @@ pub(crate) struct Queues {
     /// Messages for consumers that poll, which are about to be sent; empty between events.
     polled: BTreeMap<Poller, Vec<Delivery>>,
     is_sending_polled: bool,
-    /// The actions of brokers that remain to be carried out, the oldest first; empty between events.
-    actions: VecDeque<(u32, u32, Action)>,
+    /// The actions of brokers, the oldest first, and the queue and broker of each; empty between events.
+    actions: Vec<Action>,
+    askers: Vec<(u32, u32)>,
     /// Whether they are being carried out.
     is_applying: bool,
     /// Whether a rollback replays messages, whose effects it has undone.
     is_rolling_back: bool,
     /// Brokers that were called in the meantime, sorted, with the first at the end.
     touched: Vec<Reverse<(u32, u32)>>,
-    /// A buffer, empty between calls.
-    out: Vec<Action>,
 }
 
 impl Queues {
@@ -79,11 +78,11 @@ impl Queues {
             polls: OrderedMap::new(),
             polled: BTreeMap::new(),
             is_sending_polled: false,
-            actions: VecDeque::new(),
+            actions: Vec::new(),
+            askers: Vec::new(),
             is_applying: false,
             is_rolling_back: false,
             touched: Vec::new(),
-            out: Vec::new(),
         }
     }
 
@@ -142,11 +141,12 @@ impl Queues {
     }
 
     /// Sends a packet, which may be lost.
+    #[inline(always)]
     fn send(&mut self, core: &mut Core, from: InstanceId, to: InstanceId, queue: u32, body: Body) {
         let packet = Packet { queue, body };
-        let (from, to) = (Address::Instance(from), Address::Instance(to));
-        if !core.send(from, to, crate::events::Message::Queue(packet.clone())) {
-            self.undelivered(&packet);
+        match core.depart(Address::Instance(from), Address::Instance(to)) {
+            Some(slot) => *slot = Some(crate::events::Message::Queue(packet)),
+            None => self.undelivered(&packet),
         }
     }
 

@@ -32,7 +32,6 @@ pub(super) struct ProducerState {
 
 impl Queues {
     /// A task waits at a `publish` step.
-    #[cold]
     pub(crate) fn step(&mut self, core: &mut Core, step: StepId, queue: u32) {
         let (instance, key, origin) = core.step_context(step);
         let hosted = &self.queues[queue as usize];

@@ -6,13 +6,14 @@ use crate::core::InstanceId;
 use clock::Instant;
 use protocol::transaction::{Site, Txn};
 use protocol::{saga, tcc, two_phase_commit};
+use std::collections::VecDeque;
 
 pub(super) const VALID: &str = "intervals of a checked model are above 0";
 pub(super) const UNIQUE: &str = "a transaction begins once at each site";
 
 /// The coordinator and the participant of one instance, for the transactions of one step of the model.
 pub(super) trait Machines: std::fmt::Debug + Send {
-    fn handle(&mut self, now: Instant, txn: Txn, input: Input, out: &mut Vec<Action>);
+    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Actions);
 
     /// Nothing more will happen to a transaction.
     fn forget(&mut self, txn: Txn);
@@ -41,6 +42,26 @@ pub(super) enum Action {
     TwoPhase(Role, two_phase_commit::Action),
     Saga(saga::Action),
     Tcc(tcc::Action),
+}
+
+/// What state machines have asked for, the oldest first; empty between events.
+#[derive(Debug)]
+pub(super) struct Actions {
+    pub(super) queue: VecDeque<(InstanceId, Action)>,
+    /// The site whose machines are being asked.
+    pub(super) site: InstanceId,
+}
+
+impl Actions {
+    /// Takes those of one machine.
+    #[inline(always)]
+    pub(super) fn take<A>(&mut self, asked: &mut Vec<A>, wrap: impl Fn(A) -> Action) {
+        if !asked.is_empty() {
+            for action in asked.drain(..) {
+                self.queue.push_back((self.site, wrap(action)));
+            }
+        }
+    }
 }
 
 /// One of the two state machines of a site.

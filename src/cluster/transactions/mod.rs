@@ -28,7 +28,7 @@ use disk::{Disk, Forced};
 use engine::Keyed;
 use events::{Body, Job, JobKind, Message, Timer, TimerKind};
 use locks::Locks;
-use machines::{Action, Input, Machines};
+use machines::{Action, Actions, Input, Machines};
 use model::Model;
 pub use plan::TransactionStep;
 use plan::{Plan, purpose};
@@ -53,10 +53,7 @@ pub(crate) struct Transactions {
     disks: Vec<Disk>,
     /// By instance and step. A crash clears them.
     machines: OrderedMap<(InstanceId, u32), Box<dyn Machines>>,
-    /// What state machines have asked for, the oldest first; empty between events.
-    actions: VecDeque<(InstanceId, Action)>,
-    /// A buffer, empty between calls.
-    out: Vec<Action>,
+    actions: Actions,
     checkers: Checkers,
 }
 
@@ -78,14 +75,15 @@ impl Transactions {
             locks: (0..services).map(|_| Locks::default()).collect(),
             disks: (0..instances).map(|_| Disk::default()).collect(),
             machines: OrderedMap::new(),
-            actions: VecDeque::new(),
-            out: Vec::new(),
+            actions: Actions {
+                queue: VecDeque::new(),
+                site: InstanceId::NONE,
+            },
             checkers: Checkers::default(),
         }
     }
 
     /// A task waits at the `transaction` step of this number.
-    #[cold]
     pub(crate) fn step(&mut self, core: &mut Core, waiting: StepId, step: u32) {
         let now = core.now;
         let (handler, key, origin) = core.step_context(waiting);
@@ -128,7 +126,7 @@ impl Transactions {
             concluded: false,
             messages: 0,
             parts,
-            timers: Vec::new(),
+            timers: Vec::with_capacity(2 * sites.len() + 1),
             protocol: plan.protocol,
             coordinator,
             progress: Progress::default(),
@@ -150,6 +148,7 @@ impl Transactions {
         self.process(core, message.txn);
     }
 
+    #[inline(never)]
     fn receive(&mut self, core: &mut Core, txn: Txn, from: InstanceId, to: InstanceId, body: Body) {
         match &body {
             Body::Begin => return self.on_begin(core, txn),
@@ -172,6 +171,7 @@ impl Transactions {
     }
 
     /// A site sends a message: over the network, or directly to itself, which does not count.
+    #[inline(always)]
     fn send(&mut self, core: &mut Core, txn: Txn, from: InstanceId, to: InstanceId, body: Body) {
         if from == to {
             return self.receive(core, txn, from, to, body);
@@ -238,14 +238,27 @@ impl Transactions {
     }
 
     /// Tells the state machines of a site what has happened, and collects their actions.
+    #[inline(always)]
     fn input(&mut self, core: &Core, txn: Txn, site: InstanceId, input: Input) {
-        let step = self.ongoing[txn].step;
-        let Some(machines) = self.machines.get_mut(&(site, step)) else {
-            self.recover(core, site, step, Vec::new());
-            return self.input(core, txn, site, input);
-        };
-        machines.handle(core.now, txn, input, &mut self.out);
-        self.actions.extend(self.out.drain(..).map(|a| (site, a)));
+        let (machines, actions) = self.machines_of(core, txn, site);
+        machines.handle(core.now, txn, input, actions);
+    }
+
+    /// The state machines of a site for a transaction, which are new if it has had none since it started.
+    #[inline(never)]
+    fn machines_of(
+        &mut self,
+        core: &Core,
+        txn: Txn,
+        site: InstanceId,
+    ) -> (&mut dyn Machines, &mut Actions) {
+        let of = (site, self.ongoing[txn].step);
+        if !self.machines.contains_key(&of) {
+            self.recover(core, site, of.1, Vec::new());
+        }
+        self.actions.site = site;
+        let machines = self.machines.get_mut(&of).expect("they have recovered");
+        (&mut **machines, &mut self.actions)
     }
 
     /// The current forced write at a site is complete; returns its transaction, if that is still open.
@@ -271,7 +284,7 @@ impl Transactions {
 
     /// Handles the consequences of what has just happened to a transaction, and drops it if it is over.
     fn process(&mut self, core: &mut Core, txn: Txn) {
-        while let Some((site, action)) = self.actions.pop_front() {
+        while let Some((site, action)) = self.actions.queue.pop_front() {
             match action {
                 Action::TwoPhase(role, action) => {
                     self.apply_two_phase_action(core, (site, role), action)

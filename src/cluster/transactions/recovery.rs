@@ -112,7 +112,8 @@ impl Transactions {
 
     /// Creates the state machines of an instance for one step, from the stable part of its log.
     pub(super) fn recover(&mut self, core: &Core, id: InstanceId, step: u32, log: Vec<Record>) {
-        let (plan, now, out) = (&self.plans[step as usize], core.now, &mut self.out);
+        let (plan, now, out) = (&self.plans[step as usize], core.now, &mut self.actions);
+        out.site = id;
         let (machines, in_doubt) = match plan.protocol {
             TransactionProtocol::Saga => (saga::recover(plan, now, log, out), Vec::new()),
             TransactionProtocol::Tcc { .. } => (tcc::recover(plan, now, log, out), Vec::new()),
@@ -121,7 +122,6 @@ impl Transactions {
             }
         };
         self.machines.insert((id, step), machines);
-        self.actions.extend(out.drain(..).map(|a| (id, a)));
         for txn in in_doubt {
             if let Some(state) = self.ongoing[txn].site(id) {
                 // An abort whose record was lost in the crash is requested again.

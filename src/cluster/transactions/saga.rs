@@ -6,7 +6,7 @@
 use super::Transactions;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
-use super::machines::{self, Input, Machines, UNIQUE, VALID};
+use super::machines::{self, Actions, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::{Core, DirtyWrite, InstanceId};
 use crate::facts::TransactionFact;
@@ -21,7 +21,7 @@ pub(super) fn recover(
     plan: &Plan,
     now: Instant,
     log: Vec<Record>,
-    out: &mut Vec<machines::Action>,
+    out: &mut Actions,
 ) -> Box<dyn Machines> {
     let log = Vec::from_iter(log.into_iter().filter_map(|record| match record {
         Record::Saga(record) => Some(record),
@@ -33,12 +33,12 @@ pub(super) fn recover(
     };
     let mut actions = Vec::new();
     let orchestrator = Orchestrator::recover(config, now, &log, &mut actions).expect(VALID);
-    out.extend(actions.drain(..).map(machines::Action::Saga));
+    out.take(&mut actions, machines::Action::Saga);
     Box::new((orchestrator, Participant::recover(&log), actions))
 }
 
 impl Machines for (Orchestrator, Participant, Vec<Action>) {
-    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Vec<machines::Action>) {
+    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Actions) {
         let (orchestrator, participant, out) = self;
         let id = |step| StepId { txn, step };
         match input {
@@ -61,7 +61,7 @@ impl Machines for (Orchestrator, Participant, Vec<Action>) {
             Input::Done(_, step, ok) => participant.on_undone(id(step), ok, out),
             other => unreachable!("{other:?} belongs to another protocol"),
         }
-        all.extend(out.drain(..).map(machines::Action::Saga));
+        all.take(out, machines::Action::Saga);
     }
 
     fn forget(&mut self, txn: Txn) {

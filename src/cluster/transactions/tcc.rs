@@ -6,7 +6,7 @@
 use super::Transactions;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
-use super::machines::{self, Input, Machines, UNIQUE, VALID};
+use super::machines::{self, Actions, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use super::transaction::SiteState;
 use crate::core::{Core, InstanceId};
@@ -23,7 +23,7 @@ pub(super) fn recover(
     plan: &Plan,
     now: Instant,
     log: Vec<Record>,
-    out: &mut Vec<machines::Action>,
+    out: &mut Actions,
 ) -> Box<dyn Machines> {
     let log = Vec::from_iter(log.into_iter().filter_map(|record| match record {
         Record::Tcc(record) => Some(record),
@@ -40,12 +40,12 @@ pub(super) fn recover(
         retry_interval: plan.retry,
     };
     let participant = Participant::recover(config, now, &log, &mut actions).expect(VALID);
-    out.extend(actions.drain(..).map(machines::Action::Tcc));
+    out.take(&mut actions, machines::Action::Tcc);
     Box::new((coordinator, participant, actions))
 }
 
 impl Machines for (Coordinator, Participant, Vec<Action>) {
-    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Vec<machines::Action>) {
+    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Actions) {
         let (coordinator, participant, out) = self;
         match input {
             Input::Begin(sites) => coordinator.begin(now, txn, &sites, out).expect(UNIQUE),
@@ -69,7 +69,7 @@ impl Machines for (Coordinator, Participant, Vec<Action>) {
             Input::Done(JobKind::Undo, _, ok) => participant.on_cancelled(now, txn, ok, out),
             other => unreachable!("{other:?} belongs to another protocol"),
         }
-        all.extend(out.drain(..).map(machines::Action::Tcc));
+        all.take(out, machines::Action::Tcc);
     }
 
     fn forget(&mut self, txn: Txn) {

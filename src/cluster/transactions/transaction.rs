@@ -7,7 +7,7 @@ use clock::Instant;
 use model::TransactionProtocol;
 use protocol::transaction::Site;
 use protocol::transaction::{Outcome, Txn};
-use std::ops::{Index, IndexMut};
+use std::ops::{Index, IndexMut, RangeFrom};
 
 /// A transaction in progress.
 #[derive(Debug)]
@@ -236,6 +236,7 @@ impl Transaction {
         core.record_obstacle(self.waiting, obstacle);
     }
 
+    #[inline(always)]
     pub(crate) fn report(&self, core: &mut Core, fact: TransactionFact) {
         (core.reporter).transaction(self.step as usize, self.started, fact);
     }
@@ -245,6 +246,18 @@ impl Transaction {
         let mut timers = self.timers.iter();
         let at = timers.position(|timer| timer.site == site && timer.kind == kind)?;
         Some(self.timers.swap_remove(at).handle)
+    }
+
+    /// The first of these numbers that is of a participant at a site. It does not borrow the transaction for a loop.
+    pub(crate) fn next_part_at(
+        &self,
+        site: InstanceId,
+        numbers: &mut RangeFrom<u32>,
+    ) -> Option<u32> {
+        let mut numbers = numbers.map_while(|at| Some((at, self.parts.get(at as usize)?)));
+        numbers
+            .find(|(_, part)| part.instance == site)
+            .map(|(at, _)| at)
     }
 
     /// The numbers of the participants at a site.

@@ -7,7 +7,7 @@
 use super::Transactions;
 use super::disk::{Forced, Record};
 use super::events::{Body, TimerKind};
-use super::machines::{self, Input, Machines, Role, UNIQUE, VALID};
+use super::machines::{self, Actions, Input, Machines, Role, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::{Core, InstanceId};
 use crate::facts::TransactionFact;
@@ -23,7 +23,7 @@ pub(super) fn recover(
     (site, plan): (Site, &Plan),
     now: Instant,
     log: Vec<Record>,
-    out: &mut Vec<machines::Action>,
+    out: &mut Actions,
 ) -> (Box<dyn Machines>, Vec<Txn>) {
     let log = Vec::from_iter(log.into_iter().filter_map(|record| match record {
         Record::TwoPhase(record) => Some(record),
@@ -47,15 +47,15 @@ pub(super) fn recover(
 }
 
 /// Takes the actions of the coordinator and those of the participant.
-fn collect(actions: &mut [Vec<Action>; 2], out: &mut Vec<machines::Action>) {
-    for (of, role) in (actions.iter_mut()).zip([Role::Coordinator, Role::Participant]) {
-        let with_role = |action| machines::Action::TwoPhase(role, action);
-        out.extend(of.drain(..).map(with_role));
-    }
+#[inline(always)]
+fn collect([of_coordinator, of_participant]: &mut [Vec<Action>; 2], all: &mut Actions) {
+    let by = |role| move |action| machines::Action::TwoPhase(role, action);
+    all.take(of_coordinator, by(Role::Coordinator));
+    all.take(of_participant, by(Role::Participant));
 }
 
 impl Machines for (Coordinator, Participant, [Vec<Action>; 2]) {
-    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Vec<machines::Action>) {
+    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Actions) {
         let (coordinator, participant, [of_coordinator, out]) = self;
         let timer = |wait| TimerId { txn, wait };
         match input {

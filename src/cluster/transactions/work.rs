@@ -19,7 +19,8 @@ impl Transactions {
     /// takes longer than the time for all votes.
     pub(crate) fn work_at(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
         self.set_work_timeout(core, txn, site);
-        for part in self.ongoing[txn].parts_at(site) {
+        let mut parts = 0..;
+        while let Some(part) = self.ongoing[txn].next_part_at(site, &mut parts) {
             self.begin_part(core, (txn, part));
             if self.ongoing[txn].parts[part as usize].stage == Stage::Done(false) {
                 // A single no is enough: the others need not begin.
@@ -192,7 +193,8 @@ impl Transactions {
 
     /// All participants at a site release their keys.
     pub(crate) fn release_parts(&mut self, core: &mut Core, txn: Txn, site: InstanceId) {
-        for part in self.ongoing[txn].parts_at(site) {
+        let mut parts = 0..;
+        while let Some(part) = self.ongoing[txn].next_part_at(site, &mut parts) {
             self.release_part(core, (txn, part));
         }
     }
@@ -212,10 +214,10 @@ impl Transactions {
         if held == 0 {
             return;
         }
-        let granted: Vec<_> = part.keys[..held]
-            .iter()
-            .flat_map(|&key| locks.release(key))
-            .collect();
+        let mut granted = Vec::new();
+        for &key in &part.keys[..held] {
+            granted.append(&mut locks.release(key));
+        }
         let time = core.now.since(part.held_since);
         transaction.report(core, TransactionFact::Locked(time));
         for claim in granted {

@@ -50,7 +50,7 @@ impl BreakerLayer {
             && self.breakers.iter().all(CircuitBreaker::is_idle)
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn admit(
         &mut self,
         now: Instant,
@@ -65,7 +65,7 @@ impl BreakerLayer {
     }
 
     /// Admits a call if the only breaker is closed, and has been since the last event.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn admit_if_closed(&mut self, now: Instant, frame: &mut Frame) -> bool {
         self.counts() == (0, 0)
             && self.watch(0, |breaker| breaker.state(now)) == BreakerState::Closed
@@ -94,10 +94,14 @@ impl BreakerLayer {
         frame: &mut Frame,
     ) {
         if let Some((index, permit)) = take(frame) {
-            self.watch(index, |breaker| {
-                let failed = breaker.failure_on.covers(outcome, by_caller);
-                breaker.end(now, permit, failed);
-            });
+            self.watch(
+                index,
+                #[inline(always)]
+                |breaker| {
+                    let failed = breaker.failure_on.covers(outcome, by_caller);
+                    breaker.end(now, permit, failed);
+                },
+            );
         }
     }
 
@@ -115,6 +119,7 @@ impl BreakerLayer {
         let result = f(breaker);
         let after = breaker.last_state();
         if before != after {
+            core::hint::cold_path();
             self.open = self.open + u32::from(after == BreakerState::Open)
                 - u32::from(before == BreakerState::Open);
             self.half_open = self.half_open + u32::from(after == BreakerState::HalfOpen)

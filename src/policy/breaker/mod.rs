@@ -130,6 +130,7 @@ impl CircuitBreaker {
     pub fn admit(&mut self, now: Instant) -> Result<Permit, Rejected> {
         self.advance(now);
         if self.counts_starts {
+            core::hint::cold_path();
             let start = Tally {
                 total: 1,
                 ..Tally::default()

@@ -30,6 +30,9 @@ impl Assignment {
 
     /// When the next session ends.
     pub(super) fn next_expiry(&self) -> Option<Instant> {
+        if self.sessions.is_empty() {
+            return None;
+        }
         self.sessions.values().min().copied()
     }
 
@@ -47,7 +50,9 @@ impl Assignment {
     /// Removes the members whose session is over; returns whether there were any.
     pub(super) fn expire_sessions(&mut self, now: Instant) -> bool {
         let before = self.sessions.len();
-        self.sessions.retain(|_, ends| *ends > now);
+        if before > 0 {
+            self.sessions.retain(|_, ends| *ends > now);
+        }
         self.sessions.len() < before
     }
 

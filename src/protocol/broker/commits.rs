@@ -23,6 +23,7 @@ impl Broker {
                 self.commit(group, consumer, out);
             }
         }
+        self.members[group].freed.clear();
     }
 
     /// All members commit, as they do in a rebalance, and their intervals start again.
@@ -36,7 +37,8 @@ impl Broker {
 
     /// A member commits what it has acknowledged.
     pub(super) fn commit(&mut self, group: usize, consumer: Consumer, out: &mut Vec<Action>) {
-        for id in self.cursors_of(group) {
+        for partition in self.members[group].partitions_of(consumer).to_vec() {
+            let id = CursorId { partition, group };
             let cursor = self.cursor(id);
             if cursor.owner == Some(consumer) {
                 cursor.uncommitted.clear();

@@ -82,7 +82,8 @@ impl Broker {
 
     pub(super) fn end_delivery_at(&mut self, id: CursorId, offset: u64) -> Option<Delivery> {
         let delivery = self.cursor(id).in_flight.remove(&offset)?;
-        self.members[id.group].end_delivery(delivery);
+        self.members[id.group].end_delivery(delivery, self.options.polls);
+        self.mark_changed(id);
         if let Some(entry) = self.partitions[id.partition].log.get_mut(offset) {
             entry.in_flight -= 1;
         }
@@ -172,11 +173,18 @@ impl Broker {
                 _ if self.stopped => {}
                 Sharing::Competing if self.options.on_request => {}
                 Sharing::Competing => self.forward_competing(now, group, out),
-                Sharing::Exclusive { .. } if self.options.polls => {
-                    self.forward_polls(now, group, out);
+                Sharing::Exclusive { .. } => {
+                    let mut changed = core::mem::take(&mut self.members[group].changed);
+                    if self.options.polls {
+                        self.forward_polls(now, group, &mut changed, out);
+                    } else {
+                        self.forward_in_order(now, group, &mut changed, out);
+                    }
+                    self.members[group].changed = changed;
+                    debug_assert!(self.cursors_of(group).all(|id| self.receiver(id).is_none()));
                 }
-                Sharing::Exclusive { .. } => self.forward_in_order(now, group, out),
             }
+            self.members[group].changed.clear();
         }
     }
 
@@ -192,16 +200,24 @@ impl Broker {
     /// The next message for any of the competing members of a group.
     #[inline]
     fn next_in_turn(&mut self, group: usize) -> Option<(CursorId, u64)> {
-        let mut ids = self.partitions_in_turn(group);
+        let first = self.next_partition[group];
+        let partitions = (first..self.partitions.len()).chain(0..first);
+        let mut ids = partitions.map(|partition| CursorId { partition, group });
         ids.find_map(|id| Some((id, self.next_message(id)?)))
     }
 
-    fn forward_in_order(&mut self, now: Instant, group: usize, out: &mut Vec<Action>) {
-        for id in self.partitions_in_turn(group) {
-            let cursor = self.cursor(id);
-            let idle = cursor.in_flight.is_empty() && cursor.delayed.is_empty();
-            if let (true, Some(owner)) = (idle, cursor.owner)
-                && self.members[group].is_available(owner)
+    /// Delivers the next message of each of these partitions, unless one of it is in flight.
+    fn forward_in_order(
+        &mut self,
+        now: Instant,
+        group: usize,
+        partitions: &mut [usize],
+        out: &mut Vec<Action>,
+    ) {
+        self.sort_in_turn(group, partitions);
+        for &partition in &*partitions {
+            let id = CursorId { partition, group };
+            if let Some(owner) = self.receiver(id)
                 && let Some(offset) = self.next_message(id)
             {
                 self.deliver(now, id, offset, owner, out);
@@ -209,14 +225,21 @@ impl Broker {
         }
     }
 
-    /// The cursors of a group, starting after the partition of its last delivery.
-    pub(super) fn partitions_in_turn(
-        &self,
-        group: usize,
-    ) -> impl Iterator<Item = CursorId> + use<> {
-        let first = self.next_partition[group];
-        let partitions = (first..self.partitions.len()).chain(0..first);
-        partitions.map(move |partition| CursorId { partition, group })
+    /// With exclusive sharing: the member that can get a message of a partition now, if it has one.
+    pub(super) fn receiver(&mut self, id: CursorId) -> Option<Consumer> {
+        let cursor = self.cursor(id);
+        let is_idle = cursor.in_flight.is_empty() && cursor.delayed.is_empty();
+        let owner = cursor.owner.filter(|_| is_idle)?;
+        self.next_message(id)?;
+        let members = &self.members[id.group];
+        let is_polling = !self.options.polls || members.in_flight(owner) == 0;
+        (is_polling && members.is_available(owner)).then_some(owner)
+    }
+
+    /// Sorts the indices of partitions, starting after that of the group's last delivery.
+    pub(super) fn sort_in_turn(&self, group: usize, partitions: &mut [usize]) {
+        partitions
+            .sort_unstable_by_key(|partition| partition.wrapping_sub(self.next_partition[group]));
     }
 
     /// The first message of a partition that a group can receive.

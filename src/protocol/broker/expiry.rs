@@ -46,7 +46,14 @@ impl Broker {
     }
 
     /// Drops the expired messages, except where they are in flight: those are dropped if their delivery fails.
+    #[inline]
     pub(super) fn expire(&mut self, now: Instant, out: &mut Vec<Action>) {
+        if !self.expiries.is_empty() {
+            self.drop_expired(now, out);
+        }
+    }
+
+    fn drop_expired(&mut self, now: Instant, out: &mut Vec<Action>) {
         while self.next_expiry().is_some_and(|at| at <= now)
             && let Some((_, partition, offset)) = self.expiries.pop_front()
         {
@@ -76,6 +83,7 @@ impl Broker {
         if cursor.delayed.remove(&offset) {
             self.delayed
                 .retain(|&(_, other, at)| (other, at) != (id, offset));
+            self.mark_changed(id);
         }
     }
 }

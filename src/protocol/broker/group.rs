@@ -6,7 +6,8 @@ use super::config::Protocol;
 use crate::ordered_map::OrderedMap;
 use clock::{Duration, Instant};
 use core::ops::Bound::{Excluded, Unbounded};
-use std::collections::{BTreeMap, BTreeSet};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 /// The position of a group in a partition. A message below `next` is settled for the group unless it is ready,
 /// delayed or in flight.
@@ -77,15 +78,24 @@ pub(super) struct Members {
     /// The member that received the last message.
     last: Option<Consumer>,
     pub(super) assignment: Assignment,
+    /// The indices of the partitions that may have become deliverable since the last deliveries, with repetitions.
+    /// With exclusive sharing, no others are looked at.
+    pub(super) changed: Vec<usize>,
+    /// The members that have answered for their last message since commits were last looked at.
+    pub(super) freed: Vec<Consumer>,
+    /// When to look whether a member has to commit. A member that was busy at that time is looked at when it is freed.
+    commits: BinaryHeap<Reverse<(Instant, Consumer)>>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 struct Member {
     /// The number of its messages in flight.
     in_flight: u32,
     next_commit: Instant,
     /// Whether it has had messages since it was last seen without any.
     was_busy: bool,
+    /// The indices of the partitions that were last handed over to it. A rebalance may have stopped some.
+    partitions: Vec<usize>,
 }
 
 impl Members {
@@ -96,6 +106,9 @@ impl Members {
             available: BTreeSet::new(),
             last: None,
             assignment: Assignment::new(partitions),
+            changed: Vec::new(),
+            freed: Vec::new(),
+            commits: BinaryHeap::new(),
         }
     }
 
@@ -116,7 +129,9 @@ impl Members {
             in_flight: 0,
             next_commit,
             was_busy: false,
+            partitions: Vec::new(),
         };
+        self.commits.push(Reverse((next_commit, consumer)));
         self.present.insert(consumer, member);
         self.available.insert(consumer);
     }
@@ -132,6 +147,7 @@ impl Members {
             member.in_flight = 0;
         }
         self.available = self.iter().collect();
+        self.freed = self.iter().collect();
         self.last = None;
     }
 
@@ -142,11 +158,22 @@ impl Members {
         next.or_else(|| self.available.first()).copied()
     }
 
-    /// The members without messages in flight.
-    pub(super) fn idle(&self) -> Vec<Consumer> {
-        let members = self.present.iter();
-        let idle = members.filter(|(_, member)| member.in_flight == 0);
-        idle.map(|(&consumer, _)| consumer).collect()
+    /// The partitions with these indices are read by these members from now on.
+    pub(super) fn hand_over(&mut self, owners: impl Iterator<Item = (usize, Consumer)>) {
+        for member in self.present.values_mut() {
+            member.partitions.clear();
+        }
+        for (partition, owner) in owners {
+            if let Some(member) = self.present.get_mut(&owner) {
+                member.partitions.push(partition);
+                self.changed.push(partition);
+            }
+        }
+    }
+
+    /// The indices of the partitions that a member may be reading, in order.
+    pub(super) fn partitions_of(&self, consumer: Consumer) -> &[usize] {
+        (self.present.get(&consumer)).map_or(&[], |member| &member.partitions)
     }
 
     /// The number of messages that a member has in flight.
@@ -172,13 +199,20 @@ impl Members {
         }
     }
 
-    /// A delivery has ended, acknowledged or not.
-    pub(super) fn end_delivery(&mut self, delivery: Delivery) {
+    /// A delivery has ended, acknowledged or not. A member that `polls` takes more only after its last one.
+    pub(super) fn end_delivery(&mut self, delivery: Delivery, polls: bool) {
         if let Some(consumer) = delivery.consumer
             && let Some(member) = self.present.get_mut(&consumer)
         {
             member.in_flight = member.in_flight.saturating_sub(1);
-            self.available.insert(consumer);
+            let was_full = self.available.insert(consumer);
+            let is_freed = polls && member.in_flight == 0;
+            if is_freed {
+                self.freed.push(consumer);
+            }
+            if is_freed || was_full && !polls {
+                self.changed.extend(&member.partitions);
+            }
         }
     }
 
@@ -189,11 +223,18 @@ impl Members {
 
     /// The idle members whose commit is due. Their next interval begins.
     pub(super) fn due_commits(&mut self, now: Instant, interval: Duration) -> Vec<Consumer> {
+        while let Some(&Reverse((at, consumer))) = self.commits.peek()
+            && at < now
+        {
+            self.commits.pop();
+            self.freed.push(consumer);
+        }
         let mut due = Vec::new();
-        for (&consumer, member) in &mut self.present {
-            if member.in_flight > 0 {
+        for consumer in self.freed.drain(..) {
+            let member = self.present.get_mut(&consumer);
+            let Some(member) = member.filter(|member| member.in_flight == 0) else {
                 continue;
-            }
+            };
             let was_busy = core::mem::take(&mut member.was_busy);
             if member.next_commit < now {
                 // A busy member commits with its next poll, which is now. An idle one has polled all the time.
@@ -204,9 +245,11 @@ impl Members {
                     overdue % interval.as_nanos()
                 };
                 member.next_commit = now + Duration::from_nanos(interval.as_nanos() - ago);
+                self.commits.push(Reverse((member.next_commit, consumer)));
                 due.push(consumer);
             }
         }
+        due.sort_unstable();
         due
     }
 
@@ -214,5 +257,6 @@ impl Members {
         for member in self.present.values_mut() {
             member.next_commit = at;
         }
+        self.commits = self.iter().map(|member| Reverse((at, member))).collect();
     }
 }

@@ -164,16 +164,13 @@ impl Broker {
         {
             self.deadlines.pop_front();
         }
-        let timers = [
-            self.deadlines.front().map(|(at, _)| *at),
-            self.delayed.first().map(|(at, ..)| *at),
-            (0..self.members.len())
-                .filter_map(|group| self.group_due(group))
-                .min(),
-            self.blocked.front().map(|(at, _)| *at),
-            self.next_expiry(),
-        ];
-        timers.into_iter().flatten().min().unwrap_or(Instant::NEVER)
+        let or_never = |at: Option<Instant>| at.unwrap_or(Instant::NEVER);
+        let groups = (0..self.members.len()).filter_map(|group| self.group_due(group));
+        or_never(groups.min())
+            .min(or_never(self.deadlines.front().map(|(at, _)| *at)))
+            .min(or_never(self.delayed.first().map(|(at, ..)| *at)))
+            .min(or_never(self.blocked.front().map(|(at, _)| *at)))
+            .min(or_never(self.next_expiry()))
     }
 
     /// Handles everything that is due.
@@ -195,6 +192,7 @@ impl Broker {
             let cursor = self.cursor(id);
             if cursor.delayed.remove(&offset) {
                 cursor.ready.insert(offset);
+                self.mark_changed(id);
             }
         }
         while let Some(&(until, publish)) = self.blocked.front()
@@ -228,6 +226,16 @@ impl Broker {
 
     pub(super) fn cursor(&mut self, id: CursorId) -> &mut Cursor {
         &mut self.partitions[id.partition].cursors[id.group]
+    }
+
+    /// A group may be able to receive a message of a partition.
+    pub(super) fn mark_changed(&mut self, id: CursorId) {
+        self.members[id.group].changed.push(id.partition);
+    }
+
+    /// Any group may be able to receive a message of any partition.
+    pub(super) fn mark_all_changed(&mut self) {
+        self.cursor_ids().for_each(|id| self.mark_changed(id));
     }
 
     /// The cursors of a group.

@@ -227,5 +227,8 @@ impl Broker {
                 self.redeliver(now, id, offset, out);
             }
         }
+        let partitions = self.partitions.iter().enumerate();
+        let owners = partitions.filter_map(|(at, it)| Some((at, it.cursors[group].owner?)));
+        self.members[group].hand_over(owners);
     }
 }

@@ -165,18 +165,21 @@ pub struct Receipt {
 }
 
 impl Key for Message {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         self.0.append_to(number)
     }
 }
 
 impl Key for Place {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         (self.partition, self.offset).append_to(number)
     }
 }
 
 impl Key for Group {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         self.0.append_to(number)
     }

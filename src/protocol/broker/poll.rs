@@ -1,7 +1,7 @@
 //! Consumers that poll: each gets several messages at once, and the next ones only after it has answered for
 //! all of them.
 
-use super::machine::Broker;
+use super::machine::{Broker, CursorId};
 use super::members::Departure;
 use super::{Action, End, Receipt};
 use clock::Instant;
@@ -25,28 +25,30 @@ impl Broker {
         self.advance(now, out);
     }
 
-    /// Delivers the next messages of its partitions to each consumer that has none in flight.
-    pub(super) fn forward_polls(&mut self, now: Instant, group: usize, out: &mut Vec<Action>) {
-        // Most partitions have nothing to deliver, so their owners are not visited.
-        let mut owners = Vec::new();
-        for id in self.cursors_of(group) {
-            if self.next_message(id).is_some() {
-                owners.extend(self.cursor(id).owner);
-            }
-        }
-        let mut idle = self.members[group].idle();
-        idle.retain(|consumer| owners.contains(consumer));
-        for consumer in idle {
-            for id in self.partitions_in_turn(group) {
-                let cursor = self.cursor(id);
-                let waits = !cursor.in_flight.is_empty() || !cursor.delayed.is_empty();
-                if waits || cursor.owner != Some(consumer) {
-                    continue;
-                }
+    /// Delivers the next messages of these partitions to each consumer that has none in flight.
+    pub(super) fn forward_polls(
+        &mut self,
+        now: Instant,
+        group: usize,
+        partitions: &mut Vec<usize>,
+        out: &mut Vec<Action>,
+    ) {
+        let id = |partition| CursorId { partition, group };
+        partitions.retain(|&partition| self.receiver(id(partition)).is_some());
+        let owner =
+            |broker: &Self, partition: usize| broker.partitions[partition].cursors[group].owner;
+        partitions.sort_unstable_by_key(|&partition| owner(self, partition));
+        let mut rest = &mut partitions[..];
+        while let Some(consumer) = rest.first().and_then(|&first| owner(self, first)) {
+            let count = rest.partition_point(|&partition| owner(self, partition) == Some(consumer));
+            let own;
+            (own, rest) = rest.split_at_mut(count);
+            self.sort_in_turn(group, own);
+            for &partition in &*own {
                 while self.members[group].is_available(consumer)
-                    && let Some(offset) = self.next_message(id)
+                    && let Some(offset) = self.next_message(id(partition))
                 {
-                    self.deliver(now, id, offset, consumer, out);
+                    self.deliver(now, id(partition), offset, consumer, out);
                 }
             }
         }

@@ -66,9 +66,10 @@ impl Broker {
 
     /// The forced write has completed.
     pub fn forced(&mut self, now: Instant, out: &mut Vec<Action>) {
-        let written = core::mem::take(&mut self.writing);
-        for publish in self.unwritten.drain(..written).collect::<Vec<_>>() {
-            self.append(now, publish, out);
+        for _ in 0..core::mem::take(&mut self.writing) {
+            if let Some(publish) = self.unwritten.pop_front() {
+                self.append(now, publish, out);
+            }
         }
         self.start_writing(out);
         self.forward(now, out);
@@ -103,6 +104,9 @@ impl Broker {
         let offset = partition.log.append(message, now, self.config.groups);
         let place = Some(partition.place(offset));
         self.depth += 1;
+        for members in &mut self.members {
+            members.changed.push(index);
+        }
         self.schedule_expiry(now, index, offset);
         self.set_written(origin, true);
         out.push(Action::Accepted {
@@ -119,7 +123,11 @@ impl Broker {
         let producer = self.producers.get_or_default(origin.producer);
         if origin.floor > producer.floor {
             producer.floor = origin.floor;
-            producer.written = producer.written.split_off(&origin.floor);
+            while let Some(first) = producer.written.first_entry()
+                && *first.key() < origin.floor
+            {
+                first.remove();
+            }
         }
         match producer.written.get(&origin.sequence) {
             Some(true) => Duplicate::Written,

@@ -53,6 +53,7 @@ impl Broker {
             let new: Vec<Consumer> = connected.difference(&before).copied().collect();
             self.add_members(now, group, &new, out);
         }
+        self.mark_all_changed();
         self.advance(now, out);
     }
 
@@ -64,6 +65,7 @@ impl Broker {
     /// Resumes deliveries.
     pub fn resume(&mut self, now: Instant, out: &mut Vec<Action>) {
         self.stopped = false;
+        self.mark_all_changed();
         self.forward(now, out);
     }
 
@@ -100,6 +102,7 @@ impl Broker {
             let cursor = &self.partitions[id.partition].cursors[id.group];
             cursor.delayed.contains(&offset)
         });
+        self.mark_all_changed();
         self.forward(now, out);
     }
 

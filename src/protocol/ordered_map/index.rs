@@ -1,25 +1,43 @@
 //! The positions of a map's entries, by the rank of their keys. Nothing here depends on the types of the map.
+//!
+//! It is a hash table with linear probing. Most maps are small and are asked several times for each event, so the table
+//! is kept sparse: the first slot nearly always decides, which the processor can predict.
 
-use core::hash::{BuildHasherDefault, Hasher};
-use std::borrow::Cow;
+/// The least number of slots of a table that has any.
+const MIN_SLOTS: usize = 16;
+/// Up to this many slots, a table is at most a quarter full; larger ones at most half.
+const SPARSE_SLOTS: usize = 1024;
+/// 2^64 divided by the golden ratio.
+const FACTOR: u64 = 0x9E37_79B9_7F4A_7C15;
 
-/// Up to this many keys are in a sorted list, more in a hash table.
-const FEW: usize = 8;
-
-#[expect(
-    clippy::disallowed_types,
-    reason = "the only iteration, in `positions`, sorts the keys"
-)]
-type Table = std::collections::HashMap<Rank, u32, BuildHasherDefault<RankHasher>>;
-
-/// The upper and the lower half of a rank. A `u128` would be padded to make an entry a third larger.
+/// The upper and the lower half of a rank. A `u128` would be padded to make a slot a third larger.
 type Rank = (u64, u64);
 
-/// One of `list` and `table` is empty.
+#[derive(Clone, Copy)]
+struct Slot {
+    rank: Rank,
+    at: u32,
+}
+
+impl Slot {
+    const EMPTY: Self = Self {
+        rank: (0, 0),
+        at: u32::MAX,
+    };
+
+    #[inline]
+    fn is_empty(&self) -> bool {
+        self.at == Self::EMPTY.at
+    }
+}
+
 #[derive(Clone)]
 pub(super) struct Index {
-    list: Vec<(Rank, u32)>,
-    table: Table,
+    /// None, or a power of two.
+    slots: Vec<Slot>,
+    /// 64 minus the number of bits in the number of a slot.
+    shift: u32,
+    len: usize,
     /// Positions below the length of the map's vector that hold no entry.
     free: Vec<u32>,
 }
@@ -27,119 +45,125 @@ pub(super) struct Index {
 impl Index {
     pub(super) const fn new() -> Self {
         Self {
-            list: Vec::new(),
-            table: Table::with_hasher(BuildHasherDefault::new()),
+            slots: Vec::new(),
+            shift: 0,
+            len: 0,
             free: Vec::new(),
         }
     }
 
     #[inline]
     pub(super) fn len(&self) -> usize {
-        self.list.len() + self.table.len()
+        self.len
     }
 
+    #[inline(always)]
     pub(super) fn get(&self, rank: u128) -> Option<usize> {
-        let rank = halves(rank);
-        let at = if self.table.is_empty() {
-            self.list[self.find(rank)?].1
-        } else {
-            *self.table.get(&rank)?
-        };
-        Some(at as usize)
+        let slot = self.find(halves(rank)).ok()?;
+        Some(self.slots[slot].at as usize)
     }
 
     /// The position of a key, which is a free one if the key is new; `len` is the length of the map's vector.
-    #[inline]
+    #[inline(always)]
     pub(super) fn insert(&mut self, rank: u128, len: usize) -> usize {
-        self.get(rank)
-            .unwrap_or_else(|| self.add(halves(rank), len))
+        match self.find(halves(rank)) {
+            Ok(slot) => self.slots[slot].at as usize,
+            Err(empty) => self.add(empty, halves(rank), len),
+        }
     }
 
     #[inline(never)]
-    fn add(&mut self, rank: Rank, len: usize) -> usize {
+    fn add(&mut self, empty: usize, rank: Rank, len: usize) -> usize {
         let next = u32::try_from(len).expect("fewer than 2^32 entries");
         let at = self.free.pop().unwrap_or(next);
-        if self.table.is_empty() && self.list.len() < FEW {
-            // From the end, because most keys are numbers that count up.
-            let before = self.list.iter().rposition(|(other, _)| *other < rank);
-            self.list.insert(before.map_or(0, |i| i + 1), (rank, at));
+        self.len += 1;
+        let size = self.slots.len();
+        if self.len * if size < SPARSE_SLOTS { 4 } else { 2 } > size {
+            self.resize(MIN_SLOTS.max(2 * size));
+            self.put(Slot { rank, at });
         } else {
-            while let Some((other, at)) = self.list.pop() {
-                self.table.insert(other, at);
-            }
-            self.table.insert(rank, at);
+            self.slots[empty] = Slot { rank, at };
         }
         at as usize
     }
 
+    #[inline(always)]
     pub(super) fn remove(&mut self, rank: u128) -> Option<usize> {
-        let rank = halves(rank);
-        let at = if self.table.is_empty() {
-            self.list.remove(self.find(rank)?).1
-        } else {
-            self.table.remove(&rank)?
-        };
+        let slot = self.find(halves(rank)).ok()?;
+        Some(self.remove_slot(slot))
+    }
+
+    /// Later slots move up where the gap would hide them.
+    #[inline(never)]
+    fn remove_slot(&mut self, mut gap: usize) -> usize {
+        let (at, mask) = (self.slots[gap].at, self.slots.len() - 1);
+        let mut next = (gap + 1) & mask;
+        while !self.slots[next].is_empty() {
+            let home = self.home(self.slots[next].rank);
+            if next.wrapping_sub(home) & mask >= next.wrapping_sub(gap) & mask {
+                self.slots[gap] = self.slots[next];
+                gap = next;
+            }
+            next = (next + 1) & mask;
+        }
+        self.slots[gap].at = Slot::EMPTY.at;
+        self.len -= 1;
         self.free.push(at);
-        Some(at as usize)
+        // So that listing a map does not cost as much as when it was largest.
+        if self.slots.len() > SPARSE_SLOTS && self.len * 16 < self.slots.len() {
+            self.resize(self.slots.len() / 2);
+        }
+        at as usize
     }
 
     /// In the order of their keys.
-    pub(super) fn positions(&self) -> Positions<'_> {
-        let mut sorted = Cow::Borrowed(&self.list[..]);
-        if !self.table.is_empty() {
-            let all = sorted.to_mut();
-            all.extend(self.table.iter().map(|(&rank, &at)| (rank, at)));
-            all.sort_unstable();
+    pub(super) fn positions(&self) -> Vec<usize> {
+        if self.len == 0 {
+            return Vec::new();
         }
-        Positions { sorted, next: 0 }
+        let used = self.slots.iter().filter(|slot| !slot.is_empty());
+        let mut sorted: Vec<_> = used.map(|slot| (slot.rank, slot.at)).collect();
+        sorted.sort_unstable();
+        sorted.iter().map(|&(_, at)| at as usize).collect()
     }
 
-    #[inline]
-    fn find(&self, rank: Rank) -> Option<usize> {
-        self.list.iter().position(|(other, _)| *other == rank)
+    /// The slot of a rank, or the empty one in which it would be.
+    #[inline(always)]
+    fn find(&self, rank: Rank) -> Result<usize, usize> {
+        let mut slot = self.home(rank);
+        loop {
+            match self.slots.get(slot) {
+                Some(used) if used.is_empty() => return Err(slot),
+                Some(used) if used.rank == rank => return Ok(slot),
+                Some(_) => slot = (slot + 1) & (self.slots.len() - 1),
+                None => return Err(0),
+            }
+        }
+    }
+
+    /// The first slot in which a rank is looked for.
+    #[inline(always)]
+    fn home(&self, (high, low): Rank) -> usize {
+        let mixed = high.wrapping_mul(FACTOR).rotate_left(32) ^ low;
+        (mixed.wrapping_mul(FACTOR) >> self.shift) as usize
+    }
+
+    fn put(&mut self, slot: Slot) {
+        let (Ok(place) | Err(place)) = self.find(slot.rank);
+        self.slots[place] = slot;
+    }
+
+    #[cold]
+    fn resize(&mut self, size: usize) {
+        let before = core::mem::replace(&mut self.slots, vec![Slot::EMPTY; size]);
+        self.shift = u64::BITS - size.ilog2();
+        for slot in before.into_iter().filter(|slot| !slot.is_empty()) {
+            self.put(slot);
+        }
     }
 }
 
-#[inline]
+#[inline(always)]
 fn halves(rank: u128) -> Rank {
     ((rank >> 64) as u64, rank as u64)
-}
-
-#[derive(Clone)]
-pub(super) struct Positions<'a> {
-    sorted: Cow<'a, [(Rank, u32)]>,
-    next: usize,
-}
-
-impl Iterator for Positions<'_> {
-    type Item = usize;
-
-    #[inline]
-    fn next(&mut self) -> Option<usize> {
-        let &(_, at) = self.sorted.get(self.next)?;
-        self.next += 1;
-        Some(at as usize)
-    }
-}
-
-/// One wide multiplication for each half of a rank, folded so that every bit of the key reaches both ends of the hash.
-#[derive(Default)]
-struct RankHasher(u64);
-
-impl Hasher for RankHasher {
-    #[inline]
-    fn write_u64(&mut self, half: u64) {
-        // 2^64 divided by the golden ratio.
-        let product = u128::from(self.0 ^ half) * 0x9E37_79B9_7F4A_7C15;
-        self.0 = (product >> 64) as u64 ^ product as u64;
-    }
-
-    fn write(&mut self, bytes: &[u8]) {
-        bytes.iter().for_each(|&byte| self.write_u64(byte.into()));
-    }
-
-    #[inline]
-    fn finish(&self) -> u64 {
-        self.0
-    }
 }

@@ -4,7 +4,7 @@
 //! of the code that this crate handed to LLVM. `OrderedMap` keeps its entries in a vector and finds them by one
 //! index of plain numbers that all types share, so that another pair costs little.
 //!
-//! Listing a large map sorts its keys. Where the first entry or a range is needed often, use a `BTreeMap`. The vector
+//! Listing a map sorts its keys. Where the first entry or a range is needed often, use a `BTreeMap`. The vector
 //! keeps the capacity of the largest size the map ever had.
 
 mod index;
@@ -24,24 +24,28 @@ pub trait Key: Copy {
 }
 
 impl Key for u32 {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         number << 32 | u128::from(*self)
     }
 }
 
 impl Key for u64 {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         number << 64 | u128::from(*self)
     }
 }
 
 impl<A: Key, B: Key> Key for (A, B) {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         self.1.append_to(self.0.append_to(number))
     }
 }
 
 impl<A: Key, B: Key, C: Key> Key for (A, B, C) {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         self.2.append_to((self.0, self.1).append_to(number))
     }
@@ -84,17 +88,20 @@ impl<K: Key, V> OrderedMap<K, V> {
     }
 
     /// Whether the key has an entry.
+    #[inline]
     pub fn contains_key(&self, key: &K) -> bool {
         self.index.get(key.rank()).is_some()
     }
 
     /// The value of a key.
+    #[inline]
     pub fn get(&self, key: &K) -> Option<&V> {
         let at = self.index.get(key.rank())?;
         self.entries[at].as_ref().map(|(_, value)| value)
     }
 
     /// The value of a key.
+    #[inline]
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
         let at = self.index.get(key.rank())?;
         self.entries[at].as_mut().map(|(_, value)| value)
@@ -136,7 +143,7 @@ impl<K: Key, V> OrderedMap<K, V> {
 
     /// Removes the entries that are not to be kept. The closure sees them in key order.
     pub fn retain(&mut self, mut is_kept: impl FnMut(&K, &mut V) -> bool) {
-        for at in self.index.positions().collect::<Vec<_>>() {
+        for at in self.index.positions() {
             if let Some((key, _)) = self.entries[at].take_if(|(key, value)| !is_kept(key, value)) {
                 self.index.remove(key.rank());
             }
@@ -145,7 +152,7 @@ impl<K: Key, V> OrderedMap<K, V> {
 
     /// All entries, in key order.
     pub fn iter(&self) -> impl Iterator<Item = (&K, &V)> + Clone {
-        let positions = self.index.positions();
+        let positions = self.index.positions().into_iter();
         positions.filter_map(|at| self.entries[at].as_ref().map(|(key, value)| (key, value)))
     }
 

@@ -67,6 +67,7 @@ impl fmt::Display for Entry {
 }
 
 impl Key for Entry {
+    #[inline]
     fn append_to(&self, number: u128) -> u128 {
         self.0.append_to(number)
     }

@@ -24,7 +24,8 @@ pub struct Checker {
 /// What is known of a transaction.
 #[derive(Clone, Debug, Default)]
 struct Transaction {
-    sites: OrderedMap<Site, SiteState>,
+    /// In order. There are few.
+    sites: Vec<(Site, SiteState)>,
     commit_logged: bool,
     cost: Cost,
 }
@@ -59,8 +60,9 @@ impl Checker {
     /// A site sends a message. Messages between two roles of one site cost nothing if they are not reported.
     pub fn sent(&mut self, from: Site, msg: &Message) -> Stamp {
         let txn = msg.txn();
-        let site = *self.site(from, txn);
-        let cost = &mut self.txns.get_or_default(txn).cost;
+        let transaction = self.txns.get_or_default(txn);
+        let site = *transaction.site(from);
+        let cost = &mut transaction.cost;
         match msg {
             Message::Prepare { .. } => cost.prepares += 1,
             Message::Vote { vote, .. } => {
@@ -105,14 +107,15 @@ impl Checker {
 
     /// A forced write has completed. To be reported before the state machine learns of it.
     pub fn forced(&mut self, at: Site, record: &Record) {
-        let cost = &mut self.txns.get_or_default(record.txn()).cost;
+        let transaction = self.txns.get_or_default(record.txn());
+        transaction.site(at).chain.writes += 1;
+        let cost = &mut transaction.cost;
         match record {
             Record::Prepared { .. } => cost.forced_prepared += 1,
             Record::Commit { .. } => cost.forced_commit += 1,
             Record::Committed { .. } => cost.forced_committed += 1,
             Record::Abort { .. } | Record::End { .. } | Record::Aborted { .. } => {}
         }
-        self.site(at, record.txn()).chain.writes += 1;
         self.stable(at, record);
     }
 
@@ -130,7 +133,8 @@ impl Checker {
 
     /// A site decides, in either role.
     pub fn decided(&mut self, site: Site, txn: Txn, outcome: Outcome) {
-        let state = *self.site(site, txn);
+        let transaction = self.txns.get_or_default(txn);
+        let state = *transaction.site(site);
         if let Some(first) = state.decided {
             if first != outcome {
                 let reversal = Violation::Reversal { txn, site, first };
@@ -138,10 +142,9 @@ impl Checker {
             }
             return;
         }
-        let transaction = self.txns.get_or_default(txn);
         let disagrees = |state: &SiteState| state.decided.is_some_and(|other| other != outcome);
         let sites = &transaction.sites;
-        if let Some((&other, _)) = sites.iter().find(|(_, state)| disagrees(state)) {
+        if let Some(&(other, _)) = sites.iter().find(|(_, state)| disagrees(state)) {
             let (committed, aborted) = match outcome {
                 Outcome::Commit => (site, other),
                 Outcome::Abort => (other, site),
@@ -152,8 +155,8 @@ impl Checker {
                 aborted,
             });
         }
-        let commits = |state: &SiteState| state.decided == Some(Outcome::Commit);
-        if outcome == Outcome::Commit && !transaction.sites.values().any(commits) {
+        let commits = |(_, state): &(Site, SiteState)| state.decided == Some(Outcome::Commit);
+        if outcome == Outcome::Commit && !transaction.sites.iter().any(commits) {
             self.violations.extend(transaction.first_commit(txn, site));
         }
         if state.participates {
@@ -161,7 +164,7 @@ impl Checker {
             cost.delays = cost.delays.max(state.chain.delays);
             cost.writes_in_a_row = cost.writes_in_a_row.max(state.chain.writes);
         }
-        self.site(site, txn).decided = Some(outcome);
+        transaction.site(site).decided = Some(outcome);
     }
 
     /// The violations so far, in the order in which they happened.
@@ -176,7 +179,8 @@ impl Checker {
 
     /// The decision of a site.
     pub fn decision(&self, txn: Txn, site: Site) -> Option<Outcome> {
-        self.txns.get(&txn)?.sites.get(&site)?.decided
+        let mut sites = self.txns.get(&txn)?.sites.iter();
+        sites.find(|(own, _)| *own == site)?.1.decided
     }
 
     /// The sites that have a stable prepared record and have not decided.
@@ -184,7 +188,7 @@ impl Checker {
         self.txns.iter().flat_map(|(&txn, transaction)| {
             let sites = transaction.sites.iter();
             let waiting = sites.filter(|(_, state)| state.prepared && state.decided.is_none());
-            waiting.map(move |(&site, _)| (txn, site))
+            waiting.map(move |&(site, _)| (txn, site))
         })
     }
 
@@ -194,12 +198,20 @@ impl Checker {
     }
 
     fn site(&mut self, site: Site, txn: Txn) -> &mut SiteState {
-        let transaction = self.txns.get_or_default(txn);
-        transaction.sites.get_or_default(site)
+        self.txns.get_or_default(txn).site(site)
     }
 }
 
 impl Transaction {
+    fn site(&mut self, site: Site) -> &mut SiteState {
+        // Counted, not searched: which site comes next cannot be predicted.
+        let at = self.sites.iter().filter(|(own, _)| *own < site).count();
+        if self.sites.get(at).is_none_or(|(own, _)| *own != site) {
+            self.sites.insert(at, (site, SiteState::default()));
+        }
+        &mut self.sites[at].1
+    }
+
     /// The rules that the first commit breaks, which is decided at this site.
     fn first_commit(&self, txn: Txn, site: Site) -> impl Iterator<Item = Violation> + use<> {
         let participants = self.sites.iter().filter(|(_, state)| state.participates);
@@ -207,7 +219,7 @@ impl Transaction {
         let unlogged = writers.clone().next().is_some() && !self.commit_logged;
         let unbound = writers.find(|(_, state)| !state.prepared);
         let unbound =
-            unbound.map(|(&participant, _)| Violation::CommitWithoutVote { txn, participant });
+            unbound.map(|&(participant, _)| Violation::CommitWithoutVote { txn, participant });
         let unlogged = unlogged.then_some(Violation::CommitBeforeLog { txn, site });
         unbound.into_iter().chain(unlogged)
     }

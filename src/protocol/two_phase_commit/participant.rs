@@ -131,7 +131,7 @@ impl Participant {
         }
         let entry = Entry {
             coordinator,
-            participants: Arc::from([]),
+            participants: Arc::default(),
             state: State::Working,
         };
         self.txns.insert(txn, entry);
@@ -263,7 +263,7 @@ impl Participant {
         let me = self.me;
         let entry = self.txns.get_or_insert_with(txn, || Entry {
             coordinator: me,
-            participants: Arc::from([]),
+            participants: Arc::default(),
             state: State::Working,
         });
         entry.state = State::Ended(outcome);

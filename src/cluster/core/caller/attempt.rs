@@ -1,7 +1,6 @@
 //! A single attempt of a call: the balancer picks an instance, the request is sent, and the answer comes back,
 //! or the caller stops waiting for it.
 
-use super::decision::PolicyEvent;
 use super::state::{CallMode, SINGLE_INSTANCE};
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::instance::Instance;
@@ -9,7 +8,7 @@ use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, Slab, TaskI
 use crate::span::SpanFact;
 use engine::{Keyed, Stamp};
 use model::Abandoned;
-use policy::Outcome;
+use policy::{CallEvent, Outcome};
 
 impl Core {
     /// Sends an attempt to the instance that the balancer picks, or that the policy asked for. With `at_once`
@@ -173,7 +172,7 @@ impl Core {
                 if outcome == Outcome::Rejected {
                     self.pushback = self.pushback_of(root);
                 }
-                return self.decide(call, PolicyEvent::Ended(attempt, outcome));
+                return self.decide(call, CallEvent::Ended(attempt, outcome));
             }
         }
         self.end_call(call, outcome);

@@ -12,20 +12,10 @@ use crate::observer::Reporter;
 use crate::span::SpanFact;
 use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp, TimerClass};
-use policy::{Action, Env, Frame, Outcome, Pushback, Sink, TimerId};
+use policy::{Action, CallEvent, Env, Frame, Outcome, Pushback, Sink, TimerId};
 
 /// Separates the draws of a policy from the other draws of its call.
 const POLICY: u64 = 0x706f_6c69_6379;
-
-/// An event of a call, as reported to its policy.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum PolicyEvent {
-    Start,
-    Ended(u8, Outcome),
-    Timer(u8),
-    Wake,
-    Abandon,
-}
 
 /// What a policy has decided; less frequent actions are in [`Core::extra_actions`].
 #[derive(Clone, Copy, Debug)]
@@ -33,6 +23,8 @@ pub(crate) struct Decision {
     /// An attempt to send, and its instance if the policy has asked for one.
     pub(crate) send: Option<u8>,
     pub(crate) picked: u32,
+    /// An attempt to give up.
+    pub(crate) cancel: Option<u8>,
     pub(crate) finish: Option<Outcome>,
     /// The layer that has refused the call last.
     pub(crate) refused_by: Option<TimerId>,
@@ -128,6 +120,7 @@ struct ActionSink<'a> {
     /// The number of the first timer.
     first: u32,
     send: Option<u8>,
+    cancel: Option<u8>,
     finish: Option<Outcome>,
     /// The less frequent actions.
     extra_actions: &'a mut Vec<Action>,
@@ -152,7 +145,14 @@ impl Sink for ActionSink<'_> {
             }
             Action::CancelTimer(timer) => self.timers[timer as usize] = Stamp::NONE,
             Action::Finish(outcome) => self.finish = Some(outcome),
-            Action::Cancel(attempt) => self.cancel(attempt),
+            Action::Cancel(attempt)
+                if self.send.is_none()
+                    && self.extra_actions.is_empty()
+                    && self.cancel.is_none() =>
+            {
+                self.cancel = Some(attempt);
+            }
+            Action::Cancel(attempt) => self.cancel_more(attempt),
             Action::Send(_) | Action::Wake(_) => self.extra_actions.push(action),
         }
     }
@@ -174,9 +174,9 @@ impl Sink for ActionSink<'_> {
 }
 
 impl ActionSink<'_> {
-    /// An attempt that was to be sent at this instant is not sent.
+    /// Gives up an attempt beside other actions. One that was to be sent at this instant is not sent.
     #[cold]
-    fn cancel(&mut self, attempt: u8) {
+    fn cancel_more(&mut self, attempt: u8) {
         if self.send == Some(attempt) {
             self.send = None;
             return;
@@ -207,6 +207,7 @@ fn report_layers(
 }
 
 /// Reports whether circuit breakers of a caller have changed their state since the last report.
+#[inline(always)]
 pub(in crate::core) fn report_breakers(reporter: &mut Reporter, channel: &mut Channel) {
     let state = channel.pipeline.breaker_state().unwrap_or_default();
     let before = std::mem::replace(&mut channel.reported_breakers, state);
@@ -232,14 +233,14 @@ fn report_bulkheads(reporter: &mut Reporter, channel: &mut Channel) {
 
 impl Core {
     /// Reports an event of a call to its policy, and carries out what the policy decides.
-    pub(super) fn decide(&mut self, call: CallId, event: PolicyEvent) {
+    pub(super) fn decide(&mut self, call: CallId, event: CallEvent) {
         let decision = self.ask_policy(call, event);
         self.apply_decision(call, event, decision);
     }
 
     /// Asks the policy. Timers are set and cancelled at once.
     #[inline(never)]
-    pub(in crate::core) fn ask_policy(&mut self, call: CallId, event: PolicyEvent) -> Decision {
+    pub(in crate::core) fn ask_policy(&mut self, call: CallId, event: CallEvent) -> Decision {
         self.paths.counts.policy_decisions += 1;
         let record = &mut self.calls[call];
         let channel = &mut self.channels[record.channel];
@@ -262,7 +263,7 @@ impl Core {
             sites: &self.sites,
             repicks: 0,
             pushback: match event {
-                PolicyEvent::Ended(_, Outcome::Rejected) => std::mem::take(&mut self.pushback),
+                CallEvent::Ended(_, Outcome::Rejected) => std::mem::take(&mut self.pushback),
                 _ => Pushback::None,
             },
         };
@@ -274,28 +275,17 @@ impl Core {
             extra_actions: &mut self.extra_actions,
             waits_for: &mut self.waits_for,
             send: None,
+            cancel: None,
             finish: None,
             refused_by: None,
             waits_in: None,
         };
-        let pipeline = &mut channel.pipeline;
-        let id = call.into();
-        match event {
-            PolicyEvent::Start => {
-                frames.fill(Frame::default());
-                pipeline.start(self.now, id, frames, &mut env, &mut sink);
-            }
-            PolicyEvent::Ended(attempt, outcome) => {
-                pipeline
-                    .on_attempt_end(self.now, id, frames, attempt, outcome, &mut env, &mut sink);
-            }
-            PolicyEvent::Timer(timer) => {
-                pipeline.on_timer(self.now, id, frames, timer, &mut env, &mut sink)
-            }
-            PolicyEvent::Wake => pipeline.on_wake(self.now, id, frames, &mut env, &mut sink),
-            PolicyEvent::Abandon => pipeline.abandon(self.now, id, frames, &mut sink),
+        if event == CallEvent::Start {
+            frames.fill(Frame::default());
         }
+        (channel.pipeline).handle(self.now, call.into(), frames, event, &mut env, &mut sink);
         let (send, finish, refused_by) = (sink.send, sink.finish, sink.refused_by);
+        let cancel = sink.cancel;
         if self.reporter.details {
             report_layers(
                 &mut self.reporter,
@@ -317,6 +307,7 @@ impl Core {
         Decision {
             send,
             picked: picked.unwrap_or(NONE),
+            cancel,
             finish,
             refused_by,
         }
@@ -326,12 +317,13 @@ impl Core {
     pub(in crate::core) fn apply_decision(
         &mut self,
         call: CallId,
-        event: PolicyEvent,
+        event: CallEvent,
         decision: Decision,
     ) {
         let Decision {
             send,
             picked,
+            cancel,
             finish,
             refused_by,
         } = decision;
@@ -339,12 +331,15 @@ impl Core {
         if (fails || refused_by.is_some()) && self.causes.is_some() {
             self.record_decision_cause(call, event, refused_by, fails);
         }
+        let why = match event {
+            CallEvent::Timer(_) => GiveUpReason::TooSlow,
+            _ => GiveUpReason::Unwanted,
+        };
         let rare = !self.extra_actions.is_empty();
+        if let Some(attempt) = cancel {
+            self.give_up(call, attempt, why);
+        }
         if rare {
-            let why = match event {
-                PolicyEvent::Timer(_) => GiveUpReason::TooSlow,
-                _ => GiveUpReason::Unwanted,
-            };
             self.give_up_attempts(call, why);
         }
         let first = self.agenda.len();
@@ -409,7 +404,7 @@ impl Core {
     /// Continues the calls that were waiting for a permit that another one has released.
     pub(crate) fn wake(&mut self) {
         while let Some(call) = self.urgent_work.woken.pop_front() {
-            self.decide(call, PolicyEvent::Wake);
+            self.decide(call, CallEvent::Wake);
         }
     }
 }

@@ -16,9 +16,8 @@ use crate::core::{AgendaItem, CallId, Core, Event, NONE, Op, OrderId, Origin, Ta
 use crate::span::SpanFact;
 use attempt::GiveUpReason;
 use clock::Instant;
-use decision::PolicyEvent;
 use engine::Stamp;
-use policy::{Frame, Outcome};
+use policy::{CallEvent, Frame, Outcome};
 use state::{Call, CallMode, Channel, SINGLE_INSTANCE};
 
 /// A call that is about to begin.
@@ -87,7 +86,7 @@ impl Core {
             self.reporter.span(fact);
         }
         match mode {
-            CallMode::Pipeline => self.decide(call, PolicyEvent::Start),
+            CallMode::Pipeline => self.decide(call, CallEvent::Start),
             _ => self.send_attempt(call, 0, NONE, true),
         }
     }
@@ -120,7 +119,7 @@ impl Core {
             return;
         }
         let timer = (slot % self.stride as u32) as u8;
-        self.decide(call, PolicyEvent::Timer(timer));
+        self.decide(call, CallEvent::Timer(timer));
     }
 
     /// The caller is gone, and its call with it.
@@ -144,7 +143,7 @@ impl Core {
                     self.timers[call.index() * self.stride] = Stamp::NONE;
                     self.give_up(call, 0, GiveUpReason::Unwanted);
                 }
-                CallMode::Pipeline => self.decide(call, PolicyEvent::Abandon),
+                CallMode::Pipeline => self.decide(call, CallEvent::Abandon),
             }
             self.calls.remove(call);
         }

@@ -58,12 +58,19 @@ struct SlotRecord {
 }
 
 /// Sets an entry of a list, which grows as needed.
+#[inline]
 fn set<T: Clone>(list: &mut Vec<T>, slot: impl Into<u32>, value: T, none: T) {
     let slot = slot.into() as usize;
-    if list.len() <= slot {
-        list.resize(slot + 1, none);
+    match list.get_mut(slot) {
+        Some(entry) => *entry = value,
+        None => grow(list, slot, value, none),
     }
-    list[slot] = value;
+}
+
+#[cold]
+fn grow<T: Clone>(list: &mut Vec<T>, slot: usize, value: T, none: T) {
+    list.resize(slot, none);
+    list.push(value);
 }
 
 /// Sets the record of a slot whose owner has this key.
@@ -84,6 +91,7 @@ fn recorded(list: &[SlotRecord], slot: usize, key: u64) -> ChainId {
 }
 
 impl CauseTracker {
+    #[inline(always)]
     fn single(&mut self, link: Link) -> ChainId {
         self.chains.push(link, ChainId::EMPTY)
     }
@@ -132,7 +140,6 @@ impl Core {
     }
 
     /// Records something, if causes are wanted.
-    #[cold]
     #[inline(never)]
     fn with_causes(&mut self, record: impl FnOnce(&mut CauseTracker, &Self)) {
         if let Some(mut tracker) = self.causes.take() {

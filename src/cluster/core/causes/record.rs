@@ -2,10 +2,9 @@
 
 use super::{CauseTracker, set};
 use crate::cause::{ChainId, Link, RootCause};
-use crate::core::caller::decision::PolicyEvent;
 use crate::core::{CallId, Core, InstanceId, TaskId};
 use clock::Instant;
-use policy::{Outcome, TimerId};
+use policy::{CallEvent, Outcome, TimerId};
 
 impl Core {
     /// A task has failed, or its answer reports a failure, for this chain of causes.
@@ -193,7 +192,7 @@ impl Core {
     pub(in crate::core) fn record_decision_cause(
         &mut self,
         call: CallId,
-        event: PolicyEvent,
+        event: CallEvent,
         refused_by: Option<TimerId>,
         fails: bool,
     ) {
@@ -202,7 +201,7 @@ impl Core {
         match (refused, event) {
             (Some(layer), _) => self.record_layer_cause(call, layer),
             // Attempts in flight are given up afterwards, and record what they were waiting for.
-            (None, PolicyEvent::Timer(timer))
+            (None, CallEvent::Timer(timer))
                 if fails && self.calls[call].attempts == TaskId::NONE =>
             {
                 match channel.pipeline.layer_name(timer) {
@@ -241,7 +240,6 @@ impl Core {
 
     /// A call has failed, or got a degraded answer. If a handler made it, its own answer may be of the same kind
     /// because of it; if it is the request of a workload, the cause is reported.
-    #[cold]
     #[inline(never)]
     pub(in crate::core) fn record_call_cause(&mut self, call: CallId, outcome: Outcome) {
         let mut reported = None;

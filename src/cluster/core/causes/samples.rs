@@ -74,8 +74,10 @@ impl CauseTracker {
     }
 
     fn sample(&mut self, core: &Core, resource: usize, queues: u32) -> ChainId {
-        let all = first_pool(core) + core.pools.len();
-        self.samples.resources.resize_with(all, Resource::default);
+        if self.samples.resources.is_empty() {
+            let all = first_pool(core) + core.pools.len();
+            self.samples.resources = vec![Resource::default(); all];
+        }
         if self.samples.in_progress {
             let one = &mut self.samples.resources[resource];
             one.wanted = true;

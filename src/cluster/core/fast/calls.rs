@@ -2,7 +2,7 @@
 
 use super::Next;
 use crate::core::caller::NewCall;
-use crate::core::caller::decision::{Decision, PolicyEvent, report_breakers};
+use crate::core::caller::decision::{Decision, report_breakers};
 use crate::core::caller::state::{CallMode, SINGLE_INSTANCE};
 use crate::core::handler::step_bits;
 use crate::core::handler::task::TaskState;
@@ -10,7 +10,7 @@ use crate::core::network::PathId;
 use crate::core::network::transit::purpose;
 use crate::core::{CallId, Core, Event, InstanceId, NONE, Op, OrderId, TaskId};
 use engine::Stamp;
-use policy::Outcome;
+use policy::{CallEvent, Outcome};
 
 impl Core {
     /// As [`Self::start_call`] and [`Self::send_attempt`].
@@ -41,10 +41,10 @@ impl Core {
             self.timers[slot] = self.engine.arm(*class, Event::Timer(slot as u32));
         } else if channel.mode == CallMode::Pipeline {
             std::hint::cold_path();
-            let decision = self.ask_policy(call, PolicyEvent::Start);
+            let decision = self.ask_policy(call, CallEvent::Start);
             if decision.send != Some(0) || !self.is_plain_decision(decision) {
                 return self
-                    .slow_path(|core| core.apply_decision(call, PolicyEvent::Start, decision));
+                    .slow_path(|core| core.apply_decision(call, CallEvent::Start, decision));
             }
             picked = decision.picked;
         }
@@ -88,7 +88,7 @@ impl Core {
     /// Whether a policy wants nothing but to send one attempt, or to end its call.
     #[inline(always)]
     fn is_plain_decision(&self, decision: Decision) -> bool {
-        decision.refused_by.is_none() && self.extra_actions.is_empty() && self.reporter.is_flushed()
+        decision.refused_by.is_none() && decision.cancel.is_none() && self.extra_actions.is_empty()
     }
 
     /// The network takes a request to its instance.
@@ -169,7 +169,7 @@ impl Core {
             }
         } else if mode == CallMode::Pipeline {
             std::hint::cold_path();
-            let event = PolicyEvent::Ended(attempt, Outcome::Success);
+            let event = CallEvent::Ended(attempt, Outcome::Success);
             let decision = self.ask_policy(call, event);
             if decision.finish != Some(Outcome::Success) || !self.is_plain_decision(decision) {
                 return self.slow_path(|core| core.apply_decision(call, event, decision));

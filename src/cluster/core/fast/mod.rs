@@ -59,6 +59,7 @@ impl Core {
     }
 
     /// Handles events up to `until` and before the observer's next `tick`, as long as they are usual ones.
+    #[inline(always)]
     pub(crate) fn run_fast(&mut self, until: Instant, tick: Instant) -> Exit {
         if !self.may_run_fast() {
             let next = next_event(&mut self.engine, &self.timers, until);
@@ -101,6 +102,9 @@ impl Core {
                 Event::SharedWork(instance) => {
                     self.slow_path(|core| core.shared_work_done(instance, stamp))
                 }
+                Event::StationTimer(timer) if self.messages.is_cancelled(timer, stamp) => {
+                    Next::Wait
+                }
                 _ => return Exit::Event(event, stamp),
             };
             self.steps_left -= 1;
@@ -129,7 +133,7 @@ impl Core {
     #[inline(always)]
     fn resume_fast_path(&mut self) -> Option<Next> {
         self.count_general();
-        if self.urgent || !self.reporter.is_flushed() || self.steps_left < 2 || self.is_full() {
+        if self.urgent || self.reporter.is_due() || self.steps_left < 2 || self.is_full() {
             return None;
         }
         match self.agenda[..] {

@@ -88,7 +88,7 @@ impl Core {
     }
 
     /// The handler of a job has ended.
-    #[cold]
+    #[inline(never)]
     pub(in crate::core) fn job_served(&mut self, root: TaskId, outcome: Outcome) {
         // Branches whose outcome no longer matters may continue. They do not belong to the job any more.
         if let Some(running) = self.tasks[root].take_job() {

@@ -86,6 +86,12 @@ impl Messages {
         pending.stamp == handle.stamp && pending.owner == owner
     }
 
+    /// Whether the event with this stamp is that of a timer that no longer matters, as most are.
+    #[inline]
+    pub(in crate::core) fn is_cancelled(&self, slot: TimerId, stamp: Stamp) -> bool {
+        self.timers[slot].stamp != stamp
+    }
+
     fn next_key(&mut self, from: Address) -> u64 {
         let place = match from {
             Address::Instance(id) => id.into(),
@@ -101,19 +107,33 @@ impl Messages {
 impl Core {
     /// Sends a message. It arrives by an event of its own, even if the network takes no time. Returns whether
     /// it is in transit, rather than lost.
+    #[inline(always)]
     pub(crate) fn send(&mut self, from: Address, to: Address, message: Message) -> bool {
+        self.depart(from, to)
+            .map(|slot| *slot = Some(message))
+            .is_some()
+    }
+
+    /// The same in two steps: returns the place into which the caller puts the message, or `None` if it is lost. A
+    /// message is large, and copying one that was just built would stall the processor.
+    #[inline(never)]
+    pub(crate) fn depart(&mut self, from: Address, to: Address) -> Option<&mut Option<Message>> {
         let key = self.messages.next_key(from);
         let (here, there) = (self.location(from), self.location(to));
-        let Some(time) = self.network.latency(here, there, key) else {
-            return false;
-        };
-        let message = Some(message);
-        let slot = (self.messages.in_flight).insert(InFlight { from, to, message });
-        self.engine.schedule(self.now + time, Event::Message(slot));
-        true
+        let time = self.network.latency(here, there, key)?;
+        let slot = self.messages.in_flight.take(|| InFlight {
+            from,
+            to,
+            message: None,
+        });
+        self.engine.schedule_in(time, Event::Message(slot));
+        let in_flight = &mut self.messages.in_flight[slot];
+        (in_flight.from, in_flight.to) = (from, to);
+        Some(&mut in_flight.message)
     }
 
     /// A message has arrived; `None` if its receiver is paused, and gets it later.
+    #[inline(always)]
     pub(crate) fn take_message(&mut self, slot: MessageId, stamp: Stamp) -> Option<Arrived> {
         let InFlight { from, to, .. } = self.messages.in_flight[slot];
         let is_delivered = self.is_up(to);
@@ -131,19 +151,30 @@ impl Core {
     }
 
     /// Sets a timer. It does not fire if its owner is down at that time, and fires late if its owner is paused.
+    #[inline(always)]
     pub(crate) fn set_timer(&mut self, at: Instant, owner: Address, timer: Timer) -> TimerHandle {
-        let slot = self.messages.timers.insert(PendingTimer {
+        let handle = self.schedule_timer(at, owner);
+        // Written here, as with a message.
+        self.messages.timers[handle.slot].timer = timer;
+        handle
+    }
+
+    #[inline(never)]
+    fn schedule_timer(&mut self, at: Instant, owner: Address) -> TimerHandle {
+        let slot = self.messages.timers.take(|| PendingTimer {
             owner,
-            timer,
+            timer: Timer::Transaction(crate::transactions::events::Timer::Disk),
             stamp: Stamp::NONE,
         });
         let stamp = self.engine.schedule(at, Event::StationTimer(slot));
-        self.messages.timers[slot].stamp = stamp;
+        let pending = &mut self.messages.timers[slot];
+        (pending.owner, pending.stamp) = (owner, stamp);
         TimerHandle { slot, stamp }
     }
 
     /// Starts a forced write to the disk of an instance, which takes `time` unless a fault slows it down, and sets a
     /// timer for its end. `None`: it takes no time, and has ended.
+    #[inline]
     pub(crate) fn force_write(
         &mut self,
         time: Duration,
@@ -164,6 +195,7 @@ impl Core {
     }
 
     /// A timer is due; `None` if it does not fire, or not yet.
+    #[inline(always)]
     pub(crate) fn take_timer(&mut self, slot: TimerId, stamp: Stamp) -> Option<(Address, Timer)> {
         let PendingTimer {
             owner,
@@ -189,7 +221,7 @@ impl Core {
 
     /// Whether an event has to wait for the end of a pause.
     fn is_paused(&mut self, address: Address, event: Event, stamp: Stamp) -> bool {
-        matches!(address, Address::Instance(id) if self.defer(id, event, stamp))
+        self.paused != 0 && matches!(address, Address::Instance(id) if self.defer(id, event, stamp))
     }
 
     fn location(&self, address: Address) -> Location {

@@ -70,7 +70,7 @@ pub(crate) enum QueueControl {
 
 impl Core {
     /// Sends a notice to the stations, which they get before anything else happens.
-    #[inline(never)]
+    #[inline]
     pub(crate) fn notify(&mut self, notice: Notice) {
         self.urgent_work.notices.push_back(notice);
         self.urgent = true;

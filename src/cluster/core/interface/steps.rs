@@ -12,7 +12,6 @@ const MAX_VIOLATIONS: usize = 20;
 
 impl Core {
     /// A task has come to a step that a station does.
-    #[cold]
     pub(in crate::core) fn delegate_step(&mut self, task: TaskId) {
         let step = self.wait_for_station(task);
         self.notify(Notice::Step(step));

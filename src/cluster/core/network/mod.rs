@@ -132,10 +132,10 @@ impl Network {
             return Some(Duration::ZERO);
         }
         let (latency, mut bits) = self.survive(self.path(from, to), key)?;
-        let time = latency.sample(&mut bits);
         if self.disturbances.is_empty() {
-            return Some(time);
+            return Some(latency.draw(bits));
         }
+        let time = latency.sample(&mut bits);
         self.disturbed_latency(from, to, time, bits)
     }
 
