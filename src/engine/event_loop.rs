@@ -238,7 +238,7 @@ fn expire<E: Payload>(
     let first = wanted(first).then_some(first);
     let cancelled = others.iter().take_while(|&&timer| !wanted(timer)).count();
     if let Some(&next) = others.get(cancelled) {
-        put(list, timers::sentinel(next, class as u32));
+        list.push(timers::sentinel(next, class as u32));
     }
     fifo.remove(1 + cancelled);
     first

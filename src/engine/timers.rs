@@ -49,6 +49,7 @@ impl Fifo {
     }
 
     /// Removes the first timers.
+    #[inline]
     pub(crate) fn remove(&mut self, count: usize) {
         self.removed += count;
         if 2 * self.removed >= self.keys.len() {

@@ -8,7 +8,6 @@ use crate::config::{Backoff, Jitter};
 use clock::Duration;
 
 /// The delay before retry `n` (from 1), before jitter.
-#[inline]
 pub(crate) fn base(backoff: Backoff, n: u32) -> Duration {
     let step = n.saturating_sub(1);
     match backoff {
@@ -47,16 +46,26 @@ pub(crate) fn delay(
     memory: &mut u64,
     random: &mut impl FnMut() -> u64,
 ) -> Duration {
+    jittered(&backoff, jitter, n, base(backoff, n), memory, random)
+}
+
+/// The same where `whole`, its [`base`], is known.
+#[inline]
+pub(crate) fn jittered(
+    backoff: &Backoff,
+    jitter: Jitter,
+    n: u32,
+    whole: Duration,
+    memory: &mut u64,
+    random: &mut impl FnMut() -> u64,
+) -> Duration {
     match jitter {
-        Jitter::None => base(backoff, n),
-        Jitter::Full => uniform(Duration::ZERO, base(backoff, n), random),
-        Jitter::Equal => {
-            let whole = base(backoff, n);
-            uniform(Duration::from_nanos(whole.as_nanos() / 2), whole, random)
-        }
-        Jitter::Ratio(ratio) => around(base(backoff, n), ratio, random),
+        Jitter::None => whole,
+        Jitter::Full => uniform(Duration::ZERO, whole, random),
+        Jitter::Equal => uniform(Duration::from_nanos(whole.as_nanos() / 2), whole, random),
+        Jitter::Ratio(ratio) => around(whole, ratio, random),
         Jitter::Decorrelated => {
-            let (initial, max) = bounds(backoff);
+            let (initial, max) = bounds(*backoff);
             let previous = if n > 1 {
                 Duration::from_nanos(*memory)
             } else {
@@ -67,7 +76,7 @@ pub(crate) fn delay(
             *memory = drawn.as_nanos();
             drawn
         }
-        Jitter::Polly => polly(backoff, n, memory, random),
+        Jitter::Polly => polly(*backoff, n, memory, random),
     }
 }
 
@@ -160,7 +169,7 @@ fn bounds(backoff: Backoff) -> (Duration, Duration) {
 }
 
 /// Uniform on the whole nanoseconds of `[low, high]`; takes no random bits when they are equal.
-#[inline]
+#[inline(always)]
 fn uniform(low: Duration, high: Duration, random: &mut impl FnMut() -> u64) -> Duration {
     let values = u128::from(high.saturating_sub(low).as_nanos()) + 1;
     if values == 1 {

@@ -85,5 +85,5 @@ pub use queue::{Popped, Queue, Verdict};
 pub use rate_limit::{KeyedRateLimiter, RateLimiter};
 pub use rejected::Rejected;
 pub use retry_budget::{Drawn, RetryBudget};
-pub use shortcut::Shortcut;
+pub use shortcut::{Shortcut, Turn};
 pub use token_bucket::TokenBucket;

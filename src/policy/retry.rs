@@ -21,6 +21,8 @@ pub(crate) struct RetryLayer {
     /// Also keeps a call that is refused repeatedly without delay from running forever: no call has more runs
     /// than there are numbers for attempts.
     runs: u32,
+    /// The delays before the first retries, without jitter.
+    first_bases: [Duration; 3],
     budget: Option<RetryBudget>,
     /// Boxed, as it is rare and large.
     limiter: Option<Box<AdaptiveRateLimiter>>,
@@ -37,6 +39,7 @@ impl RetryLayer {
         };
         Self {
             runs: attempts.min(u32::from(Attempt::MAX) + 1),
+            first_bases: [1, 2, 3].map(|n| backoff::base(config.backoff, n)),
             budget: config
                 .budget
                 .map(|budget| RetryBudget::with_deposits(budget, options.deposit_on_success)),
@@ -117,7 +120,7 @@ impl RetryLayer {
     }
 
     #[allow(clippy::too_many_arguments)]
-    #[inline(never)]
+    #[inline]
     fn failed(
         &mut self,
         id: TimerId,
@@ -192,19 +195,27 @@ impl RetryLayer {
             call.restart_backoff();
             return delay;
         }
-        let backoff = match self.config.throttled_initial {
-            Some(first) if answer == Some(Outcome::Rejected) => {
-                backoff::starting_at(self.config.backoff, first)
-            }
-            _ => self.config.backoff,
-        };
+        let throttled;
         let n = call.next_step();
+        let (backoff, base) = match self.config.throttled_initial {
+            Some(first) if answer == Some(Outcome::Rejected) => {
+                throttled = backoff::starting_at(self.config.backoff, first);
+                (&throttled, None)
+            }
+            _ => (
+                &self.config.backoff,
+                self.first_bases.get((n as usize).wrapping_sub(1)),
+            ),
+        };
+        let base = base.copied().unwrap_or_else(|| backoff::base(*backoff, n));
         let memory = if self.tracks_instances() {
             &mut self.histories.of(call.word()).memory
         } else {
             call.word()
         };
-        let delay = backoff::delay(backoff, self.config.jitter, n, memory, &mut || env.random());
+        let delay = backoff::jittered(backoff, self.config.jitter, n, base, memory, &mut || {
+            env.random()
+        });
         match (self.config.heed, pushback) {
             (Heed::Clamp, Pushback::After(wish)) => {
                 let range = self.options.clamp;
@@ -216,6 +227,7 @@ impl RetryLayer {
     }
 
     /// Begins the next run; returns `false` if it waits for a token.
+    #[inline(always)]
     fn run_again(
         &mut self,
         id: TimerId,
@@ -228,14 +240,17 @@ impl RetryLayer {
         self.budget_of(call, RetryBudget::resume);
         if self.options.same_instance {
             self.leave_instance(call, out);
-        } else {
+        } else if self.options.repicks > 0 {
             self.change_target(root, call, env);
+        } else {
+            root.forget_target();
         }
         call.begin_run(root.sent());
         self.take_token(id, now, call, out)
     }
 
     /// The call no longer waits for the instance of its last attempt, if it did.
+    #[cold]
     fn leave_instance(&mut self, call: &mut CallMut<'_>, out: &mut impl Sink) {
         if let Some(instance) = self.histories.of(call.word()).tried.pop() {
             out.waits_for(instance, false);
@@ -244,10 +259,8 @@ impl RetryLayer {
 
     /// The next run has its own target: an instance that the call has not tried, if the balancer picks one
     /// within the allowed number of picks.
+    #[inline(never)]
     fn change_target(&mut self, root: &mut Root<'_>, call: &mut CallMut<'_>, env: &mut impl Env) {
-        if self.options.repicks == 0 {
-            return root.forget_target();
-        }
         let was_sent = call.was_sent(root.sent());
         let tried = &mut self.histories.of(call.word()).tried;
         if was_sent {
@@ -309,6 +322,7 @@ impl RetryLayer {
         }
     }
 
+    #[inline(always)]
     pub(crate) fn fire(
         &mut self,
         id: TimerId,
@@ -349,6 +363,7 @@ impl RetryLayer {
         *frame = Frame::default();
     }
 
+    #[inline(always)]
     fn budget_of(&mut self, call: &mut CallMut<'_>, word: fn(&mut RetryBudget, &mut Drawn)) {
         if let Some(budget) = &mut self.budget {
             let mut drawn = call.drawn();
@@ -431,6 +446,7 @@ impl CallMut<'_> {
         self.0.index >> SENT_SHIFT != u32::from(sent)
     }
 
+    #[inline]
     fn wait(&mut self, waiting: Waiting) {
         let code = match waiting {
             Waiting::Backoff => WAITS_FOR_BACKOFF,
@@ -440,6 +456,7 @@ impl CallMut<'_> {
         self.0.state |= code << WAITS_SHIFT;
     }
 
+    #[inline]
     fn stop_waiting(&mut self) -> Option<Waiting> {
         let code = self.0.state >> WAITS_SHIFT;
         self.0.state &= RUNS;
@@ -455,6 +472,7 @@ impl CallMut<'_> {
 
     /// The number of the next back-off, from 1: that of the retry, unless a pushback has restarted the
     /// back-off. Below 256.
+    #[inline]
     fn next_step(&mut self) -> u32 {
         let step = (self.0.index & STEP) + 1;
         self.0.index = self.0.index & !STEP | step & STEP;

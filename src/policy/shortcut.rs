@@ -1,15 +1,17 @@
-//! A shortcut through the most common pipelines, for calls that nothing holds up.
+//! A shortcut through the most common pipelines.
 //!
-//! Passing a layer costs a jump that the processor often mispredicts. If a pipeline has one constant timeout, and beside
-//! it only fallbacks, one retry and one circuit breaker, the way is known, and only the layers with state are visited.
+//! Passing a layer costs a jump that the processor often mispredicts. If a pipeline has one or two constant timeouts, and
+//! beside them only fallbacks, one retry and one circuit breaker, the way is known, and only the layers with state are visited.
+//! For a call that succeeds at once, their order does not matter. For a failure they must be in the usual one: fallbacks,
+//! retry, breaker, timeout.
 
 use crate::config::{
     BreakerConfig, Extended, FallbackConfig, LayerConfig, LayerOptions, RetryBudget, RetryConfig,
     Scope, Span,
 };
-use crate::driver::TimerId;
+use crate::driver::{Action, Attempt, CallEvent, Env, Sink, TimerId};
 use crate::frame::{Frame, Root};
-use crate::layer::Layer;
+use crate::layer::{Ascend, Descend, Fired, Layer};
 use crate::outcome::Outcome;
 use crate::pipeline::Pipeline;
 use crate::retry::RetryLayer;
@@ -23,16 +25,54 @@ const ABSENT: u8 = u8::MAX;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Shortcut {
     timeout: u8,
+    /// Of two timeouts, the outer one.
+    outer_timeout: u8,
     retry: u8,
     breaker: u8,
     /// The position of the retry if its budget counts calls that start; the same for calls that succeed.
     starts: u8,
     successes: u8,
+    is_in_usual_order: bool,
+}
+
+/// What [`Shortcut::turn`] has decided.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct Turn {
+    /// The attempt that has timed out.
+    pub cancel: Option<Attempt>,
+    /// The circuit breaker, if it has refused the call.
+    pub refused_by: Option<TimerId>,
+    /// An attempt to send, with a new timeout.
+    pub send: Option<Attempt>,
+    /// The timer of a backoff, and its end.
+    pub backoff: Option<(TimerId, Instant)>,
+    /// The end of the call.
+    pub finish: Option<Outcome>,
+    /// Whether the circuit breaker has changed its state.
+    pub breaker_changed: bool,
+}
+
+/// A plain retry asks for nothing but its timer.
+struct Backoff<'a>(&'a mut Option<(TimerId, Instant)>);
+
+impl Sink for Backoff<'_> {
+    #[inline(always)]
+    fn push(&mut self, action: Action) {
+        if let Action::SetTimer(timer, at) = action {
+            *self.0 = Some((timer, at));
+        }
+    }
 }
 
 impl Pipeline {
-    /// `None` if the layers allow no shortcut.
+    /// `None` if the layers allow no shortcut with a single timer.
     pub fn shortcut(&self) -> Option<Shortcut> {
+        self.shortcut.filter(|way| way.outer_timer().is_none())
+    }
+
+    /// The same for a driver that also sets [`Shortcut::outer_timer`].
+    pub fn shortcut_with_outer_timer(&self) -> Option<Shortcut> {
         self.shortcut
     }
 }
@@ -89,15 +129,25 @@ impl Shortcut {
     pub(crate) fn of(layers: &[Extended<LayerConfig>]) -> Option<Self> {
         let mut way = Self {
             timeout: ABSENT,
+            outer_timeout: ABSENT,
             retry: ABSENT,
             breaker: ABSENT,
             starts: ABSENT,
             successes: ABSENT,
+            is_in_usual_order: layers.is_sorted_by_key(|layer| match layer.config {
+                LayerConfig::Fallback(_) => 0,
+                LayerConfig::Retry(_) => 1,
+                LayerConfig::CircuitBreaker(_) => 2,
+                _ => 3,
+            }),
         };
         for (at, Extended { config, options }) in (0..=ABSENT).zip(layers) {
             let position = match config {
                 LayerConfig::Fallback(FallbackConfig { on: _ }) => continue,
-                LayerConfig::Timeout(Span::Constant(_)) => &mut way.timeout,
+                LayerConfig::Timeout(Span::Constant(_)) if way.outer_timeout == ABSENT => {
+                    way.outer_timeout = std::mem::replace(&mut way.timeout, at);
+                    continue;
+                }
                 LayerConfig::CircuitBreaker(breaker) if is_plain_breaker(breaker) => {
                     &mut way.breaker
                 }
@@ -118,6 +168,7 @@ impl Shortcut {
                 return None;
             }
         }
+        way.is_in_usual_order &= way.outer_timeout == ABSENT;
         (way.timeout != ABSENT && layers.len() < ABSENT.into()).then_some(way)
     }
 
@@ -125,6 +176,12 @@ impl Shortcut {
     #[inline]
     pub fn timer(self) -> TimerId {
         self.timeout
+    }
+
+    /// The timer of a second timeout, outside of the first. It is set and cancelled with [`timer`](Self::timer), before it.
+    #[inline]
+    pub fn outer_timer(self) -> Option<TimerId> {
+        (self.outer_timeout != ABSENT).then_some(self.outer_timeout)
     }
 
     /// Does what [`Pipeline::start`] would, whatever the frames contain. The driver then sets [`timer`](Self::timer), and
@@ -141,6 +198,7 @@ impl Shortcut {
         }
         call[frame(self.retry)] = RetryLayer::first_run(0);
         call[frame(self.timeout)] = TimeoutLayer::armed();
+        call[frame(self.outer_timeout)] = TimeoutLayer::armed();
         let mut root = Frame::default();
         Root(&mut root).send();
         call[0] = root;
@@ -160,6 +218,101 @@ impl Shortcut {
         let before = breaker.counts();
         breaker.record(now, Outcome::Success, false, &mut call[frame(self.breaker)]);
         breaker.counts() != before
+    }
+
+    /// Whether [`turn`](Self::turn) can handle an event.
+    #[inline]
+    pub fn can_turn(&self, event: CallEvent) -> bool {
+        self.is_in_usual_order && !matches!(event, CallEvent::Wake | CallEvent::Abandon)
+    }
+
+    /// Does what [`Pipeline::handle`] would for an event that the call waits for; at its start, whatever the frames
+    /// contain. The timeout that was set before is over.
+    #[inline(always)]
+    pub fn turn(
+        &self,
+        pipeline: &mut Pipeline,
+        now: Instant,
+        call: &mut [Frame],
+        event: CallEvent,
+        env: &mut impl Env,
+    ) -> Turn {
+        debug_assert!(self.can_turn(event));
+        let mut turn = Turn::default();
+        let mut own = if event == CallEvent::Start {
+            Frame::default()
+        } else {
+            call[0]
+        };
+        let root = &mut Root(&mut own);
+        // The outcome that is on its way out; `None` while the call is on its way in.
+        let mut outcome = None;
+        match event {
+            CallEvent::Timer(timer) if timer == self.timeout => {
+                turn.cancel = root.give_up();
+                outcome = Some(Outcome::Timeout);
+            }
+            CallEvent::Timer(timer) => {
+                if let Some(Layer::Retry(retry)) = layer(pipeline, timer)
+                    && let (frame, out) = (&mut call[frame(timer)], &mut Backoff(&mut None))
+                    && let Fired::GiveUp(outcome) = retry.fire(timer, now, root, frame, env, out)
+                {
+                    turn.finish = Some(outcome);
+                }
+            }
+            CallEvent::Ended(attempt, ended) => {
+                root.end(attempt);
+                outcome = Some(ended);
+            }
+            _ => {
+                if let Some(Layer::Retry(retry)) = layer(pipeline, self.starts) {
+                    retry.count_start(now);
+                }
+                call[frame(self.retry)] = RetryLayer::first_run(0);
+                call[frame(self.breaker)] = Frame::default();
+            }
+        }
+        call[frame(self.timeout)] = Frame::default();
+        while turn.finish.is_none() {
+            if let Some(Layer::CircuitBreaker(breaker)) = layer(pipeline, self.breaker) {
+                let (before, frame) = (breaker.counts(), &mut call[frame(self.breaker)]);
+                if let Some(outcome) = outcome {
+                    breaker.record(now, outcome, false, frame);
+                } else if breaker.admit_at(0, now, frame) == Descend::Refuse {
+                    turn.refused_by = Some(self.breaker);
+                    root.set_refused(true);
+                    outcome = Some(Outcome::Rejected);
+                }
+                turn.breaker_changed |= breaker.counts() != before;
+            }
+            let Some(ended) = outcome.take() else {
+                call[frame(self.timeout)] = TimeoutLayer::armed();
+                turn.send = Some(root.send());
+                break;
+            };
+            let Some(Layer::Retry(retry)) = layer(pipeline, self.retry) else {
+                turn.finish = Some(ended);
+                break;
+            };
+            let mut backoff = None;
+            let (frame, out) = (&mut call[frame(self.retry)], &mut Backoff(&mut backoff));
+            match retry.record(self.retry, now, ended, root, frame, env, out) {
+                Ascend::Again => {}
+                Ascend::Pass(outcome) => turn.finish = Some(outcome),
+                Ascend::Wait => {
+                    turn.backoff = backoff;
+                    break;
+                }
+            }
+        }
+        if let Some(outcome) = &mut turn.finish {
+            let mut layers = pipeline.layers.iter();
+            while let Some(Layer::Fallback(layer)) = layers.next() {
+                *outcome = layer.record(*outcome, root.is_refused());
+            }
+        }
+        call[0] = own;
+        turn
     }
 
     /// Whether [`succeed`](Self::succeed) has anything to do.

@@ -77,7 +77,10 @@ impl Paths {
             _ => CallMode::Pipeline,
         };
         let with_class = |way: Shortcut| Some((way, timers[usize::from(way.timer())]?));
-        (mode, pipeline.shortcut().and_then(with_class))
+        (
+            mode,
+            pipeline.shortcut_with_outer_timer().and_then(with_class),
+        )
     }
 }
 
@@ -212,7 +215,7 @@ fn of_service(model: &Model, service: &Service) -> Path {
         quota,
         queue_capacity,
         discipline,
-        // Only the general code handles requests whose caller has given up.
+        // A request whose caller has given up ends the compact form. The fast path looks at this.
         abandoned: _,
         balancer,
         connections,
@@ -293,7 +296,7 @@ fn are_compact(model: &Model, steps: &[Step]) -> bool {
         Step::Choose(alternatives) => {
             (alternatives.iter()).all(|(_, steps)| are_compact(model, steps))
         }
-        // The fast path leaves these to the general code, whatever their settings.
+        // The fast path shares the code for these, or leaves them to the general one, whatever their settings.
         Step::Wait(_)
         | Step::Parallel { .. }
         | Step::Repeat { .. }

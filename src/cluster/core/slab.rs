@@ -53,6 +53,7 @@ impl<K: Copy + From<u32> + Into<u32>, V> Slab<K, V> {
     #[inline(never)]
     fn grow(&mut self, value: V) -> K {
         self.free.reserve(self.slots.len() + 1);
+        self.slots.make_room();
         self.slots.push(value)
     }
 

@@ -25,6 +25,16 @@ impl<K: From<u32>, V> Table<K, V> {
         id
     }
 
+    /// Makes room for one more value. Values that are aligned to cache lines cannot grow in place, and each copy touches
+    /// new pages: a small table grows to four times its size, not to twice.
+    pub(crate) fn make_room(&mut self) {
+        const SMALL: usize = 16 << 20;
+        let len = self.values.len();
+        if len == self.values.capacity() && size_of_val(&self.values[..]) < SMALL {
+            self.values.reserve_exact(3 * len + 4);
+        }
+    }
+
     /// The number of the next value.
     pub(crate) fn next_id(&self) -> K {
         K::from(self.values.len() as u32)

@@ -8,7 +8,7 @@ use crate::core::{Address, Core, ReplicaId, StepId, TimerHandle};
 use crate::facts::GroupFact;
 use clock::{Duration, Instant};
 use policy::Outcome;
-use protocol::replication::{self, Action, Entry, Message, Node, NotLeader, Role, Token};
+use protocol::replication::{self, Action, Entry, Message, Node, NotLeader, Role};
 
 /// The name under which violations of the protocols' rules are reported.
 const CHECKER: &str = "a group keeps one log";
@@ -22,10 +22,16 @@ pub(super) enum Input {
     Start,
     Message(Node, Message),
     Timer(replication::Timer),
-    Forced(Token),
 }
 
 impl ReplicaState {
+    fn complete_write(&mut self, now: Instant, out: &mut Vec<Action>) {
+        for token in self.disk.running.drain(..) {
+            (self.machine).on_forced(now, token, &mut self.timeouts, out);
+        }
+    }
+
+    #[inline(always)]
     fn handle(&mut self, now: Instant, input: Input, out: &mut Vec<Action>) {
         let (replica, timeouts) = (&mut self.machine, &mut self.timeouts);
         match input {
@@ -35,13 +41,13 @@ impl ReplicaState {
             }
             Input::Message(from, message) => replica.on_message(now, from, message, timeouts, out),
             Input::Timer(timer) => replica.on_timer(now, timer, timeouts, out),
-            Input::Forced(token) => replica.on_forced(now, token, timeouts, out),
         }
     }
 }
 
 impl Groups {
     /// Reports an event to a replica, and carries out its actions.
+    #[inline(always)]
     pub(super) fn handle_input(&mut self, core: &mut Core, id: ReplicaId, input: Input) {
         let mut out = std::mem::take(&mut self.out);
         self.replicas[id].handle(core.now, input, &mut out);
@@ -126,17 +132,13 @@ impl Groups {
             .force
             .sample(&mut replica.costs);
         core.reporter.group(service, GroupFact::Forced);
-        let tokens = std::mem::take(&mut replica.disk.next);
         let owner = Address::Instance(self.instance(id));
         let timer = core.force_write(time, owner, crate::events::Timer::Group(Timer::Disk));
         let replica = &mut self.replicas[id];
         replica.disk.timer = timer;
-        if timer.is_some() {
-            replica.disk.running = tokens;
-            return;
-        }
-        for token in tokens {
-            replica.handle(core.now, Input::Forced(token), out);
+        std::mem::swap(&mut replica.disk.running, &mut replica.disk.next);
+        if timer.is_none() {
+            replica.complete_write(core.now, out);
         }
     }
 
@@ -145,9 +147,7 @@ impl Groups {
         let mut out = std::mem::take(&mut self.out);
         let replica = &mut self.replicas[id];
         replica.disk.timer = None;
-        for token in std::mem::take(&mut replica.disk.running) {
-            replica.handle(core.now, Input::Forced(token), &mut out);
-        }
+        replica.complete_write(core.now, &mut out);
         self.apply_actions(core, id, out);
     }
 
@@ -294,7 +294,7 @@ impl Groups {
             waiting = logged.and_then(|logged| replica.proposed.remove(&logged.entry));
             // An entry of the protocol itself tells a leader nothing: it may be the first of its term.
             let leads = matches!(replica.role, Some(Role::Leader(_)));
-            if logged.is_some() || !leads {
+            if logged.map_or(!leads, |logged| logged.term > replica.oldest_term) {
                 replica.proposed.retain(|&entry, &mut step| {
                     let is_lost = group.log.is_lost(entry, logged);
                     lost.extend(is_lost.then_some(step));
@@ -362,18 +362,13 @@ impl Groups {
     }
 
     /// Reports the new violations that the checker of a group has found.
+    #[inline(always)]
     fn report_violations(&mut self, core: &mut Core, id: ReplicaId) {
-        let number = self.replicas[id].group as usize;
-        let group = &mut self.groups[number];
-        let found = group.checker.violations();
-        if found.len() == group.reported {
-            return;
-        }
-        let found = found[group.reported..].to_vec();
-        group.reported += found.len();
-        let name = group.name.clone();
-        for found in found {
-            core.report_violation(CHECKER, format!("{name}: {found}"));
+        let group = &mut self.groups[self.replicas[id].group as usize];
+        while let Some(found) = group.checker.violations().get(group.reported) {
+            std::hint::cold_path();
+            core.report_violation(CHECKER, format!("{}: {found}", group.name));
+            group.reported += 1;
         }
     }
 }

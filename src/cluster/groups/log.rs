@@ -36,7 +36,7 @@ struct Proposal {
 pub(super) struct IndexedEntry {
     pub(super) entry: u64,
     pub(super) operation: Operation,
-    term: u64,
+    pub(super) term: u64,
 }
 
 /// The effect of an entry.

@@ -42,6 +42,8 @@ pub(super) struct ReplicaState {
     pub(super) buffer: VecDeque<StepId>,
     /// Steps that wait for entries that were proposed here, by entry.
     pub(super) proposed: OrderedMap<u64, StepId>,
+    /// None of these was proposed in an earlier term.
+    pub(super) oldest_term: u64,
 }
 
 impl ReplicaState {
@@ -70,6 +72,7 @@ impl ReplicaState {
             catch_up: CatchUp::default(),
             buffer: VecDeque::new(),
             proposed: OrderedMap::new(),
+            oldest_term: 0,
         }
     }
 

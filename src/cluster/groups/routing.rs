@@ -101,10 +101,15 @@ impl Groups {
 
     /// Once there is a leader, requests that have waited for one reach their replica again, in the order of
     /// their arrival.
+    #[inline(always)]
     pub(super) fn release_buffer(&mut self, core: &mut Core, id: ReplicaId) {
-        if self.replicas[id].buffer.is_empty() || self.destination(id) == Destination::Unknown {
-            return;
+        if !self.replicas[id].buffer.is_empty() && self.destination(id) != Destination::Unknown {
+            self.deliver_buffer(core, id);
         }
+    }
+
+    #[cold]
+    fn deliver_buffer(&mut self, core: &mut Core, id: ReplicaId) {
         let held = std::mem::take(&mut self.replicas[id].buffer);
         // The agenda returns the last entry first.
         for step in held.into_iter().rev() {

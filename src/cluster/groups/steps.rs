@@ -107,6 +107,9 @@ impl Groups {
             since: core.now,
             floor: group.checker.floor(),
         };
+        if replica.proposed.is_empty() || term < replica.oldest_term {
+            replica.oldest_term = term;
+        }
         replica.proposed.insert(entry, step);
         self.waits.insert(step, wait);
         if core.reporter.details {

@@ -46,6 +46,7 @@ impl Transactions {
     }
 
     /// Reports the violations that the checkers have found.
+    #[inline(always)]
     pub(crate) fn report_violations(&mut self, core: &mut Core) {
         let checkers = &mut self.checkers;
         let found = [
@@ -53,10 +54,15 @@ impl Transactions {
             checkers.saga.violations().len(),
             checkers.tcc.violations().len(),
         ];
-        let reported = std::mem::replace(&mut checkers.reported, found);
-        if reported == found {
-            return;
+        if found.iter().sum::<usize>() != checkers.reported.iter().sum::<usize>() {
+            let reported = std::mem::replace(&mut checkers.reported, found);
+            self.report_from(core, reported);
         }
+    }
+
+    #[cold]
+    fn report_from(&self, core: &mut Core, reported: [usize; 3]) {
+        let checkers = &self.checkers;
         let atomic = checkers.two_phase.violations()[reported[0]..].iter();
         let saga = checkers.saga.violations()[reported[1]..].iter();
         let tcc = checkers.tcc.violations()[reported[2]..].iter();

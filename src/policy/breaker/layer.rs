@@ -72,9 +72,14 @@ impl BreakerLayer {
             && self.admit_at(0, now, frame) == Descend::Pass
     }
 
+    /// Asks the breaker with this index.
     #[inline(always)]
-    fn admit_at(&mut self, index: u32, now: Instant, frame: &mut Frame) -> Descend {
-        let Ok(permit) = self.watch(index, |breaker| breaker.admit(now)) else {
+    pub(crate) fn admit_at(&mut self, index: u32, now: Instant, frame: &mut Frame) -> Descend {
+        let Ok(permit) = self.watch(
+            index,
+            #[inline(always)]
+            |breaker| breaker.admit(now),
+        ) else {
             return Descend::Refuse;
         };
         *frame = Frame {

@@ -126,7 +126,7 @@ impl CircuitBreaker {
     ///
     /// [`Rejected`] while the breaker is open (with the time at which it ends), and while it is half-open
     /// without a free probe (which then depends on the end of another one).
-    #[inline]
+    #[inline(always)]
     pub fn admit(&mut self, now: Instant) -> Result<Permit, Rejected> {
         self.advance(now);
         if self.counts_starts {
@@ -168,7 +168,7 @@ impl CircuitBreaker {
         self.end(now, permit, self.failure_on.contains(outcome));
     }
 
-    #[inline]
+    #[inline(always)]
     fn end(&mut self, now: Instant, permit: Permit, failed: bool) {
         self.advance(now);
         if self.counts(&permit) {

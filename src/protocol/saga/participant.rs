@@ -139,10 +139,8 @@ impl Participant {
     /// arrive: a *Do* that arrives afterwards is treated as a new one.
     pub fn forget(&mut self, txn: Txn) {
         let step = |step| StepId { txn, step };
-        let steps = self.steps.range(step(0)..=step(u32::MAX));
-        for step in steps.map(|(&step, _)| step).collect::<Vec<_>>() {
-            self.steps.remove(&step);
-        }
+        let steps = step(0)..=step(u32::MAX);
+        self.steps.extract_if(steps, |_, _| true).for_each(drop);
     }
 
     /// The steps whose work, record or compensation is in progress.

@@ -12,7 +12,7 @@ impl Audit<'_> {
         let core = self.core;
         let mut inside = vec![0; core.instances.len()];
         let mut tokens = 0;
-        for id in self.live_tasks() {
+        for &id in self.live_tasks {
             if !core.permits.has(id) {
                 continue;
             }
@@ -58,7 +58,7 @@ impl Audit<'_> {
     pub(super) fn check_instances(&mut self) {
         let core = self.core;
         let mut counts = vec![TaskCounts::default(); core.instances.len()];
-        for id in self.live_tasks() {
+        for &id in self.live_tasks {
             let task = &core.tasks[id];
             let Some(count) = counts.get_mut(task.instance.index()) else {
                 continue;

@@ -32,10 +32,14 @@ impl Core {
         if !is_at_rest {
             return None;
         }
+        let tasks = live(&self.tasks);
+        let ids = self.tasks.ids().filter(|&id| Audit::is_live(&tasks, id));
+        let live_tasks = Vec::from_iter(ids);
         let mut audit = Audit {
             core: self,
             owns_step,
-            tasks: live(&self.tasks),
+            live_tasks: &live_tasks,
+            tasks,
             calls: live(&self.calls),
             forks: live(&self.forks),
             errors: Vec::new(),
@@ -46,10 +50,9 @@ impl Core {
         audit.check_descendants();
         audit.check_instances();
         audit.check_guards();
-        let tasks = audit.live_tasks();
-        audit.errors.extend(self.audit_pools(&tasks));
-        audit.errors.extend(self.audit_misses(&tasks));
-        audit.errors.extend(self.audit_held(&tasks));
+        audit.errors.extend(self.audit_pools(&live_tasks));
+        audit.errors.extend(self.audit_misses(&live_tasks));
+        audit.errors.extend(self.audit_held(&live_tasks));
         audit.errors.extend(self.audit_orders());
         Some(audit.errors)
     }
@@ -69,6 +72,7 @@ fn live<K: Copy + From<u32> + Into<u32>, V>(slab: &Slab<K, V>) -> Option<Vec<boo
 struct Audit<'a> {
     core: &'a Core,
     owns_step: &'a dyn Fn(StepId) -> bool,
+    live_tasks: &'a [TaskId],
     tasks: Option<Vec<bool>>,
     calls: Option<Vec<bool>>,
     forks: Option<Vec<bool>>,
@@ -90,11 +94,6 @@ impl Audit<'_> {
     fn is_live(live: &Option<Vec<bool>>, slot: impl Into<u32>) -> bool {
         live.as_ref()
             .is_some_and(|live| live.get(slot.into() as usize) == Some(&true))
-    }
-
-    fn live_tasks(&self) -> Vec<TaskId> {
-        let slots = self.core.tasks.ids();
-        slots.filter(|&id| Self::is_live(&self.tasks, id)).collect()
     }
 
     /// A call and its attempts refer to each other, and so do a call and the task that waits for it.
@@ -127,8 +126,8 @@ impl Audit<'_> {
                 );
             }
         }
-        let with_caller = self.live_tasks();
-        let with_caller = with_caller
+        let with_caller = self
+            .live_tasks
             .iter()
             .filter(|&&id| core.tasks[id].root == id && core.tasks[id].call != CallId::NONE);
         let with_caller = with_caller.count();
@@ -143,7 +142,7 @@ impl Audit<'_> {
     fn check_tasks(&mut self) {
         let core = self.core;
         let mut waiting_for_siblings = 0;
-        for id in self.live_tasks() {
+        for &id in self.live_tasks {
             let task = &core.tasks[id];
             let is_root = task.root == id;
             let fits = match task.state {
@@ -230,7 +229,7 @@ impl Audit<'_> {
         let slots = core.tasks.slots();
         let (mut descendants, mut computing) = (vec![0; slots], vec![0; slots]);
         let mut waiting = 0;
-        for id in self.live_tasks() {
+        for &id in self.live_tasks {
             let task = &core.tasks[id];
             if task.state == TaskState::Zombie {
                 continue;
@@ -249,7 +248,7 @@ impl Audit<'_> {
             forks == waiting,
             "{forks} forks, but {waiting} tasks wait for one"
         );
-        for id in self.live_tasks() {
+        for &id in self.live_tasks {
             let task = &core.tasks[id];
             if task.root != id || task.state == TaskState::Zombie {
                 continue;

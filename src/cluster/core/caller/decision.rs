@@ -48,26 +48,28 @@ struct CallEnv<'a> {
     repicks: u32,
 }
 
-impl CallEnv<'_> {
-    fn bits(&mut self) -> Keyed {
-        let key = Keyed::child(self.call.key ^ POLICY, u64::from(self.call.draws));
-        self.call.draws += 1;
+impl Call {
+    /// The bits for the next draw of its policy.
+    #[inline(always)]
+    pub(super) fn policy_bits(&mut self) -> Keyed {
+        let key = Keyed::child(self.key ^ POLICY, u64::from(self.draws));
+        self.draws += 1;
         Keyed::new(key)
     }
 }
 
 impl Env for CallEnv<'_> {
     fn random(&mut self) -> u64 {
-        self.bits().next_u64()
+        self.call.policy_bits().next_u64()
     }
 
     fn sample(&mut self, source: u32) -> Duration {
-        let mut bits = self.bits();
+        let mut bits = self.call.policy_bits();
         self.samplers[source as usize].sample(&mut bits)
     }
 
     fn target(&mut self) -> u32 {
-        let mut bits = self.bits();
+        let mut bits = self.call.policy_bits();
         let key = bits.next_u64();
         let peers = &mut self.peers[self.peers_id];
         let leader = peers.leader;
@@ -97,7 +99,7 @@ impl Env for CallEnv<'_> {
         if asks_leader || self.attempted.is_some() {
             return self.target();
         }
-        let (key, repick) = (self.bits().next_u64(), self.repicks);
+        let (key, repick) = (self.call.policy_bits().next_u64(), self.repicks);
         self.repicks += 1;
         self.peers[self.peers_id].pick_untried(self.now, tried, key, self.call.origin, repick)
     }
@@ -189,6 +191,15 @@ impl ActionSink<'_> {
     }
 }
 
+/// The server's pushback, if the event is the refusal that it came with.
+#[inline(always)]
+pub(super) fn take_pushback(pushback: &mut Pushback, event: CallEvent) -> Pushback {
+    match event {
+        CallEvent::Ended(_, Outcome::Rejected) => std::mem::take(pushback),
+        _ => Pushback::None,
+    }
+}
+
 /// Reports which layer has refused a call, or makes it wait.
 #[cold]
 fn report_layers(
@@ -207,7 +218,6 @@ fn report_layers(
 }
 
 /// Reports whether circuit breakers of a caller have changed their state since the last report.
-#[inline(always)]
 pub(in crate::core) fn report_breakers(reporter: &mut Reporter, channel: &mut Channel) {
     let state = channel.pipeline.breaker_state().unwrap_or_default();
     let before = std::mem::replace(&mut channel.reported_breakers, state);
@@ -233,8 +243,12 @@ fn report_bulkheads(reporter: &mut Reporter, channel: &mut Channel) {
 
 impl Core {
     /// Reports an event of a call to its policy, and carries out what the policy decides.
-    pub(super) fn decide(&mut self, call: CallId, event: CallEvent) {
-        let decision = self.ask_policy(call, event);
+    #[inline(never)]
+    pub(in crate::core) fn decide(&mut self, call: CallId, event: CallEvent) {
+        let decision = match self.ask_shortcut(call, event) {
+            Some(decision) => decision,
+            None => self.ask_policy(call, event),
+        };
         self.apply_decision(call, event, decision);
     }
 
@@ -262,10 +276,7 @@ impl Core {
             attempted,
             sites: &self.sites,
             repicks: 0,
-            pushback: match event {
-                CallEvent::Ended(_, Outcome::Rejected) => std::mem::take(&mut self.pushback),
-                _ => Pushback::None,
-            },
+            pushback: take_pushback(&mut self.pushback, event),
         };
         let mut sink = ActionSink {
             engine: &mut self.engine,
@@ -314,6 +325,7 @@ impl Core {
     }
 
     /// Carries out what the policy has decided.
+    #[inline(always)]
     pub(in crate::core) fn apply_decision(
         &mut self,
         call: CallId,

@@ -8,6 +8,7 @@ mod attempt;
 pub(super) mod call_graph;
 pub(super) mod decision;
 mod from_zero;
+mod shortcut;
 pub(super) mod state;
 
 use crate::core::handler::task::TaskState;
@@ -103,7 +104,7 @@ impl Core {
     }
 
     /// A timer of a call's policy has come due.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn timer(&mut self, slot: u32, stamp: Stamp) {
         if self.timers[slot as usize] != stamp {
             return;
@@ -118,7 +119,7 @@ impl Core {
             self.end_call(call, Outcome::Timeout);
             return;
         }
-        let timer = (slot % self.stride as u32) as u8;
+        let timer = (slot as usize - call.index() * self.stride) as u8;
         self.decide(call, CallEvent::Timer(timer));
     }
 

@@ -74,6 +74,7 @@ fn grow<T: Clone>(list: &mut Vec<T>, slot: usize, value: T, none: T) {
 }
 
 /// Sets the record of a slot whose owner has this key.
+#[inline(always)]
 fn set_record(list: &mut Vec<SlotRecord>, slot: impl Into<u32>, key: u64, chain: ChainId) {
     let none = SlotRecord {
         key: 0,
@@ -121,6 +122,7 @@ impl CauseTracker {
         set_record(&mut self.tasks, id, core.tasks[id].key, chain);
     }
 
+    #[inline(always)]
     fn set_call_cause(&mut self, core: &Core, call: CallId, chain: ChainId) {
         set_record(&mut self.calls, call, core.calls[call].key, chain);
     }

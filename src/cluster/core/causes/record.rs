@@ -1,7 +1,8 @@
 //! Records the cause of a failure where it is known: one function for each way to fail.
 
-use super::{CauseTracker, set};
+use super::{CauseTracker, set, set_record};
 use crate::cause::{ChainId, Link, RootCause};
+use crate::core::caller::state::Call;
 use crate::core::{CallId, Core, InstanceId, TaskId};
 use clock::Instant;
 use policy::{CallEvent, Outcome, TimerId};
@@ -189,6 +190,7 @@ impl Core {
 
     /// A policy has decided: calls that it has refused, or has given up without an attempt in flight, fail
     /// because of that.
+    #[inline(always)]
     pub(in crate::core) fn record_decision_cause(
         &mut self,
         call: CallId,
@@ -197,37 +199,42 @@ impl Core {
         fails: bool,
     ) {
         let channel = &self.channels[self.calls[call].channel];
-        let refused = refused_by.and_then(|layer| channel.pipeline.layer_name(layer));
-        match (refused, event) {
-            (Some(layer), _) => self.record_layer_cause(call, layer),
+        let layer = match (refused_by, event) {
+            (Some(layer), _) => channel.pipeline.layer_name(layer),
             // Attempts in flight are given up afterwards, and record what they were waiting for.
             (None, CallEvent::Timer(timer))
                 if fails && self.calls[call].attempts == TaskId::NONE =>
             {
                 match channel.pipeline.layer_name(timer) {
-                    Some(layer @ ("bulkhead" | "rate_limit")) => {
-                        self.record_layer_cause(call, layer)
-                    }
-                    _ => self.record_backoff_cause(call),
+                    limit @ Some("bulkhead" | "rate_limit") => limit,
+                    _ => return self.record_backoff_cause(call),
                 }
             }
-            _ => {}
+            _ => None,
+        };
+        if let Some(layer) = layer {
+            self.record_layer_cause(call, layer);
         }
     }
 
     /// A layer of a policy has refused a call.
+    #[inline(always)]
     fn record_layer_cause(&mut self, call: CallId, layer: &'static str) {
-        self.with_causes(|tracker, core| {
-            let channel = core.calls[call].channel;
-            let edge = core.edge_of(call);
-            let rest = match layer {
-                "rate_limit" => ChainId::EMPTY,
-                "bulkhead" | "concurrency_limit" => tracker.sample_channel(core, channel, 0),
-                _ => tracker.channel_cause(channel),
-            };
+        let Call { channel, key, .. } = self.calls[call];
+        let edge = self.edge_of(call);
+        let mut sampled = None;
+        match layer {
+            "rate_limit" => sampled = Some(ChainId::EMPTY),
+            "bulkhead" | "concurrency_limit" => self.with_causes(|tracker, core| {
+                sampled = Some(tracker.sample_channel(core, channel, 0));
+            }),
+            _ => {}
+        }
+        if let Some(tracker) = &mut self.causes {
+            let rest = sampled.unwrap_or_else(|| tracker.channel_cause(channel));
             let chain = tracker.chains.push(Link::Refused { edge, layer }, rest);
-            tracker.set_call_cause(core, call, chain);
-        });
+            set_record(&mut tracker.calls, call, key, chain);
+        }
     }
 
     /// A call is given up while no attempt is in flight.

@@ -52,7 +52,7 @@ impl Core {
     }
 
     /// A task reads a record of a table at its owner.
-    pub(super) fn read(&mut self, id: TaskId, table: u32) {
+    pub(in crate::core) fn read(&mut self, id: TaskId, table: u32) {
         let task = &mut self.tasks[id];
         let (root, record) = (task.root, task.origin.record());
         task.pc += 1;

@@ -37,10 +37,19 @@ impl Core {
             && (channel.mode != CallMode::Pipeline
                 || shortcut.start(&mut channel.pipeline, now, &mut self.frames[frames..]))
         {
+            if let Some(outer) = shortcut.outer_timer().map(usize::from)
+                && let Some(class) = channel.timers[outer]
+            {
+                let slot = frames + outer;
+                self.timers[slot] = self.engine.arm(class, Event::Timer(slot as u32));
+            }
             let slot = frames + usize::from(shortcut.timer());
             self.timers[slot] = self.engine.arm(*class, Event::Timer(slot as u32));
         } else if channel.mode == CallMode::Pipeline {
             std::hint::cold_path();
+            if channel.shortcut.is_some() {
+                return self.slow_path(|core| core.decide(call, CallEvent::Start));
+            }
             let decision = self.ask_policy(call, CallEvent::Start);
             if decision.send != Some(0) || !self.is_plain_decision(decision) {
                 return self
@@ -122,7 +131,7 @@ impl Core {
     #[inline(always)]
     pub(super) fn fast_answer(&mut self, root: TaskId) -> Next {
         let task = &mut self.tasks[root];
-        if task.answer_latency.is_zero() || task.forwarded || self.network.is_disturbed() {
+        if !task.has_answer_latency(&self.network) {
             return self.slow_path(|core| core.send_answer(root, Outcome::Success));
         }
         (task.state, task.outcome) = (TaskState::AnswerInTransit, Outcome::Success);
@@ -161,6 +170,9 @@ impl Core {
         let (channel, first) = (&mut self.channels[channel], call.index() * self.stride);
         if let Some((shortcut, _)) = &channel.shortcut {
             self.timers[first + usize::from(shortcut.timer())] = Stamp::NONE;
+            if let Some(outer) = shortcut.outer_timer() {
+                self.timers[first + usize::from(outer)] = Stamp::NONE;
+            }
             if shortcut.counts_successes()
                 && shortcut.succeed(&mut channel.pipeline, self.now, &mut self.frames[first..])
             {

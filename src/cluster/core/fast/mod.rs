@@ -1,4 +1,4 @@
-//! The fast path: an event loop for the common steps of requests that succeed.
+//! The fast path: an event loop for the common steps of requests.
 //!
 //! It works on the same state as the other files of the core. Before each step it checks that the step is a usual one;
 //! if not, it leaves the step and all that follows from it to them. Results do not depend on the path: the tests
@@ -178,6 +178,10 @@ impl Core {
             }
             Op::Choose { table } => {
                 self.tasks[id].pc = self.program.alternative(table, step_bits(task).unit());
+                Next::Run(id)
+            }
+            Op::Read { table } => {
+                self.read(id, table);
                 Next::Run(id)
             }
             Op::Jump { to } => {

@@ -9,6 +9,7 @@ use crate::core::instance::workers::slowed;
 use crate::core::{CallId, Core, Event, InstanceId, Op, TaskId};
 use clock::{Duration, Instant};
 use engine::{Engine, Stamp};
+use model::Abandoned;
 use policy::Outcome;
 
 impl Core {
@@ -18,7 +19,10 @@ impl Core {
         let now = self.now;
         let task = &mut self.tasks[root];
         let instance = &mut self.instances[task.instance];
-        let is_usual = instance.plain && (!NETWORK || task.gave_up == Instant::NEVER);
+        let is_usual = instance.plain
+            && (!NETWORK
+                || task.gave_up == Instant::NEVER
+                || instance.abandoned == Abandoned::Serve);
         let service = instance.service as usize;
         let counters = &mut self.reporter.counters.services[service];
         match self.program.ops[task.pc as usize] {
@@ -55,11 +59,15 @@ impl Core {
         let is_usual = task.stamp == stamp
             && matches!(task.state, TaskState::Computing(_))
             && task.root == id
-            && task.descendants == 0
-            && task.gave_up == Instant::NEVER;
+            && task.descendants == 0;
         // A blocking request keeps its worker; an asynchronous one releases it.
         if !(is_usual && (task.has_worker || self.fast_release(task.instance))) {
             return self.slow_path(|core| core.finish_step(id, stamp));
+        }
+        let task = &self.tasks[id];
+        if task.gave_up != Instant::NEVER && !task.has_worker {
+            std::hint::cold_path();
+            self.account_waste(task.instance, task.since, task.gave_up);
         }
         let task = &mut self.tasks[id];
         task.stamp = Stamp::NONE;
@@ -88,7 +96,7 @@ impl Core {
             && let Some(&(since, next)) = queue.front()
             && let task = &mut self.tasks[next.into()]
             && task.root == next.into()
-            && task.gave_up == Instant::NEVER
+            && (task.gave_up == Instant::NEVER || instance.abandoned == Abandoned::Serve)
             && let Op::Compute { sampler } = self.program.ops[task.pc as usize]
         {
             queue.pop_front();
@@ -114,15 +122,25 @@ impl Core {
         let instance = &self.instances[task.instance];
         let service = instance.service as usize;
         let is_usual = task.descendants == 0
-            && task.call != CallId::NONE
+            && !task.is_job
             && !task.degraded
             && instance.plain
             && (NETWORK || self.may_recurse());
         if !(is_usual && (!task.has_worker || self.fast_release(task.instance))) {
             return self.slow_path(|core| core.task_ended(id, Outcome::Success));
         }
-        self.tasks[id].has_worker = false;
         self.reporter.counters.completed(self.now, service);
+        let task = &mut self.tasks[id];
+        let had_worker = std::mem::replace(&mut task.has_worker, false);
+        if task.call == CallId::NONE {
+            std::hint::cold_path();
+            if had_worker {
+                let (instance, since, gave_up) = (task.instance, task.since, task.gave_up);
+                self.account_waste(instance, since, gave_up);
+            }
+            self.release_root(id);
+            return Next::Wait;
+        }
         if NETWORK {
             self.fast_answer(id)
         } else {

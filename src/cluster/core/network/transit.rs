@@ -1,7 +1,7 @@
 //! Requests and answers in transit: how long they take, and what happens if they are lost.
 
 use super::location::Location;
-use super::{BY_ZONES, PathId, path_by_zones};
+use super::{BY_ZONES, Network, PathId, path_by_zones};
 use crate::core::caller::state::Site;
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::{AgendaItem, CallId, Core, Event, InstanceId, NONE, TaskId};
@@ -13,6 +13,14 @@ use policy::Outcome;
 pub(in crate::core) mod purpose {
     pub(crate) const REQUEST: u64 = 0x7265_7175_6573_7400;
     pub(crate) const ANSWER: u64 = 0x616e_7377_6572_0000;
+}
+
+impl Task {
+    /// Whether the time of its answer was drawn with that of the request, and still holds.
+    #[inline(always)]
+    pub(in crate::core) fn has_answer_latency(&self, network: &Network) -> bool {
+        !self.answer_latency.is_zero() && !self.forwarded && !network.is_disturbed()
+    }
 }
 
 impl Core {
@@ -72,6 +80,9 @@ impl Core {
     /// How long an answer takes to its caller; `None` if it is lost.
     fn answer_time(&self, root: TaskId) -> Option<Duration> {
         let task = &self.tasks[root];
+        if task.has_answer_latency(&self.network) {
+            return Some(task.answer_latency);
+        }
         let key = task.key ^ purpose::ANSWER;
         match self.paths_of(task) {
             Some([_, answer_path]) => self.network.latency_on(answer_path, key),

@@ -224,6 +224,7 @@ impl Live {
     }
 
     /// Reports the role if it has changed, and sets the leader's timer.
+    #[inline(always)]
     fn report_role(&mut self, now: Instant, heartbeat: Duration, out: &mut Vec<Action>) {
         let raft = &self.raw.raft;
         let term = Term(raft.term);
@@ -253,6 +254,7 @@ impl Live {
         }
     }
 
+    #[inline(always)]
     fn write(&mut self, disk: &mut Disk<Log>, write: Write) {
         disk.write(write.clone());
         self.raw.mut_store().apply(write);
@@ -267,17 +269,18 @@ impl Live {
                 self.lease = self.lease.max(sent + lease);
             }
         }
-        let about = ready.snapshot().get_metadata();
-        let snapshot = (about.index > 0).then_some((about.index, about.term));
+        let about = ready.snapshot().metadata.as_ref();
+        let snapshot = about
+            .map(|it| (it.index, it.term))
+            .filter(|(index, _)| *index > 0);
         if let Some((index, term)) = snapshot {
             self.write(disk, Write::Snapshot(index, term));
         }
-        let entries = ready.take_entries();
-        if !entries.is_empty() {
-            self.write(disk, Write::Append(entries));
+        for entry in ready.take_entries() {
+            self.write(disk, Write::Append(entry.index, entry.term, entry.data));
         }
         if let Some(hard) = ready.hs() {
-            self.write(disk, Write::Hard(hard.clone()));
+            self.write(disk, Write::Hard((hard.term, hard.vote, hard.commit)));
         }
         let (number, must_sync) = (ready.number(), ready.must_sync());
         let at_once = ready.take_messages();
@@ -305,7 +308,14 @@ impl Live {
         }
     }
 
+    #[inline(always)]
     fn send(&mut self, messages: Vec<RaftMessage>, out: &mut Vec<Action>) {
+        if !messages.is_empty() {
+            self.send_all(messages, out);
+        }
+    }
+
+    fn send_all(&mut self, messages: Vec<RaftMessage>, out: &mut Vec<Action>) {
         for message in messages {
             let Some(to) = node(message.to) else { continue };
             // The crate sends nothing more to a replica until the result of a snapshot is reported. A lost snapshot is

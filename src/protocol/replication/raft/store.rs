@@ -4,25 +4,29 @@ use super::super::disk::Stored;
 use ::raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use ::raft::util::limit_size;
 use ::raft::{GetEntriesContext, RaftState, Result, Storage, StorageError};
+use bytes::Bytes;
 use std::collections::VecDeque;
 
 /// Term and vote, and the entries that are not discarded.
 #[derive(Clone, Debug)]
 pub(super) struct Log {
     voters: ConfState,
-    hard: HardState,
+    hard: Hard,
     /// The index and the term of the last discarded entry; both 0 at first.
     base: (u64, u64),
-    entries: VecDeque<Entry>,
+    /// The term and the data of each entry. The crate's own types are several times as large, and costly to copy.
+    entries: VecDeque<(u64, Bytes)>,
 }
+
+/// Term, vote and the last committed index.
+type Hard = (u64, u64, u64);
 
 /// A change to a log.
 #[derive(Clone, Debug)]
 pub(super) enum Write {
-    /// Term, vote and the last committed index.
-    Hard(HardState),
-    /// Appends entries, which replace those from the index of the first one on.
-    Append(Vec<Entry>),
+    Hard(Hard),
+    /// Appends an entry with its index, term and data. It replaces those from that index on.
+    Append(u64, u64, Bytes),
     /// Discards the entries up to this index.
     Compact(u64),
     /// Replaces the whole log by the state at this index, of this term.
@@ -34,7 +38,7 @@ impl Log {
     pub(super) fn new(size: u32) -> Self {
         Self {
             voters: ConfState::from((1..=u64::from(size), [])),
-            hard: HardState::default(),
+            hard: Hard::default(),
             base: (0, 0),
             entries: VecDeque::new(),
         }
@@ -42,7 +46,7 @@ impl Log {
 
     /// Whether nothing was ever written.
     pub(super) fn is_pristine(&self) -> bool {
-        self.hard == HardState::default() && self.last() == 0
+        self.hard == Hard::default() && self.last() == 0
     }
 
     /// The index of the last discarded entry.
@@ -63,7 +67,9 @@ impl Log {
         if index == self.base.0 {
             Some(self.base.1)
         } else {
-            self.entries.get(self.position(index)).map(|e| e.term)
+            self.entries
+                .get(self.position(index))
+                .map(|(term, _)| *term)
         }
     }
 }
@@ -74,11 +80,9 @@ impl Stored for Log {
     fn apply(&mut self, write: Write) {
         match write {
             Write::Hard(hard) => self.hard = hard,
-            Write::Append(entries) => {
-                if let Some(first) = entries.first() {
-                    self.entries.truncate(self.position(first.index));
-                }
-                self.entries.extend(entries);
+            Write::Append(index, term, data) => {
+                self.entries.truncate(self.position(index));
+                self.entries.push_back((term, data));
             }
             Write::Compact(index) => {
                 if let Some(term) = self.term_at(index)
@@ -98,7 +102,9 @@ impl Stored for Log {
 
 impl Storage for Log {
     fn initial_state(&self) -> Result<RaftState> {
-        Ok(RaftState::new(self.hard.clone(), self.voters.clone()))
+        let mut hard = HardState::default();
+        (hard.term, hard.vote, hard.commit) = self.hard;
+        Ok(RaftState::new(hard, self.voters.clone()))
     }
 
     fn entries(
@@ -115,7 +121,14 @@ impl Storage for Log {
             return Err(StorageError::Unavailable.into());
         }
         let range = self.position(low)..self.position(high);
-        let mut entries: Vec<Entry> = self.entries.range(range).cloned().collect();
+        let stored = self.entries.range(range).zip(low..);
+        let entries = stored.map(|((term, data), index)| Entry {
+            index,
+            term: *term,
+            data: data.clone(),
+            ..Entry::default()
+        });
+        let mut entries = entries.collect();
         limit_size(&mut entries, max_size.into());
         Ok(entries)
     }
