@@ -236,7 +236,7 @@ impl Groups {
         let replica = &mut self.replicas[id];
         let group = &mut self.groups[replica.group as usize];
         group.checker.restored(replica.node, index);
-        let pending = index.saturating_sub(replica.applied.index());
+        let pending = index.saturating_sub(replica.applied);
         replica.catch_up.pending = replica.catch_up.pending.max(pending);
         if replica.catch_up.timer.is_none() {
             self.apply_entries(core, id);
@@ -250,7 +250,7 @@ impl Groups {
             if replica.catch_up.pending == 0 {
                 return;
             }
-            if replica.catch_up.is_missed(replica.applied.index() + 1) {
+            if replica.catch_up.is_missed(replica.applied + 1) {
                 let catch_up = &self.groups[replica.group as usize].catch_up;
                 let time = catch_up.sample(&mut replica.costs);
                 if !time.is_zero() {
@@ -278,12 +278,10 @@ impl Groups {
         let replica = &mut self.replicas[id];
         let group = &mut self.groups[replica.group as usize];
         replica.catch_up.pending -= 1;
-        let index = replica.applied.index() + 1;
+        let index = replica.applied + 1;
         let logged = group.log.at(index);
-        let result = replica
-            .applied
-            .apply(index, logged.map(|logged| logged.operation));
-        if let Some((effect, once)) = group.log.first_effect(index, logged, result)
+        replica.applied = index;
+        if let Some((effect, once)) = group.log.first_effect(index, logged)
             && !(once && core.data.orders.exists(effect))
         {
             core.data.orders.add(effect, false);
@@ -306,7 +304,7 @@ impl Groups {
             self.truncate_log(id);
         }
         if let (Some(step), Some(logged)) = (waiting, logged) {
-            self.entry_done(core, step, logged, result);
+            self.entry_done(core, step, logged);
         }
         for step in lost {
             self.waits.remove(&step);
@@ -318,7 +316,7 @@ impl Groups {
     fn truncate_log(&mut self, id: ReplicaId) {
         let number = self.replicas[id].group as usize;
         let group = &mut self.groups[number];
-        let applied = group.replicas().map(|id| self.replicas[id].applied.index());
+        let applied = group.replicas().map(|id| self.replicas[id].applied);
         if let Some(upto) = applied.min() {
             group.log.truncate(upto);
         }
@@ -326,20 +324,14 @@ impl Groups {
     }
 
     /// An entry that a step waits for was applied at the step's replica.
-    fn entry_done(
-        &mut self,
-        core: &mut Core,
-        step: StepId,
-        logged: IndexedEntry,
-        result: ApplyResult,
-    ) {
+    fn entry_done(&mut self, core: &mut Core, step: StepId, logged: IndexedEntry) {
         let wait = self.waits.remove(&step);
         let Some(wait) = wait.filter(|_| core.is_waiting(step)) else {
             return;
         };
         let replica = &self.replicas[wait.replica];
         let group = &mut self.groups[replica.group as usize];
-        let outcome = match (logged.operation, result) {
+        let outcome = match (logged.operation, logged.result) {
             (_, ApplyResult::Conflict) => Outcome::Conflict,
             (Operation::Barrier, _) => {
                 group.checker.read_at_leader(replica.node, wait.floor);

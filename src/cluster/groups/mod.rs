@@ -214,7 +214,7 @@ impl Station for Groups {
             return;
         }
         let log = &self.group(id).log;
-        let (applied, committed) = (log.base().clone(), log.last());
+        let (applied, committed) = (log.base(), log.last());
         self.replicas[id].restart(applied, committed);
         self.handle_input(core, id, Input::Start);
     }

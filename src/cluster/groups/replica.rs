@@ -1,7 +1,6 @@
 //! One replica and its parts: a protocol, timers, a disk, a link, and the applied state. This is plain data,
 //! which the other files change.
 
-use super::log::Applied;
 use crate::core::{StepId, TimerHandle, sampler};
 use clock::Duration;
 use engine::{Bits, Sampler, Stream};
@@ -34,8 +33,8 @@ pub(super) struct ReplicaState {
     pub(super) timers: Timers,
     pub(super) disk: Disk,
     pub(super) link: Outbox,
-    /// While it is down: the state that it had applied.
-    pub(super) applied: Applied,
+    /// The index up to which it has applied the log; while it is down, up to which it had.
+    pub(super) applied: u64,
     /// Committed entries that it still has to catch up on.
     pub(super) catch_up: CatchUp,
     /// Requests that wait for a leader, in the order of their arrival.
@@ -68,7 +67,7 @@ impl ReplicaState {
             timers: Timers::default(),
             disk: Disk::default(),
             link: Outbox::default(),
-            applied: Applied::default(),
+            applied: 0,
             catch_up: CatchUp::default(),
             buffer: VecDeque::new(),
             proposed: OrderedMap::new(),
@@ -90,7 +89,7 @@ impl ReplicaState {
 
     /// The last index that it knows to be committed.
     pub(super) fn last_committed(&self) -> u64 {
-        self.applied.index() + self.catch_up.pending
+        self.applied + self.catch_up.pending
     }
 
     /// Clears its memory; returns the timers to cancel. Whatever waited here was lost before, with the
@@ -100,7 +99,7 @@ impl ReplicaState {
         self.machine.crash();
         self.running = false;
         (self.role, self.unreachable_leader) = (None, None);
-        self.catch_up.held_up_to = self.catch_up.held_up_to.max(self.applied.index());
+        self.catch_up.held_up_to = self.catch_up.held_up_to.max(self.applied);
         self.catch_up.pending = 0;
         let mut timers: Vec<TimerHandle> =
             self.timers.0.drain(..).map(|(_, handle)| handle).collect();
@@ -111,7 +110,7 @@ impl ReplicaState {
     }
 
     /// It restarts with the state that all replicas had applied; entries up to this index have been committed.
-    pub(super) fn restart(&mut self, applied: Applied, committed: u64) {
+    pub(super) fn restart(&mut self, applied: u64, committed: u64) {
         self.applied = applied;
         self.catch_up.missed_up_to = committed;
     }

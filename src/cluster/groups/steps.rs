@@ -66,14 +66,13 @@ impl Groups {
         };
         let (root, record) = (task.root, (table, task.origin.record()));
         let id = core.instances[task.instance].replica;
-        let version = self.replicas[id].applied.version(record);
+        let (version, missed) = self.group(id).log.read(record, self.replicas[id].applied);
         if !core.data.dirty_keys.is_empty() {
             core.check_dirty_read(root, table);
         }
         let request = core.request_id(root);
         core.data.stores.record_read(request, table, version);
         let (now, group) = (core.now, self.group(id));
-        let missed = group.log.first_missed(record, version);
         let Some(missed) = missed.filter(|missed| *missed < since || since == now) else {
             return;
         };

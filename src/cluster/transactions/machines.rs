@@ -13,7 +13,7 @@ pub(super) const UNIQUE: &str = "a transaction begins once at each site";
 
 /// The coordinator and the participant of one instance, for the transactions of one step of the model.
 pub(super) trait Machines: std::fmt::Debug + Send {
-    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Actions);
+    fn handle(&mut self, now: Instant, of: (Txn, InstanceId), input: Input, all: &mut Actions);
 
     /// Nothing more will happen to a transaction.
     fn forget(&mut self, txn: Txn);
@@ -36,30 +36,77 @@ pub(super) enum Input {
     Done(JobKind, u32, bool),
 }
 
-/// What a state machine asks for.
-#[derive(Debug)]
-pub(super) enum Action {
-    TwoPhase(Role, two_phase_commit::Action),
-    Saga(saga::Action),
-    Tcc(tcc::Action),
+/// What state machines have asked for; empty between events.
+///
+/// Each kind of machine writes into a list of its own type, and its actions are read from there. Wrapping them for a
+/// common list took a twentieth of a run: the processor stalls when it copies what was just written.
+#[derive(Debug, Default)]
+pub(super) struct Actions {
+    pub(super) coordinator: Asked<two_phase_commit::Action>,
+    pub(super) participant: Asked<two_phase_commit::Action>,
+    pub(super) saga: Asked<saga::Action>,
+    pub(super) tcc: Asked<tcc::Action>,
+    /// Who has asked for each, the oldest first.
+    pub(super) askers: VecDeque<(InstanceId, Asker)>,
 }
 
-/// What state machines have asked for, the oldest first; empty between events.
+/// A kind of state machine.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Asker {
+    TwoPhase(Role),
+    Saga,
+    Tcc,
+}
+
+/// The actions of one kind of state machine.
 #[derive(Debug)]
-pub(super) struct Actions {
-    pub(super) queue: VecDeque<(InstanceId, Action)>,
-    /// The site whose machines are being asked.
-    pub(super) site: InstanceId,
+pub(super) struct Asked<A> {
+    pub(super) list: Vec<A>,
+    /// How many of them are among the askers, and how many were taken.
+    noted: usize,
+    taken: usize,
 }
 
 impl Actions {
-    /// Takes those of one machine.
+    /// The new actions in the list of this kind of machine are those of a site.
     #[inline(always)]
-    pub(super) fn take<A>(&mut self, asked: &mut Vec<A>, wrap: impl Fn(A) -> Action) {
-        if !asked.is_empty() {
-            for action in asked.drain(..) {
-                self.queue.push_back((self.site, wrap(action)));
-            }
+    pub(super) fn note(&mut self, site: InstanceId, asker: Asker) {
+        let new = match asker {
+            Asker::TwoPhase(Role::Coordinator) => self.coordinator.note(),
+            Asker::TwoPhase(Role::Participant) => self.participant.note(),
+            Asker::Saga => self.saga.note(),
+            Asker::Tcc => self.tcc.note(),
+        };
+        for _ in 0..new {
+            self.askers.push_back((site, asker));
+        }
+    }
+}
+
+impl<A> Asked<A> {
+    fn note(&mut self) -> usize {
+        self.list.len() - std::mem::replace(&mut self.noted, self.list.len())
+    }
+
+    /// The next action. `spent` takes its place, and is never carried out.
+    #[inline(always)]
+    pub(super) fn take(&mut self, spent: A) -> A {
+        let action = std::mem::replace(&mut self.list[self.taken], spent);
+        self.taken += 1;
+        if self.taken == self.list.len() {
+            self.list.clear();
+            (self.noted, self.taken) = (0, 0);
+        }
+        action
+    }
+}
+
+impl<A> Default for Asked<A> {
+    fn default() -> Self {
+        Self {
+            list: Vec::new(),
+            noted: 0,
+            taken: 0,
         }
     }
 }

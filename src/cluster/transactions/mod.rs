@@ -28,14 +28,13 @@ use disk::{Disk, Forced};
 use engine::Keyed;
 use events::{Body, Job, JobKind, Message, Timer, TimerKind};
 use locks::Locks;
-use machines::{Action, Actions, Input, Machines};
+use machines::{Actions, Asker, Input, Machines, Role};
 use model::Model;
 pub use plan::TransactionStep;
 use plan::{Plan, purpose};
 use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
 use protocol::transaction::{Outcome as Decision, Txn};
-use std::collections::VecDeque;
 use transaction::{OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
 
 const DISK_TIMER: crate::events::Timer = crate::events::Timer::Transaction(Timer::Disk);
@@ -75,10 +74,7 @@ impl Transactions {
             locks: (0..services).map(|_| Locks::default()).collect(),
             disks: (0..instances).map(|_| Disk::default()).collect(),
             machines: OrderedMap::new(),
-            actions: Actions {
-                queue: VecDeque::new(),
-                site: InstanceId::NONE,
-            },
+            actions: Actions::default(),
             checkers: Checkers::default(),
         }
     }
@@ -238,27 +234,14 @@ impl Transactions {
     }
 
     /// Tells the state machines of a site what has happened, and collects their actions.
-    #[inline(always)]
-    fn input(&mut self, core: &Core, txn: Txn, site: InstanceId, input: Input) {
-        let (machines, actions) = self.machines_of(core, txn, site);
-        machines.handle(core.now, txn, input, actions);
-    }
-
-    /// The state machines of a site for a transaction, which are new if it has had none since it started.
     #[inline(never)]
-    fn machines_of(
-        &mut self,
-        core: &Core,
-        txn: Txn,
-        site: InstanceId,
-    ) -> (&mut dyn Machines, &mut Actions) {
-        let of = (site, self.ongoing[txn].step);
-        if !self.machines.contains_key(&of) {
-            self.recover(core, site, of.1, Vec::new());
-        }
-        self.actions.site = site;
-        let machines = self.machines.get_mut(&of).expect("they have recovered");
-        (&mut **machines, &mut self.actions)
+    fn input(&mut self, core: &Core, txn: Txn, site: InstanceId, input: Input) {
+        let step = self.ongoing[txn].step;
+        let machines = self.machines.get_or_insert_with((site, step), || {
+            let of = (site, &self.plans[step as usize]);
+            recovery::machines(of, core.now, Vec::new(), &mut self.actions).0
+        });
+        machines.handle(core.now, (txn, site), input, &mut self.actions);
     }
 
     /// The current forced write at a site is complete; returns its transaction, if that is still open.
@@ -284,13 +267,24 @@ impl Transactions {
 
     /// Handles the consequences of what has just happened to a transaction, and drops it if it is over.
     fn process(&mut self, core: &mut Core, txn: Txn) {
-        while let Some((site, action)) = self.actions.queue.pop_front() {
-            match action {
-                Action::TwoPhase(role, action) => {
-                    self.apply_two_phase_action(core, (site, role), action)
+        while let Some((site, asker)) = self.actions.askers.pop_front() {
+            match asker {
+                Asker::TwoPhase(role) => {
+                    let asked = match role {
+                        Role::Coordinator => &mut self.actions.coordinator,
+                        Role::Participant => &mut self.actions.participant,
+                    };
+                    let action = asked.take(protocol::two_phase_commit::Action::Released(txn));
+                    self.apply_two_phase_action(core, (site, role), action);
                 }
-                Action::Saga(action) => self.apply_saga_action(core, site, action),
-                Action::Tcc(action) => self.apply_tcc_action(core, site, action),
+                Asker::Saga => {
+                    let action = self.actions.saga.take(protocol::saga::Action::Ended(txn));
+                    self.apply_saga_action(core, site, action);
+                }
+                Asker::Tcc => {
+                    let action = self.actions.tcc.take(protocol::tcc::Action::Try(txn));
+                    self.apply_tcc_action(core, site, action);
+                }
             }
         }
         self.report_violations(core);

@@ -2,16 +2,34 @@
 //! timers and the part of its log that is not stable. It keeps the rest of the log, and the locks of
 //! participants that have voted.
 
+use super::machines::{Actions, Machines};
+use super::plan::Plan;
 use super::{Transactions, Txn, saga, tcc, two_phase};
 use crate::core::{Core, InstanceId, OrderId, StepId};
 use crate::facts::TransactionFact;
 use crate::stations::Station;
 use crate::transactions::disk::Record;
+use clock::Instant;
 use model::TransactionProtocol;
 use policy::Outcome as CallOutcome;
 use protocol::ordered_map::OrderedMap;
 use protocol::saga::Record as SagaRecord;
 use protocol::transaction::Outcome;
+
+/// The state machines of an instance for one step after this log, and the transactions about which it is in doubt.
+#[cold]
+pub(super) fn machines(
+    of: (InstanceId, &Plan),
+    now: Instant,
+    log: Vec<Record>,
+    out: &mut Actions,
+) -> (Box<dyn Machines>, Vec<Txn>) {
+    match of.1.protocol {
+        TransactionProtocol::Saga => (saga::recover(of, now, log, out), Vec::new()),
+        TransactionProtocol::Tcc { .. } => (tcc::recover(of, now, log, out), Vec::new()),
+        TransactionProtocol::TwoPhaseCommit { .. } => two_phase::recover(of, now, log, out),
+    }
+}
 
 impl Station for Transactions {
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
@@ -112,15 +130,8 @@ impl Transactions {
 
     /// Creates the state machines of an instance for one step, from the stable part of its log.
     pub(super) fn recover(&mut self, core: &Core, id: InstanceId, step: u32, log: Vec<Record>) {
-        let (plan, now, out) = (&self.plans[step as usize], core.now, &mut self.actions);
-        out.site = id;
-        let (machines, in_doubt) = match plan.protocol {
-            TransactionProtocol::Saga => (saga::recover(plan, now, log, out), Vec::new()),
-            TransactionProtocol::Tcc { .. } => (tcc::recover(plan, now, log, out), Vec::new()),
-            TransactionProtocol::TwoPhaseCommit { .. } => {
-                two_phase::recover((id.into(), plan), now, log, out)
-            }
-        };
+        let plan = &self.plans[step as usize];
+        let (machines, in_doubt) = machines((id, plan), core.now, log, &mut self.actions);
         self.machines.insert((id, step), machines);
         for txn in in_doubt {
             if let Some(state) = self.ongoing[txn].site(id) {

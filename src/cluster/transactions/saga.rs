@@ -6,7 +6,7 @@
 use super::Transactions;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
-use super::machines::{self, Actions, Input, Machines, UNIQUE, VALID};
+use super::machines::{Actions, Asker, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::{Core, DirtyWrite, InstanceId};
 use crate::facts::TransactionFact;
@@ -18,7 +18,7 @@ use protocol::transaction::{Outcome, Txn};
 
 /// The state machines of an instance, after this log.
 pub(super) fn recover(
-    plan: &Plan,
+    (site, plan): (InstanceId, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
@@ -31,15 +31,21 @@ pub(super) fn recover(
         step_timeout: plan.timeout,
         retry_interval: plan.retry,
     };
-    let mut actions = Vec::new();
-    let orchestrator = Orchestrator::recover(config, now, &log, &mut actions).expect(VALID);
-    out.take(&mut actions, machines::Action::Saga);
-    Box::new((orchestrator, Participant::recover(&log), actions))
+    let orchestrator = Orchestrator::recover(config, now, &log, &mut out.saga.list).expect(VALID);
+    out.note(site, Asker::Saga);
+    Box::new((orchestrator, Participant::recover(&log)))
 }
 
-impl Machines for (Orchestrator, Participant, Vec<Action>) {
-    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Actions) {
-        let (orchestrator, participant, out) = self;
+impl Machines for (Orchestrator, Participant) {
+    fn handle(
+        &mut self,
+        now: Instant,
+        (txn, site): (Txn, InstanceId),
+        input: Input,
+        all: &mut Actions,
+    ) {
+        let (orchestrator, participant) = self;
+        let out = &mut all.saga.list;
         let id = |step| StepId { txn, step };
         match input {
             Input::Begin(sites) => orchestrator.begin(now, txn, &sites, out).expect(UNIQUE),
@@ -61,7 +67,7 @@ impl Machines for (Orchestrator, Participant, Vec<Action>) {
             Input::Done(_, step, ok) => participant.on_undone(id(step), ok, out),
             other => unreachable!("{other:?} belongs to another protocol"),
         }
-        all.take(out, machines::Action::Saga);
+        all.note(site, Asker::Saga);
     }
 
     fn forget(&mut self, txn: Txn) {

@@ -6,7 +6,7 @@
 use super::Transactions;
 use super::disk::{Forced, Record};
 use super::events::{Body, JobKind, TimerKind};
-use super::machines::{self, Actions, Input, Machines, UNIQUE, VALID};
+use super::machines::{Actions, Asker, Input, Machines, UNIQUE, VALID};
 use super::plan::Plan;
 use super::transaction::SiteState;
 use crate::core::{Core, InstanceId};
@@ -20,7 +20,7 @@ use protocol::transaction::Txn;
 
 /// The state machines of an instance, after this log.
 pub(super) fn recover(
-    plan: &Plan,
+    (site, plan): (InstanceId, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
@@ -29,24 +29,30 @@ pub(super) fn recover(
         Record::Tcc(record) => Some(record),
         _ => None,
     }));
-    let mut actions = Vec::new();
     let config = CoordinatorConfig {
         try_timeout: plan.timeout,
         retry_interval: plan.retry,
     };
-    let coordinator = Coordinator::recover(config, now, &log, &mut actions).expect(VALID);
+    let coordinator = Coordinator::recover(config, now, &log, &mut out.tcc.list).expect(VALID);
     let config = ParticipantConfig {
         reserved_for: plan.reserved_for.unwrap_or(Duration::MAX),
         retry_interval: plan.retry,
     };
-    let participant = Participant::recover(config, now, &log, &mut actions).expect(VALID);
-    out.take(&mut actions, machines::Action::Tcc);
-    Box::new((coordinator, participant, actions))
+    let participant = Participant::recover(config, now, &log, &mut out.tcc.list).expect(VALID);
+    out.note(site, Asker::Tcc);
+    Box::new((coordinator, participant))
 }
 
-impl Machines for (Coordinator, Participant, Vec<Action>) {
-    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Actions) {
-        let (coordinator, participant, out) = self;
+impl Machines for (Coordinator, Participant) {
+    fn handle(
+        &mut self,
+        now: Instant,
+        (txn, site): (Txn, InstanceId),
+        input: Input,
+        all: &mut Actions,
+    ) {
+        let (coordinator, participant) = self;
+        let out = &mut all.tcc.list;
         match input {
             Input::Begin(sites) => coordinator.begin(now, txn, &sites, out).expect(UNIQUE),
             Input::Message(from, Body::Tcc(message)) => {
@@ -69,7 +75,7 @@ impl Machines for (Coordinator, Participant, Vec<Action>) {
             Input::Done(JobKind::Undo, _, ok) => participant.on_cancelled(now, txn, ok, out),
             other => unreachable!("{other:?} belongs to another protocol"),
         }
-        all.take(out, machines::Action::Tcc);
+        all.note(site, Asker::Tcc);
     }
 
     fn forget(&mut self, txn: Txn) {

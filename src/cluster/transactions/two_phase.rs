@@ -7,12 +7,12 @@
 use super::Transactions;
 use super::disk::{Forced, Record};
 use super::events::{Body, TimerKind};
-use super::machines::{self, Actions, Input, Machines, Role, UNIQUE, VALID};
+use super::machines::{Actions, Asker, Input, Machines, Role, UNIQUE, VALID};
 use super::plan::Plan;
 use crate::core::{Core, InstanceId};
 use crate::facts::TransactionFact;
 use clock::Instant;
-use protocol::transaction::{Outcome, Site, Txn};
+use protocol::transaction::{Outcome, Txn};
 use protocol::two_phase_commit::{
     Action, Coordinator, CoordinatorConfig, Message, Participant, ParticipantConfig,
     Record as LogRecord, TimerId, Vote, Wait,
@@ -20,7 +20,7 @@ use protocol::two_phase_commit::{
 
 /// The state machines of an instance after this log, and the transactions about which it is in doubt.
 pub(super) fn recover(
-    (site, plan): (Site, &Plan),
+    (site, plan): (InstanceId, &Plan),
     now: Instant,
     log: Vec<Record>,
     out: &mut Actions,
@@ -29,34 +29,42 @@ pub(super) fn recover(
         Record::TwoPhase(record) => Some(record),
         _ => None,
     }));
-    let mut actions = [Vec::new(), Vec::new()];
     let config = CoordinatorConfig {
         vote_timeout: plan.timeout,
         resend_interval: plan.retry,
     };
-    let coordinator = Coordinator::recover(config, now, &log, &mut actions[0]).expect(VALID);
+    let coordinator =
+        Coordinator::recover(config, now, &log, &mut out.coordinator.list).expect(VALID);
     let config = ParticipantConfig {
         work_timeout: plan.timeout,
         inquiry_interval: plan.retry,
         cooperative: plan.cooperative,
     };
-    let participant = Participant::recover(site, config, now, &log, &mut actions[1]).expect(VALID);
-    collect(&mut actions, out);
+    let participant =
+        Participant::recover(site.into(), config, now, &log, &mut out.participant.list)
+            .expect(VALID);
+    note(site, out);
     let in_doubt = participant.in_doubt().collect();
-    (Box::new((coordinator, participant, actions)), in_doubt)
+    (Box::new((coordinator, participant)), in_doubt)
 }
 
-/// Takes the actions of the coordinator and those of the participant.
+/// The new actions of coordinator and participant are those of a site.
 #[inline(always)]
-fn collect([of_coordinator, of_participant]: &mut [Vec<Action>; 2], all: &mut Actions) {
-    let by = |role| move |action| machines::Action::TwoPhase(role, action);
-    all.take(of_coordinator, by(Role::Coordinator));
-    all.take(of_participant, by(Role::Participant));
+fn note(site: InstanceId, all: &mut Actions) {
+    all.note(site, Asker::TwoPhase(Role::Coordinator));
+    all.note(site, Asker::TwoPhase(Role::Participant));
 }
 
-impl Machines for (Coordinator, Participant, [Vec<Action>; 2]) {
-    fn handle(&mut self, now: Instant, txn: Txn, input: Input, all: &mut Actions) {
-        let (coordinator, participant, [of_coordinator, out]) = self;
+impl Machines for (Coordinator, Participant) {
+    fn handle(
+        &mut self,
+        now: Instant,
+        (txn, site): (Txn, InstanceId),
+        input: Input,
+        all: &mut Actions,
+    ) {
+        let (coordinator, participant) = self;
+        let (of_coordinator, out) = (&mut all.coordinator.list, &mut all.participant.list);
         let timer = |wait| TimerId { txn, wait };
         match input {
             Input::Begin(sites) => {
@@ -85,7 +93,7 @@ impl Machines for (Coordinator, Participant, [Vec<Action>; 2]) {
             Input::Done(.., false) => participant.on_prepare_decided(now, txn, Vote::No, out),
             other => unreachable!("{other:?} belongs to another protocol"),
         }
-        collect(&mut self.2, all);
+        note(site, all);
     }
 
     fn forget(&mut self, txn: Txn) {
