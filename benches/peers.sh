@@ -4,10 +4,13 @@
 #   benches/peers.sh [ROUNDS]                                # 7 unless stated otherwise
 #   STORMGLASS=target/dist/stormglass benches/peers.sh       # with a program that is built already
 #
-# Every program simulates the same two workloads, those of models/mm1.yaml and models/three_tier.yaml. They run in turns,
+# The programs simulate the workloads of models/storm.yaml, models/mm1.yaml and models/three_tier.yaml. They run in turns,
 # so that all of them meet the same machine, and CPU time is measured. For stormglass that is the whole command, for the
-# others only their event loop. The table has their time divided by that of stormglass. The script stops if a mean latency
-# is further than 3 % from the exact one, which is more than twice the standard error of the shortest runs.
+# others only their event loop. The table has their time divided by that of stormglass.
+#
+# The script stops unless the programs agree. A mean latency must be within 3 % of the exact one, which is more than twice
+# the standard error of the shortest runs. In `storm`, the availability and the attempts per call at each tier must be
+# within 1 % of those of stormglass.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 rounds=${1:-7}
@@ -31,50 +34,65 @@ requests() {
     esac
 }
 
-# WORKLOAD: nanoseconds for each request, the mean, the exact mean.
+# WORKLOAD: nanoseconds for each request, and the figures that the other programs print.
 ours() {
-    local model=$1 seconds rate metric exact cpu json
+    local model=$1 seconds rate metrics unit=1 settings=() cpu json
     case $model in
-    mm1) seconds=5001 rate=800 metric=customers exact=5 ;;
-    three_tier) seconds=181 rate=5600 metric=clients exact=5.88121 ;;
+    mm1) seconds=5001 rate=800 metrics=customers.latency.mean unit=5 ;;
+    three_tier) seconds=181 rate=5600 metrics=clients.latency.mean unit=5.88121 ;;
+    storm)
+        seconds=180 rate=5600 settings=(--set faults.0.at=45s --set faults.0.for=90s)
+        metrics=$(echo clients.availability calls.{'clients->gateway.get','gateway->a.get','a->db.query'}.amplification)
+        ;;
     esac
     json=$(mktemp)
     TIMEFORMAT='%U %S'
-    cpu=$({ time "$STORMGLASS" run "models/$model.yaml" --set "run.duration=${seconds}s" --format json \
+    cpu=$({ time "$STORMGLASS" run "models/$model.yaml" --set "run.duration=${seconds}s" "${settings[@]}" --format json \
         >"$json" 2>/dev/null; } 2>&1)
-    awk -v cpu="$cpu" -v requests="$((seconds * rate))" -v exact="$exact" -v metric="\"$metric.latency.mean\"" '
-        index($0, metric) { found = 1 }
-        found && match($0, /"mean": *[0-9.]+/) {
+    awk -v cpu="$cpu" -v requests="$((seconds * rate))" -v unit="$unit" -v metrics="$metrics" '
+        /": *\{/ { split($0, part, "\""); key = part[2] }
+        match($0, /"mean": *[0-9.]+/) {
+            mean[key] = substr($0, RSTART, RLENGTH)
+            sub(/.*: */, "", mean[key])
+        }
+        END {
             split(cpu, part, " ")
-            mean = substr($0, RSTART, RLENGTH)
-            sub(/.*: */, "", mean)
-            printf "%.1f %s %s\n", (part[1] + part[2]) * 1e9 / requests, mean, exact
-            exit
+            printf "%.1f", (part[1] + part[2]) * 1e9 / requests
+            count = split(metrics, metric, " ")
+            for (i = 1; i <= count; i++) printf " %.5f", mean[metric[i]] / unit
         }' "$json"
     rm "$json"
 }
 
 results=$(mktemp)
 trap 'rm -f "$results"' EXIT
-mapfile -t engines < <("$peers")
 for ((round = 1; round <= rounds; round++)); do
-    for workload in mm1 three_tier; do
+    for workload in storm mm1 three_tier; do
         say "round $round of $rounds: $workload"
         echo "$workload stormglass $(ours "$workload")" >>"$results"
-        for engine in "${engines[@]}"; do
+        for engine in $("$peers" "$workload"); do
             echo "$workload $engine $("$peers" "$engine" "$workload" "$(requests "$engine" "$workload")")" >>"$results"
         done
     done
 done
 
-# WORKLOAD ENGINE NANOSECONDS MEAN EXACT
-table=$(sort -k2,2 -k1,1 -k3,3g "$results" | awk '
-    NF != 5 || $4 > $5 * 1.03 || $4 < $5 * 0.97 {
-        print "a wrong mean, or none: " $0 > "/dev/stderr"
-        wrong = 1
-        exit 1
+# WORKLOAD ENGINE NANOSECONDS FIGURES...
+table=$(sort -k2,2 -k1,1 -k3,3g "$results" | awk -v storm="$(grep -m1 '^storm stormglass' "$results")" '
+    function is_near(figure, right, share) {
+        return figure > right * (1 - share) && figure < right * (1 + share)
     }
     {
+        agrees = NF == 4 && is_near($4, 1, 0.03)
+        if ($1 == "storm") {
+            agrees = NF == split(storm, ours, " ")
+            for (i = 4; i <= NF; i++) agrees = agrees && is_near($i, ours[i], 0.01)
+            if (!count[$1, $2]) print "availability, attempts per call: " $2, $4, $5, $6, $7 > "/dev/stderr"
+        }
+        if (!agrees) {
+            print "wrong figures, or none: " $0 > "/dev/stderr"
+            wrong = 1
+            exit 1
+        }
         if (!($2 in seen)) engines[++n] = $2
         seen[$2] = 1
         value[$1, $2, ++count[$1, $2]] = $3
@@ -83,15 +101,17 @@ table=$(sort -k2,2 -k1,1 -k3,3g "$results" | awk '
         return value[workload, engine, int((count[workload, engine] + 1) / 2)]
     }
     function cell(workload, engine) {
+        if (!count[workload, engine]) return "–"
         printf "%s %s: %.0f ns/request\n", workload, engine, median(workload, engine) > "/dev/stderr"
         return sprintf("%.2f", median(workload, engine) / median(workload, "stormglass"))
     }
     END {
         if (wrong) exit 1
-        print "| engine | `mm1` | `three_tier` |"
-        print "| --- | ---: | ---: |"
+        print "| engine | `storm` | `mm1` | `three_tier` |"
+        print "| --- | ---: | ---: | ---: |"
         for (i = 1; i <= n; i++) {
-            printf "| %s | %s | %s |\n", engines[i], cell("mm1", engines[i]), cell("three_tier", engines[i])
+            e = engines[i]
+            printf "| %s | %s | %s | %s |\n", e, cell("storm", e), cell("mm1", e), cell("three_tier", e)
         }
     }')
 echo "$table"

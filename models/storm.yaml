@@ -5,15 +5,16 @@
 # where 5,600 are asked for.
 #
 # What it shows: the database could still answer 48 % of the requests, but only 14 % succeed. A full queue of
-# the database is a wait of 75 ms, and its callers give up after 50 ms: much of its work is for callers that have
-# gone. Timeouts and rejections are retried at each tier, and the breakers open and close all the time.
+# the database is a wait of 75 ms, and its callers give up after 50 ms, so it works for callers that have gone.
+# Each tier retries, and the breakers open and close all the time. A short queue and a plain timeout let 46 %
+# through; neither of the two helps alone.
 #
 # The programs in benches/peers simulate the same system on other engines, and agree with this model on its
 # availability and its attempts per call.
 #
 # Try
-#   stormglass run models/storm.yaml --set services.db.queue.capacity=60    # no wait is longer than the timeout
-#   stormglass run models/storm.yaml --set policies.eager.retry.attempts=1
+#   stormglass run models/storm.yaml --set services.db.queue.capacity=60
+#   stormglass run models/storm.yaml --set services.db.queue.capacity=60 --set 'policies.eager=[{timeout: 50ms}]'
 name: storm
 run: {duration: 60s, warmup: 0s, seed: 1}
 

@@ -13,6 +13,7 @@ mod event;
 mod event_list;
 mod event_loop;
 mod exp;
+mod far;
 #[cfg(test)]
 mod heap;
 mod key;

@@ -2,10 +2,12 @@
 //!
 //! The wheel has a slot for each short span of the near future, and a slot holds one key. Bits say which slots are
 //! taken. So most events are added and found without a comparison whose result the processor has to guess. A key goes
-//! into the ladder if its slot is taken, or if it is too late for the wheel. The span of a slot follows the rate of
+//! into the ladder if its slot is taken. One that is too late for the wheel waits among the [far](crate::far) keys, or, if
+//! it is too late for those, in the ladder. The span of a slot follows the rate of
 //! events; it changes the speed, never the order.
 
 use crate::event_list::FutureEventList;
+use crate::far::Far;
 use crate::key;
 use crate::ladder::Ladder;
 use std::hint::select_unpredictable;
@@ -13,9 +15,13 @@ use std::hint::select_unpredictable;
 /// The slots of a group, and the groups: as many as a word has bits.
 const GROUP: usize = 64;
 const SLOTS: usize = GROUP * GROUP;
+/// How many slots ahead a key may be. One that is a whole turn ahead would wrap around into the wheel's first group.
+const REACH: u64 = (SLOTS - 2 * GROUP) as u64;
 /// The intended number of slots per scheduled event: few keys then collide, and few are beyond the wheel.
 const SLOTS_PER_KEY: u64 = 8;
-/// The span of slots is checked when this many keys have gone into the ladder.
+/// A bucket of far keys spans half of the wheel: 2^this many slots.
+const FAR_SHIFT: u32 = SLOTS.ilog2() - 1;
+/// The span of slots is checked when this many keys have missed them.
 const MISSES: u32 = 128;
 /// Greater than every key.
 const NOTHING: u128 = u128::MAX;
@@ -45,9 +51,12 @@ pub(crate) struct Wheel {
     taken: [u64; GROUP],
     slots: Box<[u128; SLOTS]>,
     ladder: Ladder,
-    /// The least key of the ladder.
-    ladder_first: u128,
-    /// One key that is in neither wheel nor ladder, and the minimum of it and `ladder_first`.
+    far: Far,
+    /// A buffer for far keys, empty between calls.
+    moving: Vec<u128>,
+    /// The minimum of the keys of the ladder and the start of the far keys.
+    behind_first: u128,
+    /// One key that is nowhere else, and the minimum of it and `behind_first`.
     aside: u128,
     others_first: u128,
     misses: u32,
@@ -65,7 +74,9 @@ impl Default for Wheel {
             taken: [0; GROUP],
             slots: Box::new([0; SLOTS]),
             ladder: Ladder::default(),
-            ladder_first: NOTHING,
+            far: Far::new(FAR_SHIFT),
+            moving: Vec::new(),
+            behind_first: NOTHING,
             aside: NOTHING,
             others_first: NOTHING,
             misses: 0,
@@ -96,6 +107,7 @@ impl FutureEventList for Wheel {
         let taken = self.taken.iter().map(|bits| bits.count_ones() as usize);
         taken.sum::<usize>()
             + self.ladder.len()
+            + self.far.len()
             + usize::from(!is_nothing(self.first))
             + usize::from(!is_nothing(self.aside))
     }
@@ -105,20 +117,24 @@ impl Wheel {
     /// Removes the least key, and leaves it to the caller to move `now`.
     #[inline(always)]
     pub(crate) fn take(&mut self) -> Option<u128> {
-        if self.first < self.others_first {
-            let key = self.first;
-            self.first = self.take_from_slots();
-            return Some(key);
+        loop {
+            if self.first < self.others_first {
+                let key = self.first;
+                self.first = self.take_from_slots();
+                return Some(key);
+            }
+            let key = self.others_first;
+            if self.aside < self.behind_first {
+                (self.aside, self.others_first) = (NOTHING, self.behind_first);
+                return Some(key);
+            }
+            if is_nothing(key) {
+                return None;
+            }
+            if self.take_from_behind() {
+                return Some(key);
+            }
         }
-        let key = self.others_first;
-        if self.aside < self.ladder_first {
-            (self.aside, self.others_first) = (NOTHING, self.ladder_first);
-        } else if is_nothing(key) {
-            return None;
-        } else {
-            self.remove_from_ladder();
-        }
-        Some(key)
     }
 
     #[inline(always)]
@@ -126,10 +142,9 @@ impl Wheel {
         let time = key::time(key);
         let slot = (time >> self.shift) as usize % SLOTS;
         let (group, bit) = (slot / GROUP, 1 << (slot % GROUP));
-        // A key that is a whole turn ahead would wrap around into the wheel's first group.
         let ahead = time.wrapping_sub(self.now) >> self.shift;
-        if ahead >= (SLOTS - 2 * GROUP) as u64 || self.taken[group] & bit != 0 {
-            return self.push_into_ladder(key);
+        if ahead >= REACH || self.taken[group] & bit != 0 {
+            return self.push_behind(key);
         }
         self.slots[slot] = key;
         self.taken[group] |= bit;
@@ -157,31 +172,54 @@ impl Wheel {
         if !is_nothing(self.aside) {
             return self.push(key);
         }
-        (self.aside, self.others_first) = (key, self.ladder_first.min(key));
+        (self.aside, self.others_first) = (key, self.behind_first.min(key));
     }
 
-    fn ladder_changed(&mut self) {
-        self.ladder_first = self.ladder.first().unwrap_or(NOTHING);
-        self.others_first = self.ladder_first.min(self.aside);
+    fn behind_changed(&mut self) {
+        let far = self.far.start().unwrap_or(NOTHING);
+        self.behind_first = self.ladder.first().map_or(far, |first| first.min(far));
+        self.others_first = self.behind_first.min(self.aside);
     }
 
+    /// Adds a key for which the wheel has no slot.
     #[cold]
     #[inline(never)]
-    fn push_into_ladder(&mut self, key: u128) {
-        self.ladder.push(key);
-        self.ladder_first = self.ladder_first.min(key);
-        self.others_first = self.others_first.min(key);
+    fn push_behind(&mut self, key: u128) {
+        let ahead = key::time(key).wrapping_sub(self.now) >> self.shift;
+        let is_far = ahead >= REACH && self.moving.is_empty() && self.far.push(key, self.now);
+        let least = match self.far.start() {
+            Some(start) if is_far => start,
+            _ => {
+                self.ladder.push(key);
+                key
+            }
+        };
+        self.behind_first = self.behind_first.min(least);
+        self.others_first = self.others_first.min(least);
         self.misses += 1;
-        if self.misses >= MISSES {
+        if self.misses >= MISSES && self.moving.is_empty() {
             self.fit_span(key::seq(key));
         }
     }
 
+    /// Removes `behind_first` from the ladder. If it is the start of the far keys instead, moves the first of those
+    /// into the wheel, and returns `false`.
     #[cold]
     #[inline(never)]
-    fn remove_from_ladder(&mut self) {
-        self.ladder.pop();
-        self.ladder_changed();
+    fn take_from_behind(&mut self) -> bool {
+        let is_far = self.far.start() == Some(self.behind_first);
+        if is_far {
+            self.far.take_first(&mut self.moving);
+            // If time has not come near, they go into the ladder.
+            for at in 0..self.moving.len() {
+                self.push(self.moving[at]);
+            }
+            self.moving.clear();
+        } else {
+            self.ladder.pop();
+        }
+        self.behind_changed();
+        !is_far
     }
 
     /// Fits the span of slots to the recent rate of events. If it changes, the ladder takes over the keys.
@@ -199,6 +237,11 @@ impl Wheel {
             return;
         }
         self.shift = span.ilog2();
+        while self.far.start().is_some() {
+            self.far.take_first(&mut self.moving);
+            self.moving.drain(..).for_each(|key| self.ladder.push(key));
+        }
+        self.far.shift = (self.shift + FAR_SHIFT).min(u64::BITS - 1);
         self.groups = 0;
         for (taken, slots) in self.taken.iter_mut().zip(self.slots.chunks(GROUP)) {
             while *taken != 0 {
@@ -206,7 +249,7 @@ impl Wheel {
                 *taken &= *taken - 1;
             }
         }
-        self.ladder_changed();
+        self.behind_changed();
     }
 }
 
@@ -235,5 +278,21 @@ mod tests {
             // At most one slot in `SLOTS_PER_KEY` is taken.
             assert!(missed < 20_000 / SLOTS_PER_KEY as usize, "{mean}: {missed}");
         }
+    }
+
+    #[test]
+    fn timeouts_beyond_the_wheel_stay_out_of_the_ladder() {
+        let (mut wheel, mut longest) = (Wheel::default(), 0);
+        // An event every millisecond sets a timeout of two seconds.
+        for step in 0..20_000 {
+            let now = step * 1_000_000;
+            wheel.push(key::pack(now + 1_000_000, 2 * step, 0));
+            wheel.push(key::pack(now + 2_000_500_000, 2 * step + 1, 1));
+            while key::payload(wheel.pop().unwrap()) == 1 {}
+            if step > 15_000 {
+                longest = longest.max(wheel.ladder.len());
+            }
+        }
+        assert!(wheel.len() >= 1_999 && longest < 10, "{longest}");
     }
 }

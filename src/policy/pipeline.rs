@@ -116,7 +116,7 @@ impl Pipeline {
     }
 
     /// The model language's name of the layer that a timer belongs to.
-    #[inline(always)]
+    #[inline]
     pub fn layer_name(&self, timer: TimerId) -> Option<&'static str> {
         match self.slot_owner(timer)? {
             SlotOwner::Outside(at) => Some(self.layers[at].name()),

@@ -57,6 +57,7 @@ pub(crate) fn gallery() -> Vec<Example> {
         "social_network": "How does one slow database spread through a social network?",
         "sock_shop": "What happens to Sock Shop when its user database crashes?",
         "train_ticket": "Why do 37 services lock up when tickets go on sale?",
+        "storm": "How little gets through when three tiers retry against a slow database?",
         "three_tier": "How do three tiers with timeouts behave under high load?",
         "mm1": "Does a single queue agree with the textbook?",
     }

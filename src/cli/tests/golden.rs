@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use study::{Options, Progress};
 
 /// How much of a model is run: its main fault is in it, and less than 100 000 requests.
-const DURATIONS: [(&str, &str); 29] = [
+const DURATIONS: [(&str, &str); 30] = [
     ("bad_config", "6m"),
     ("bad_tenant", "20s"),
     ("checkout", "330s"),
@@ -37,6 +37,7 @@ const DURATIONS: [(&str, &str); 29] = [
     ("shrinking_autoscaler", "12m"),
     ("social_network", "85s"),
     ("sock_shop", "140s"),
+    ("storm", "17s"),
     ("three_tier", "9s"),
     ("thundering_herd", "60s"),
     ("train_ticket", "8m"),

@@ -324,32 +324,34 @@ impl Core {
 
     /// See [`crate::World::queued_requests`].
     pub(crate) fn queued_requests(&self) -> Vec<(usize, Instant)> {
-        let mut since = Vec::new();
+        let mut since = vec![Instant::NEVER; self.tasks.slots()];
         for instance in self.instances.iter().filter(|one| one.waiting > 0) {
-            let mut queue = instance.queue.clone();
-            let live =
-                |&(_, task): &(Instant, u32)| self.tasks[task.into()].state == TaskState::Queued;
-            let tasks = queue.drain().filter(live);
-            since.extend(tasks.map(|(since, task)| (self.tasks[task.into()].root, since)));
-        }
-        for id in self.tasks.ids() {
-            let task = &self.tasks[id];
-            if task.accept_delayed
-                && matches!(task.state, TaskState::Unaccepted | TaskState::AtStation(_))
-            {
-                since.push((id, task.since));
+            for (at, task) in instance.queue.clone().drain() {
+                since[task as usize] = at;
             }
         }
-        // Several branches of a request may be waiting.
-        since.sort_unstable();
-        since.dedup_by_key(|(root, _)| *root);
-        let requests = since
-            .iter()
-            .map(|&(root, since)| (&self.tasks[root], since));
-        requests
-            .filter(|(root, _)| !root.admitted)
-            .map(|(root, since)| (self.instances[root.instance].service as usize, since))
-            .collect()
+        // By root: several branches of a request may be waiting.
+        let mut earliest = vec![Instant::NEVER; self.tasks.slots()];
+        for id in self.tasks.ids() {
+            let task = &self.tasks[id];
+            let (root, since) = match task.state {
+                TaskState::Queued => (task.root, since[id.index()]),
+                TaskState::Unaccepted | TaskState::AtStation(_) if task.accept_delayed => {
+                    (id, task.since)
+                }
+                _ => continue,
+            };
+            if !self.tasks[root].admitted {
+                earliest[root.index()] = earliest[root.index()].min(since);
+            }
+        }
+        let roots = self
+            .tasks
+            .ids()
+            .zip(earliest)
+            .filter(|(_, since)| *since != Instant::NEVER);
+        let service = |root| self.instances[self.tasks[root].instance].service as usize;
+        roots.map(|(root, since)| (service(root), since)).collect()
     }
 
     /// The instances of a service, including those on standby.

@@ -19,12 +19,17 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 use stormglass_study::{Options, Progress, run};
 
-/// Both durations of each model. The checkout's includes the storm at 2 m.
-const MODELS: [(&str, [&str; 2]); 4] = [
+/// Both durations of each model. Between them are the slow service of `checkout` and of `storm`, and the crash of
+/// `two_phase_commit` and of `failover_raft`.
+const MODELS: [(&str, [&str; 2]); 8] = [
     ("mm1", ["10s", "60s"]),
     ("three_tier", ["2s", "10s"]),
     ("checkout", ["60s", "180s"]),
     ("online_boutique", ["2m", "4m"]),
+    ("storm", ["16s", "22s"]),
+    ("two_phase_commit", ["100s", "200s"]),
+    ("failover_raft", ["40s", "80s"]),
+    ("consumer_group", ["20s", "60s"]),
 ];
 
 const TOLERANCE: f64 = 0.02;
@@ -122,7 +127,11 @@ fn count(mode: &str, name: &str, duration: &str) -> (u64, u64) {
 
 /// Simulates a model, and returns the number of its requests.
 fn simulate(mode: &str, name: &str, duration: &str) -> u64 {
-    let models = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../models");
+    let folder = match name {
+        "consumer_group" => "benches",
+        _ => "../../models",
+    };
+    let models = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
     let sets = [("run.duration", duration), ("run.seed", "1")];
     let sets = sets.map(|(path, value)| Set::new(path, value));
     let mut model = match model::load(&models.join(name).with_extension("yaml"), &sets) {

@@ -15,9 +15,10 @@ mod unanswered;
 mod waits;
 
 use crate::cause::{ChainId, Chains, Link, RootCause};
-use crate::core::id::ChannelId;
+use crate::core::id::{ChannelId, SiteId};
 use crate::core::{CallId, Core, TaskId};
 use clock::Instant;
+use policy::TimerId;
 use samples::Samples;
 
 pub(crate) use transaction::Obstacle;
@@ -32,8 +33,7 @@ pub(crate) struct CauseTracker {
     degraded: Vec<SlotRecord>,
     /// By slot of a call: why its last attempt has failed, or was given up.
     calls: Vec<SlotRecord>,
-    /// By channel: why the last attempt has failed.
-    channels: Vec<ChainId>,
+    channels: Vec<ChannelRecord>,
     /// By instance: the last fault that took it down.
     crashed_by: Vec<Option<u32>>,
     /// By instance that is up: the cause and the end of its last downtime.
@@ -55,6 +55,25 @@ pub(crate) struct CauseTracker {
 struct SlotRecord {
     key: u64,
     chain: ChainId,
+}
+
+/// The last failure of a channel.
+#[derive(Clone, Copy, Debug)]
+struct ChannelRecord {
+    /// Why the last attempt has failed.
+    failure: ChainId,
+    /// The last call that was refused because of that: its site, the layer and the chain. An open breaker refuses
+    /// many calls in a row.
+    refusal: Option<(SiteId, TimerId, ChainId)>,
+}
+
+impl ChannelRecord {
+    const fn of(failure: ChainId) -> Self {
+        Self {
+            failure,
+            refusal: None,
+        }
+    }
 }
 
 /// Sets an entry of a list, which grows as needed.
@@ -115,7 +134,7 @@ impl CauseTracker {
 
     fn channel_cause(&self, channel: ChannelId) -> ChainId {
         let recorded = self.channels.get(channel.index());
-        recorded.copied().unwrap_or(ChainId::EMPTY)
+        recorded.map_or(ChainId::EMPTY, |recorded| recorded.failure)
     }
 
     fn set_task_cause(&mut self, core: &Core, id: TaskId, chain: ChainId) {
@@ -158,6 +177,7 @@ impl CauseTracker {
         }
         self.set_call_cause(core, call, chain);
         let channel = core.calls[call].channel;
-        set(&mut self.channels, channel, chain, ChainId::EMPTY);
+        let [record, none] = [chain, ChainId::EMPTY].map(ChannelRecord::of);
+        set(&mut self.channels, channel, record, none);
     }
 }

@@ -198,43 +198,60 @@ impl Core {
         refused_by: Option<TimerId>,
         fails: bool,
     ) {
-        let channel = &self.channels[self.calls[call].channel];
-        let layer = match (refused_by, event) {
-            (Some(layer), _) => channel.pipeline.layer_name(layer),
-            // Attempts in flight are given up afterwards, and record what they were waiting for.
-            (None, CallEvent::Timer(timer))
-                if fails && self.calls[call].attempts == TaskId::NONE =>
+        let Call {
+            channel,
+            site,
+            key,
+            attempts,
+            ..
+        } = self.calls[call];
+        match (refused_by, event) {
+            (Some(layer), _)
+                if let Some(tracker) = &mut self.causes
+                    && let Some((at, by, chain)) = tracker
+                        .channels
+                        .get(channel.index())
+                        .and_then(|it| it.refusal)
+                    && (at, by) == (site, layer) =>
             {
-                match channel.pipeline.layer_name(timer) {
-                    limit @ Some("bulkhead" | "rate_limit") => limit,
-                    _ => return self.record_backoff_cause(call),
+                set_record(&mut tracker.calls, call, key, chain)
+            }
+            (Some(layer), _) => self.record_layer_cause(call, layer),
+            // Attempts in flight are given up afterwards, and record what they were waiting for.
+            (None, CallEvent::Timer(timer)) if fails && attempts == TaskId::NONE => {
+                match self.channels[channel].pipeline.layer_name(timer) {
+                    Some("bulkhead" | "rate_limit") => self.record_layer_cause(call, timer),
+                    _ => self.record_backoff_cause(call),
                 }
             }
-            _ => None,
-        };
-        if let Some(layer) = layer {
-            self.record_layer_cause(call, layer);
+            _ => {}
         }
     }
 
     /// A layer of a policy has refused a call.
-    #[inline(always)]
-    fn record_layer_cause(&mut self, call: CallId, layer: &'static str) {
-        let Call { channel, key, .. } = self.calls[call];
-        let edge = self.edge_of(call);
-        let mut sampled = None;
-        match layer {
-            "rate_limit" => sampled = Some(ChainId::EMPTY),
-            "bulkhead" | "concurrency_limit" => self.with_causes(|tracker, core| {
-                sampled = Some(tracker.sample_channel(core, channel, 0));
-            }),
-            _ => {}
-        }
-        if let Some(tracker) = &mut self.causes {
-            let rest = sampled.unwrap_or_else(|| tracker.channel_cause(channel));
-            let chain = tracker.chains.push(Link::Refused { edge, layer }, rest);
-            set_record(&mut tracker.calls, call, key, chain);
-        }
+    fn record_layer_cause(&mut self, call: CallId, by: TimerId) {
+        self.with_causes(|tracker, core| {
+            let Call { channel, site, .. } = core.calls[call];
+            let Some(layer) = core.channels[channel].pipeline.layer_name(by) else {
+                return;
+            };
+            let link = Link::Refused {
+                edge: core.edge_of(call),
+                layer,
+            };
+            let own = match layer {
+                "rate_limit" => Some(ChainId::EMPTY),
+                "bulkhead" | "concurrency_limit" => Some(tracker.sample_channel(core, channel, 0)),
+                _ => None,
+            };
+            let chain = tracker
+                .chains
+                .push(link, own.unwrap_or(tracker.channel_cause(channel)));
+            if let (None, Some(record)) = (own, tracker.channels.get_mut(channel.index())) {
+                record.refusal = Some((site, by, chain));
+            }
+            tracker.set_call_cause(core, call, chain);
+        });
     }
 
     /// A call is given up while no attempt is in flight.

@@ -57,10 +57,9 @@ pub(crate) struct Arrived {
 pub(crate) struct Messages {
     in_flight: Slab<MessageId, InFlight>,
     timers: Slab<TimerId, PendingTimer>,
-    /// The number of messages sent, by instance, then by workload; each message has its own draws.
-    sent: Vec<u64>,
+    /// By instance, then by workload: its key, and the number of messages sent. Each message has its own draws.
+    sent: Vec<(u64, u64)>,
     instances: u32,
-    key: u64,
 }
 
 impl Messages {
@@ -68,9 +67,10 @@ impl Messages {
         Self {
             in_flight: Slab::new(),
             timers: Slab::new(),
-            sent: vec![0; (instances + workloads) as usize],
+            sent: (0..instances + workloads)
+                .map(|place| (Keyed::child(key, place.into()), 0))
+                .collect(),
             instances,
-            key,
         }
     }
 
@@ -98,9 +98,9 @@ impl Messages {
             Address::Clients(workload) => self.instances + workload,
             Address::Nowhere => unreachable!("nothing is sent from nowhere"),
         };
-        let number = &mut self.sent[place as usize];
+        let (key, number) = &mut self.sent[place as usize];
         *number += 1;
-        Keyed::child(Keyed::child(self.key, place.into()), *number)
+        Keyed::child(*key, *number)
     }
 }
 

@@ -206,12 +206,12 @@ impl Network {
         Some(time)
     }
 
+    #[inline(always)]
     fn path(&self, from: Location, to: Location) -> PathId {
         let fits = |rule: &Rule| contains(rule.from, from) && contains(rule.to, to);
         match self.rules.iter().position(fits) {
             Some(rule) => FIRST_RULE + rule as PathId,
-            None if are_apart(from, to) => BETWEEN_ZONES,
-            None => WITHIN_ZONE,
+            None => select_unpredictable(are_apart(from, to), BETWEEN_ZONES, WITHIN_ZONE),
         }
     }
 

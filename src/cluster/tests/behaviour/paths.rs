@@ -1,7 +1,8 @@
 //! The shipped models take the paths that they should, and give the same results on all of them.
 
 use clock::Instant;
-use model::Model;
+use model::{Model, Set};
+use policy::Outcome;
 use stormglass_cluster::{Counters, Ended, Limits, Observer, Path, PathCounts, Tick, World};
 
 /// Those that are only workers, queues and timeouts.
@@ -91,10 +92,31 @@ fn shipped_models_take_the_expected_paths() {
     assert_eq!(found, COMPACT.len() + FAST.len() + 1);
 }
 
+/// `storm`, with its fault from the start.
+fn storm() -> Model {
+    let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../models/storm.yaml");
+    let loaded = model::load(&file, &[Set::new("faults.0.at", "0s")]);
+    loaded.unwrap_or_else(|report| panic!("{report}")).model
+}
+
+#[test]
+fn no_failure_of_a_storm_needs_a_whole_pipeline() {
+    let (world, _) = run(&storm(), Path::Fast, 100_000);
+    let [outermost, _, innermost] = &world.counters.calls[..] else {
+        panic!("there are three tiers");
+    };
+    for outcome in [Outcome::Timeout, Outcome::Rejected] {
+        assert!(outermost.ended_in_all()[outcome as usize] > 0, "{outcome}");
+    }
+    assert!(innermost.attempts[1] > innermost.started);
+    assert_eq!(world.path_counts().policy_decisions, 0);
+}
+
 #[test]
 fn shipped_models_give_the_same_results_on_all_paths() {
     const EVENTS: u64 = 80_000;
-    for (name, model) in shipped() {
+    let storm = ("storm from the start".to_owned(), storm());
+    for (name, model) in shipped().into_iter().chain([storm]) {
         let (general, expected) = run(&model, Path::General, EVENTS);
         assert_eq!(general.path_counts().general, expected.events, "{name}");
         for path in [Path::Fast, Path::Compact] {

@@ -37,3 +37,19 @@ proptest! {
         prop_assert_eq!(format!("{map:?}"), format!("{model:?}"));
     }
 }
+
+#[test]
+fn it_keeps_its_entries_while_it_grows_and_shrinks() {
+    // Keys that differ only in their upper half, only in the lower one, or in both.
+    let key = |n: u64| [(n, 0), (0, n << 32), (n, n)][n as usize % 3];
+    let mut map = OrderedMap::new();
+    for n in 0..20_000 {
+        assert_eq!(map.insert(key(n), n), None);
+    }
+    for n in (0..20_000).filter(|n| n % 100 != 0) {
+        assert_eq!(map.remove(&key(n)), Some(n));
+    }
+    let left: BTreeMap<_, _> = (0..200).map(|n| (key(100 * n), 100 * n)).collect();
+    assert!(map.iter().eq(left.iter()));
+    assert!((0..20_000).all(|n| map.get(&key(n)) == left.get(&key(n))));
+}
