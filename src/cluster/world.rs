@@ -264,6 +264,10 @@ impl World {
         &self.core.edges
     }
 
+    /// Drops it with the code of this crate, which is optimised even where that of the caller is not.
+    #[inline(never)]
+    pub fn discard(self) {}
+
     /// How many events each path has handled.
     pub fn path_counts(&self) -> PathCounts {
         self.core.path_counts()
