@@ -32,6 +32,10 @@ impl Serialize for Short {
         if !self.0.is_finite() {
             return to.serialize_none();
         }
+        // Most are small counts, which need no rounding.
+        if self.0.abs() < 1e5 && self.0 == (self.0 as i64) as f64 {
+            return to.serialize_i64(self.0 as i64);
+        }
         let rounded: f64 = format!("{:.4e}", self.0).parse().unwrap_or(self.0);
         if rounded.fract() == 0.0 && rounded.abs() < 1e15 {
             to.serialize_i64(rounded as i64)
