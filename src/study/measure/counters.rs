@@ -9,20 +9,24 @@ pub(crate) trait Counter: Copy {
 }
 
 impl Counter for u64 {
+    #[inline(always)]
     fn plus(self, other: Self) -> Self {
         self + other
     }
 
+    #[inline(always)]
     fn minus(self, other: Self) -> Self {
         self - other
     }
 }
 
 impl Counter for u128 {
+    #[inline(always)]
     fn plus(self, other: Self) -> Self {
         self + other
     }
 
+    #[inline(always)]
     fn minus(self, other: Self) -> Self {
         self - other
     }

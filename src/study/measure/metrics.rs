@@ -4,8 +4,10 @@ use crate::StudyError;
 use crate::measure::figures::times::Statistic;
 use crate::measure::figures::{ModelParts, Row, kinds};
 use crate::measure::observed::Observed;
+use crate::measure::wanted::{Scope, Wanted};
 use cluster::World;
 use model::Model;
+use std::sync::LazyLock;
 
 pub(crate) use crate::record::unit::{Better, Unit};
 
@@ -47,32 +49,60 @@ pub(crate) enum Timed {
 }
 
 impl Metric {
-    /// The metrics of a model, without simulating it.
-    pub(crate) fn of(model: &Model) -> Vec<Self> {
-        Self::all(&ModelParts::of(
-            model,
-            &World::new(model, model.run.seed, 0),
-        ))
+    /// Metrics of a model, without simulating it.
+    pub(crate) fn of(model: &Model, wanted: &Wanted) -> Vec<Self> {
+        let world = World::new(model, model.run.seed, 0);
+        let parts = ModelParts::of(model, &world);
+        world.discard();
+        Self::of_parts(&parts, wanted)
     }
 
-    /// All figures of a model, kind by kind.
-    pub(crate) fn all(parts: &ModelParts<'_>) -> Vec<Self> {
+    /// Kind by kind, in the same order whichever are wanted.
+    pub(crate) fn of_parts(parts: &ModelParts<'_>, wanted: &Wanted) -> Vec<Self> {
+        let is_named = |start: &str| wanted.names.iter().any(|name| name.starts_with(start));
         let mut all = Vec::new();
-        for kind in kinds() {
-            for (number, name) in kind.subjects(parts) {
-                let rows = kind.rows.iter().filter(|row| row.is_metric());
-                let rows = rows.filter(|row| row.applies_to(parts, number));
-                all.extend(rows.map(|row| Self {
-                    name: kind.metric(&name, row),
-                    unit: row.unit,
-                    better: row.better,
-                    kind: kind.key,
-                    row,
-                    number,
-                }));
+        for (at, kind) in kinds().iter().enumerate() {
+            let (usual, every) = (&wanted.scope.rows()[at], &Scope::All.rows()[at]);
+            let has_names = is_named(kind.key);
+            if usual.is_empty() && !has_names {
+                continue;
+            }
+            for (number, subject) in kind.subjects(parts) {
+                let start = kind.prefix(&subject);
+                let has_names = has_names && is_named(&start);
+                for &row in if has_names { every } else { usual } {
+                    if !row.applies_to(parts, number) {
+                        continue;
+                    }
+                    let name = format!("{start}{}", row.name);
+                    if !has_names || usual.contains(&row) || wanted.names.contains(&name) {
+                        all.push(Self {
+                            name,
+                            unit: row.unit,
+                            better: row.better,
+                            kind: kind.key,
+                            row,
+                            number,
+                        });
+                    }
+                }
             }
         }
         all
+    }
+
+    /// Whether it may be computed from the windows of resources.
+    pub(crate) fn may_need_windows(&self) -> bool {
+        !Scope::Resources.has(self.kind, self.row)
+    }
+
+    /// The distribution of which it is the mean.
+    pub(crate) fn mean_of(&self) -> Option<Timed> {
+        // Few have a statistic, and that is quicker to see than the basis.
+        match (self.row.statistic?, self.basis()) {
+            (Statistic::Mean, Basis::Time(of, _)) => Some(of),
+            _ => None,
+        }
     }
 
     /// The value in one replication; `None` if nothing was measured.
@@ -124,8 +154,8 @@ impl Metric {
 
 /// The position of the metric with this name, or with this path in the JSON of results.
 pub fn find_metric(metrics: &[Metric], word: &str) -> Option<usize> {
-    let word = plain_name(word);
-    metrics.iter().position(|metric| metric.name == word)
+    let position = |name: &str| metrics.iter().position(|metric| metric.name == name);
+    position(word).or_else(|| position(&plain_name(word)))
 }
 
 /// The same, or the error for a name that the user has given.
@@ -151,10 +181,12 @@ pub fn is_of_workload(name: &str) -> bool {
 /// The name of a metric, given that name or its path in the JSON of results, which may begin with `workloads.`
 /// and has units in its keys.
 pub(crate) fn plain_name(word: &str) -> String {
+    static RENAMED: LazyLock<Vec<&Row>> = LazyLock::new(|| {
+        let rows = Scope::All.rows().iter().flatten().copied();
+        rows.filter(|row| row.key != row.name).collect()
+    });
     let word = word.strip_prefix("workloads.").unwrap_or(word);
-    let rows = kinds().iter().flat_map(|kind| &kind.rows);
-    let renamed = rows.filter(|row| row.key != row.name && row.is_metric());
-    let mut of = renamed.filter_map(|row| {
+    let mut of = RENAMED.iter().filter_map(|row| {
         let start = word.strip_suffix(&row.key)?;
         start.ends_with('.').then(|| format!("{start}{}", row.name))
     });

@@ -22,5 +22,6 @@ pub(crate) mod sections;
 pub(crate) mod series;
 pub(crate) mod topology;
 pub(crate) mod unanswered;
+pub(crate) mod wanted;
 pub(crate) mod windows;
 pub(crate) mod within_run;

@@ -98,7 +98,7 @@ pub(crate) struct Observed {
     pub(crate) faults: Vec<(usize, Instant, Instant)>,
     /// By fault.
     pub(crate) strikes: Vec<Strikes>,
-    /// Absent for a part of a replication, and if no time was measured.
+    /// Absent for a part of a replication, if no time was measured, and without windows of resources.
     pub(crate) exhaustion: Option<Exhaustion>,
     /// Only for a single replication.
     pub(crate) sections: Option<Sectioned>,
@@ -112,63 +112,74 @@ impl Observed {
         schedule: &Schedule,
     ) -> (Pooled, Self) {
         let seconds = measured.time.as_secs_f64();
-        let exhaustion =
-            (seconds > 0.0).then(|| Exhaustion::of(parts, &measured.windows, schedule));
-        let services = measured.services.into_iter().enumerate();
-        let services = services.map(|(s, (totals, extremes))| Service {
+        let has_windows = measured.windows.services.iter().all(|it| !it.is_empty());
+        let exhaustion = (seconds > 0.0 && has_windows)
+            .then(|| Exhaustion::of(parts, &measured.windows, schedule));
+        // Plain loops, for the same reason as in the recorder.
+        let mut it = Self {
             seconds,
-            capacity: ServiceSize::of(parts.model, s),
-            totals,
-            extremes: Some(extremes),
-        });
-        let services: Vec<Service> = services.collect();
-        let workloads = measured.edges.iter().zip(&measured.latencies);
-        let workloads = workloads.zip(&measured.unanswered);
-        let workloads = workloads.map(|((requests, latency), unanswered)| Workload {
-            requests: *requests,
-            unanswered: unanswered.count,
-            latency: Times::of(latency),
-            seconds,
-        });
-        let calls = measured.edges.iter().zip(&measured.bulkheads);
-        let calls = calls
-            .zip(&parts.bulkheads)
-            .map(|((counts, bulkhead), pool)| Call {
-                counts: *counts,
-                bulkhead: pool.map(|pool| bulkhead.of(pool, seconds, |s| services[s].totals)),
-            });
-        let pools = measured.pools.iter().zip(Slots::of_pools(parts.model));
-        let pools = pools.map(|(pool, slots)| pool.of(slots, seconds, |s| services[s].totals));
-        let pools: Vec<Bulkhead> = pools.collect();
-        let calls: Vec<Call> = calls.collect();
-        let (groups, group_times) = measured.groups.into_iter().unzip();
-        let first = (schedule.warmup_end.as_nanos() / schedule.window.as_nanos()) as usize;
-        let limits = measured.windows.limits.iter();
-        let limits =
-            limits.filter_map(|(owner, rows)| Some((*owner, Limit::of(rows.get(first..)?)?)));
-        let observed = Self {
             busiest: measured.busiest,
-            limits: limits.collect(),
-            seconds,
-            workloads: workloads.collect(),
-            calls,
-            services,
-            pools,
             transactions: measured.transactions,
-            groups,
             discovery: measured.discovery,
-            stores: measured.stores.iter().map(StoreReads::store).collect(),
-            orders: None,
             queues: measured.queues,
             queue_workloads: measured.queue_workloads,
-            keys: BTreeMap::new(),
             batches: measured.batches,
             deployments: measured.deployments,
             faults: measured.faults,
             strikes: measured.strikes,
             exhaustion,
             sections: measured.sections,
+            workloads: Vec::new(),
+            services: Vec::with_capacity(measured.services.len()),
+            calls: Vec::with_capacity(measured.edges.len()),
+            pools: Vec::new(),
+            groups: Vec::new(),
+            stores: Vec::new(),
+            limits: BTreeMap::new(),
+            keys: BTreeMap::new(),
+            orders: None,
         };
+        for (s, &(totals, extremes)) in measured.services.iter().enumerate() {
+            it.services.push(Service {
+                seconds,
+                capacity: ServiceSize::of(parts.model, s),
+                totals,
+                extremes: Some(extremes),
+            });
+        }
+        for (w, latency) in measured.latencies.iter().enumerate() {
+            it.workloads.push(Workload {
+                requests: measured.edges[w],
+                unanswered: measured.unanswered[w].count,
+                latency: Times::of(latency),
+                seconds,
+            });
+        }
+        let totals = |s: usize| it.services[s].totals;
+        for (edge, &counts) in measured.edges.iter().enumerate() {
+            let bulkhead = |slots| measured.bulkheads[edge].of(slots, seconds, totals);
+            let bulkhead = parts.bulkheads[edge].map(bulkhead);
+            it.calls.push(Call { counts, bulkhead });
+        }
+        if !measured.pools.is_empty() {
+            for (pool, slots) in measured.pools.iter().zip(Slots::of_pools(parts.model)) {
+                it.pools.push(pool.of(slots, seconds, totals));
+            }
+        }
+        let mut group_times = Vec::new();
+        for (group, times) in measured.groups {
+            it.groups.push(group);
+            group_times.push(times);
+        }
+        for store in &measured.stores {
+            it.stores.push(store.store());
+        }
+        let first = (schedule.warmup_end.as_nanos() / schedule.window.as_nanos()) as usize;
+        for (owner, rows) in &measured.windows.limits {
+            if let Some(limit) = rows.get(first..).and_then(Limit::of) {
+                it.limits.insert(*owner, limit);
+            }
+        }
         let pooled = Pooled {
             windows: measured.windows,
             latencies: measured.latencies,
@@ -177,7 +188,7 @@ impl Observed {
             stores: measured.stores,
             causes: PooledCauses::default(),
         };
-        (pooled, observed)
+        (pooled, it)
     }
 
     /// A part of this replication.

@@ -11,6 +11,22 @@ use clock::{Duration, Instant};
 use cluster::{EdgeId, LimitOwner};
 use std::collections::BTreeMap;
 
+/// What is recorded window by window. The other rows stay empty.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Windowed {
+    /// Workloads, edges, breakers and queues.
+    pub(crate) requests: bool,
+    /// Services, instances, pools, bulkheads and limits. The waits at services are summed up only with these.
+    pub(crate) resources: bool,
+}
+
+impl Windowed {
+    pub(crate) const ALL: Self = Self {
+        requests: true,
+        resources: true,
+    };
+}
+
 /// Windows of one replication, or the sum of several.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Windows {
@@ -68,27 +84,37 @@ counters! {
 }
 
 impl Windows {
-    /// Without windows, but with capacity for this many.
+    /// Without windows, but with capacity for this many of what is recorded. `edges` says for each edge whether it has
+    /// circuit breakers.
     pub(crate) fn new(
-        windows: usize,
+        (windowed, windows): (Windowed, usize),
         workloads: usize,
         services: usize,
-        edges: usize,
-        breakers: impl IntoIterator<Item = EdgeId>,
+        edges: &[bool],
     ) -> Self {
-        let breakers = breakers.into_iter();
+        fn table<T>(components: usize, windows: usize) -> Vec<Vec<T>> {
+            let mut table = Vec::with_capacity(components);
+            for _ in 0..components {
+                table.push(Vec::with_capacity(windows));
+            }
+            table
+        }
+        let of_requests = if windowed.requests { windows } else { 0 };
+        let of_resources = if windowed.resources { windows } else { 0 };
+        let mut breakers = Vec::new();
+        for (edge, has_breaker) in edges.iter().enumerate() {
+            if *has_breaker {
+                breakers.push((edge, Vec::with_capacity(of_requests)));
+            }
+        }
         Self {
-            covered: Vec::with_capacity(windows),
-            workloads: (0..workloads)
-                .map(|_| Vec::with_capacity(windows))
-                .collect(),
-            services: (0..services).map(|_| Vec::with_capacity(windows)).collect(),
+            covered: Vec::with_capacity(of_requests.max(of_resources)),
+            workloads: table(workloads, of_requests),
+            services: table(services, of_resources),
             pools: Vec::new(),
             queues: Vec::new(),
-            edges: (0..edges).map(|_| Vec::with_capacity(windows)).collect(),
-            breakers: breakers
-                .map(|edge| (edge, Vec::with_capacity(windows)))
-                .collect(),
+            edges: table(edges.len(), of_requests),
+            breakers,
             limits: BTreeMap::new(),
         }
     }
@@ -182,13 +208,20 @@ const PARTS: usize = 24;
 /// begins in the window `first`.
 pub(crate) fn busiest(rows: &[ServiceTotals], first: usize) -> Option<f64> {
     let rows = rows.get(first..)?;
-    let parts = rows.windows((rows.len() / PARTS).max(1));
-    let means = parts.map(|rows| {
-        let busy: u128 = rows.iter().map(|row| row.serving).sum();
-        let up: u128 = rows.iter().map(|row| row.up).sum();
-        busy as f64 / up as f64
-    });
-    means.filter(|mean| mean.is_finite()).reduce(f64::max)
+    let length = (rows.len() / PARTS).max(1);
+    let (mut busy, mut up, mut most) = (0, 0, None);
+    for (at, row) in rows.iter().enumerate() {
+        (busy, up) = (busy + row.serving, up + row.up);
+        if at + 1 >= length {
+            let mean = busy as f64 / up as f64;
+            if up > 0 && most < Some(mean) {
+                most = Some(mean);
+            }
+            let oldest = &rows[at + 1 - length];
+            (busy, up) = (busy - oldest.serving, up - oldest.up);
+        }
+    }
+    most
 }
 
 #[cfg(test)]

@@ -64,8 +64,8 @@ impl Progress {
         self
     }
 
-    /// Sets a function that the simulating threads call whenever they advance, thousands of times in a run. It may
-    /// [`stop`](Self::stop) the study.
+    /// Sets a function that the simulating threads call whenever they advance, dozens to thousands of times in a run.
+    /// It may [`stop`](Self::stop) the study.
     pub fn with_callback(mut self, callback: impl Fn(&Self) + Send + Sync + 'static) -> Self {
         self.callback = Some(Box::new(callback));
         self

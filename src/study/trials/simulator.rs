@@ -5,6 +5,7 @@ use crate::measure::figures::tenants::HurtKeys;
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::recorder::{Recorder, Watcher};
 use crate::measure::schedule::Schedule;
+use crate::measure::windows::Windowed;
 use crate::measure::within_run::is_steady;
 use crate::record::Violation;
 use crate::trials::cache::Key;
@@ -22,6 +23,8 @@ pub(crate) struct Simulator<'a> {
     pub(crate) options: Options,
     pub(crate) progress: &'a Progress,
     pub(crate) schedule: Schedule,
+    /// Causes, and intervals within a replication, need all windows.
+    pub(crate) windowed: Windowed,
     /// Whether there is only one replication, so that intervals are computed within it.
     pub(crate) single: bool,
     /// Whether to record why requests failed.
@@ -51,6 +54,7 @@ impl<'a> Simulator<'a> {
             options: *options,
             progress,
             schedule,
+            windowed: Windowed::ALL,
             single: false,
             causes: false,
             parts: OnceLock::new(),
@@ -97,7 +101,13 @@ impl<'a> Simulator<'a> {
         let schedule = &self.schedule;
         let mut trial = Trial::new(self.model, &self.options, self.progress, number);
         let parts = (self.parts).get_or_init(|| ModelParts::of(self.model, &trial.world));
-        let mut recorder = Recorder::of(self.model, &trial.world, schedule.clone(), self.progress);
+        let mut recorder = Recorder::of(
+            self.model,
+            &trial.world,
+            schedule.clone(),
+            self.windowed,
+            self.progress,
+        );
         if self.single {
             recorder = recorder.in_sections();
         }
@@ -121,11 +131,13 @@ impl<'a> Simulator<'a> {
             issued >= schedule.warmup_end && unanswered[workload].includes(issued)
         };
         for workload in 0..self.model.workloads.len() {
-            let objective = self.model.slo.of_workload(workload).availability;
             let counts = world.key_counts(workload, &|issued| is_unanswered(workload, issued));
-            observed
-                .keys
-                .extend(counts.map(|counts| (workload, HurtKeys::of(&counts, objective))));
+            if let Some(counts) = counts {
+                let objective = self.model.slo.of_workload(workload).availability;
+                observed
+                    .keys
+                    .insert(workload, HurtKeys::of(&counts, objective));
+            }
         }
         if let Some(mut causes) = causes {
             for (workload, issued, chain) in world.causes_of_waiting(is_unanswered) {
@@ -134,6 +146,7 @@ impl<'a> Simulator<'a> {
             own.causes = causes.pooled(world.chains());
         }
         observed.orders = world.orders();
+        trial.discard();
         if ended.reason != EndReason::Stopped {
             self.progress.finish_one();
         }
@@ -149,24 +162,28 @@ impl<'a> Simulator<'a> {
 
 /// The violated invariants that the world has found, and edges on which calls did not end exactly once.
 fn violations(replication: u32, ended: &Ended, world: &World, edges: &[String]) -> Vec<Violation> {
-    let held = world.in_flight().into_iter();
-    let both = held.zip(&world.counters.calls).zip(edges);
-    let mismatches = both.filter_map(|((held, counters), name)| {
-        let counted = counters.in_flight();
+    let mut found = Vec::new();
+    if !ended.violations.is_empty() {
+        found.extend(Violation::all(ended, replication));
+    }
+    for (edge, &held) in world.in_flight().iter().enumerate() {
+        let counted = world.counters.calls[edge].in_flight();
+        if counted == Some(held) {
+            continue;
+        }
+        let name = &edges[edge];
         let counted_in_words = counted.map_or("more ended than began".to_owned(), |n| {
             format!("{n} have not ended")
         });
-        (counted != Some(held)).then(|| Violation {
+        found.push(Violation {
             checker: "every call ends once".to_owned(),
             replication,
             at_s: ended.at.as_secs_f64(),
             event: ended.events,
             what: format!("{name}: {held} calls in flight, but by the counters {counted_in_words}"),
-        })
-    });
-    Violation::all(ended, replication)
-        .chain(mismatches)
-        .collect()
+        });
+    }
+    found
 }
 
 impl Violation {

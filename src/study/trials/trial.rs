@@ -39,4 +39,9 @@ impl Trial {
     pub(crate) fn run(&mut self, observer: &mut dyn Observer) -> Ended {
         self.world.run(observer, self.end, &self.limits)
     }
+
+    /// Quicker than dropping it.
+    pub(crate) fn discard(self) {
+        self.world.discard();
+    }
 }

@@ -3,14 +3,15 @@
 //! The same model, seed and replication always give the same result, so none is run twice.
 
 use crate::StudyError;
-use crate::measure::metrics::Metric;
+use crate::measure::metrics::{Metric, find_metric};
 use crate::measure::objectives::{Compliance, Objectives};
 use crate::measure::observed::Pooled;
 use crate::measure::sample::{Sample, Tally};
 use crate::measure::schedule::Schedule;
-use crate::measure::windows::Windows;
+use crate::measure::wanted::Wanted;
+use crate::measure::windows::{Windowed, Windows};
 use crate::measure::within_run::within_run;
-use crate::record::replication::ReplicationResult;
+use crate::record::replication::{ReplicationResult, summary};
 use crate::trials::evaluate::evaluate;
 use crate::trials::pilot::warmup;
 use crate::trials::progress::Progress;
@@ -20,16 +21,18 @@ use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::Model;
 use std::borrow::Cow;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
-/// A model that is ready to run: its warm-up and the names of its metrics are known.
+/// A model that is ready to run: its warm-up is known.
 pub struct Variant<'a> {
     pub(crate) model: Cow<'a, Model>,
     options: Options,
     progress: &'a Progress,
     schedule: Schedule,
     is_single: bool,
-    metrics: Vec<Metric>,
+    wanted: Wanted,
+    /// Their names need a world: that of the first replication, unless they are asked for earlier.
+    metrics: OnceLock<Vec<Metric>>,
     /// About the warm-up.
     pub(crate) warnings: Vec<String>,
     /// The number of its first replication. Variants with the same one have the same random numbers.
@@ -40,7 +43,7 @@ pub struct Variant<'a> {
     tally: Tally,
 }
 
-/// Changes the result of a replication by what its windows show.
+/// Changes the result of a replication by what the windows of its requests show.
 pub(crate) type Adjust<'a> = dyn Fn(&mut ReplicationResult, &Windows, &Schedule) + Sync + 'a;
 
 impl<'a> Variant<'a> {
@@ -54,12 +57,13 @@ impl<'a> Variant<'a> {
         options: &Options,
         progress: &'a Progress,
     ) -> Result<Self, StudyError> {
-        Self::of(Cow::Borrowed(model), options, progress)
+        Self::of(Cow::Borrowed(model), Wanted::ALL, options, progress)
     }
 
-    /// The same, also for a model that nothing else keeps.
+    /// The same with only some metrics, and also for a model that nothing else keeps.
     pub(crate) fn of(
         model: Cow<'a, Model>,
+        wanted: Wanted,
         options: &Options,
         progress: &'a Progress,
     ) -> Result<Self, StudyError> {
@@ -69,7 +73,8 @@ impl<'a> Variant<'a> {
             progress,
             schedule: Schedule::of(&model, warmup.length),
             is_single: false,
-            metrics: Metric::of(&model),
+            wanted,
+            metrics: OnceLock::new(),
             warnings: warmup.warnings,
             first: 0,
             runs: Vec::new(),
@@ -101,7 +106,7 @@ impl<'a> Variant<'a> {
 
     /// The figures that every replication has.
     pub fn metrics(&self) -> &[Metric] {
-        &self.metrics
+        (self.metrics).get_or_init(|| Metric::of(&self.model, &self.wanted))
     }
 
     /// Warnings about the warm-up, and about those of these replications that a limit ended early.
@@ -118,8 +123,10 @@ impl<'a> Variant<'a> {
     /// # Errors
     /// [`StudyError::Stopped`] when it was stopped before its end.
     pub fn run(&self, replication: u32) -> Result<ReplicationResult, StudyError> {
-        let measured = self.simulator().measure(replication);
-        let result = measured.and_then(|(simulated, mut own)| self.result(simulated, &mut own));
+        let simulator = self.simulator(false);
+        let measured = simulator.measure(replication);
+        let result =
+            measured.and_then(|(simulated, mut own)| self.result(&simulator, simulated, &mut own));
         Ok(result.ok_or(StudyError::Stopped)?.0)
     }
 
@@ -130,7 +137,12 @@ impl<'a> Variant<'a> {
 
     /// The estimates of its metrics, by the replications so far.
     pub(crate) fn sample(&self) -> Sample<'_> {
-        Sample::of(&self.metrics, &self.tally, &self.runs)
+        Sample::of(self.metrics(), &self.tally, &self.runs)
+    }
+
+    /// The mean of a metric over the replications so far.
+    pub(crate) fn mean(&self, metric: &str) -> Option<f64> {
+        summary(&self.runs, find_metric(self.metrics(), metric)?).mean()
     }
 
     /// Whether no limit has ended a replication early.
@@ -145,15 +157,23 @@ impl<'a> Variant<'a> {
 
     /// Whether it meets its objectives; `None` for a model without any.
     pub(crate) fn compliance(&self) -> Option<Compliance> {
-        let objectives = Objectives::in_run(&self.model, &self.metrics, self.measured_seconds());
+        let objectives = Objectives::in_run(&self.model, self.metrics(), self.measured_seconds());
         objectives.compliance(&self.sample(), self.is_finished())
     }
 
-    fn simulator(&self) -> Simulator<'_> {
+    /// `requests`: whether the caller reads their windows.
+    fn simulator(&self, requests: bool) -> Simulator<'_> {
         let schedule = self.schedule.clone();
         let mut simulator = Simulator::new(&self.model, &self.options, self.progress, schedule);
         if self.is_single {
             simulator.expect_single();
+        }
+        if !simulator.single {
+            let resources = self.wanted.needs_windows(|| self.metrics());
+            simulator.windowed = Windowed {
+                requests,
+                resources,
+            };
         }
         simulator
     }
@@ -164,15 +184,22 @@ impl<'a> Variant<'a> {
     }
 
     /// `None` if the replication was stopped.
-    fn result(&self, simulated: Simulated, own: &mut Pooled) -> Option<(ReplicationResult, Tally)> {
+    fn result(
+        &self,
+        simulator: &Simulator<'_>,
+        simulated: Simulated,
+        own: &mut Pooled,
+    ) -> Option<(ReplicationResult, Tally)> {
         let cut = match simulated.ended.reason {
             EndReason::Stopped => return None,
             EndReason::Limit(what) => Some(what),
             EndReason::Finished => None,
         };
+        let parts = simulator.parts().expect("a replication has run");
+        let metrics = (self.metrics).get_or_init(|| Metric::of_parts(parts, &self.wanted));
         let observed = std::slice::from_ref(&simulated.observed);
-        let mut tally = Tally::of(&self.model, &self.metrics, observed, own);
-        let values = self.metrics.iter().map(|m| m.value(&simulated.observed));
+        let mut tally = Tally::of(&self.model, metrics, observed, own);
+        let values = metrics.iter().map(|m| m.value(&simulated.observed));
         let run = ReplicationResult {
             replication: simulated.number,
             values: values.collect(),
@@ -180,7 +207,7 @@ impl<'a> Variant<'a> {
             fingerprint: simulated.ended.fingerprint,
             cut,
             violations: simulated.violations,
-            within: within_run(&self.metrics, &simulated.observed, &mut tally),
+            within: within_run(metrics, &simulated.observed, &mut tally),
         };
         Some((run, tally))
     }
@@ -196,12 +223,15 @@ pub(crate) fn run_variants(
 ) -> Result<(), StudyError> {
     let (mut missing, mut tallies) = (Vec::new(), Vec::new());
     for (variant, count) in &wanted {
-        missing.push((variant.simulator(), variant.next()..variant.first + count));
+        missing.push((
+            variant.simulator(adjust.is_some()),
+            variant.next()..variant.first + count,
+        ));
         tallies.push(Mutex::new(Tally::new(&variant.model)));
     }
     let results = evaluate(&missing, &|at, simulated, mut own| {
         let variant = &wanted[at].0;
-        let (mut run, tally) = variant.result(simulated, &mut own)?;
+        let (mut run, tally) = variant.result(&missing[at].0, simulated, &mut own)?;
         if let Some(adjust) = adjust {
             adjust(&mut run, &own.windows, &variant.schedule);
         }
@@ -249,6 +279,81 @@ workloads: {u: {target: s.e, arrivals: {poisson: {rate: 100/s}}}}
         assert_eq!(early.runs[2..], late.runs);
         assert_eq!(early.runs[1], new().run(1).unwrap());
         assert_eq!(early.sample().tally.replications, 4);
+    }
+
+    /// Has figures of every kind that needs windows, and a warm-up that ends within a window.
+    const SHOP: &str = "
+run: {duration: 4s, warmup: 510ms}
+policies:
+  few: [{bulkhead: {max_concurrent: 2, queue: 5}}, {timeout: 200ms}]
+  limited: [{concurrency_limit: {aimd: {}}}]
+services:
+  app:
+    instances: 2
+    workers: 8
+    queue: {capacity: 4}
+    balancer: {consistent_hash: {}}
+    pools: {db: {size: 3, max_wait: 50ms}}
+    endpoints: {get: [{hold: db, steps: [{call: db.get, policy: few}]}, {publish: jobs}]}
+  db: {workers: 8, scheduling: processor_sharing, cores: 1, endpoints: {get: [{compute: {exponential: {mean: 4ms}}}]}}
+  mail: {endpoints: {send: [{compute: 1ms}]}}
+queues: {jobs: {consumer: mail.send}}
+workloads: {u: {target: app.get, policy: limited, keys: {count: 20}, arrivals: {poisson: {rate: 100/s}}}}
+faults: [{at: 1s, for: 2s, slow: {service: db, factor: 20}}, {at: 3s, for: 500ms, crash: {instance: app-1}}]
+";
+
+    #[test]
+    fn a_metric_has_the_same_value_whichever_others_are_wanted() {
+        let (model, progress) = (testing::model(SHOP), Progress::new());
+        let values = |wanted: Wanted, adjust: Option<&Adjust<'_>>| {
+            let model = Cow::Borrowed(&model);
+            let mut variant = Variant::of(model, wanted, &Options::default(), &progress).unwrap();
+            run_variants(vec![(&mut variant, 1)], adjust).unwrap();
+            let names = variant.metrics().iter().map(|it| it.name.clone());
+            Vec::from_iter(names.zip(variant.runs[0].values.clone()))
+        };
+        let all = values(Wanted::ALL, Some(&|_, _, _| {}));
+        assert_eq!(values(Wanted::ALL, None), all);
+        for name in [
+            "services.db.utilization_peak",
+            "services.db.exhausted.cores",
+            "services.app.wait.mean",
+            "services.app.busiest_instance.utilization",
+            "pools.app.db.exhausted",
+            "calls.app->db.get.bulkhead.exhausted",
+            "calls.u->app.get.concurrency_limit.min",
+        ] {
+            let found = all.iter().find(|(other, _)| other == name);
+            assert!(
+                found.is_some_and(|it| it.1 > Some(0.0)),
+                "{name}: {found:?}"
+            );
+        }
+        let [users, resources] = [Wanted::USERS, Wanted::RESOURCES].map(|it| values(it, None));
+        assert!(users.len() < resources.len() && resources.len() < all.len() / 2 + users.len());
+        assert!(resources.iter().all(|it| all.contains(it)), "{resources:?}");
+        for one in &all {
+            let expected = all.iter().filter(|it| *it == one || users.contains(it));
+            let found = values(Wanted::USERS.and([&*one.0]), None);
+            assert_eq!(found, Vec::from_iter(expected.cloned()), "{}", one.0);
+        }
+    }
+
+    #[test]
+    fn only_the_windows_that_are_read_are_recorded() {
+        let (model, progress) = (testing::model(SHOP), Progress::new());
+        let rows = |wanted: Wanted, requests: bool| {
+            let model = Cow::Borrowed(&model);
+            let variant = Variant::of(model, wanted, &Options::default(), &progress).unwrap();
+            let windows = variant.simulator(requests).measure(0).unwrap().1.windows;
+            (windows.workloads[0].len(), windows.services[0].len())
+        };
+        assert_eq!(rows(Wanted::RESOURCES, false), (0, 0));
+        assert_eq!(rows(Wanted::RESOURCES, true), (200, 0));
+        assert_eq!(rows(Wanted::ALL, false), (0, 200));
+        let named = |name| rows(Wanted::USERS.and([name]), false);
+        assert_eq!(named("services.db.utilization"), (0, 0));
+        assert_eq!(named("services.db.utilization_peak"), (0, 200));
     }
 
     /// On one thread, which is all that a browser has.

@@ -7,7 +7,7 @@ use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use crate::record::Value;
 use clock::Instant;
-use cluster::{Counters, InstanceLoad, PartitionLoad};
+use cluster::{Counters, InstanceLoad, PartitionLoad, ServiceCounters};
 use model::{Model, Sharing};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -92,8 +92,12 @@ fn totals(load: &InstanceLoad, now: Instant) -> [u128; 2] {
 
 impl BusiestRecorder {
     pub(crate) fn of(model: &Model, counters: &Counters) -> Self {
+        let is_followed = |service: &ServiceCounters| service.by_instance.len() > 1;
+        if !counters.services.iter().any(is_followed) && counters.partitions.is_empty() {
+            return Self::default();
+        }
         let services = model.services.iter().zip(&counters.services).enumerate();
-        let services = services.filter(|(_, (_, counted))| counted.by_instance.len() > 1);
+        let services = services.filter(|(_, (_, counted))| is_followed(counted));
         let services = services.map(|(s, (service, counted))| {
             let marks = ServiceMarks {
                 capacity: service.cores() * f64::from(service.core_parts()),
@@ -145,7 +149,7 @@ impl BusiestRecorder {
 
     /// For the time between the end of the warm-up and that of the run.
     pub(crate) fn finish(&self, from: Instant, end: Instant, counters: &Counters) -> Busiest {
-        if end <= from {
+        if end <= from || self.services.is_empty() && self.partitions.is_empty() {
             return Busiest::default();
         }
         let time = end.since(from).as_nanos() as f64;

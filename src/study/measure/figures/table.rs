@@ -98,14 +98,15 @@ impl ComponentKind {
 
     /// The name of a metric: `queues.jobs.depth.max`. Those of workloads begin with the name of the workload.
     pub fn metric(&self, subject: &str, row: &Row) -> String {
-        let kind = if self.key == "workloads" {
-            ""
-        } else {
-            self.key
-        };
-        let parts = [kind, subject, &row.name].into_iter();
-        let parts: Vec<&str> = parts.filter(|part| !part.is_empty()).collect();
-        parts.join(".")
+        self.prefix(subject) + &row.name
+    }
+
+    /// How the names of the metrics of a component begin: `queues.jobs.`.
+    pub(crate) fn prefix(&self, subject: &str) -> String {
+        match (self.key, subject) {
+            (only, "") | ("workloads", only) => format!("{only}."),
+            (kind, _) => format!("{kind}.{subject}."),
+        }
     }
 
     /// The JSON Schema of the figures of one component, given that of an estimate.

@@ -133,8 +133,8 @@ impl Objectives {
         let cut = (!is_finished).then_some(Verdict::Missed);
         let counted = self.0.iter().zip(&each).filter(|(criterion, judged)| {
             let is_good = judged.value.mean.is_some_and(|it| criterion.is_met(it));
-            let is_sparse = criterion.issued(sample).is_some_and(|n| n < SPARSE);
-            !(judged.verdict == Verdict::Unclear && is_good && is_sparse)
+            let is_sparse = || criterion.issued(sample).is_some_and(|n| n < SPARSE);
+            !(judged.verdict == Verdict::Unclear && is_good && is_sparse())
         });
         let verdicts = counted.map(|(_, judged)| judged.verdict).chain(cut);
         Judgement {
@@ -172,15 +172,23 @@ impl Criterion {
 
     /// A wrong *met*, and a wrong *missed*, have at most these probabilities.
     fn judge(&self, sample: &Sample<'_>, if_met: f64, if_missed: f64) -> ObjectiveVerdict {
-        let sides = |error| {
-            let bounds = sample.bounds(self.at, error)?;
+        let shown = sample.bounds(self.at, ERROR);
+        let sides = |error: f64| {
+            let bounds = if error == ERROR {
+                shown
+            } else {
+                sample.bounds(self.at, error)
+            }?;
             Some((
                 bounds,
                 [bounds.low, bounds.high].map(|end| self.is_met(end)),
             ))
         };
+        // Bounds take long to compute, and those around a good value are never both bad.
+        let is_good = shown.is_some_and(|bounds| self.is_met(bounds.value));
+        let if_missed = if is_good { None } else { sides(if_missed) };
         let seldom = sample.tally.seldom().next();
-        let (verdict, doubt) = match (sides(if_met), sides(if_missed)) {
+        let (verdict, doubt) = match (sides(if_met), if_missed) {
             (_, Some((_, [false, false]))) => (Verdict::Missed, None),
             (Some((_, [true, true])), _) if seldom.is_none() => (Verdict::Met, None),
             (Some((bounds, _)), _) => (Verdict::Unclear, Some(doubt(self, sample, &bounds))),
@@ -194,7 +202,6 @@ impl Criterion {
             // Requests were made, and none was answered.
             (None, _) => (Verdict::Missed, None),
         };
-        let shown = sample.bounds(self.at, ERROR);
         ObjectiveVerdict {
             objective: self.objective.clone(),
             value: shown.map_or_else(Estimate::default, |bounds| bounds.estimate()),

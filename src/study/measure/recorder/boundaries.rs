@@ -1,7 +1,7 @@
 //! What the recorder does at the end of the warm-up and of each window: it takes differences of the world's counters.
 
 use super::Recorder;
-use super::marks::Starts;
+use super::marks::begun;
 use crate::measure::figures::bulkhead::BulkheadCounts;
 use crate::measure::figures::call::CallCounts;
 use crate::measure::figures::limit::LimitWindow;
@@ -13,11 +13,20 @@ use cluster::{Counters, Latencies};
 use stats::Histogram;
 
 impl Recorder<'_> {
+    /// The end of the current window; never, if nothing is recorded by window.
+    pub(super) fn window_end(&self) -> Instant {
+        if self.windowed.requests || self.windowed.resources {
+            self.window_start + self.schedule.window
+        } else {
+            Instant::NEVER
+        }
+    }
+
     /// Passes the ends of windows and of the warm-up that are not after `now`, at which nothing has happened
     /// yet. The last window stays open for events at the last instant.
     pub(super) fn pass(&mut self, now: Instant, counters: &mut Counters) {
         loop {
-            let window_end = self.window_start + self.schedule.window;
+            let window_end = self.window_end();
             if !self.warm && self.schedule.warmup_end <= now.min(window_end) {
                 self.end_warmup(counters);
             } else if window_end <= now && window_end < self.schedule.end {
@@ -70,27 +79,43 @@ impl Recorder<'_> {
     pub(super) fn close_window(&mut self, end: Instant, counters: &mut Counters) {
         self.windows.cover(end.since(self.window_start));
         self.pass_sections(end, counters);
-        let edges = counters.calls.iter().zip(&counters.bulkheads);
-        let marks = self.calls.iter_mut().zip(&mut self.windows.edges);
-        let starts = self
-            .before_end
-            .take()
-            .unwrap_or_else(|| Starts::of(counters));
-        for (((calls, bulkheads), (marks, rows)), (started, attempts)) in
-            edges.zip(marks).zip(starts.calls)
-        {
-            let in_flight = calls.time_in_flight(end);
+        if self.has_edge_windows {
+            self.close_edges(end, counters);
+        }
+        if self.windowed.requests {
+            self.close_requests(end, counters);
+        }
+        if self.windowed.resources {
+            self.close_resources(end, counters);
+        }
+        if let Some(causes) = &mut self.causes {
+            causes.close_window();
+        }
+        self.window_start = end;
+    }
+
+    fn close_edges(&mut self, end: Instant, counters: &Counters) {
+        for (edge, calls) in counters.calls.iter().enumerate() {
+            let (started, attempts) = match &self.before_end {
+                Some(starts) => starts.calls[edge],
+                None => begun(calls),
+            };
+            let mark = &mut self.calls[edge].window;
             let totals = EdgeWindow {
                 started,
                 attempts,
                 ended: calls.ended_in_all(),
                 // It is lower than before only if a call has ended twice, which is reported as a violation.
-                in_flight: in_flight.max(marks.window.in_flight as i128) as u128,
-                bulkheads: bulkheads.taken(end),
+                in_flight: calls.time_in_flight(end).max(mark.in_flight as i128) as u128,
+                bulkheads: counters.bulkheads[edge].taken(end),
             };
-            rows.push(totals.since(&marks.window));
-            marks.window = totals;
+            self.windows.edges[edge].push(totals.since(mark));
+            *mark = totals;
         }
+    }
+
+    /// Must be called after `close_edges`.
+    fn close_requests(&mut self, end: Instant, counters: &mut Counters) {
         let edges = self.windows.edges.iter().filter_map(|rows| rows.last());
         let latencies = counters.latencies.iter_mut().zip(&mut self.latencies);
         for (((latencies, measured), edge), rows) in
@@ -106,20 +131,6 @@ impl Recorder<'_> {
             }
             rows.push(row);
         }
-        let services = counters.services.iter().zip(&mut self.services);
-        let services = services.zip(&mut self.windows.services);
-        for (((service, marks), rows), arrived) in services.zip(starts.arrived) {
-            let totals = ServiceTotals {
-                arrived,
-                ..ServiceTotals::of(service, end)
-            };
-            rows.push(totals.since(&marks.window));
-            marks.window = totals;
-        }
-        for (pool, rows) in counters.pools.iter().zip(&mut self.windows.pools) {
-            let before: u128 = rows.iter().sum();
-            rows.push(pool.taken(end) - before);
-        }
         for (queue, rows) in self.queues.iter_mut().zip(&mut self.windows.queues) {
             rows.push(queue.close_window(end));
         }
@@ -129,21 +140,33 @@ impl Recorder<'_> {
             rows.push(open - *mark);
             *mark = open;
         }
+    }
+
+    fn close_resources(&mut self, end: Instant, counters: &Counters) {
+        for (s, service) in counters.services.iter().enumerate() {
+            let mut totals = ServiceTotals::of(service, end);
+            if let Some(starts) = &self.before_end {
+                totals.arrived = starts.arrived[s];
+            }
+            let mark = &mut self.services[s].window;
+            self.windows.services[s].push(totals.since(mark));
+            *mark = totals;
+        }
+        for (pool, rows) in counters.pools.iter().zip(&mut self.windows.pools) {
+            let before: u128 = rows.iter().sum();
+            rows.push(pool.taken(end) - before);
+        }
         for (owner, limit) in &counters.limits {
             let rows = self.windows.limits.entry(*owner).or_default();
             rows.push(LimitWindow::of(*limit));
         }
         self.busiest.close_window(self.window_start, end, counters);
-        if let Some(causes) = &mut self.causes {
-            causes.close_window();
-        }
-        self.window_start = end;
     }
 }
 
 /// Takes the quantiles of a window's successful requests, adds these to the measured ones, and starts the next
 /// window.
-pub(super) fn close_latencies(
+fn close_latencies(
     latencies: &mut Latencies,
     measured: &mut Histogram,
 ) -> Option<[u64; QUANTILES.len()]> {

@@ -2,7 +2,7 @@
 
 use crate::measure::figures::service::ServiceTotals;
 use crate::measure::windows::EdgeWindow;
-use cluster::Counters;
+use cluster::{CallCounters, Counters};
 
 /// What had begun before the last instant of a run. The last window ends there, as the others end before the next one:
 /// with 10 requests a second, it must not have one more.
@@ -15,14 +15,17 @@ pub(super) struct Starts {
 
 impl Starts {
     pub(super) fn of(counters: &Counters) -> Self {
-        let calls = counters.calls.iter();
         Self {
-            calls: calls
-                .map(|calls| (calls.started, calls.attempts.iter().sum()))
-                .collect(),
+            calls: counters.calls.iter().map(begun).collect(),
             arrived: counters.services.iter().map(|s| s.arrived).collect(),
         }
     }
+}
+
+/// The calls and the attempts of an edge so far.
+pub(super) fn begun(calls: &CallCounters) -> (u64, u64) {
+    let [early, late] = calls.attempts;
+    (calls.started, early + late)
 }
 
 /// The totals of an edge's calls at earlier moments.

@@ -4,7 +4,10 @@
 //! differences between its counters, taken in [`cluster::Observer::tick`]. Everything else is counted here when the
 //! world reports it. A latency is counted once, in the histogram of the current window, which is added to that
 //! of the run when the window ends. Memory depends on the model and the number of windows, not on the number of
-//! requests.
+//! requests. A study says which windows it reads ([`Windowed`]); without any, the run is not interrupted at their ends.
+//!
+//! What runs once for each replication is written as plain loops, and skips the parts that a model lacks. `release` does
+//! not optimise this crate: each chain of iterators is a dozen functions, which are no longer in any cache after a run.
 
 mod boundaries;
 mod checks;
@@ -30,8 +33,7 @@ use crate::measure::figures::transaction::{Transaction, TransactionRecorder};
 use crate::measure::schedule::Schedule;
 use crate::measure::sections::{Sectioned, Sections};
 use crate::measure::unanswered::{Unanswered, unanswered};
-use crate::measure::windows::{Windows, busiest, window_at};
-use boundaries::close_latencies;
+use crate::measure::windows::{Windowed, Windows, busiest, window_at};
 use checks::Checks;
 use clock::{Duration, Instant};
 use cluster::{Counters, World};
@@ -50,6 +52,9 @@ pub(crate) trait Watcher {
 /// Counts the events of one replication.
 pub(crate) struct Recorder<'a> {
     schedule: Schedule,
+    windowed: Windowed,
+    /// Whether edges have windows: those of bulkheads are among them.
+    has_edge_windows: bool,
     progress: &'a dyn Watcher,
     /// By edge.
     calls: Vec<CallMarks>,
@@ -143,52 +148,65 @@ impl<'a> Recorder<'a> {
         model: &Model,
         world: &World,
         schedule: Schedule,
+        windowed: Windowed,
         progress: &'a dyn Watcher,
     ) -> Self {
-        let breakers: Vec<bool> = world.edges().iter().map(|edge| edge.has_breaker).collect();
-        let (services, pools) = (model.services.len(), model.pools().count());
-        let sizes = [model.workloads.len(), services, world.transactions().len()];
-        let discovery = |s| DiscoveryRecorder::new(world.watchers(s), model.slots(s));
-        let queues = model.queues.iter().zip(at_once(model));
-        let queues =
-            queues.map(|(queue, at_once)| QueueRecorder::of(queue.consumers.len(), at_once));
-        let batching = model.services.iter().enumerate();
-        let batches = batching.filter_map(|(s, it)| Some((s, Batches::of(it.batching?))));
-        let mut recorder = Self {
-            queue_workloads: MessageRecorder::of(model),
-            batches: batches.collect(),
-            pools: vec![BulkheadCounts::default(); pools],
-            groups: Vec::from_iter(
-                model
-                    .replicated()
-                    .map(|s| (s, GroupRecorder::of(&model.services[s]))),
-            ),
-            discovery: (0..services).map(discovery).collect(),
-            queues: queues.collect(),
-            stores: vec![StoreReads::default(); model.stores.len()],
-            deployments: vec![Deployment::default(); changes(model).len()],
-            busiest: BusiestRecorder::of(model, &world.counters),
-            ..Self::new(schedule, sizes, &breakers, progress)
-        };
-        recorder.windows.pools = vec![Vec::new(); pools];
-        recorder.windows.queues = vec![Vec::new(); model.queues.len()];
-        recorder
+        let (mut breakers, mut has_bulkheads) = (Vec::new(), false);
+        for edge in world.edges() {
+            breakers.push(edge.has_breaker);
+            has_bulkheads |= edge.bulkhead_places > 0;
+        }
+        let sizes = [
+            model.workloads.len(),
+            model.services.len(),
+            world.transactions().len(),
+        ];
+        let mut it = Self::new(schedule, windowed, sizes, &breakers, progress);
+        it.has_edge_windows |= windowed.resources && has_bulkheads;
+        it.busiest = BusiestRecorder::of(model, &world.counters);
+        for (s, service) in model.services.iter().enumerate() {
+            it.discovery
+                .push(DiscoveryRecorder::new(world.watchers(s), model.slots(s)));
+            if service.has_leader() {
+                it.groups.push((s, GroupRecorder::of(service)));
+            }
+            if let Some(batching) = service.batching {
+                it.batches.insert(s, Batches::of(batching));
+            }
+        }
+        for _ in &world.counters.pools {
+            it.pools.push(BulkheadCounts::default());
+            it.windows.pools.push(Vec::new());
+        }
+        for _ in &model.stores {
+            it.stores.push(StoreReads::default());
+        }
+        if !model.queues.is_empty() {
+            it.queue_workloads = MessageRecorder::of(model);
+            for (queue, at_once) in model.queues.iter().zip(at_once(model)) {
+                it.queues
+                    .push(QueueRecorder::of(queue.consumers.len(), at_once));
+                it.windows.queues.push(Vec::new());
+            }
+        }
+        if !model.deployments.is_empty() || model.config.is_some() {
+            it.deployments = vec![Deployment::default(); changes(model).len()];
+        }
+        it
     }
 
     /// For a world with this many workloads, services and transaction steps. `edges` says for each edge whether
     /// it has circuit breakers.
     fn new(
         schedule: Schedule,
+        windowed: Windowed,
         [workloads, services, transactions]: [usize; 3],
         edges: &[bool],
         progress: &'a dyn Watcher,
     ) -> Self {
-        let breakers = edges
-            .iter()
-            .enumerate()
-            .filter(|(_, has_breaker)| **has_breaker)
-            .map(|(edge, _)| edge);
         Self {
+            windowed,
+            has_edge_windows: windowed.requests,
             progress,
             calls: vec![CallMarks::default(); edges.len()],
             bulkheads: vec![BulkheadCounts::default(); edges.len()],
@@ -207,19 +225,13 @@ impl<'a> Recorder<'a> {
             stores: Vec::new(),
             deployments: Vec::new(),
             faults: FaultLog::default(),
-            windows: Windows::new(
-                schedule.windows(),
-                workloads,
-                services,
-                edges.len(),
-                breakers,
-            ),
+            windows: Windows::new((windowed, schedule.windows()), workloads, services, edges),
             causes: None,
             sections: None,
             window_start: Instant::ZERO,
             warm: schedule.warmup_end == Instant::ZERO,
             before_end: None,
-            checks: Checks::new(schedule.window),
+            checks: Checks::new(&schedule),
             schedule,
         }
     }
@@ -271,11 +283,10 @@ impl<'a> Recorder<'a> {
         self.pass(end, counters);
         if self.window_start < end {
             self.close_window(end, counters);
-        } else {
-            // Events at the instant at which the run was stopped are in no window.
-            for (latencies, measured) in counters.latencies.iter_mut().zip(&mut self.latencies) {
-                close_latencies(latencies, measured);
-            }
+        }
+        // What is in no window of requests, such as the events at the instant at which the run was stopped.
+        for (latencies, measured) in counters.latencies.iter_mut().zip(&mut self.latencies) {
+            measured.merge(&latencies.recent[1]);
         }
         let failed = counters.failed();
         for change in &mut self.deployments {
@@ -284,58 +295,68 @@ impl<'a> Recorder<'a> {
         // The rest of a run that ended early counts as done.
         self.progress
             .advance(self.schedule.end.since(self.checks.reported()));
-        let unanswered = self.count_unanswered(end, counters);
-        let services = self.finish_services(end, counters);
-        let warm = self.warm;
-        let edges = counters.calls.iter().zip(&self.calls);
-        let edges = edges.map(|(calls, marks)| CallCounts {
-            calls: if warm {
-                calls.started - marks.warmup
-            } else {
-                0
-            },
-            ..CallCounts::of(calls)
-        });
-        let measured = |(before, slots)| {
+        let (warm, warmup_end) = (self.warm, self.schedule.warmup_end);
+        let seconds = end.since(warmup_end).as_secs_f64();
+        let mut measured = Measured {
+            time: end.since(warmup_end),
+            unanswered: self.count_unanswered(end, counters),
+            services: self.finish_services(end, counters),
+            busiest: self.busiest.finish(warmup_end, end, counters),
+            batches: self.batches,
+            stores: self.stores,
+            latencies: self.latencies,
+            windows: self.windows,
+            causes: self.causes.map(CauseRecorder::finish),
+            deployments: self.deployments,
+            sections: self.sections.and_then(Sections::finish),
+            strikes: self.faults.strikes(warmup_end, end),
+            faults: self.faults.finish(end),
+            edges: Vec::new(),
+            bulkheads: Vec::new(),
+            pools: Vec::new(),
+            transactions: Vec::new(),
+            discovery: Vec::new(),
+            queues: Vec::new(),
+            queue_workloads: Vec::new(),
+            delays: Vec::new(),
+            groups: Vec::new(),
+        };
+        let taken = |before, slots| {
             if warm {
                 BulkheadCounts::since(before, slots, end)
             } else {
                 BulkheadCounts::default()
             }
         };
-        let bulkheads = self.bulkheads.iter().zip(&counters.bulkheads).map(measured);
-        let pools = self.pools.iter().zip(&counters.pools).map(measured);
-        let seconds = end.since(self.schedule.warmup_end).as_secs_f64();
-        let discovery = self.discovery.iter();
-        let discovery = discovery.map(|service| service.finish(end, seconds));
-        let queues = self.queues.iter().map(|queue| queue.finish(end, seconds));
-        let groups = self.groups.into_iter();
-        Measured {
-            groups: groups.map(|(_, group)| group.finish(end, warm)).collect(),
-            time: end.since(self.schedule.warmup_end),
-            edges: edges.collect(),
-            bulkheads: bulkheads.collect(),
-            pools: pools.collect(),
-            services,
-            busiest: self.busiest.finish(self.schedule.warmup_end, end, counters),
-            transactions: (self.transactions.iter())
-                .map(TransactionRecorder::finish)
-                .collect(),
-            discovery: discovery.collect(),
-            queues: queues.collect(),
-            queue_workloads: self.queue_workloads.finish(),
-            batches: self.batches,
-            delays: self.queues.iter().map(QueueRecorder::delays).collect(),
-            stores: self.stores,
-            latencies: self.latencies,
-            unanswered,
-            windows: self.windows,
-            causes: self.causes.map(CauseRecorder::finish),
-            deployments: self.deployments,
-            sections: self.sections.and_then(Sections::finish),
-            strikes: self.faults.strikes(self.schedule.warmup_end, end),
-            faults: self.faults.finish(end),
+        for (edge, calls) in counters.calls.iter().enumerate() {
+            let began = calls.started - self.calls[edge].warmup;
+            measured.edges.push(CallCounts {
+                calls: if warm { began } else { 0 },
+                ..CallCounts::of(calls)
+            });
+            let bulkheads = taken(&self.bulkheads[edge], &counters.bulkheads[edge]);
+            measured.bulkheads.push(bulkheads);
         }
+        for (pool, before) in self.pools.iter().enumerate() {
+            measured.pools.push(taken(before, &counters.pools[pool]));
+        }
+        for step in &self.transactions {
+            measured.transactions.push(step.finish());
+        }
+        for service in &self.discovery {
+            measured.discovery.push(service.finish(end, seconds));
+        }
+        for queue in &self.queues {
+            measured.queues.push(queue.finish(end, seconds));
+            measured.delays.push(queue.delays());
+        }
+        if !self.queues.is_empty() {
+            measured.queue_workloads = self.queue_workloads.finish();
+        }
+        for (_, group) in self.groups {
+            measured.groups.push(group.finish(end, warm));
+        }
+        measured
     }
 
     /// By service. Requests that are stuck in a queue count with the time that they have waited.
@@ -349,18 +370,21 @@ impl<'a> Recorder<'a> {
         } = self.schedule;
         let first = warmup_end.as_nanos().div_ceil(window.as_nanos()) as usize;
         let seconds = end.since(warmup_end).as_secs_f64();
-        let services = counters.services.iter_mut().enumerate();
-        let services = services.map(|(s, service)| {
+        let mut services = Vec::with_capacity(counters.services.len());
+        for (s, service) in counters.services.iter_mut().enumerate() {
             let totals = if self.warm {
                 ServiceTotals::of(service, end).since(&self.services[s].warmup)
             } else {
                 ServiceTotals::default()
             };
-            let mut waits = service.take_waits();
-            let waited = self.queued[s].iter().map(|&at| end.since(at)).collect();
-            for waited in unanswered(waited, &waits, totals.arrived, seconds) {
-                waits.record(waited.as_nanos());
-            }
+            let wait = self.windowed.resources.then(|| {
+                let mut waits = service.take_waits();
+                let waited = self.queued[s].iter().map(|&at| end.since(at)).collect();
+                for waited in unanswered(waited, &waits, totals.arrived, seconds) {
+                    waits.record(waited.as_nanos());
+                }
+                Times::of(&waits)
+            });
             let extremes = Extremes {
                 queue: if self.warm { service.queue.max() } else { 0 },
                 instances: if self.warm {
@@ -368,26 +392,27 @@ impl<'a> Recorder<'a> {
                 } else {
                     0
                 },
-                wait: Times::of(&waits),
+                wait: wait.flatten(),
                 most_held: service.most_held,
                 busiest: busiest(&self.windows.services[s], first),
             };
-            (totals, extremes)
-        });
-        services.collect()
+            services.push((totals, extremes));
+        }
+        services
     }
 
     /// By workload. The latency of such a request is the time that it has waited.
     fn count_unanswered(&mut self, end: Instant, counters: &Counters) -> Vec<Unanswered> {
         let seconds = end.since(self.schedule.warmup_end).as_secs_f64();
-        let waiting = std::mem::take(&mut self.waiting).into_iter();
-        let requests = counters.calls.iter().zip(&self.calls);
-        let measured = self.latencies.iter_mut().zip(&mut self.windows.workloads);
         let window = self.schedule.window;
-        let workloads = waiting.zip(requests).zip(measured);
-        let counts = workloads.map(|((issued, (calls, marks)), (latencies, rows))| {
-            let waited = issued.into_iter().map(|issued| end.since(issued)).collect();
-            let issued = calls.started - marks.warmup;
+        let mut counts = Vec::new();
+        for (w, latencies) in self.latencies.iter_mut().enumerate() {
+            let rows = &mut self.windows.workloads[w];
+            let mut waited = Vec::new();
+            for issued in &self.waiting[w] {
+                waited.push(end.since(*issued));
+            }
+            let issued = counters.calls[w].started - self.calls[w].warmup;
             let unanswered = unanswered(waited, latencies, issued, seconds);
             let mut counted = Unanswered::default();
             for age in unanswered {
@@ -399,9 +424,9 @@ impl<'a> Recorder<'a> {
                     row.unanswered += 1;
                 }
             }
-            counted
-        });
-        counts.collect()
+            counts.push(counted);
+        }
+        counts
     }
 }
 

@@ -24,7 +24,7 @@ impl Observer for Recorder<'_> {
             self.before_end.get_or_insert_with(|| Starts::of(counters));
             return Tick::At(Instant::NEVER);
         }
-        let mut next = (now + self.checks.interval()).min(self.window_start + self.schedule.window);
+        let mut next = (now + self.checks.interval()).min(self.window_end());
         if !self.warm {
             next = next.min(self.schedule.warmup_end);
         }
@@ -33,7 +33,7 @@ impl Observer for Recorder<'_> {
 
     fn wants_readings(&self, now: Instant) -> bool {
         let ends_warmup = !self.warm && now >= self.schedule.warmup_end;
-        ends_warmup || now >= self.window_start + self.schedule.window
+        ends_warmup || now >= self.window_end()
     }
 
     fn wants_details(&self) -> bool {

@@ -66,7 +66,13 @@ fn measure(warmup: u64, facts: &[(u64, Fact)]) -> Measured {
     let progress = Progress::new();
     let schedule = Schedule::new(Duration::from_nanos(200 * MS), Duration::from_nanos(warmup));
     assert_eq!(schedule.window, Duration::from_nanos(MS));
-    let mut recorder = Recorder::new(schedule, [1, 1, 0], &[false, true], &progress);
+    let mut recorder = Recorder::new(
+        schedule,
+        Windowed::ALL,
+        [1, 1, 0],
+        &[false, true],
+        &progress,
+    );
     let mut counters = Counters::new(1, 2, 1);
     counters.measure_from(at(warmup));
     tell(&mut recorder, &mut counters, facts);
@@ -215,7 +221,7 @@ fn a_run_that_is_cut_short_has_the_windows_that_it_reached() {
         Duration::from_nanos(200 * MS),
         Duration::from_nanos(100 * MS),
     );
-    let mut recorder = Recorder::new(schedule, [1, 1, 0], &[false], &progress);
+    let mut recorder = Recorder::new(schedule, Windowed::ALL, [1, 1, 0], &[false], &progress);
     let mut counters = Counters::new(1, 1, 1);
     counters.measure_from(at(100 * MS));
     tell(

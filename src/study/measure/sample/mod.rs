@@ -64,10 +64,7 @@ impl<'a> Sample<'a> {
         tally: &'a Tally,
         values: impl Fn(usize) -> Summary + 'a,
     ) -> Self {
-        let mean = |(at, metric): (usize, &Metric)| match metric.basis() {
-            Basis::Time(of, Statistic::Mean) => Some((of, at)),
-            _ => None,
-        };
+        let mean = |(at, metric): (usize, &Metric)| Some((metric.mean_of()?, at));
         Self {
             metrics,
             tally,

@@ -10,6 +10,7 @@ use model::Model;
 use policy::config::{LayerConfig, Span};
 use stats::Histogram;
 use std::collections::BTreeMap;
+use std::mem::take;
 
 /// The counts and distributions of all replications, and what has to be known of their model.
 #[derive(Clone, PartialEq, Debug)]
@@ -36,9 +37,10 @@ pub(crate) struct Tally {
 impl Tally {
     /// Of no replication.
     pub(crate) fn new(model: &Model) -> Self {
+        let is_steady = is_steady(model);
         Self {
-            is_steady: is_steady(model),
-            is_calm: is_steady(model) && model.faults.is_empty(),
+            is_steady,
+            is_calm: is_steady && model.faults.is_empty(),
             duration: model.run.duration,
             replications: 0,
             measured: 0,
@@ -58,15 +60,22 @@ impl Tally {
         replications: &[Observed],
         pooled: &mut Pooled,
     ) -> Self {
-        let latencies = (0..).map(Timed::Latency).zip(pooled.latencies.drain(..));
-        let delays = (0..).map(Timed::Delay).zip(pooled.delays.drain(..));
-        let trials = |metric: &Metric| replications.iter().map(|one| metric.trials(one)).sum();
-        let mut tally = Self {
-            replications: replications.len() as u32,
-            trials: metrics.iter().map(trials).collect(),
-            times: latencies.chain(delays).collect(),
-            ..Self::new(model)
-        };
+        let mut tally = Self::new(model);
+        tally.replications = replications.len() as u32;
+        for (at, latencies) in pooled.latencies.iter_mut().enumerate() {
+            tally.times.insert(Timed::Latency(at), take(latencies));
+        }
+        for (at, delays) in pooled.delays.iter_mut().enumerate() {
+            tally.times.insert(Timed::Delay(at), take(delays));
+        }
+        tally.trials.reserve_exact(metrics.len());
+        for metric in metrics {
+            let mut trials = 0;
+            for observed in replications {
+                trials += metric.trials(observed);
+            }
+            tally.trials.push(trials);
+        }
         for observed in replications {
             tally.measured += (observed.seconds * 1e9) as u128;
             tally.is_near_a_limit |= is_near_a_limit(model, observed);

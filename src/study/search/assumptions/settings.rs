@@ -3,6 +3,7 @@
 use super::{Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK, distinct};
 use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Objective, objectives_of};
+use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
 use crate::search::compare::{Comparison, Difference, Verdict};
 use crate::trials::progress::Progress;
@@ -10,6 +11,7 @@ use crate::trials::run::Options;
 use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Assumption, Model, Set, Warmup};
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The figures of each workload that get a range.
@@ -77,7 +79,13 @@ pub fn ranked(assumed: &Assumed<'_>, load: f64, progress: &Progress) -> Option<R
             .push(Set::new("run.load", format!("{load}x")));
     }
     let model = assumed[0].at(&[], &Point::new())?;
-    let mut variant = Variant::new(&model, &Options::default(), progress).ok()?;
+    let mut variant = Variant::of(
+        Cow::Borrowed(&model),
+        Wanted::USERS,
+        &Options::default(),
+        progress,
+    )
+    .ok()?;
     variant.run_up_to(1).ok()?;
     let mut asked = Asked::new(&assumed, None, vec![variant.warmup().as_secs_f64()]);
     asked.workloads(&model, |_| None);
@@ -284,7 +292,8 @@ impl Runs {
             let half = model.run.duration.as_secs_f64() / 2.0;
             model.run.warmup = Warmup::Fixed(Duration::from_secs_f64(warmup_s.min(half)));
         }
-        let mut variant = Variant::new(&model, options, progress).ok()?;
+        let metrics = Wanted::USERS.and(wanted.iter().copied());
+        let mut variant = Variant::of(Cow::Borrowed(&model), metrics, options, progress).ok()?;
         variant.run_up_to(count).ok()?;
         let (metrics, sample) = (variant.metrics(), variant.sample());
         let wanted = (0..metrics.len()).filter(|at| wanted.contains(&*metrics[*at].name));

@@ -272,7 +272,9 @@ fn called<'a>(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::measure::wanted::Wanted;
     use crate::{Options, Progress, Variant, testing};
+    use std::borrow::Cow;
 
     /// The bottleneck of a model whose users all have the same key, at 90 requests a second.
     fn found(api: &str, more: &str) -> Bottleneck {
@@ -285,9 +287,16 @@ workloads: {{u: {{target: api.e, keys: {{count: 1}}, arrivals: {{deterministic: 
 {more}"
         ));
         let (options, progress) = (Options::default(), Progress::new());
-        let variant = Variant::new(&model, &options, &progress).unwrap();
-        let runs = [variant.run(0).unwrap()];
-        bottleneck(&model, variant.metrics(), &runs).unwrap()
+        let [by_all, by_few] = [Wanted::ALL, Wanted::RESOURCES].map(|wanted| {
+            let variant = Variant::of(Cow::Borrowed(&model), wanted, &options, &progress).unwrap();
+            let (metrics, runs) = (variant.metrics(), [variant.run(0).unwrap()]);
+            (
+                bottleneck(&model, metrics, &runs),
+                resources(&model, metrics, &runs),
+            )
+        });
+        assert_eq!(by_few, by_all);
+        by_few.0.unwrap()
     }
 
     /// Whatever does 10 ms of work at a time is 90 % busy.

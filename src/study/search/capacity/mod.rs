@@ -30,6 +30,7 @@ pub(super) use saturation::derived;
 use crate::StudyError;
 use crate::measure::metrics::Metric;
 use crate::measure::objectives::Objectives;
+use crate::measure::wanted::Wanted;
 use crate::trials::load::Load;
 use crate::trials::loss::Loss;
 use crate::trials::progress::Progress;
@@ -87,7 +88,7 @@ pub fn capacity(
         }
     }
     let model = &model;
-    let metrics = Metric::of(model);
+    let metrics = Metric::of(model, &Wanted::USERS);
     let objectives = Objectives::lasting(model, &metrics);
     if objectives.is_empty() {
         return Err(StudyError::NoObjective);

@@ -3,6 +3,7 @@
 //! A fault that passes happens once in the period. The rest of the period is like the end of the run, so that a
 //! failure that outlives its fault counts for all of it.
 
+use crate::StudyError;
 use crate::measure::counters::{Counter, succeeded};
 use crate::measure::metrics::{Metric, find_metric};
 use crate::measure::objectives::{Objective, objectives_of};
@@ -10,6 +11,7 @@ use crate::measure::observed::per;
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::{Windows, WorkloadWindow};
 use crate::record::replication::ReplicationResult;
+use crate::trials::variant::{Variant, run_variants};
 use clock::{Duration, Instant};
 use model::{Model, Occurrence};
 use policy::Outcome;
@@ -33,31 +35,41 @@ struct Share {
 }
 
 impl Period {
-    /// `None` if nothing is promised over a period, or if runs show nothing but what lasts.
-    pub(crate) fn of(model: &Model, metrics: &[Metric]) -> Option<Self> {
+    /// `None` if nothing is promised over a period, or if runs show nothing but what lasts. Only otherwise does it ask for the
+    /// `metrics`.
+    pub(crate) fn of<'m>(model: &Model, metrics: impl Fn() -> &'m [Metric]) -> Option<Self> {
+        let last_end = last_fault(model)?;
         let share = |objective: Objective| {
             let mut workloads = model.workloads.iter();
             Some(Share {
                 period_s: objective.period_s?,
                 workload: workloads.position(|workload| workload.name == objective.workload)?,
                 is_availability: objective.is_least(),
-                at: find_metric(metrics, &objective.metric())?,
+                at: find_metric(metrics(), &objective.metric())?,
             })
         };
         let shares: Vec<Share> = objectives_of(model).into_iter().filter_map(share).collect();
-        let last_end = last_fault(model)?;
         let left = (Instant::ZERO + model.run.duration).since(last_end);
         let settled = last_end + Duration::from_nanos(left.as_nanos() / 2);
         (!shares.is_empty() && !left.is_zero()).then_some(Self { settled, shares })
     }
 
+    /// [`run_variants`], with the shares of the whole period if there is one.
+    pub(crate) fn run(
+        period: Option<&Self>,
+        wanted: Vec<(&mut Variant<'_>, u32)>,
+    ) -> Result<(), StudyError> {
+        let Some(period) = period else {
+            return run_variants(wanted, None);
+        };
+        run_variants(
+            wanted,
+            Some(&|run, windows, schedule| period.extend(run, windows, schedule)),
+        )
+    }
+
     /// Replaces the shares of a run by those of the whole period.
-    pub(crate) fn extend(
-        &self,
-        run: &mut ReplicationResult,
-        windows: &Windows,
-        schedule: &Schedule,
-    ) {
+    fn extend(&self, run: &mut ReplicationResult, windows: &Windows, schedule: &Schedule) {
         let first = self.settled.as_nanos().div_ceil(schedule.window.as_nanos());
         let run_s = schedule.measured_seconds();
         for share in &self.shares {

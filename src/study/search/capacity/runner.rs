@@ -9,11 +9,12 @@ use super::period::Period;
 use crate::StudyError;
 use crate::measure::metrics::{Metric, find_metric};
 use crate::measure::objectives::{Judgement, Objectives};
+use crate::measure::wanted::Wanted;
 use crate::measure::within_run::is_steady;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
-use crate::trials::variant::{Variant, run_variants};
+use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Model, Warmup};
 use std::borrow::Cow;
@@ -54,11 +55,11 @@ impl<'a> LoadRunner<'a> {
         options: &'a Options,
         progress: &'a Progress,
     ) -> Self {
-        let metrics = Metric::of(model);
+        let metrics = Metric::of(model, &Wanted::RESOURCES);
         Self {
             load,
             objectives: Objectives::lasting(model, &metrics),
-            period: Period::of(model, &metrics),
+            period: Period::of(model, || &metrics),
             metrics,
             options,
             progress,
@@ -82,7 +83,7 @@ impl<'a> LoadRunner<'a> {
         let model = Cow::Owned(self.load.at(model, load));
         Ok(MeasuredLoad {
             load,
-            variant: Variant::of(model, self.options, self.progress)?,
+            variant: Variant::of(model, Wanted::RESOURCES, self.options, self.progress)?,
             judgement: Judgement::NONE,
             searched: false,
         })
@@ -93,18 +94,7 @@ impl<'a> LoadRunner<'a> {
         let wanted = loads
             .iter_mut()
             .map(|(point, count)| (&mut point.variant, *count));
-        self.run_variants(wanted.collect())
-    }
-
-    fn run_variants(&self, wanted: Vec<(&mut Variant<'_>, u32)>) -> Result<(), StudyError> {
-        run_variants(
-            wanted,
-            Some(&|run, windows, schedule| {
-                if let Some(period) = &self.period {
-                    period.extend(run, windows, schedule);
-                }
-            }),
-        )
+        Period::run(self.period.as_ref(), wanted.collect())
     }
 
     /// A quick look at a load, with its own draws.
@@ -121,9 +111,14 @@ impl<'a> LoadRunner<'a> {
             shorten(&mut model, load);
         }
         let runs = if how == Effort::Short { 1 } else { FULL_RUNS };
-        let mut variant = Variant::new(&model, self.options, self.progress)?;
+        let mut variant = Variant::of(
+            Cow::Owned(model),
+            Wanted::RESOURCES,
+            self.options,
+            self.progress,
+        )?;
         variant.first = FIRST_QUICK_RUN + number * FULL_RUNS;
-        self.run_variants(vec![(&mut variant, runs)])?;
+        Period::run(self.period.as_ref(), vec![(&mut variant, runs)])?;
         let done = variant.runs;
         let mean = |at: usize| {
             let values = done.iter().map(|run| run.values[at].unwrap_or(0.0));

@@ -6,12 +6,14 @@
 use crate::StudyError;
 use crate::measure::metrics::find_metric;
 use crate::measure::objectives::objectives_of;
+use crate::measure::wanted::Wanted;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::significant;
 use crate::trials::run::Options;
 use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{LatencyQuantile, Model, Slo, WorkloadSlo};
+use std::borrow::Cow;
 
 /// The low load is the model's own, divided by this; the run is as many times longer.
 const CALM: u64 = 8;
@@ -45,7 +47,7 @@ pub(crate) fn derived(
     for workload in &mut calm.workloads {
         workload.source.scale(1.0 / CALM as f64);
     }
-    let mut variant = Variant::new(&calm, options, progress)?;
+    let mut variant = Variant::of(Cow::Owned(calm), Wanted::USERS, options, progress)?;
     variant.run_up_to(1)?;
     let run = &variant.runs[0];
     let figures = (model.workloads.iter().enumerate()).filter_map(|(at, workload)| {

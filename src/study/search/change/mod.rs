@@ -10,6 +10,7 @@ mod record;
 pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, OtherOutcome};
 
 use crate::StudyError;
+use crate::measure::wanted::Wanted;
 use crate::record::replication::violations;
 use crate::search::shell::run_command;
 use crate::search::size::warmup;
@@ -241,7 +242,14 @@ impl<'a> Study<'a> {
         old.run.warmup = new.run.warmup;
         let runs = u64::from(2 * pairs) * (1 + ahead as u64);
         (self.progress).reserve_at_least(new.run.duration.saturating_mul(runs));
-        let variant = |model| Variant::of(Cow::Owned(model), &self.options, self.progress);
+        let variant = |model| {
+            Variant::of(
+                Cow::Owned(model),
+                Wanted::USERS,
+                &self.options,
+                self.progress,
+            )
+        };
         let mut tried = Tried {
             case: case.clone(),
             both: [variant(old)?, variant(new)?],

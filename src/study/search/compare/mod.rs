@@ -15,6 +15,7 @@ pub use record::{Comparison, Difference, FullAnswers, SettingRecord, Verdict};
 
 use crate::StudyError;
 use crate::measure::metrics::Metric;
+use crate::measure::wanted::Wanted;
 use crate::record::replication::{ReplicationResult, fingerprint, violations};
 use crate::trials::evaluate::each;
 use crate::trials::progress::Progress;
@@ -73,7 +74,10 @@ pub fn compare(
     let seed = plan.seed.unwrap_or(settings[0].model.run.seed);
     let options = Options::seeded(Some(seed));
     // Wrong names are reported before anything is simulated.
-    let names: Vec<_> = settings.iter().map(|s| Metric::of(&s.model)).collect();
+    let names: Vec<_> = settings
+        .iter()
+        .map(|s| Metric::of(&s.model, &Wanted::ALL))
+        .collect();
     let (mut pairings, missing) = pairings(settings, &names, plan)?;
     to_refine(&names[0], &pairings, plan.precision.as_ref())?;
 

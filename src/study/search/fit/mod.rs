@@ -12,6 +12,7 @@ pub use crate::trials::knob::Knob as Unknown;
 
 use crate::StudyError;
 use crate::measure::metrics::{Metric, Unit, require_metric};
+use crate::measure::wanted::Wanted;
 use crate::record::replication::summary;
 use crate::search::validation::{CheckedFigure, KnownAnswer};
 use crate::trials::knob::Knob;
@@ -121,7 +122,7 @@ pub fn fit(
     if let Some(model) = model_with(&[]) {
         name.clone_from(&model.name);
         // Wrong names are reported before anything is simulated.
-        let metrics = Metric::of(&model);
+        let metrics = Metric::of(&model, &Wanted::ALL);
         for target in plan.fitted.iter().chain(&plan.held_back) {
             require_metric(&metrics, &target.known.metric)?;
         }
@@ -161,7 +162,7 @@ pub fn fit(
 
 /// Looks up the units of the metrics of a model, by their names.
 pub fn units(model: &Model) -> impl Fn(&str) -> Result<Unit, StudyError> + use<> {
-    let metrics = Metric::of(model);
+    let metrics = Metric::of(model, &Wanted::ALL);
     move |name| Ok(metrics[require_metric(&metrics, name)?].unit)
 }
 

@@ -2,9 +2,9 @@
 //! size of the model. They are all sets, so that a command can repeat any run.
 
 use crate::StudyError;
-use crate::measure::metrics::find_metric;
 use crate::measure::objectives::{Objective, objectives_of};
-use crate::record::replication::{summary, violations};
+use crate::measure::wanted::Wanted;
+use crate::record::replication::violations;
 use crate::record::unit::Unit;
 use crate::search::advice::ModelFile;
 use crate::search::capacity::derived;
@@ -240,7 +240,12 @@ impl<'a> Bench<'a> {
 
     /// Prepares a model, whose replications begin with this one.
     pub(super) fn variant(&self, model: Model, first: u32) -> Result<Variant<'a>, StudyError> {
-        let mut variant = Variant::of(Cow::Owned(model), &Options::default(), self.progress)?;
+        let mut variant = Variant::of(
+            Cow::Owned(model),
+            Wanted::RESOURCES,
+            &Options::default(),
+            self.progress,
+        )?;
         variant.first = first;
         Ok(variant)
     }
@@ -268,11 +273,6 @@ impl<'a> Bench<'a> {
         }
         Ok(())
     }
-}
-
-/// The mean of a metric over the replications so far.
-pub(super) fn mean(variant: &Variant<'_>, metric: &str) -> Option<f64> {
-    summary(&variant.runs, find_metric(variant.metrics(), metric)?).mean()
 }
 
 /// Seconds as a model writes them.
@@ -306,7 +306,7 @@ fn wanted(pilot: &Variant<'_>) -> Vec<f64> {
     let wanted = pilot.model.services.iter().map(|service| {
         let mut targets = service.autoscale.iter().flat_map(|it| &it.metrics);
         let target = targets.find(|it| it.metric == ScaleMetric::Utilization)?;
-        let busy = mean(pilot, &format!("services.{}.utilization", service.name))?;
+        let busy = pilot.mean(&format!("services.{}.utilization", service.name))?;
         Some(busy * f64::from(service.instances) / target.target)
     });
     wanted.map(Option::unwrap_or_default).collect()

@@ -1,6 +1,6 @@
 //! What each workload loses while a service that others call is down, silent or slow.
 
-use super::bench::{Bench, mean};
+use super::bench::Bench;
 use super::{Dependency, Effect, Trouble};
 use crate::StudyError;
 use crate::record::replication::violations;
@@ -20,8 +20,10 @@ pub(super) fn dependencies(bench: &Bench<'_>) -> Result<(Vec<Dependency>, usize)
         |entries: &[&Entry]| bench.valid(&[&bench.stage.sets(entries)[..], &loaded].concat());
     let calm = bench.run(model(&[])?, 0..1)?;
     let name = |at: usize| &bench.model.services[at].name;
-    let requests =
-        |at: &usize| mean(&calm, &format!("services.{}.arrivals", name(*at))).unwrap_or(0.0);
+    let requests = |at: &usize| {
+        calm.mean(&format!("services.{}.arrivals", name(*at)))
+            .unwrap_or(0.0)
+    };
     let mut used = catalogue::dependencies(&bench.model);
     used.sort_by(|a, b| requests(b).total_cmp(&requests(a)));
     let untried = used.split_off(used.len().min(MAX_DEPENDENCIES)).len();
@@ -68,7 +70,7 @@ fn effect(
 ) -> Option<Effect> {
     let both = |figure: &str| {
         let metric = format!("{workload}.{figure}");
-        Some((mean(calm, &metric)?, mean(hit, &metric)))
+        Some((calm.mean(&metric)?, hit.mean(&metric)))
     };
     let (before, after) = both("availability")?;
     let degraded = both("degraded").and_then(|(before, after)| Some(after? - before));

@@ -1,7 +1,7 @@
 //! Runs in which something happens: how many requests are lost, and whether the system comes back.
 
 use super::Retries;
-use super::bench::{Bench, mean};
+use super::bench::Bench;
 use crate::StudyError;
 use crate::measure::causes::calls;
 use crate::measure::counters::succeeded;
@@ -70,7 +70,7 @@ pub(super) fn episode(
             .is_some_and(|full| full.service == it.name)
     });
     let served = full.and_then(|it| {
-        let completed = mean(&variant, &format!("services.{}.completed", it.name))?;
+        let completed = variant.mean(&format!("services.{}.completed", it.name))?;
         Some(completed / variant.measured_seconds() / f64::from(it.instances))
     });
     Ok(Episode {
@@ -135,7 +135,7 @@ fn retries(variant: &Variant<'_>) -> Vec<Retries> {
         .into_iter()
         .filter_map(|(call, settings)| {
             settings.layers.iter().find(|layer| *layer == "retry")?;
-            let attempts = mean(variant, &format!("calls.{call}.amplification"))?;
+            let attempts = variant.mean(&format!("calls.{call}.amplification"))?;
             let policy = settings.policy?;
             (attempts >= MIN_ATTEMPTS).then_some(Retries {
                 call,

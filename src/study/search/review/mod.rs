@@ -32,7 +32,7 @@ use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumptions::{Assumed, Ranges, of_run};
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run};
-use bench::{Bench, Part, has_own_faults, mean};
+use bench::{Bench, Part, has_own_faults};
 use model::{Loaded, Template};
 use overload::Surge;
 use recommend::Adviser;
@@ -171,7 +171,7 @@ fn fill(
 fn workloads(bench: &Bench<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
     let variant = bench.run(bench.valid(&bench.at(1.0, &[]))?, 0..4)?;
     let each = variant.model.workloads.iter().map(|workload| {
-        let figure = |name: &str| mean(&variant, &format!("{}.{name}", workload.name));
+        let figure = |name: &str| variant.mean(&format!("{}.{name}", workload.name));
         let issued = figure("issued").unwrap_or(0.0) / variant.measured_seconds();
         WorkloadAtPeak {
             name: workload.name.clone(),

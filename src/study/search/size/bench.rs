@@ -6,12 +6,13 @@ use super::{ModelWith, Survive, Trial};
 use crate::StudyError;
 use crate::measure::metrics::find_metric;
 use crate::measure::objectives::{ObjectiveVerdict, Objectives, Verdict};
-use crate::record::replication::{summary, violations};
+use crate::measure::wanted::Wanted;
+use crate::record::replication::violations;
 use crate::search::capacity::{Period, bottleneck, gone, unaware};
 use crate::trials::loss::Loss;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
-use crate::trials::variant::{Variant, run_variants};
+use crate::trials::variant::Variant;
 use model::{Model, Set};
 use std::borrow::Cow;
 use std::cell::Cell;
@@ -112,7 +113,12 @@ impl Bench<'_> {
         };
         let mut open = Vec::new();
         for case in cases {
-            let mut variant = Variant::of(Cow::Owned(case.model), &self.options, self.progress)?;
+            let mut variant = Variant::of(
+                Cow::Owned(case.model),
+                Wanted::RESOURCES,
+                &self.options,
+                self.progress,
+            )?;
             variant.first = first_replication;
             open.push((case.without, variant));
         }
@@ -123,16 +129,9 @@ impl Bench<'_> {
             let going = if done < few { open.len() } else { 1 };
             // Cases with a loss have the same times; the whole system is the last case.
             for alike in open[..going].chunk_by_mut(|a, b| a.0.is_some() == b.0.is_some()) {
-                let period = Period::of(&alike[0].1.model, alike[0].1.metrics());
+                let period = Period::of(&alike[0].1.model, || alike[0].1.metrics());
                 let wanted = alike.iter_mut().map(|(_, variant)| (variant, count));
-                run_variants(
-                    wanted.collect(),
-                    Some(&|run, windows, schedule| {
-                        if let Some(period) = &period {
-                            period.extend(run, windows, schedule);
-                        }
-                    }),
-                )?;
+                Period::run(period.as_ref(), wanted.collect())?;
             }
             for (without, variant) in std::mem::take(&mut open) {
                 let (judged, done) = (self.judge(&variant), variant.runs.len() as u32);
@@ -230,10 +229,7 @@ impl Judged {
     fn tested(self, without: Option<&Loss>, variant: &Variant<'_>) -> Result<Tested, StudyError> {
         let (model, metrics, runs) = (&*variant.model, variant.metrics(), &variant.runs);
         let demand = model.services.iter().map(|service| {
-            let mean = |figure: &str| {
-                let at = find_metric(metrics, &format!("services.{}.{figure}", service.name))?;
-                summary(runs, at).mean()
-            };
+            let mean = |figure: &str| variant.mean(&format!("services.{}.{figure}", service.name));
             let instances = mean("instances.mean").unwrap_or(service.instances.into());
             mean("utilization").unwrap_or(0.0) * instances
         });

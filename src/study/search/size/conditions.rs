@@ -2,6 +2,7 @@
 
 use crate::StudyError;
 use crate::measure::metrics::find_metric;
+use crate::measure::wanted::Wanted;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
@@ -41,7 +42,7 @@ impl Conditions {
         let mut conditions = Self::default();
         let run = |conditions: &Self| {
             let model = Cow::Owned(conditions.apply(today.clone()));
-            let mut variant = Variant::of(model, options, progress)?;
+            let mut variant = Variant::of(model, Wanted::USERS, options, progress)?;
             variant.run_up_to(1).map(|()| variant)
         };
         let mut variant = run(&conditions)?;

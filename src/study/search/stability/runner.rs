@@ -220,7 +220,8 @@ impl<'a> MapRunner<'a> {
         let replications = self.plan.replications.max(1);
         let schedule = Schedule::new(model.run.duration, Duration::ZERO);
         let (span, length) = ((from, schedule.end), schedule.window);
-        let simulator = Simulator::new(model, &self.options, self.progress, schedule);
+        let mut simulator = Simulator::new(model, &self.options, self.progress, schedule);
+        simulator.windowed.resources = false;
         let all = evaluate(&[(simulator, 0..replications)], &|_, simulated, own| {
             if simulated.ended.reason == EndReason::Stopped {
                 return None;

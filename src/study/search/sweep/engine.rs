@@ -6,6 +6,7 @@ use super::outline::{Cell, Outline};
 use super::plan::SweepPlan;
 use crate::StudyError;
 use crate::measure::metrics::{Basis, Metric, find_metric, require_metric};
+use crate::measure::wanted::Wanted;
 use crate::record::replication::{fingerprint, violations};
 use crate::record::{Estimate, MetricRecord, WithinRunRecord};
 use crate::trials::evaluate::{each, fill, missing};
@@ -129,7 +130,7 @@ fn check_metrics(plan: &SweepPlan) -> Result<(), StudyError> {
         }
         let model = plan.model(cell);
         check_memory(&model)?;
-        let all = Metric::of(&model);
+        let all = Metric::of(&model, &Wanted::ALL);
         missing.retain(|word| find_metric(&all, word).is_none());
         if missing.is_empty() {
             return Ok(());

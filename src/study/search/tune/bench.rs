@@ -6,6 +6,7 @@ use super::problem::Problem;
 use super::space::Point;
 use super::{GoalDifference, Tested};
 use crate::StudyError;
+use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
 use crate::record::replication::violations;
 use crate::search::advice::settings;
@@ -115,7 +116,9 @@ impl<'a> Bench<'a> {
             if let (Warmup::Auto, Some(length)) = (model.run.warmup, self.warmups.get(at)) {
                 model.run.warmup = Warmup::Fixed(model.run.duration.mul_f64(0.5).min(*length));
             }
-            let mut variant = Variant::of(Cow::Owned(model), &options, problem.progress)?;
+            // The cost is among those of resources.
+            let wanted = Wanted::RESOURCES.and(problem.goals.iter().map(|goal| &*goal.name));
+            let mut variant = Variant::of(Cow::Owned(model), wanted, &options, problem.progress)?;
             variant.first = self.first;
             let formulas = problem.formulas(case, &self.assumed, point, variant.metrics());
             all.push((variant, formulas));

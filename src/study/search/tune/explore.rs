@@ -80,7 +80,8 @@ fn promising(bench: &Bench<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
     known.sort_by_key(|point| !front.contains(point));
     known.truncate(MAX_KNOWN);
 
-    let guesser = Guesser::new(known.len(), |a, b| space.covariance(&known[a], &known[b]));
+    let kernel = space.kernel();
+    let guesser = Guesser::new(known.len(), |a, b| kernel.covariance(&known[a], &known[b]));
     let figure = |of: &dyn Fn(&Point) -> f64| guesser.figure(&Vec::from_iter(known.iter().map(of)));
     let of_goals = Vec::from_iter((0..sorted.len()).map(|goal| figure(&|it| ranks(it)[goal])));
     // The logarithm of the share that is used of what the closest objective allows. Once a setting meets the objectives,
@@ -89,7 +90,7 @@ fn promising(bench: &Bench<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
     let used = |point: &Point| libm::log((1.0 - bench.margins(point).least).clamp(0.25, most));
     let (of_used, nearest) = (figure(&used), used(&known[0]));
     let promise = |point: &Point| {
-        let untried = guesser.untried(known.iter().map(|it| space.covariance(it, point)));
+        let untried = guesser.untried(known.iter().map(|it| kernel.covariance(it, point)));
         if front.is_empty() {
             return of_used.at(&untried).gain(nearest);
         }

@@ -25,19 +25,29 @@ pub(super) struct Guess {
     deviation: f64,
 }
 
-/// The covariance of two settings that are so far apart on each axis, from 0 to 1. Half of it is from effects that add
-/// up, and half from those of all axes together.
-pub(super) fn covariance(distances: impl Iterator<Item = f64>) -> f64 {
-    let (mut axes, mut sum, mut product) = (0.0, 0.0, 1.0);
-    for distance in distances {
-        // Matérn's function of order 3/2.
-        let scaled = SCALE * distance;
-        let alike = (1.0 + scaled) * libm::exp(-scaled);
-        axes += 1.0;
-        sum += alike;
-        product *= alike;
+/// How alike the values of an axis are that are so far apart, from 0 to 1: Matérn's function of order 3/2.
+pub(super) fn likeness(distance: f64) -> f64 {
+    let scaled = SCALE * distance;
+    (1.0 + scaled) * libm::exp(-scaled)
+}
+
+/// The covariance of two settings.
+pub(super) struct Kernel(
+    /// The axes with several values: the position of each, and the [`likeness`] of values by the steps between them.
+    pub(super) Vec<(usize, Vec<f64>)>,
+);
+
+impl Kernel {
+    /// Half of it is from effects that add up, and half from those of all axes together.
+    pub(super) fn covariance(&self, a: &[usize], b: &[usize]) -> f64 {
+        let (mut sum, mut product) = (0.0, 1.0);
+        for (axis, by_steps) in &self.0 {
+            let alike = by_steps.as_slice()[a[*axis].abs_diff(b[*axis])];
+            sum += alike;
+            product *= alike;
+        }
+        f64::midpoint(sum / self.0.len() as f64, product)
     }
-    f64::midpoint(sum / axes, product)
 }
 
 impl Guesser {
@@ -103,8 +113,14 @@ impl Guess {
     }
 }
 
+/// Most of the time of a guess is spent here, and `release` does not optimise iterators away in this crate.
 fn dot(a: &[f64], b: &[f64]) -> f64 {
-    a.iter().zip(b).map(|(a, b)| a * b).sum()
+    let (mut sum, mut at, count) = (-0.0, 0, a.len().min(b.len()));
+    while at < count {
+        sum += a[at] * b[at];
+        at += 1;
+    }
+    sum
 }
 
 #[cfg(test)]

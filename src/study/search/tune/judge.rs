@@ -151,7 +151,7 @@ impl Guard {
     /// The limit for a setting: requests that fail today may be degraded instead.
     fn of(&self, variant: &Variant<'_>) -> Objective {
         let mut objective = self.objective.clone();
-        let own = figure(variant, &objective.workload, "availability").and_then(|it| it.mean);
+        let own = variant.mean(&format!("{}.availability", objective.workload));
         if let Some(own) = own.filter(|own| *own > self.availability && !objective.is_least()) {
             objective.target = rounded(objective.target + own - self.availability);
         }

@@ -5,6 +5,7 @@ use super::space::{Point, Space};
 use super::{Goal, TunePlan, refused};
 use crate::StudyError;
 use crate::measure::metrics::Metric;
+use crate::measure::wanted::Wanted;
 use crate::search::advice::ModelFile;
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
@@ -74,10 +75,10 @@ impl<'a> Problem<'a> {
         };
         problem.add_cases()?;
         problem.check(&Point::new())?;
-        let mut metrics = Metric::of(&loaded.model);
+        let mut metrics = Metric::of(&loaded.model, &Wanted::ALL);
         let (valid, model) = problem.any_setting()?;
         problem.check_texts(&valid)?;
-        let more = Metric::of(&model).into_iter();
+        let more = Metric::of(&model, &Wanted::ALL).into_iter();
         let more = Vec::from_iter(more.filter(|one| metrics.iter().all(|it| it.name != one.name)));
         metrics.extend(more);
         for (name, maximize) in &plan.goals {

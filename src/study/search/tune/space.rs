@@ -2,7 +2,7 @@
 //!
 //! A setting is a position on each axis. The space is never listed, so it can have any size.
 
-use super::guess::covariance;
+use super::guess::{Kernel, likeness};
 use super::{Bound, refused};
 use crate::StudyError;
 use crate::search::sweep::is_condition;
@@ -183,15 +183,19 @@ impl<'a> Space<'a> {
     }
 
     /// How alike the figures of two points are expected to be.
-    pub(super) fn covariance(&self, a: &Point, b: &Point) -> f64 {
-        let all = self.dimensions.iter().zip(a.iter().zip(b));
-        covariance(all.filter(|(it, _)| it.len > 1).map(|(dimension, (a, b))| {
-            if dimension.is_ordered {
-                a.abs_diff(*b) as f64 / (dimension.len - 1) as f64
-            } else {
-                f64::from(a != b)
-            }
-        }))
+    pub(super) fn kernel(&self) -> Kernel {
+        let axes = self.dimensions.iter().enumerate();
+        let axes = axes.filter(|(_, it)| it.len > 1).map(|(at, dimension)| {
+            let distance = |steps: usize| {
+                if dimension.is_ordered {
+                    steps as f64 / (dimension.len - 1) as f64
+                } else {
+                    f64::from(steps > 0)
+                }
+            };
+            (at, (0..dimension.len).map(distance).map(likeness).collect())
+        });
+        Kernel(axes.collect())
     }
 }
 

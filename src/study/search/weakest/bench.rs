@@ -1,9 +1,9 @@
 //! Tests whether the objectives hold under some faults, and counts the work that this takes.
 
 use crate::StudyError;
-use crate::measure::metrics::find_metric;
 use crate::measure::objectives::{ObjectiveVerdict, Objectives, Verdict};
-use crate::record::replication::{summary, violations};
+use crate::measure::wanted::Wanted;
+use crate::record::replication::violations;
 use crate::search::capacity::{Bottleneck, bottleneck};
 use crate::search::catalogue::{Entry, Stage};
 use crate::trials::evaluate::fill;
@@ -123,7 +123,12 @@ impl Bench<'_> {
         let Some(model) = self.model(&self.stage.fitted(entries).sets(entries)) else {
             return Ok(None);
         };
-        let mut variant = Variant::of(Cow::Owned(model), &self.options, self.progress)?;
+        let mut variant = Variant::of(
+            Cow::Owned(model),
+            Wanted::RESOURCES,
+            &self.options,
+            self.progress,
+        )?;
         variant.first = first_replication;
         loop {
             variant.run_up_to(count)?;
@@ -198,8 +203,8 @@ fn judge(variant: &Variant<'_>) -> Judged {
         };
     }
     let issued = model.workloads.iter().map(|workload| {
-        let at = find_metric(metrics, &format!("{}.issued", workload.name));
-        at.and_then(|at| summary(runs, at).mean()).unwrap_or(0.0)
+        let issued = variant.mean(&format!("{}.issued", workload.name));
+        issued.unwrap_or(0.0)
     });
     let is_missed = verdict == Verdict::Missed;
     Judged {

@@ -143,7 +143,9 @@ impl Scale {
                 shares: Vec::new(),
                 has_recovered: false,
             };
-            let ended = Trial::new(&model, &bench.options, progress, replication).run(&mut watch);
+            let mut trial = Trial::new(&model, &bench.options, progress, replication);
+            let ended = trial.run(&mut watch);
+            trial.discard();
             if progress.is_stopped() {
                 return Err(StudyError::Stopped);
             }

@@ -13,6 +13,7 @@ use crate::measure::observed::{Observed, Pooled};
 use crate::measure::sample::{Sample, Tally};
 use crate::measure::schedule::Schedule;
 use crate::measure::topology::topology;
+use crate::measure::wanted::Wanted;
 use crate::measure::within_run::{warnings as too_short, within_run};
 use crate::record::replication::fingerprint;
 use crate::record::{MetricRecord, RunRecord};
@@ -192,7 +193,7 @@ fn record(
         ..Pooled::default()
     };
     combined.pooled = Pooled::default();
-    let metrics = Metric::all(parts);
+    let metrics = Metric::of_parts(parts, &Wanted::ALL);
     let mut tally = Tally::of(simulator.model, &metrics, &replications, &mut times);
     let within_run = match &*replications {
         [simulated] if simulator.single => within_run(&metrics, simulated, &mut tally),
