@@ -40,6 +40,18 @@ for services in 10 100 1000 10000; do
         "$services" "$(stat -c %s "$model" | awk '{ print $1 / 1024 }')" "$check" "$ns" "$memory"
 done
 
+# Two cells of the largest one, with two replications.
+echo
+echo "| \`metrics\` of a sweep | CPU time | peak memory | stored cells |"
+echo "| --- | ---: | ---: | ---: |"
+for metrics in users.availability,users.latency.p99,services.gateway.utilization ""; do
+    printf 'model: %s\nvary: {run.seed: [1, 2]}\nreplications: 2\n%s\n' "$model" "${metrics:+metrics: [$metrics]}" >sweep.yaml
+    read -r seconds memory < <(measured "$program" sweep sweep.yaml --threads 1 --out swept)
+    printf '| %s | %.1f s | %d MiB | %d KiB |\n' \
+        "${metrics:-all}" "$seconds" $((memory / 1024)) $(($(cat swept/cells/* | wc -c) / 1024))
+    rm -r swept
+done
+
 # Ten services in a row.
 echo
 echo "| instances | ns/event | peak memory of \`run\` |"

@@ -102,12 +102,13 @@ impl Project {
         let project = shared.files.into_iter().fold(self.clone(), add);
         let template = project.template(&shared.model)??;
         let replications = Replications::from(&shared.outline.replications);
+        let metrics = &shared.outline.metrics;
         let mut results = Vec::new();
         for cell in &cells {
             let model = template.with(&shared.outline.sets(cell))?;
             // One key is enough to tell other code or other files.
             if results.is_empty()
-                && cell_key(model.clone(), &replications, &self.program) != cell.key
+                && cell_key(model.clone(), metrics, &replications, &self.program) != cell.key
             {
                 let why = "a worker's cell is not the planned one: its build differs, or a file changed while the sweep started";
                 return Err(Error::input(why));
@@ -116,6 +117,7 @@ impl Project {
             results.push(run_cell(
                 &cell.key,
                 &model,
+                metrics,
                 &replications,
                 &options,
                 progress,

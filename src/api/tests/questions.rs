@@ -5,7 +5,8 @@ mod interactive;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
-use stormglass_api::{ErrorKind, Progress, Project, RunRequest, message_schema};
+use stormglass_api::{ErrorKind, PlannedSweep, Progress, Project, RunRequest, message_schema};
+use study::sweep::MemoryCells;
 
 /// Each request takes exactly 20 ms, and two workers can do 100 a second.
 const MODEL: &str = "\
@@ -295,6 +296,27 @@ fn the_host_gives_the_clock_sees_the_progress_and_stops_the_work() {
     assert_eq!(record.wall_s, 7.0);
     let error = project.ask(RunRequest::default(), &progress).unwrap_err();
     assert_eq!(error.kind, ErrorKind::Stopped);
+}
+
+#[test]
+fn a_worker_keeps_the_same_metrics_of_a_large_model() {
+    let idle = (0..1000).map(|at| format!("  s{at}: {{endpoints: {{e: [{{compute: 1ms}}]}}}}\n"));
+    let services = format!("services:\n{}", String::from_iter(idle));
+    let experiment = "model: m.yaml\nvary: {run.seed: [1]}\nreplications: 2\nmetrics: [services.web.utilization]";
+    let project = Project::new("e.yaml", experiment)
+        .with_file("m.yaml", MODEL.replace("services:\n", &services));
+    let progress = Progress::new();
+    let planned = PlannedSweep::new(&project, &progress).unwrap();
+    let batches = planned
+        .batches(&project, Arc::new(MemoryCells::default()))
+        .unwrap();
+    let reply = Project::default().run_batch(batches.shared(), &batches.batch(&[0]), &progress);
+    let own = planned
+        .run(|_| true, &MemoryCells::default(), &progress)
+        .unwrap();
+    let cells = &own.result.record().results;
+    assert!(cells[0].figures.len() < 50);
+    assert_eq!(reply.unwrap(), serde_json::to_string(cells).unwrap());
 }
 
 #[test]

@@ -5,8 +5,10 @@
 //! another cell. If nothing but this policy or service differs then, the same holds in all cells with this value. The
 //! model of a cell is read only where that is not certain.
 
+use super::kept::kept;
 use super::outline::Program;
 use super::plan::RunLength;
+use crate::measure::wanted::Wanted;
 use crate::search::hash::digest;
 use crate::trials::evaluate::each;
 use model::{Experiment, Model, Replications, Report, Set, Template, Warmup};
@@ -34,18 +36,22 @@ pub(super) struct ModelHashes {
     entries: Vec<String>,
     /// The hash of everything else.
     rest: String,
+    /// Its metrics, if it does not keep all.
+    kept: Option<Wanted>,
     pub(super) seed: u64,
     pub(super) length: RunLength,
 }
 
 impl ModelHashes {
-    fn of(mut model: Model) -> Self {
+    fn of(mut model: Model, metrics: &[String]) -> Self {
+        let kept = kept(&model, metrics);
         let policies = std::mem::take(&mut model.policies);
         let services = std::mem::take(&mut model.services);
         let policies = policies.iter().map(|policy| hash(policy));
         Self {
             entries: policies.chain(services.iter().map(|s| hash(s))).collect(),
             rest: hash(&model),
+            kept,
             seed: model.run.seed,
             length: RunLength {
                 duration: model.run.duration,
@@ -58,13 +64,21 @@ impl ModelHashes {
     pub(super) fn key(&self, replications: &Replications, program: &Program) -> String {
         let mut text = format!("{}\n{replications:?}\n{}", program.hash, self.rest);
         self.entries.iter().for_each(|entry| text.push_str(entry));
+        if let Some(kept) = &self.kept {
+            text += &format!("\n{:?}", kept.names());
+        }
         digest(text.as_bytes())
     }
 }
 
-/// The key of a cell with this model.
-pub fn cell_key(model: Model, replications: &Replications, program: &Program) -> String {
-    ModelHashes::of(model).key(replications, program)
+/// The key of a cell with this model, in an experiment that names these `metrics`.
+pub fn cell_key(
+    model: Model,
+    metrics: &[String],
+    replications: &Replications,
+    program: &Program,
+) -> String {
+    ModelHashes::of(model, metrics).key(replications, program)
 }
 
 /// The debug output has every field, and floating-point numbers to the last bit.
@@ -183,18 +197,22 @@ impl<'a> Checker<'a> {
         if model.config.is_some() || !model.deployments.is_empty() {
             return None;
         }
-        let parts = ModelHashes::of(model);
+        let parts = self.hashes(model);
         let change = |group: &Group, cell: usize| {
             let mut values = self.points[base].clone();
             for axis in &group.axes {
                 values[*axis].clone_from(&self.points[cell][*axis]);
             }
-            let other = ModelHashes::of(self.read(&values).ok()?);
+            let other = self.hashes(self.read(&values).ok()?);
             Change::between(&parts, &other)
         };
         let changes = |group: &Group| each(&group.first, |cell| change(group, *cell));
         let groups = self.own.iter().map(changes).collect();
         Some((parts, groups))
+    }
+
+    fn hashes(&self, model: Model) -> ModelHashes {
+        ModelHashes::of(model, &self.experiment.metrics)
     }
 
     fn read(&self, values: &[String]) -> Result<Model, Report> {
@@ -211,7 +229,7 @@ impl<'a> Checker<'a> {
     pub(super) fn parts(&self, cell: usize) -> Result<ModelHashes, Report> {
         match self.composed(cell) {
             Some(parts) => Ok(parts),
-            None => self.read(&self.points[cell]).map(ModelHashes::of),
+            None => self.read(&self.points[cell]).map(|it| self.hashes(it)),
         }
     }
 
@@ -260,7 +278,7 @@ faults: [{at: 1s, for: 1s, crash: {instance: a-2}}]
         let (mut read, mut invalid) = (0, Vec::new());
         for (cell, values) in points.iter().enumerate() {
             read += usize::from(checker.composed(cell).is_none());
-            let expected = checker.read(values).map(ModelHashes::of);
+            let expected = checker.read(values).map(|it| checker.hashes(it));
             match (checker.parts(cell), expected) {
                 (Ok(found), Ok(expected)) => assert_eq!(found, expected, "{values:?}"),
                 (Err(found), Err(expected)) => {

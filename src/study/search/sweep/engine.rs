@@ -2,6 +2,7 @@
 
 use super::cell::{CellResult, Figure};
 use super::cells::Cells;
+use super::kept::{kept, warning};
 use super::outline::{Cell, Outline};
 use super::plan::SweepPlan;
 use crate::StudyError;
@@ -16,6 +17,7 @@ use crate::trials::run::Options;
 use crate::trials::stopping::{HalfWidth, until_precise};
 use crate::trials::variant::Variant;
 use model::{Model, Replications, Until};
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The results of the requested cells.
@@ -62,7 +64,14 @@ pub fn sweep(
     }
     let filled = fill(&mut done, &new, progress, |key| {
         let model = plan.model(by_key[key]);
-        let result = run_cell(key, &model, &plan.replications, options, progress)?;
+        let result = run_cell(
+            key,
+            &model,
+            &plan.outline.metrics,
+            &plan.replications,
+            options,
+            progress,
+        )?;
         store.put(&result)?;
         progress.finish_cell();
         Ok(result)
@@ -118,7 +127,7 @@ fn check_metrics(plan: &SweepPlan) -> Result<(), StudyError> {
     if missing.is_empty() {
         return Ok(());
     }
-    let mut known = Vec::new();
+    let wanted = Wanted::USERS.and(missing.iter().map(|word| word.as_str()));
     // Figures have the same names in all cells, unless a value changes the parts of the model. So each such
     // value is checked once.
     let mut seen: BTreeSet<(usize, &str)> = BTreeSet::new();
@@ -130,32 +139,36 @@ fn check_metrics(plan: &SweepPlan) -> Result<(), StudyError> {
         }
         let model = plan.model(cell);
         check_memory(&model)?;
-        let all = Metric::of(&model, &Wanted::ALL);
-        missing.retain(|word| find_metric(&all, word).is_none());
+        let found = Metric::of(&model, &wanted);
+        missing.retain(|word| find_metric(&found, word).is_none());
         if missing.is_empty() {
             return Ok(());
         }
-        if known.is_empty() {
-            known = all;
-        }
     }
+    let first = plan.outline.cells.first().map(|cell| plan.model(cell));
+    let known = first.map_or_else(Vec::new, |model| Metric::of(&model, &Wanted::ALL));
     Err(StudyError::no_metric(missing[0], &known))
 }
 
 /// Runs the model of the cell with this key. Each cell decides for itself when it is precise enough, so that it does
-/// not matter what else is run, and where.
+/// not matter what else is run, and where. `metrics` are those that the experiment names.
 ///
 /// # Errors
 /// The model is too large for this machine or lacks the metric of `replications`, or it was stopped.
 pub fn run_cell(
     key: &str,
     model: &Model,
+    metrics: &[String],
     replications: &Replications,
     options: &Options,
     progress: &Progress,
 ) -> Result<CellResult, StudyError> {
     check_memory(model)?;
-    let mut variant = Variant::new(model, options, progress)?;
+    let kept = kept(model, metrics);
+    let left_out = kept.as_ref().map(|_| warning(model));
+    let until = replications.until.iter().map(|until| &*until.metric);
+    let wanted = kept.map_or(Wanted::ALL, |kept| kept.and(until));
+    let mut variant = Variant::of(Cow::Borrowed(model), wanted, options, progress)?;
     if replications.min == 1 && replications.until.is_none() {
         variant = variant.single();
     }
@@ -183,7 +196,7 @@ pub fn run_cell(
         events: variant.events(),
         fingerprint: fingerprint(done.iter().map(|run| run.fingerprint)),
         precise: until.map(|_| is_precise),
-        warnings: variant.warnings(done),
+        warnings: left_out.into_iter().chain(variant.warnings(done)).collect(),
         violations: violations(done),
         within: within.map(|within| intervals(variant.metrics(), within)),
         values: variant.runs.into_iter().map(|run| run.values).collect(),

@@ -9,6 +9,7 @@ mod cells;
 mod check;
 mod engine;
 mod forecast;
+mod kept;
 pub(crate) mod manifest;
 mod outline;
 mod plan;

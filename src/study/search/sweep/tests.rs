@@ -14,14 +14,18 @@ workloads: {users: {target: server.serve, arrivals: {poisson: {rate: 60/s}}}}
 ";
 
 fn plan(text: &str) -> SweepPlan {
+    plan_of(MODEL, text)
+}
+
+fn plan_of(model: &str, text: &str) -> SweepPlan {
     let text = format!("model: m.yaml\n{text}");
     let experiment = model::read_experiment(&text, "e.yaml").unwrap();
-    let template = Template::of_text(MODEL.to_owned(), "m.yaml".as_ref(), &Registry::new());
+    let template = Template::of_text(model.to_owned(), "m.yaml".as_ref(), &Registry::new());
     let program = Program {
         version: "0".into(),
         hash: "none".into(),
     };
-    let [own, model] = [("e.yaml", &*text), ("m.yaml", MODEL)]
+    let [own, model] = [("e.yaml", &*text), ("m.yaml", model)]
         .map(|(file, text)| Source::new(file, text.as_bytes()));
     let template = template.map(Arc::new);
     SweepPlan::of(
@@ -108,6 +112,73 @@ replications: 2\nmetrics: [users.throughput, bots.throughput]"
         &Progress::new(),
     );
     assert!(matches!(error, Err(StudyError::NoMetric { name, .. }) if name == "nobody.throughput"));
+}
+
+/// The model with idle services, so that it has so many.
+fn with_services(count: usize) -> String {
+    let idle = (1..count).map(|at| format!("s{at}: {{endpoints: {{e: [{{compute: 1ms}}]}}}}, "));
+    let services = format!(
+        "slo: {{latency: {{p99: 1s}}}}\nservices: {{{}",
+        String::from_iter(idle)
+    );
+    MODEL.replace("services: {", &services)
+}
+
+#[test]
+fn other_metrics_need_no_new_runs_of_an_ordinary_model() {
+    let plan = |metrics| {
+        plan(&format!(
+            "vary: {{run.seed: [1]}}\nreplications: 2\nmetrics: [{metrics}]"
+        ))
+    };
+    let cells = MemoryCells::default();
+    let (first, _) = whole(&plan("users.throughput"), &cells);
+    assert_eq!(first.finished[0].warnings, [] as [String; 0]);
+    let other = plan("services.server.utilization_peak");
+    let (swept, runs) = whole(&other, &cells);
+    let record = SweepRecord::new(&other.outline, swept.finished);
+    assert_eq!(runs, 0);
+    assert!(record.estimate(0, 0).mean > Some(0.6));
+}
+
+#[test]
+fn cells_of_a_large_model_keep_the_named_metrics_and_say_so() {
+    let model = with_services(1001);
+    let cells = MemoryCells::default();
+    let swept = |metrics: &str| {
+        let replications =
+            "{min: 2, max: 2, until: {metric: services.server.wait.mean, half_width: 1%}}";
+        let text = format!("vary: {{run.seed: [1]}}\nreplications: {replications}\n{metrics}");
+        let (mut swept, runs) = whole(&plan_of(&model, &text), &cells);
+        (swept.finished.remove(0), runs)
+    };
+    let of_services = |cell: &CellResult| {
+        let names = cell.figures.iter().map(|figure| &figure.name);
+        Vec::from_iter(
+            names.filter_map(|name| Some(name.strip_prefix("services.server.")?.to_owned())),
+        )
+    };
+
+    let (all, _) = swept("");
+    assert!(all.figures.len() > 10_000 && all.warnings.is_empty());
+    let (few, _) = swept("metrics: [services.server.service_time_ms]");
+    assert!(few.figures.len() < 50, "{:?}", few.figures);
+    assert_eq!(of_services(&few), ["service_time", "wait.mean"]);
+    assert!(few.warnings[0].starts_with("with 1001 services, cells keep only"));
+    assert!(few.compliance.is_some() && few.compliance == all.compliance);
+    for (at, figure) in few.figures.iter().enumerate() {
+        let there = all.figures.iter().position(|it| it == figure).unwrap();
+        assert_eq!(few.estimate(at), all.estimate(there), "{}", figure.name);
+    }
+
+    // Those of workloads are always there.
+    assert_eq!(
+        swept("metrics: [users.throughput, services.server.service_time]"),
+        (few, 0)
+    );
+    let (other, runs) = swept("metrics: [services.server.utilization_peak]");
+    assert_eq!(of_services(&other), ["utilization_peak", "wait.mean"]);
+    assert!(runs >= 2);
 }
 
 /// The clock advances by 1 s whenever it is read. So a pilot is stopped at once, and seems to have taken seconds.
