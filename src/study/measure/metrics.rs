@@ -74,7 +74,7 @@ impl Metric {
                     if !row.applies_to(parts, number) {
                         continue;
                     }
-                    let name = format!("{start}{}", row.name);
+                    let name = [&*start, &row.name].concat();
                     if !has_names || usual.contains(&row) || wanted.names.contains(&name) {
                         all.push(Self {
                             name,
