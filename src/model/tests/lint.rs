@@ -282,6 +282,8 @@ fn models_of_the_repository() {
                 "services.front-end.endpoints.catalogue.2.policy",
                 "services.front-end.endpoints.login.1.policy",
             ],
+            // The same timeout at all levels, and retries that multiply, make its storm.
+            "storm.yaml" => &["workloads.clients.policy"; 2],
             "train_ticket.yaml" => &["services.ts-ticketinfo-service.endpoints.journey.1.policy"],
             _ => &[],
         };
