@@ -26,7 +26,7 @@ const ROUND: f64 = 1.5 * (1_u64 << 52) as f64;
 
 /// `e^x`, with a relative error of at most 2^-51.
 #[inline(always)]
-pub(crate) fn exp(x: f64) -> f64 {
+pub fn exp(x: f64) -> f64 {
     // x = k steps + rest, with at most half a step as the rest.
     let steps = x * (STEPS as f64 / std::f64::consts::LN_2) + ROUND;
     // Counted from 2^-1022, where the exponents of floats begin.

@@ -27,6 +27,7 @@ mod ziggurat;
 
 pub use event::{Payload, Stamp};
 pub use event_loop::Engine;
+pub use exp::exp;
 pub use random::{Bits, Keyed, Stream, stream_key};
 pub use sampler::{Mixture, Sampler, quickly_rounded};
 pub use timers::TimerClass;

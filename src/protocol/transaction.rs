@@ -53,9 +53,12 @@ pub(crate) fn positive(name: &'static str, interval: Duration) -> Result<(), Con
     Ok(())
 }
 
+/// A list with an entry for each site or step of a transaction. Those of most transactions need no allocation.
+pub(crate) type Few<T> = smallvec::SmallVec<[T; 4]>;
+
 /// The sites in order, each once.
-pub(crate) fn distinct(sites: &[Site]) -> Vec<Site> {
-    let mut sites = sites.to_vec();
+pub(crate) fn distinct(sites: &[Site]) -> Few<Site> {
+    let mut sites = Few::from_slice(sites);
     sites.sort_unstable();
     sites.dedup();
     sites

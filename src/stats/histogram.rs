@@ -7,8 +7,8 @@
 /// An octave has 2^`BITS` buckets.
 const BITS: u32 = 9;
 const OCTAVE: usize = 1 << BITS;
-/// Buckets that are looked at together: as many as a word has bits.
-const GROUP: usize = 64;
+/// Buckets that are passed over together if all are empty.
+const GROUP: usize = 32;
 
 /// Counts of `u64` values in 512 buckets per octave.
 ///
@@ -59,6 +59,12 @@ impl Histogram {
         self.counts[leading as usize - ((1022 + BITS as usize) << BITS) - self.base] += 1;
         self.count += 1;
         self.sum += value as u128;
+    }
+
+    /// The same as a call. A caller that is not optimised would otherwise get a slow copy of the code.
+    #[inline(never)]
+    pub fn add(&mut self, value: u64) {
+        self.record(value);
     }
 
     /// Counts a value so many times.
@@ -137,10 +143,16 @@ impl Histogram {
     /// The standard deviation of these values, each taken as the middle of its bucket; `None` without values.
     pub fn standard_deviation(&self) -> Option<f64> {
         let mean = self.mean()?;
-        let squares = self.filled().fold(0.0, |squares, (index, count)| {
-            let distance = Self::middle(index).clamp(self.min, self.max) as f64 - mean;
-            squares + count as f64 * distance * distance
-        });
+        let (min, max, mut squares) = (self.min as f64, self.max as f64, 0.0);
+        for (first, group) in self.filled_groups() {
+            // Empty buckets add nothing, which is quicker than asking.
+            let (mut middle, width) = (Self::middle(first) as f64, Self::span(first).1 as f64);
+            for &count in group {
+                let distance = middle.clamp(min, max) - mean;
+                squares += count as i64 as f64 * distance * distance;
+                middle += width;
+            }
+        }
         Some(libm::sqrt(squares / self.count as f64))
     }
 
@@ -231,23 +243,18 @@ impl Histogram {
         firsts.zip(self.counts.chunks_exact(OCTAVE))
     }
 
-    /// The buckets that are not empty, in ascending order: `(index, count)`.
-    fn filled(&self) -> impl Iterator<Item = (usize, u64)> + '_ {
+    /// The groups of buckets that have a value, after the index of the first. The buckets of a group are equally wide.
+    fn filled_groups(&self) -> impl Iterator<Item = (usize, &[u64; GROUP])> {
         let (groups, _) = self.counts.as_chunks::<GROUP>();
         let groups = (self.base..).step_by(GROUP).zip(groups);
-        // A bit mask instead of branches: which buckets are empty is unpredictable.
-        groups.flat_map(|(first, group)| {
-            let mut filled = 0_u64;
-            if group.iter().fold(0, |all, count| all | count) != 0 {
-                filled = group
-                    .iter()
-                    .rfold(0, |bits, n| 2 * bits + u64::from(*n != 0));
-            }
-            (0..filled.count_ones()).map(move |_| {
-                let at = filled.trailing_zeros() as usize;
-                filled &= filled - 1;
-                (first + at, group[at])
-            })
+        groups.filter(|(_, group)| group.iter().fold(0, |all, count| all | count) != 0)
+    }
+
+    /// The buckets that are not empty, in ascending order: `(index, count)`.
+    fn filled(&self) -> impl Iterator<Item = (usize, u64)> + '_ {
+        self.filled_groups().flat_map(|(first, group)| {
+            let buckets = (first..).zip(*group);
+            buckets.filter(|(_, count)| *count != 0)
         })
     }
 

@@ -190,7 +190,7 @@ impl HostedQueue {
     pub(super) fn force(&mut self) -> Duration {
         let key = Keyed::child(self.key, self.forces);
         self.forces += 1;
-        self.force.sample(&mut Keyed::new(key))
+        self.force.draw(Keyed::new(key))
     }
 
     /// The groups whose consumers are instances of a service.

@@ -9,6 +9,7 @@ use protocol::ordered_map::OrderedMap;
 use protocol::two_phase_commit as two_phase;
 use protocol::two_phase_commit::Txn;
 use protocol::{saga, tcc};
+use smallvec::SmallVec;
 use std::collections::VecDeque;
 
 /// A record of one of the protocols.
@@ -57,7 +58,7 @@ pub(crate) struct Write {
 /// The log of an instance, and the forced writes.
 #[derive(Debug, Default)]
 pub(crate) struct Disk {
-    log: OrderedMap<Txn, Vec<(u64, Record)>>,
+    log: OrderedMap<Txn, SmallVec<[(u64, Record); 2]>>,
     next: u64,
     /// Records before this position are stable.
     stable: u64,

@@ -2,6 +2,7 @@
 
 use super::disk::Forced;
 use super::events::{Body, JobKind, TimerKind};
+use super::transaction::Few;
 use crate::core::InstanceId;
 use clock::Instant;
 use protocol::transaction::{Site, Txn};
@@ -23,9 +24,9 @@ pub(super) trait Machines: std::fmt::Debug + Send {
 #[derive(Debug)]
 pub(super) enum Input {
     /// The coordinator begins, with these participants.
-    Begin(Vec<Site>),
+    Begin(Few<Site>),
     /// Two-phase commit: the coordinator learns of the transaction from a vote.
-    Open(Vec<Site>),
+    Open(Few<Site>),
     /// Two-phase commit: the participant joins, under this coordinator.
     Enlist(Site),
     Message(Site, Body),
@@ -83,15 +84,15 @@ impl Actions {
     }
 }
 
-impl<A> Asked<A> {
+impl<A: Clone> Asked<A> {
     fn note(&mut self) -> usize {
         self.list.len() - std::mem::replace(&mut self.noted, self.list.len())
     }
 
-    /// The next action. `spent` takes its place, and is never carried out.
+    /// The next action. A clone reads it field by field, as it was written.
     #[inline(always)]
-    pub(super) fn take(&mut self, spent: A) -> A {
-        let action = std::mem::replace(&mut self.list[self.taken], spent);
+    pub(super) fn take(&mut self) -> A {
+        let action = self.list[self.taken].clone();
         self.taken += 1;
         if self.taken == self.list.len() {
             self.list.clear();

@@ -35,7 +35,7 @@ use plan::{Plan, purpose};
 use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
 use protocol::transaction::{Outcome as Decision, Txn};
-use transaction::{OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
+use transaction::{Few, OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
 
 const DISK_TIMER: crate::events::Timer = crate::events::Timer::Transaction(Timer::Disk);
 
@@ -108,7 +108,7 @@ impl Transactions {
             return;
         };
         let sites = parts.iter().map(|p| (p.instance, SiteState::default()));
-        let mut sites = Vec::from_iter(sites);
+        let mut sites = Few::from_iter(sites);
         sites.sort_unstable_by_key(|(site, _)| *site);
         sites.dedup_by_key(|(site, _)| *site);
         let txn = self.ongoing.insert(|txn| Transaction {
@@ -222,10 +222,10 @@ impl Transactions {
         let transaction = &self.ongoing[forced.txn()];
         transaction.report(core, TransactionFact::Forced);
         let key = Keyed::child(purpose::FORCE + key.0, key.1.into());
-        let mut bits = Keyed::new(Keyed::child(transaction.key, key));
+        let bits = Keyed::new(Keyed::child(transaction.key, key));
         let plan = &self.plans[transaction.step as usize];
         let disk = &mut self.disks[site.index()];
-        if let Some(time) = disk.force(transaction.txn, forced, plan.force.sample(&mut bits)) {
+        if let Some(time) = disk.force(transaction.txn, forced, plan.force.draw(bits)) {
             disk.timer = core.force_write(time, Address::Instance(site), DISK_TIMER);
             if disk.timer.is_none() {
                 self.disk_done(core, site);
@@ -274,15 +274,15 @@ impl Transactions {
                         Role::Coordinator => &mut self.actions.coordinator,
                         Role::Participant => &mut self.actions.participant,
                     };
-                    let action = asked.take(protocol::two_phase_commit::Action::Released(txn));
+                    let action = asked.take();
                     self.apply_two_phase_action(core, (site, role), action);
                 }
                 Asker::Saga => {
-                    let action = self.actions.saga.take(protocol::saga::Action::Ended(txn));
+                    let action = self.actions.saga.take();
                     self.apply_saga_action(core, site, action);
                 }
                 Asker::Tcc => {
-                    let action = self.actions.tcc.take(protocol::tcc::Action::Try(txn));
+                    let action = self.actions.tcc.take();
                     self.apply_tcc_action(core, site, action);
                 }
             }

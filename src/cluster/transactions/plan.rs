@@ -2,7 +2,7 @@
 //! instances, and the keys that they lock.
 
 use crate::core::{Core, InstanceId, Keys, NO_KEY, NONE, Origin, PeersId, Program, sampler};
-use crate::transactions::transaction::Part;
+use crate::transactions::transaction::{Few, Part};
 use crate::transactions::{Transactions, Txn};
 use clock::Duration;
 use engine::{Keyed, Sampler};
@@ -133,15 +133,15 @@ impl Plan {
     }
 
     /// The keys that the participant with this number locks, in order.
-    fn keys(&self, key: u64, part: u64, origin: Origin) -> Vec<u32> {
+    fn keys(&self, key: u64, part: u64, origin: Origin) -> Few<u32> {
         let Some((keys, each)) = &self.keys else {
             return match origin.key {
-                NO_KEY => Vec::new(),
-                key => vec![key],
+                NO_KEY => Few::new(),
+                key => Few::from_slice(&[key]),
             };
         };
         let mut bits = Keyed::new(Keyed::child(key ^ purpose::KEYS, part));
-        let mut drawn = Vec::with_capacity(*each as usize);
+        let mut drawn = Few::new();
         for _ in 0..*each {
             let key = keys.draw(&mut bits);
             if !drawn.contains(&key) {
@@ -160,7 +160,7 @@ impl Plan {
         origin: Origin,
         handler: InstanceId,
     ) -> Option<Vec<Part>> {
-        let mut picked = Vec::new();
+        let mut picked = Vec::with_capacity(self.parts.len());
         for (number, participation) in (0..).zip(&self.parts) {
             let keys = self.keys(key, number, origin);
             let (instance, peers) =

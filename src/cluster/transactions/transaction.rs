@@ -7,7 +7,11 @@ use clock::Instant;
 use model::TransactionProtocol;
 use protocol::transaction::Site;
 use protocol::transaction::{Outcome, Txn};
+use smallvec::SmallVec;
 use std::ops::{Index, IndexMut, RangeFrom};
+
+/// A list that needs no allocation in most transactions.
+pub(crate) type Few<T> = SmallVec<[T; 4]>;
 
 /// A transaction in progress.
 #[derive(Debug)]
@@ -35,7 +39,7 @@ pub(crate) struct Transaction {
     pub(crate) coordinator: InstanceId,
     pub(crate) progress: Progress,
     /// The participating instances, each once and in order.
-    pub(crate) sites: Vec<(InstanceId, SiteState)>,
+    pub(crate) sites: Few<(InstanceId, SiteState)>,
 }
 
 /// The progress of a coordinator.
@@ -79,7 +83,7 @@ pub(crate) struct Part {
     /// The peers that picked it; `NONE` if there are none, or they know the outcome already.
     pub(crate) peers: PeersId,
     /// The keys that it must lock, each once.
-    pub(crate) keys: Vec<u32>,
+    pub(crate) keys: Few<u32>,
     /// The number of keys that it holds, which are the first ones.
     pub(crate) held: u32,
     /// When it got the first one.
@@ -200,7 +204,7 @@ impl Transaction {
     }
 
     /// The participants as the protocol knows them: one for each step of a saga, otherwise each site once.
-    pub(crate) fn participants(&self) -> Vec<Site> {
+    pub(crate) fn participants(&self) -> Few<Site> {
         if self.is_saga() {
             self.parts.iter().map(|part| part.instance.into()).collect()
         } else {
@@ -268,7 +272,7 @@ impl Transaction {
 }
 
 impl Part {
-    pub(crate) fn new(instance: InstanceId, peers: PeersId, keys: Vec<u32>) -> Self {
+    pub(crate) fn new(instance: InstanceId, peers: PeersId, keys: Few<u32>) -> Self {
         Self {
             instance,
             peers,

@@ -11,7 +11,7 @@ use super::log::Record;
 use super::message::{Message, StepId};
 use super::violation::Violation;
 use crate::ordered_map::OrderedMap;
-use crate::transaction::{Outcome, Site, Traffic, Txn};
+use crate::transaction::{Few, Outcome, Site, Traffic, Txn};
 
 /// Checks any number of sagas. The host reports events as they happen.
 #[derive(Clone, Debug, Default)]
@@ -23,7 +23,7 @@ pub struct Checker {
 #[derive(Clone, Debug, Default)]
 struct Saga {
     /// In the order of the steps.
-    steps: Vec<Step>,
+    steps: Few<Step>,
     begun_logged: bool,
     commit_logged: bool,
     decided: Option<Outcome>,

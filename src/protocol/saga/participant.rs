@@ -5,8 +5,8 @@
 use super::Action;
 use super::log::{Forced, Record, Token};
 use super::message::{Message, StepId};
-use crate::transaction::{Site, Txn};
-use std::collections::BTreeMap;
+use crate::ordered_map::OrderedMap;
+use crate::transaction::{Few, Site, Txn};
 
 /// The participant of one site in any number of sagas. See the [module](super) for the requirements on its host.
 ///
@@ -14,7 +14,31 @@ use std::collections::BTreeMap;
 /// messages get the same answer as before.
 #[derive(Clone, Debug, Default)]
 pub struct Participant {
-    steps: BTreeMap<StepId, State>,
+    steps: Steps,
+}
+
+/// By saga: the numbers of its steps at this site, in order, with their states.
+#[derive(Clone, Debug, Default)]
+struct Steps(OrderedMap<Txn, Few<(u32, State)>>);
+
+impl Steps {
+    fn get(&self, id: StepId) -> Option<State> {
+        let mut steps = self.0.get(&id.txn)?.iter();
+        steps.find(|(step, _)| *step == id.step).map(|it| it.1)
+    }
+
+    fn get_mut(&mut self, id: StepId) -> Option<&mut State> {
+        let mut steps = self.0.get_mut(&id.txn)?.iter_mut();
+        steps.find(|(step, _)| *step == id.step).map(|it| &mut it.1)
+    }
+
+    fn insert(&mut self, id: StepId, state: State) {
+        let steps = self.0.get_or_default(id.txn);
+        match steps.binary_search_by_key(&id.step, |(step, _)| *step) {
+            Ok(at) => steps[at].1 = state,
+            Err(at) => steps.insert(at, (id.step, state)),
+        }
+    }
 }
 
 /// The state of a step; `to` is the site to answer.
@@ -72,7 +96,7 @@ impl Participant {
     /// The host's answer to [`Action::Do`]: whether the work could be done. Ignored if the step was undone in the
     /// meantime; the host then rolls the work back.
     pub fn on_done(&mut self, step: StepId, done: bool, out: &mut Vec<Action>) {
-        let Some(State::Working { to }) = self.steps.get(&step).copied() else {
+        let Some(State::Working { to }) = self.steps.get(step) else {
             return;
         };
         if done {
@@ -88,7 +112,7 @@ impl Participant {
     /// The host's answer to [`Action::Undo`]: whether the compensation could be done. If it could
     /// not, the step stays done until the orchestrator asks again.
     pub fn on_undone(&mut self, step: StepId, undone: bool, out: &mut Vec<Action>) {
-        let Some(State::Undoing { to }) = self.steps.get(&step).copied() else {
+        let Some(State::Undoing { to }) = self.steps.get(step) else {
             return;
         };
         if undone {
@@ -103,7 +127,7 @@ impl Participant {
         let (Forced::Done(step) | Forced::Undone(step)) = token.0 else {
             return;
         };
-        let Some(state) = self.steps.get_mut(&step) else {
+        let Some(state) = self.steps.get_mut(step) else {
             return;
         };
         match (token.0, *state) {
@@ -131,28 +155,28 @@ impl Participant {
 
     /// Whether the step is done and not undone.
     pub fn is_done(&self, step: StepId) -> bool {
-        let state = self.steps.get(&step);
+        let state = self.steps.get(step);
         matches!(state, Some(State::Done | State::Undoing { .. }))
     }
 
     /// Forgets the steps of a saga. To be called when the saga has ended and none of its messages can still
     /// arrive: a *Do* that arrives afterwards is treated as a new one.
     pub fn forget(&mut self, txn: Txn) {
-        let step = |step| StepId { txn, step };
-        let steps = step(0)..=step(u32::MAX);
-        self.steps.extract_if(steps, |_, _| true).for_each(drop);
+        self.steps.0.remove(&txn);
     }
 
     /// The steps whose work, record or compensation is in progress.
     pub fn unfinished(&self) -> impl Iterator<Item = StepId> {
-        let steps = self.steps.iter();
-        steps.filter_map(|(&step, &state)| {
-            (!matches!(state, State::Done | State::Never)).then_some(step)
+        self.steps.0.iter().flat_map(|(&txn, steps)| {
+            let steps = steps.iter();
+            let unfinished =
+                steps.filter(|(_, state)| !matches!(state, State::Done | State::Never));
+            unfinished.map(move |&(step, _)| StepId { txn, step })
         })
     }
 
     fn on_do(&mut self, to: Site, step: StepId, out: &mut Vec<Action>) {
-        let done = match self.steps.get(&step) {
+        let done = match self.steps.get(step) {
             None => {
                 self.steps.insert(step, State::Working { to });
                 out.push(Action::Do(step));
@@ -167,7 +191,7 @@ impl Participant {
     }
 
     fn on_undo(&mut self, to: Site, step: StepId, out: &mut Vec<Action>) {
-        match self.steps.get_mut(&step) {
+        match self.steps.get_mut(step) {
             // A tombstone. The host's work is not committed, and its result will be ignored.
             None | Some(State::Working { .. }) => {
                 self.close(step, State::RecordingUndone { to }, out)

@@ -8,7 +8,7 @@ use super::message::{Message, Vote};
 use super::{Action, TimerId, Wait, cancel_timer, set_timer};
 use crate::ordered_map::OrderedMap;
 use crate::transaction::{
-    AlreadyKnown, ConfigError, Outcome, Site, Txn, distinct, positive, unfinished,
+    AlreadyKnown, ConfigError, Few, Outcome, Site, Txn, distinct, positive, unfinished,
 };
 use clock::{Duration, Instant};
 use std::sync::Arc;
@@ -36,12 +36,12 @@ enum State {
     /// Undecided. `asked` is set once *Prepare* has been sent.
     Voting {
         asked: bool,
-        votes: Vec<(Site, Option<Vote>)>,
+        votes: Few<(Site, Option<Vote>)>,
     },
     /// All participants can commit; the commit record is being forced.
     Forcing { yes: Arc<[Site]> },
     /// Committed; `unacknowledged` participants remain.
-    Committed { unacknowledged: Vec<Site> },
+    Committed { unacknowledged: Few<Site> },
 }
 
 impl Coordinator {
@@ -218,7 +218,7 @@ impl Coordinator {
         }
         cancel_timer(out, txn, Wait::Votes);
         let yes = votes.iter().filter(|(_, vote)| *vote == Some(Vote::Yes));
-        let yes: Arc<[Site]> = yes.map(|&(site, _)| site).collect();
+        let yes: Arc<[Site]> = Arc::from(&Few::from_iter(yes.map(|&(site, _)| site))[..]);
         if yes.is_empty() {
             // All participants only read: there is nothing to remember, and no second phase.
             self.txns.remove(&txn);
@@ -235,7 +235,7 @@ impl Coordinator {
     fn committed(&mut self, now: Instant, txn: Txn, yes: &[Site], out: &mut Vec<Action>) {
         out.push(Action::Decided(txn, Outcome::Commit));
         self.send_commit(now, txn, yes, out);
-        let unacknowledged = yes.to_vec();
+        let unacknowledged = Few::from_slice(yes);
         self.txns.insert(txn, State::Committed { unacknowledged });
     }
 
@@ -252,7 +252,7 @@ impl Coordinator {
         let Some(State::Committed { unacknowledged }) = self.txns.get_mut(&txn) else {
             return;
         };
-        unacknowledged.retain(|&site| site != from);
+        unacknowledged.retain(|site| *site != from);
         if unacknowledged.is_empty() {
             self.txns.remove(&txn);
             cancel_timer(out, txn, Wait::Acks);

@@ -133,11 +133,9 @@ impl Metric {
         self.row.cases(observed, self.number).unwrap_or_default() as u64
     }
 
-    /// The value in a part of a replication; `None` if nothing was measured, and always for figures that parts
-    /// do not have, such as a maximum.
-    pub(crate) fn in_section(&self, section: &Observed) -> Option<f64> {
-        let row = Some(self.row).filter(|row| row.is_in_sections());
-        row?.metric(section, self.number)
+    /// Whether it also has a value in a part of a replication, as a maximum has not.
+    pub(crate) fn is_in_sections(&self) -> bool {
+        self.row.is_in_sections()
     }
 
     /// Whether a part of a replication has enough data for the figure: five answers above a quantile. With

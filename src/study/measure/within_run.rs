@@ -24,8 +24,8 @@ pub(crate) fn within_run(
     let coarse = Values::of(metrics, observed, &sectioned.coarse);
     let finer = Values::of(metrics, observed, &sectioned.finer);
     let spread = |(at, metric): (usize, &Metric)| {
-        let (in_coarse, in_finer) = (coarse.of_metric(at), finer.of_metric(at));
-        let within = stats::sections(metric.value(observed)?, &in_coarse, &in_finer, 0.95)?;
+        let (in_coarse, in_finer) = (&coarse[at].as_ref()?.values, &finer[at].as_ref()?.values);
+        let within = stats::sections(metric.value(observed)?, in_coarse, in_finer, 0.95)?;
         let parts = within.batches as u32;
         Some(Spread {
             error: within.half_width / student_t_quantile(1.0 - ERROR, f64::from(parts - 1)),
@@ -55,7 +55,7 @@ pub(crate) fn within_run(
             // JSON has no infinity.
             high: bounds.high.min(f64::MAX),
             reliable: spread.is_independent
-                && finer.filled[at]
+                && finer[at].as_ref().is_some_and(|it| it.is_filled)
                 && is_long
                 && bounds.withheld.is_none(),
         };
@@ -69,35 +69,34 @@ pub(crate) fn within_run(
     })
 }
 
-/// The values of all metrics in some sections.
+/// A metric in some sections.
 struct Values {
-    /// By section, then metric; NaN where a section has none.
-    sections: Vec<Vec<f64>>,
-    /// By metric: whether every section has enough for it.
-    filled: Vec<bool>,
+    /// NaN where a section has none.
+    values: Vec<f64>,
+    /// Whether every section has enough for it.
+    is_filled: bool,
 }
 
 impl Values {
-    /// Looks at one section after the other: in a large model, each takes much memory.
-    fn of(metrics: &[Metric], observed: &Observed, sections: &[Section]) -> Self {
-        let mut filled = vec![true; metrics.len()];
-        let values = sections.iter().map(|section| {
+    /// By metric; `None` for those that sections do not have. Looks at one section after the other: in a large model,
+    /// each takes much memory.
+    fn of(metrics: &[Metric], observed: &Observed, sections: &[Section]) -> Vec<Option<Self>> {
+        let empty = || Self {
+            values: Vec::with_capacity(sections.len()),
+            is_filled: true,
+        };
+        let mut all = Vec::from_iter(metrics.iter().map(|it| it.is_in_sections().then(empty)));
+        let pairs = metrics.iter().zip(&mut all);
+        let mut wanted =
+            Vec::from_iter(pairs.filter_map(|(metric, of)| Some((metric, of.as_mut()?))));
+        for section in sections {
             let section = observed.section(section);
-            for (filled, metric) in filled.iter_mut().zip(metrics) {
-                *filled &= metric.fills(&section);
+            for (metric, of) in &mut wanted {
+                of.is_filled = of.is_filled && metric.fills(&section);
+                of.values.push(metric.value(&section).unwrap_or(f64::NAN));
             }
-            let values = metrics.iter().map(|metric| metric.in_section(&section));
-            values.map(|value| value.unwrap_or(f64::NAN)).collect()
-        });
-        Self {
-            sections: values.collect(),
-            filled,
         }
-    }
-
-    fn of_metric(&self, number: usize) -> Vec<f64> {
-        let sections = self.sections.iter();
-        sections.map(|values| values[number]).collect()
+        all
     }
 }
 

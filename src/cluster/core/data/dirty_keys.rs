@@ -6,6 +6,7 @@ use crate::facts::TransactionFact;
 use clock::Instant;
 use protocol::ordered_map::OrderedMap;
 use protocol::transaction::Txn;
+use smallvec::SmallVec;
 
 /// A change by an unfinished saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -20,7 +21,7 @@ pub(crate) struct DirtyWrite {
 #[derive(Debug)]
 pub(crate) struct DirtyKeys {
     /// By service and key: the sagas that have changed it, the latest last. Unchanged keys have no entry.
-    keys: Vec<OrderedMap<u32, Vec<DirtyWrite>>>,
+    keys: Vec<OrderedMap<u32, SmallVec<[DirtyWrite; 1]>>>,
     count: usize,
 }
 
@@ -74,7 +75,7 @@ impl DirtyKeys {
 
 impl Core {
     /// The request of a root task reads a record that an unfinished saga may have changed.
-    #[cold]
+    #[inline(never)]
     pub(crate) fn check_dirty_read(&mut self, root: TaskId, table: u32) {
         let own = self.writes_of(root).txn();
         let service = self.program.table_owners[table as usize];

@@ -180,15 +180,22 @@ impl Core {
                 self.tasks[id].pc = self.program.alternative(table, step_bits(task).unit());
                 Next::Run(id)
             }
-            Op::Read { table } => {
-                self.read(id, table);
-                Next::Run(id)
-            }
             Op::Jump { to } => {
                 self.tasks[id].pc = to;
                 Next::Run(id)
             }
-            _ => self.slow_path(|core| core.run_program(id)),
+            _ => self.other_step(id),
         }
+    }
+
+    /// Apart, so that the common steps are told from each other by a few comparisons.
+    #[inline(never)]
+    fn other_step(&mut self, id: TaskId) -> Next {
+        if let Op::Read { table } = self.program.ops[self.tasks[id].pc as usize] {
+            self.read(id, table);
+            return Next::Run(id);
+        }
+        self.run_program(id);
+        Next::Check
     }
 }

@@ -54,7 +54,7 @@ impl Core {
                     return;
                 }
                 Op::Wait { sampler } => {
-                    let time = self.program.samplers[sampler as usize].sample(&mut step_bits(task));
+                    let time = self.program.samplers[sampler as usize].draw(step_bits(task));
                     task.stamp = self.engine.schedule(self.now + time, Event::Finish(id));
                     self.reporter.set_state(id, task, TaskState::Sleeping);
                     return;

@@ -41,12 +41,29 @@ impl Keys {
         }
         loop {
             let area = self.high + bits.open_unit() * (self.low - self.high);
+            if let Some(key) = self.quickly(area) {
+                return key;
+            }
             let x = self.inverse(area);
             let k = libm::floor(x + 0.5).clamp(1.0, f64::from(self.count));
             if k - x <= self.close || area >= self.integral(k + 0.5) - self.weight(k) {
                 return k as u32 - 1;
             }
         }
+    }
+
+    /// The key of an area if a quicker, less exact [`inverse`](Self::inverse) leaves no doubt, as it nearly always does.
+    #[inline(always)]
+    fn quickly(&self, area: f64) -> Option<u32> {
+        let power = 1.0 - self.zipf;
+        let x = engine::exp(match power.abs() {
+            0.0 => area,
+            ..MIN_POWER => return None,
+            _ => libm::log(1.0 + power * area) * power.recip(),
+        });
+        let k = engine::quickly_rounded(x)?.as_nanos();
+        let is_sure = (k as f64 - x).abs() < self.close.min(0.5) - x * MAX_ERROR;
+        (is_sure && (1..=self.count.into()).contains(&k)).then(|| k as u32 - 1)
     }
 
     /// `x^-zipf`.
@@ -76,6 +93,11 @@ impl Keys {
 
 /// So near to 0 the ratio's limit is exact.
 const TINY: f64 = 1e-12;
+
+/// The quick inverse divides an error of 2^-53 by the power. From this power on, its relative error is far below the
+/// maximum.
+const MIN_POWER: f64 = 1e-3;
+const MAX_ERROR: f64 = 1e-10;
 
 #[cfg(test)]
 mod tests {
@@ -109,6 +131,26 @@ mod tests {
                         "zipf {zipf}, key {k} of {count}: {seen} for {mean}"
                     );
                 }
+            }
+        }
+    }
+
+    #[test]
+    fn a_quick_key_is_the_exact_one() {
+        let mut bits = Stream::new(5);
+        for zipf in [0.1, 0.9, 0.998, 1.0, 1.002, 1.5, 4.0] {
+            for count in [3, 20_000, u32::MAX] {
+                let (keys, mut quick) = (keys(count, zipf), 0);
+                for _ in 0..10_000 {
+                    let area = keys.high + bits.open_unit() * (keys.low - keys.high);
+                    let Some(key) = keys.quickly(area) else {
+                        continue;
+                    };
+                    let (k, x) = (f64::from(key) + 1.0, keys.inverse(area));
+                    assert!(libm::floor(x + 0.5) == k && k - x <= keys.close);
+                    quick += 1;
+                }
+                assert!(quick > 5_000, "zipf {zipf}, {count} keys: {quick}");
             }
         }
     }

@@ -106,7 +106,7 @@ impl GroupRecorder {
             }
             GroupFact::StaleRead(behind) => {
                 counts.stale_reads += 1;
-                self.times.staleness.record(behind.as_nanos());
+                self.times.staleness.add(behind.as_nanos());
             }
             GroupFact::Candidate | GroupFact::Leaderless => {}
         }
@@ -125,7 +125,7 @@ impl GroupRecorder {
             self.leaderless.push((since, now));
         }
         if is_warm {
-            self.times.leaderless.record(time.as_nanos());
+            self.times.leaderless.add(time.as_nanos());
         }
     }
 

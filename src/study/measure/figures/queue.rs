@@ -76,7 +76,7 @@ impl QueueRecorder {
         published: impl Iterator<Item = Instant>,
     ) {
         for published in published.filter(|published| *published >= warmup_end) {
-            self.ages.record(now.since(published).as_nanos());
+            self.ages.add(now.since(published).as_nanos());
         }
     }
 
@@ -126,13 +126,13 @@ impl QueueRecorder {
             }
             MessageFact::Acknowledged => {
                 counts.acknowledged += 1;
-                self.times.record(now.since(published).as_nanos());
+                self.times.add(now.since(published).as_nanos());
             }
             MessageFact::Duplicate => counts.duplicates += 1,
             MessageFact::Recognized => counts.recognized += 1,
             MessageFact::DeadLettered => counts.dead_lettered += 1,
             MessageFact::Dropped => counts.dropped += 1,
-            MessageFact::Expired => self.expired.record(now.since(published).as_nanos()),
+            MessageFact::Expired => self.expired.add(now.since(published).as_nanos()),
             MessageFact::Replayed => counts.replayed += 1,
         }
     }

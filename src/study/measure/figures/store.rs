@@ -28,7 +28,7 @@ impl StoreReads {
     pub(crate) fn count(&mut self, behind: Option<Duration>) {
         self.reads += 1;
         if let Some(behind) = behind {
-            self.behind.record(behind.as_nanos());
+            self.behind.add(behind.as_nanos());
         }
     }
 

@@ -101,7 +101,7 @@ impl MessageRecorder {
             Some(_) => messages.lost += 1,
         }
         if !matches!(fact, Some(MessageFact::DeadLettered | MessageFact::Dropped)) {
-            delays.record(age.as_nanos());
+            delays.add(age.as_nanos());
         }
     }
 

@@ -8,7 +8,7 @@ use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use crate::record::Value;
-use clock::{Duration, Instant};
+use clock::Instant;
 use cluster::TransactionFact;
 use stats::Histogram;
 
@@ -50,24 +50,23 @@ impl TransactionCounts {
 impl TransactionRecorder {
     /// An event of a transaction that counts.
     pub(crate) fn count(&mut self, now: Instant, started: Instant, fact: TransactionFact) {
-        let record = |histogram: &mut Histogram, time: Duration| histogram.record(time.as_nanos());
         let counts = &mut self.counts;
         match fact {
             TransactionFact::Started => counts.started += 1,
             TransactionFact::Ended { committed: true } => {
                 counts.committed += 1;
-                record(&mut self.latency, now.since(started));
+                self.latency.add(now.since(started).as_nanos());
             }
             TransactionFact::Ended { committed: false } => counts.aborted += 1,
             TransactionFact::Lost => counts.lost += 1,
             TransactionFact::Prepared => self.in_doubt += 1,
             TransactionFact::InDoubt(time) => {
                 self.in_doubt = self.in_doubt.saturating_sub(1);
-                record(&mut self.doubt, time);
+                self.doubt.add(time.as_nanos());
             }
             TransactionFact::Conflict => counts.conflicts += 1,
             TransactionFact::LockTimeout => counts.lock_timeouts += 1,
-            TransactionFact::Locked(time) => record(&mut self.locked, time),
+            TransactionFact::Locked(time) => self.locked.add(time.as_nanos()),
             TransactionFact::Message => counts.messages += 1,
             TransactionFact::Forced => counts.forced_writes += 1,
             TransactionFact::Compensated => counts.compensations += 1,
