@@ -14,6 +14,8 @@ use stormglass_engine::{Engine, Payload, Sampler, Stamp, standard_exponential};
 mod buckets;
 #[path = "../event_list.rs"]
 mod event_list;
+#[path = "../far.rs"]
+mod far;
 #[path = "../heap.rs"]
 mod heap;
 #[path = "../key.rs"]

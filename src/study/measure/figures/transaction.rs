@@ -176,6 +176,7 @@ mod tests {
     use super::*;
     use crate::measure::metrics::Unit;
     use crate::measure::observed::Observed;
+    use clock::Duration;
 
     fn heard(facts: &[(u64, u64, TransactionFact)]) -> Transaction {
         let mut all = TransactionRecorder::default();
