@@ -107,6 +107,7 @@ macro_rules! facts {
     ) => {
         /// Receives facts in the order of simulated time. By default, all methods ignore them.
         ///
+        /// Facts come in batches, each with its own `now`, and all earlier ones come before a [`tick`](Self::tick).
         /// `now` never decreases. Numbers of waiting requests and of workers are sums over all instances of a
         /// service.
         #[allow(unused_variables)]

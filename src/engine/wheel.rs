@@ -2,9 +2,9 @@
 //!
 //! The wheel has a slot for each short span of the near future, and a slot holds one key. Bits say which slots are
 //! taken. So most events are added and found without a comparison whose result the processor has to guess. A key goes
-//! into the ladder if its slot is taken. One that is too late for the wheel waits among the [far](crate::far) keys, or, if
-//! it is too late for those, in the ladder. The span of a slot follows the rate of
-//! events; it changes the speed, never the order.
+//! into the ladder if its slot is taken. One that is too late for the wheel waits among the [far](crate::far) keys, or,
+//! if it is too late for those, in the ladder. The span of a slot follows the rate of events; it changes the speed, never
+//! the order.
 
 use crate::event_list::FutureEventList;
 use crate::far::Far;
