@@ -210,6 +210,7 @@ impl Transactions {
         });
     }
 
+    #[inline(always)]
     fn cancel_timer(&mut self, core: &mut Core, txn: Txn, site: InstanceId, kind: TimerKind) {
         if let Some(handle) = self.ongoing[txn].take_timer(site, kind) {
             core.cancel_timer(handle);

@@ -246,6 +246,7 @@ impl Transaction {
     }
 
     /// Removes a timer from the list.
+    #[inline(always)]
     pub(crate) fn take_timer(&mut self, site: InstanceId, kind: TimerKind) -> Option<TimerHandle> {
         let mut timers = self.timers.iter();
         let at = timers.position(|timer| timer.site == site && timer.kind == kind)?;

@@ -119,15 +119,26 @@ impl<K: Key, V> OrderedMap<K, V> {
     }
 
     /// The value of a key, which is inserted first if there is none.
+    #[inline(always)]
     pub fn get_or_insert_with(&mut self, key: K, value: impl FnOnce() -> V) -> &mut V {
         let at = self.index.insert(key.rank(), self.entries.len());
+        if self.entries.get(at).is_none_or(Option::is_none) {
+            self.fill(at, key, value);
+        }
+        &mut self.entries[at].as_mut().expect("it was filled").1
+    }
+
+    /// Apart, so that the code for a known key is short.
+    #[inline(never)]
+    fn fill(&mut self, at: usize, key: K, value: impl FnOnce() -> V) {
         if at == self.entries.len() {
             self.entries.push(None);
         }
-        &mut self.entries[at].get_or_insert_with(|| (key, value())).1
+        self.entries[at] = Some((key, value()));
     }
 
     /// The value of a key, which is the default one if there is none yet.
+    #[inline(always)]
     pub fn get_or_default(&mut self, key: K) -> &mut V
     where
         V: Default,

@@ -203,10 +203,12 @@ impl Checker {
 }
 
 impl Transaction {
+    #[inline(always)]
     fn site(&mut self, site: Site) -> &mut SiteState {
         // Counted, not searched: which site comes next cannot be predicted.
         let at = self.sites.iter().filter(|(own, _)| *own < site).count();
         if self.sites.get(at).is_none_or(|(own, _)| *own != site) {
+            core::hint::cold_path();
             self.sites.insert(at, (site, SiteState::default()));
         }
         &mut self.sites[at].1

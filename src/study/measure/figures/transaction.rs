@@ -49,6 +49,7 @@ impl TransactionCounts {
 
 impl TransactionRecorder {
     /// An event of a transaction that counts.
+    #[inline(always)]
     pub(crate) fn count(&mut self, now: Instant, started: Instant, fact: TransactionFact) {
         let counts = &mut self.counts;
         match fact {

@@ -70,13 +70,13 @@ pub(crate) struct Recorder<'a> {
     queued: Vec<Vec<Instant>>,
     services: Vec<ServiceMarks>,
     busiest: BusiestRecorder,
-    /// By step: transactions that began after the warm-up.
-    transactions: Vec<TransactionRecorder>,
+    /// By step: transactions that began after the warm-up. Indexing a slice takes no call, even without optimisation.
+    transactions: Box<[TransactionRecorder]>,
     /// By the numbers of the replicated services.
     groups: Vec<(usize, GroupRecorder)>,
     /// By service.
     discovery: Vec<DiscoveryRecorder>,
-    queues: Vec<QueueRecorder>,
+    queues: Box<[QueueRecorder]>,
     queue_workloads: MessageRecorder,
     /// By service with batching.
     batches: BTreeMap<usize, Batches>,
@@ -183,11 +183,11 @@ impl<'a> Recorder<'a> {
         }
         if !model.queues.is_empty() {
             it.queue_workloads = MessageRecorder::of(model);
-            for (queue, at_once) in model.queues.iter().zip(at_once(model)) {
-                it.queues
-                    .push(QueueRecorder::of(queue.consumers.len(), at_once));
-                it.windows.queues.push(Vec::new());
-            }
+            let queues = model.queues.iter().zip(at_once(model));
+            let queues =
+                queues.map(|(queue, at_once)| QueueRecorder::of(queue.consumers.len(), at_once));
+            it.queues = queues.collect();
+            it.windows.queues = vec![Vec::new(); model.queues.len()];
         }
         if !model.deployments.is_empty() || model.config.is_some() {
             it.deployments = vec![Deployment::default(); changes(model).len()];
@@ -216,10 +216,10 @@ impl<'a> Recorder<'a> {
             queued: vec![Vec::new(); services],
             services: vec![ServiceMarks::default(); services],
             busiest: BusiestRecorder::default(),
-            transactions: vec![TransactionRecorder::default(); transactions],
+            transactions: vec![TransactionRecorder::default(); transactions].into(),
             groups: Vec::new(),
             discovery: Vec::new(),
-            queues: Vec::new(),
+            queues: Box::default(),
             queue_workloads: MessageRecorder::default(),
             batches: BTreeMap::new(),
             stores: Vec::new(),
