@@ -12,7 +12,7 @@ use super::log::Record;
 use super::message::{Message, Vote};
 use super::violation::Violation;
 use crate::ordered_map::OrderedMap;
-use crate::transaction::{Few, Outcome, Site, Txn};
+use crate::transaction::{Outcome, Site, Txn};
 
 /// Checks any number of transactions. The host reports events as they happen.
 #[derive(Clone, Debug, Default)]
@@ -24,8 +24,8 @@ pub struct Checker {
 /// What is known of a transaction.
 #[derive(Clone, Debug, Default)]
 struct Transaction {
-    /// In order.
-    sites: Few<(Site, SiteState)>,
+    /// In order. There are few.
+    sites: Vec<(Site, SiteState)>,
     commit_logged: bool,
     cost: Cost,
 }
