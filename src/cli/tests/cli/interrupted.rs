@@ -169,9 +169,10 @@ fn an_output_that_cannot_be_written_is_a_failure() {
 /// Every command would take much longer. It is interrupted later and later, until there is something to show.
 #[test]
 fn an_interrupt_shows_and_keeps_what_is_finished() {
-    let loads: Vec<String> = (20..1020).map(|load| format!("{load}/s")).collect();
+    // All below the capacity: those above it would not be run.
+    let loads = Vec::from_iter((0..1000).map(|step| format!("30.{step:03}/s")));
     let stability = format!(
-        "stability shop.yaml --set run.duration=1000s --replications 1 --load {}",
+        "stability shop.yaml --set run.duration=5000s --replications 1 --load {}",
         loads.join(",")
     );
     let capacity = "capacity shop.yaml --calm --set run.duration=200s --set slo.availability=99% \
