@@ -6,11 +6,16 @@ use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::ShareId;
 use crate::core::instance::Instance;
 use crate::core::instance::workers::slowed;
-use crate::core::{CallId, Core, Event, InstanceId, Op, TaskId};
+use crate::core::{CallId, Core, Event, InstanceId, Op, Slab, TaskId};
 use clock::{Duration, Instant};
 use engine::{Engine, Stamp};
 use model::Abandoned;
-use policy::Outcome;
+use policy::{Outcome, Queue};
+
+/// In a longer queue, requests wait until they have left the processor's cache.
+const LONG_QUEUE: u32 = 2048;
+/// How many requests of a long queue are read at once.
+const READ_AHEAD: u64 = 16;
 
 impl Core {
     /// As [`Self::deliver`].
@@ -108,6 +113,9 @@ impl Core {
             if is_first {
                 counters.served(now, since, self.reporter.counters.from);
             }
+            if instance.waiting > LONG_QUEUE && counters.completed.is_multiple_of(READ_AHEAD) {
+                read_ahead(&self.tasks, &mut instance.queue);
+            }
         } else {
             return false;
         }
@@ -163,4 +171,16 @@ fn compute(
     task.due = now + time;
     task.take_worker(now, instance.blocking);
     task.state = TaskState::Computing(ShareId::NONE);
+}
+
+/// Brings the next requests of a queue into the processor's cache. That takes little longer for several than for one.
+#[cold]
+#[inline(never)]
+fn read_ahead(tasks: &Slab<TaskId, Task>, queue: &mut Queue) {
+    let waiting = queue.as_fifo().into_iter().flat_map(|queue| queue.iter());
+    for &(_, id) in waiting.take(READ_AHEAD as usize) {
+        let task = &tasks[id.into()];
+        // One field of each cache line.
+        std::hint::black_box((task.key, task.admitted));
+    }
 }
