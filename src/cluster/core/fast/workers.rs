@@ -180,7 +180,7 @@ fn read_ahead(tasks: &Slab<TaskId, Task>, queue: &mut Queue) {
     let waiting = queue.as_fifo().into_iter().flat_map(|queue| queue.iter());
     for &(_, id) in waiting.take(READ_AHEAD as usize) {
         let task = &tasks[id.into()];
-        // One field of each cache line.
+        // A large field and a small one, which the compiler puts into different cache lines.
         std::hint::black_box((task.key, task.admitted));
     }
 }

@@ -156,6 +156,18 @@ mod tests {
     }
 
     #[test]
+    fn at_the_edge_of_a_key_the_exact_inverse_decides() {
+        for zipf in [0.1, 0.9, 0.998, 1.0, 1.002, 1.5] {
+            let keys = keys(20_000, zipf);
+            for k in 2..20_000 {
+                let edge = f64::from(k) - keys.close.min(0.5);
+                let area = keys.integral(edge);
+                assert_eq!(keys.quickly(area), None, "zipf {zipf}, key {k}");
+            }
+        }
+    }
+
+    #[test]
     fn no_key_is_out_of_range_however_many_there_are() {
         for zipf in [0.0, 1e-15, 0.5, 1.0, 1.0 + 1e-15, 3.0, 50.0] {
             for count in [1, 2, 1_000_000, u32::MAX] {
