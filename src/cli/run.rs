@@ -168,7 +168,9 @@ fn verdict(fail_on: Option<FailOn>, answer: &Answer<RunResult>) -> Exit {
     let Some(fail_on) = fail_on.filter(|_| !answer.stopped) else {
         return Exit::after(answer);
     };
-    if record.stopped.is_some() || record.slo.iter().any(|objective| !objective.met) {
+    // Harm that no objective names fails only `--fail-on unclear`.
+    let mut stated = record.slo.iter().filter(|it| it.implied().is_none());
+    if record.stopped.is_some() || stated.any(|objective| !objective.met) {
         return Exit::ObjectiveMissed;
     }
     if record.slo.iter().any(|objective| objective.depends()) {

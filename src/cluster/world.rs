@@ -309,6 +309,11 @@ impl World {
         &self.transactions.steps
     }
 
+    /// The transactions whose undo or confirmation keeps failing: their step, and when they began.
+    pub fn stuck_transactions(&self) -> impl Iterator<Item = (usize, Instant)> {
+        self.transactions.stuck()
+    }
+
     /// How many callers have their own view of a service: 0 if its discovery is static.
     pub fn watchers(&self, service: usize) -> u32 {
         self.discovery.watchers(service)

@@ -195,6 +195,20 @@ pub(crate) fn facts(record: &Change) -> String {
 
 pub(crate) fn warnings(record: &Change) -> Vec<String> {
     let names = listed(record.not_run.iter().cloned(), 2, ", ");
-    let not_run = names.map(|names| format!("not run, to keep this quick: {names}"));
-    record.warnings.iter().cloned().chain(not_run).collect()
+    let is_stopped = record.warnings.iter().any(|it| it.starts_with("stopped"));
+    let why = if is_stopped {
+        ""
+    } else {
+        ", to keep this quick"
+    };
+    let not_run = names.map(|names| format!("not run{why}: {names}"));
+    let not_judged = listed(record.not_judged.iter().cloned(), SHOWN, "; ")
+        .map(|it| format!("not judged: {it}"));
+    record
+        .warnings
+        .iter()
+        .cloned()
+        .chain(not_run)
+        .chain(not_judged)
+        .collect()
 }

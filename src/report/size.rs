@@ -9,7 +9,7 @@ use crate::table::Table;
 use crate::units::{amount, bound, figure, listed, load, objective_name, plural, seconds};
 use crate::{Error, File};
 use study::advice::Advice;
-use study::objectives::{Objective, ObjectiveVerdict, Verdict};
+use study::objectives::{Harm, Objective, ObjectiveVerdict, Verdict};
 use study::size::{Remedy, Size, SizeOutcome, SizedValue, Trial, Turn};
 
 /// The name of the patch in a result folder.
@@ -125,8 +125,13 @@ fn numbers(record: &Size) -> String {
         )
     });
     let instances = plural(count.best as u64, "instance");
+    let scales = record
+        .values
+        .iter()
+        .any(|it| it.path.ends_with(".autoscale.max"));
+    let most = if scales { "up to " } else { "" };
     format!(
-        "{instances} (today {}){}",
+        "{most}{instances} (today {most}{}){}",
         count.today,
         cost.unwrap_or_default()
     )
@@ -143,14 +148,31 @@ pub(crate) fn details(record: &Size) -> Vec<String> {
         };
         lines.push(format!("{about}: {}", what(best)));
         if best.holds && best.verdict == Verdict::Unclear {
-            lines.push("met on average, but not with 95 % confidence".to_owned());
+            let mut unclear = best
+                .objectives
+                .iter()
+                .filter(|it| it.verdict == Verdict::Unclear);
+            lines.push(
+                match unclear.find_map(|it| Some((it, it.doubt.as_ref()?))) {
+                    Some((one, why)) if one.value.mean.is_none() => format!("not met: {why}"),
+                    Some((_, why)) => format!(
+                        "met on average, but not with 95 % confidence: {}",
+                        why.split(';').next().unwrap_or(why)
+                    ),
+                    None => "met on average, but not with 95 % confidence".to_owned(),
+                },
+            );
         }
     }
     if record.outcome == SizeOutcome::NoNumberIsEnough {
         lines.push(remedy(record.remedy.as_ref()));
     }
     lines.extend(record.depends.iter().map(turn));
-    let today = if record.today.holds { "meet" } else { "miss" };
+    let today = match record.today.verdict {
+        _ if !record.today.holds => "miss",
+        Verdict::Met => "meet",
+        _ => "may meet",
+    };
     let what = what(&record.today);
     lines.push(format!("today's numbers {today} the objectives: {what}"));
     lines
@@ -204,7 +226,13 @@ pub(crate) fn what(trial: &Trial) -> String {
         text += &format!(" without {}", place.replacen(':', " ", 1));
     }
     if !trial.holds && trial.verdict == Verdict::Unclear {
-        text += ", but not with 95 % confidence";
+        let is_good =
+            |one: &ObjectiveVerdict| one.value.mean.is_some_and(|it| one.objective.is_met_by(it));
+        text += if trial.objectives.first().is_some_and(is_good) {
+            ", but it rises with the length of the run"
+        } else {
+            ", but not with 95 % confidence"
+        };
     }
     match cause(trial).filter(|_| !trial.holds) {
         Some(cause) => format!("{text}; {cause}"),
@@ -217,7 +245,11 @@ pub(crate) fn measured(one: &ObjectiveVerdict) -> String {
     let (unit, target) = (objective.unit, objective.target);
     let value = figure(one.value.mean.unwrap_or(f64::NAN), unit, Some(target));
     let bound = bound(objective.is_least(), target, unit, objective.period_s);
-    format!("{} {value} (target {bound})", metric(objective))
+    match (objective.harm(), one.value.mean) {
+        (Some(Harm::Growth), _) => format!("the backlog of {} keeps growing", objective.workload),
+        (_, None) => format!("{}: nothing measured", metric(objective)),
+        _ => format!("{} {value} (target {bound})", metric(objective)),
+    }
 }
 
 /// `shoppers p99`.
@@ -294,6 +326,6 @@ pub(crate) fn patch_file(advice: &Advice) -> Option<File> {
 /// The warning about advice that has no patch.
 pub(crate) fn missing_patch(advice: &Advice) -> Option<String> {
     let is_missing = advice.command.is_some() && advice.patch.is_none();
-    let why = "there is no patch: the file has these values already, or cannot be edited in place, as where an alias shares a value";
+    let why = "there is no patch: the file has these values already, or cannot be edited in place";
     is_missing.then(|| why.to_owned())
 }

@@ -306,7 +306,7 @@ pub(crate) fn clock(s: f64) -> String {
 /// What an objective is about: `availability`, `p99.9`, `delay p99`.
 pub(crate) fn objective_name(key: &str) -> String {
     let name = key.replace("latency.", "").replace("delay.", "delay ");
-    name.replace('_', ".")
+    name.replace('_', ".").replace("growth", "backlog growth")
 }
 
 /// What an objective requires: `≥ 99.9 % over 30 days`, `≤ 400 ms`.

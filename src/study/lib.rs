@@ -29,8 +29,7 @@ pub use record::replication::ReplicationResult;
 pub use record::unit::{Better, Unit};
 pub use search::shell::{run_command, shell_line};
 pub use search::{
-    advice, assumptions, capacity, change, compare, fit, review, size, stability, tune, validation,
-    weakest,
+    advice, capacity, change, compare, fit, review, size, stability, tune, validation, weakest,
 };
 #[cfg(feature = "files")]
 pub use store::output::{
@@ -54,6 +53,13 @@ pub use trials::run::{Options, run};
 pub use trials::split::{split, unsettled};
 pub use trials::trace;
 pub use trials::variant::{Variant, Variant as Replicator};
+
+/// What the answers about a model owe to its assumptions: the range of each figure, the verdicts that other values would
+/// turn, and the values that matter.
+pub mod assumptions {
+    pub use crate::search::assumptions::*;
+    pub use crate::search::compare::assumed::of_comparison;
+}
 
 /// An experiment's cells, each of which is the model with other settings; with `files`, also on disk and in shards.
 pub mod sweep {

@@ -54,9 +54,19 @@ pub(crate) struct Transactions {
     machines: OrderedMap<(InstanceId, u32), Box<dyn Machines>>,
     actions: Actions,
     checkers: Checkers,
+    /// The most failures after which an undo or a confirmation has still succeeded.
+    most_failures: u32,
 }
 
 impl Transactions {
+    /// The step and the start of each transaction whose undo or confirmation keeps failing: more often than chance
+    /// explains, and than any that succeeded in the end.
+    pub(crate) fn stuck(&self) -> impl Iterator<Item = (usize, clock::Instant)> {
+        let usual = (2 * self.most_failures).max(3);
+        let stuck = (self.ongoing.iter()).filter(move |it| it.progress.failures > usual);
+        stuck.map(|it| (it.step as usize, it.started))
+    }
+
     pub(crate) fn new(model: &Model, core: &Core) -> Self {
         let plans = core.program.transactions.iter();
         let plans = plans
@@ -75,6 +85,7 @@ impl Transactions {
             disks: (0..instances).map(|_| Disk::default()).collect(),
             machines: OrderedMap::new(),
             actions: Actions::default(),
+            most_failures: 0,
             checkers: Checkers::default(),
         }
     }

@@ -53,6 +53,8 @@ pub(crate) struct Progress {
     /// Its decision, as far as that survives a crash.
     pub(crate) outcome: Option<Outcome>,
     pub(crate) ended: bool,
+    /// How often undoing or confirming has failed since it last succeeded.
+    pub(crate) failures: u32,
     /// Whether a participant has found a key locked.
     has_met_lock: bool,
 }

@@ -133,6 +133,13 @@ impl Transactions {
     /// A job of a participant has ended. Nothing happens if the transaction no longer waits for it.
     pub(crate) fn job_ended(&mut self, core: &mut Core, job: Job, outcome: Outcome) {
         let (Job { txn, part, kind }, ok) = (job, outcome.is_success());
+        if kind != JobKind::Work && self.ongoing.get(txn).is_some() {
+            let failures = &mut self.ongoing[txn].progress.failures;
+            if ok {
+                self.most_failures = self.most_failures.max(*failures);
+            }
+            *failures = if ok { 0 } else { *failures + 1 };
+        }
         let Some(transaction) = self.ongoing.get(txn) else {
             return;
         };

@@ -4,7 +4,7 @@ use crate::language::names::Names;
 use crate::language::quantity::{PositiveDuration, Ratio};
 use crate::language::reader::{NamedMap, Nullable, OptionalKey, Reader};
 use crate::language::shape::record;
-use crate::types::{LatencyQuantile, QuantileLimits, Slo, WorkloadSlo};
+use crate::types::{AllowedLosses, LatencyQuantile, QuantileLimits, Slo, WorkloadSlo};
 
 record! {
     /// The objectives that a run is checked against.
@@ -22,6 +22,16 @@ record! {
         optional workloads: NamedMap<WorkloadSloShape>,
         /// Objectives of message queues.
         optional queues: NamedMap<QueueSloShape>,
+        /// Objectives of the model's `orders`.
+        optional orders: OrdersSloShape,
+    }
+}
+
+record! {
+    /// The objectives of orders.
+    OrdersSloShape {
+        /// The maximum share of orders that end half done, lost, duplicated or corrupt.
+        required wrong: Ratio,
     }
 }
 
@@ -57,13 +67,15 @@ record! {
     /// The objectives of one message queue.
     QueueSloShape {
         /// The maximum time from publishing a message to its acknowledgement. Messages that still wait
-        /// at the end of the run count with their age.
-        required delay: LatencyShape,
+        /// at the end of the run count with their age, and lost ones are late for ever.
+        optional delay: LatencyShape,
+        /// The maximum share of messages that are dropped, expire or become dead letters.
+        optional lost: Ratio,
     }
 }
 
 /// The objectives, with the workloads and queues that they are for.
-pub(crate) fn resolve(slo: SloShape, names: &Names, cx: &mut Reader<'_>) -> Slo {
+pub(crate) fn resolve(slo: SloShape, has_orders: bool, names: &Names, cx: &mut Reader<'_>) -> Slo {
     let mut resolved = Slo {
         availability: slo.availability.map(|ratio| ratio.0),
         latency: slo.latency.map_or_else(Vec::new, |l| limits(&l.value)),
@@ -71,7 +83,15 @@ pub(crate) fn resolve(slo: SloShape, names: &Names, cx: &mut Reader<'_>) -> Slo 
         period: slo.period.as_ref().map(|period| period.value.0),
         workloads: Vec::new(),
         queues: Vec::new(),
+        losses: AllowedLosses::default(),
     };
+    if let Some(orders) = slo.orders {
+        resolved.losses.orders = Some(orders.value.wrong.0);
+        if !has_orders {
+            cx.problem(orders.span, "the model follows no orders")
+                .help("name their workload and their writes under `orders`");
+        }
+    }
     for (name, own) in slo.workloads.map_or_else(Vec::new, |w| w.value.0) {
         if let (Some(workload), Some(own)) = (names.workload(&name, cx), own) {
             let own = of_one(&own, resolved.of_all());
@@ -80,7 +100,14 @@ pub(crate) fn resolve(slo: SloShape, names: &Names, cx: &mut Reader<'_>) -> Slo 
     }
     for (name, own) in slo.queues.map_or_else(Vec::new, |q| q.value.0) {
         if let (Some(queue), Some(own)) = (names.queue(&name, cx), own) {
-            resolved.queues.push((queue, limits(&own.delay.value)));
+            if own.delay.is_none() && own.lost.is_none() {
+                cx.problem(
+                    name.span,
+                    "the objective of a queue needs `delay` or `lost`",
+                );
+            }
+            (resolved.queues).extend(own.delay.map(|delay| (queue, limits(&delay.value))));
+            (resolved.losses.messages).extend(own.lost.map(|lost| (queue, lost.0)));
         }
     }
     let mut all = resolved.workloads.iter().map(|(_, own)| own);

@@ -93,7 +93,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     let names = all_names(&root, tree, cx);
     let run = resolve_run(&root.run, cx);
     let slo = root.slo.map_or_else(Slo::default, |slo| {
-        objectives::resolve(slo.value, &names, cx)
+        objectives::resolve(slo.value, tree.get("orders").is_some(), &names, cx)
     });
     let network = network::resolve(root.network, &names, cx);
     let policies = policies::resolve(entries(root.policies), cx);

@@ -85,6 +85,18 @@ pub struct Slo {
     pub workloads: Vec<(usize, WorkloadSlo)>,
     /// By queue: the maximum time from publishing a message to its acknowledgement at each quantile.
     pub queues: Vec<(QueueId, QuantileLimits)>,
+    /// What may be lost for good.
+    pub losses: AllowedLosses,
+}
+
+/// The shares of orders and messages that may be lost, 0..=1. Where a model states none, any loss is harm.
+#[derive(Clone, PartialEq, Debug, Default)]
+#[non_exhaustive]
+pub struct AllowedLosses {
+    /// Orders that end half done, lost, duplicated or corrupt.
+    pub orders: Option<f64>,
+    /// By queue: messages that are dropped, expire or become dead letters.
+    pub messages: Vec<(QueueId, f64)>,
 }
 
 /// The objectives of one workload.

@@ -48,7 +48,7 @@ class Run(Result):
 
     @property
     def verdict(self) -> Verdict | None:
-        """The weakest verdict on the objectives; `None` if the model has none."""
+        """The weakest verdict on the objectives and harms; `None` without any."""
         found = {objective["verdict"] for objective in self.slo}
         weakest_first: tuple[Verdict, ...] = ("missed", "unclear", "met")
         return next((verdict for verdict in weakest_first if verdict in found), None)

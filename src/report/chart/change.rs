@@ -12,10 +12,12 @@ const ROWS: usize = 10;
 
 pub(crate) fn picture(record: &Change) -> Picture {
     let cases = &record.cases[..record.cases.len().min(ROWS)];
-    let column = |(name, unit): (&str, Unit)| {
-        let deciding = cases
-            .iter()
-            .map(|case| case.figures.iter().find(|it| it.unit == unit));
+    let column = |(name, unit, is_harm): (&str, Unit, bool)| {
+        let deciding = cases.iter().map(|case| {
+            case.figures
+                .iter()
+                .find(|it| it.unit == unit && it.harm().is_some() == is_harm)
+        });
         let cells = Vec::from_iter(deciding.map(|one| one.map(interval)));
         let ends = cells.iter().flatten().flat_map(|it| [it.low, it.high]);
         let far = ends.map(f64::abs).reduce(f64::max)?;
@@ -26,7 +28,11 @@ pub(crate) fn picture(record: &Change) -> Picture {
             cells,
         })
     };
-    let columns = [("answered", Unit::Ratio), ("latency", Unit::Milliseconds)];
+    let columns = [
+        ("answered", Unit::Ratio, false),
+        ("wrong, lost or stuck", Unit::Ratio, true),
+        ("latency", Unit::Milliseconds, false),
+    ];
     Picture {
         name: "change",
         of: None,

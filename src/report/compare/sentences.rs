@@ -2,6 +2,7 @@
 
 use crate::units::NOTHING;
 use study::compare::{Comparison, Difference, Verdict};
+use study::objectives::Harm;
 use study::{Better, Unit, is_of_workload};
 
 /// A difference as people write it: `0.31 ± 0.04` `points`.
@@ -100,6 +101,9 @@ pub(crate) fn metric(name: &str, several: bool) -> String {
     if let Some(call) = repeated_call(name) {
         return format!("attempts per call {call}");
     }
+    if let Some(words) = harm(name) {
+        return words;
+    }
     if !is_of_workload(name) {
         return name.to_owned();
     }
@@ -129,6 +133,20 @@ pub(crate) fn metric(name: &str, several: bool) -> String {
         Some(workload) if several => format!("{what} of {workload}"),
         _ => what,
     }
+}
+
+/// `wrong orders`, `lost messages of mail`; `None` if the metric is no harm.
+fn harm(metric: &str) -> Option<String> {
+    let (of, harm) = metric.rsplit_once('.')?;
+    let (kind, name) = of.split_once('.').unwrap_or(("", of));
+    Some(match (Harm::named(harm)?, kind) {
+        (Harm::Wrong, _) => "wrong orders".to_owned(),
+        (Harm::Lost, "queues") => format!("lost messages of {name}"),
+        (Harm::Stuck, "transactions") => format!("stuck transactions of {name}"),
+        (Harm::Hanging, _) => format!("hanging users of {name}"),
+        (Harm::Growth, _) => format!("the growth of the backlog of {name}"),
+        _ => return None,
+    })
 }
 
 /// Whether the metrics are of more than one workload.

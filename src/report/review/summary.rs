@@ -4,7 +4,7 @@ use super::words::{
     amplified, comes_back, gain, load, minutes, months, price, resource, whole_percent,
 };
 use crate::style::Tone;
-use crate::units::{listed, plural, significant};
+use crate::units::{joined, listed, plural, significant};
 use study::objectives::Verdict;
 use study::review::{Concern, Level, Review, ReviewOutcome};
 use study::weakest::{Kind, Scope, Weakest, Weakness};
@@ -79,7 +79,12 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
                 let risks = record.risks.as_ref();
                 let times = risks
                     .and_then(|it| Some(it.bad_minutes_per_year / it.budget_minutes_per_year?));
-                match times {
+                let loss = risks
+                    .and_then(crate::weakest::loss)
+                    .map(|it| format!("{}.", it.replacen("faults", "Faults", 1)));
+                let downtime = match times {
+                    Some(..=1.0) => return loss,
+                    None if loss.is_some() => return loss,
                     Some(times) if times.is_finite() => format!(
                         "Failures would cost {} times the downtime that the objectives allow.",
                         significant(times, 2)
@@ -88,7 +93,8 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
                         "Failures would cost downtime, and the objectives allow none.".to_owned()
                     }
                     None => "The loss of a single instance can stop it.".to_owned(),
-                }
+                };
+                joined(&[downtime, loss.unwrap_or_default()], " ")
             }
             Concern::Overload => return None,
             Concern::OwnFaults => {
@@ -243,6 +249,7 @@ fn outages(record: &Review) -> Option<Tile> {
     let mut notes = vec![budget.map_or("no budget is set".to_owned(), |it| {
         format!("the objectives allow {}", minutes(it))
     })];
+    notes.extend(crate::weakest::whose(risks));
     if risks.rates.iter().any(|rate| rate.assumed) {
         notes.push(format!(
             "a guess from assumed rates of failure: {low} to {high}"
@@ -252,7 +259,13 @@ fn outages(record: &Review) -> Option<Tile> {
         name: "Bad minutes a year",
         value: minutes(risks.bad_minutes_per_year),
         notes,
-        tone: budget.map_or(Tone::Plain, |_| tone(record, Concern::Outages)),
+        tone: match budget {
+            Some(budget) if risks.bad_minutes_per_year > budget => Tone::Bad,
+            Some(_) if record.outcome != ReviewOutcome::Misses && risks.worst_loss().is_none() => {
+                Tone::Good
+            }
+            _ => Tone::Plain,
+        },
     })
 }
 
@@ -300,7 +313,10 @@ pub(crate) fn events(risks: &Weakest) -> Vec<(&'static str, Vec<&Weakness>)> {
 }
 
 pub(crate) fn total(weaknesses: &[&Weakness]) -> f64 {
-    weaknesses.iter().map(|it| it.bad_minutes_per_year).sum()
+    let each = weaknesses
+        .iter()
+        .map(|it| it.minutes_in_total.unwrap_or(it.bad_minutes_per_year));
+    each.sum()
 }
 
 pub(crate) fn risks(record: &Review) -> Vec<Item> {

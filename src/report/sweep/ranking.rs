@@ -75,11 +75,8 @@ impl Ranking {
             });
             amounts.product()
         };
-        let by = if record
-            .results
-            .iter()
-            .all(|result| result.compliance.is_none())
-        {
+        let mut all = (0..record.results.len()).flat_map(|cell| objectives(record, cell));
+        let by = if all.all(|one| one.objective.harm().is_some()) {
             first_figure(outline, record)
         } else if (0..cells).all(|cell| size(cell).is_some()) {
             Some(Criterion::Size)

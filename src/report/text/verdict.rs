@@ -5,10 +5,11 @@ use crate::assumptions::DEPENDS;
 use crate::page::Page;
 use crate::shorten::distinct;
 use crate::style::{Tone, verdict_mark};
-use crate::units::{self, figure, percent, seconds, three_digits};
+use crate::units::{self, count, figure, percent, seconds, three_digits};
+use std::collections::BTreeMap;
 use study::Unit;
 use study::objectives::Verdict;
-use study::record::{Budget, ObjectiveRecord, RunRecord};
+use study::record::{Budget, Entry, Harm, ObjectiveRecord, RunRecord};
 use unicode_width::UnicodeWidthStr;
 
 /// If more objectives than this are met, or unclear, the others are only counted.
@@ -16,13 +17,22 @@ const MAX_LINES: usize = 8;
 
 pub(super) fn write(record: &RunRecord, page: &mut Page) {
     let (idle, judged): (Vec<&ObjectiveRecord>, Vec<&ObjectiveRecord>) =
-        record.slo.iter().partition(|o| is_without_data(record, o));
+        stated(record).partition(|o| is_without_data(record, o));
     let with = |verdict| Vec::from_iter(judged.iter().copied().filter(|o| o.verdict() == verdict));
     let [missed, unclear, met] = [Verdict::Missed, Verdict::Unclear, Verdict::Met].map(with);
     let (words, tone) = headline(record);
     let sign = tone.sign();
     let headline = format!("{sign} {}: {words}{}", record.model, caveat(record));
     page.paragraph(tone, 0, &headline);
+    for (objective, text) in harms(record) {
+        let tone = mark(objective).1;
+        page.item(tone, 2, &format!("{} {text}", tone.sign()));
+        page.paragraph(
+            Tone::Faint,
+            4,
+            objective.doubt.as_deref().unwrap_or_default(),
+        );
+    }
 
     let shown = [
         &missed,
@@ -54,17 +64,76 @@ pub(super) fn write(record: &RunRecord, page: &mut Page) {
         page.item(Tone::Plain, 2, &text);
     }
     degraded(record, page);
-    if let Some(text) = record.orders.as_ref().and_then(orders::wrong) {
+    if let Some(text) = allowed_wrong_orders(record) {
         page.item(Tone::Warning, 2, &format!("! {text}"));
     }
     page.more(unclear.len(), MAX_LINES, "unclear");
     page.more(met.len(), MAX_LINES, "met");
 }
 
-/// `2 of 3 objectives missed`: the weakest verdict, and how many have it.
+/// The objectives that the model states.
+pub(crate) fn stated(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecord> + Clone {
+    record.slo.iter().filter(|it| it.implied().is_none())
+}
+
+/// The harms that no objective allows, each in a sentence.
+pub(crate) fn harms(record: &RunRecord) -> impl Iterator<Item = (&ObjectiveRecord, String)> {
+    record.slo.iter().filter_map(|one| {
+        let name = one.workload.split_once('.').map_or(&*one.workload, |(_, name)| name);
+        let (share, of) = (percent(one.value?), |all: &BTreeMap<String, Entry>, key| Some(count(all.get(name)?.count(key))));
+        let text = match one.implied()? {
+            Harm::Wrong => orders::wrong(record.orders.as_ref()?)?,
+            Harm::Lost => format!("{} messages of {name} are lost ({share})", of(&record.queues, "lost")?),
+            Harm::Stuck => format!(
+                "{} transactions of {name} are stuck ({share}): their undo or confirmation keeps failing",
+                of(&record.transactions, "stuck")?
+            ),
+            Harm::Hanging => format!("{share} of the users of {name} hang"),
+            _ if one.verdict() == Verdict::Unclear => format!("the backlog of {name} still grows at the end of some replications"),
+            _ => format!("the backlog of {name} still grows at the end, by {share} of what arrives"),
+        };
+        Some((one, text))
+    })
+}
+
+/// The line about wrong orders, unless it is among the harms.
+pub(crate) fn allowed_wrong_orders(record: &RunRecord) -> Option<String> {
+    let is_said = record
+        .slo
+        .iter()
+        .any(|it| it.implied() == Some(Harm::Wrong));
+    orders::wrong(record.orders.as_ref().filter(|_| !is_said)?)
+}
+
+/// The harms, then the objectives. Nothing is called met beside a harm.
 pub(crate) fn headline(record: &RunRecord) -> (String, Tone) {
-    let all = record.slo.len();
-    let judged = record.slo.iter().filter(|o| !is_without_data(record, o));
+    let (words, tone) = of_objectives(record);
+    let harms = record.slo.iter().filter(|_| record.stopped.is_none());
+    let harms = harms.filter_map(|it| Some((it.verdict(), it.implied()?)));
+    let Some((verdict, harm)) =
+        harms.min_by_key(|(verdict, harm)| (verdict.strength(), *harm as u8))
+    else {
+        return (words, tone);
+    };
+    let harm = match harm {
+        Harm::Wrong => "orders go wrong",
+        Harm::Lost => "messages are lost",
+        Harm::Stuck => "transactions are stuck",
+        Harm::Hanging => "users hang",
+        _ if verdict == Verdict::Unclear => "a backlog may grow",
+        _ => "a backlog grows",
+    };
+    match tone {
+        Tone::Bad => (format!("{words}; {harm}"), tone),
+        _ if verdict == Verdict::Missed => (harm.to_owned(), Tone::Bad),
+        _ => (harm.to_owned(), Tone::Warning),
+    }
+}
+
+/// `2 of 3 objectives missed`: the weakest verdict, and how many have it.
+fn of_objectives(record: &RunRecord) -> (String, Tone) {
+    let all = stated(record).count();
+    let judged = stated(record).filter(|o| !is_without_data(record, o));
     let count = |verdict| judged.clone().filter(|o| o.verdict() == verdict).count();
     let [met, missed, unclear] = [Verdict::Met, Verdict::Missed, Verdict::Unclear].map(count);
     let idle = all - met - missed - unclear;
@@ -102,14 +171,15 @@ pub(crate) fn headline(record: &RunRecord) -> (String, Tone) {
 
 /// The objectives that are missed.
 pub(crate) fn missed(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecord> {
-    let all = record.slo.iter();
-    all.filter(|o| o.verdict() == Verdict::Missed && !is_without_data(record, o))
+    stated(record).filter(|o| o.verdict() == Verdict::Missed && !is_without_data(record, o))
 }
 
 /// Whether an objective is about a workload without requests.
 pub(crate) fn is_without_data(record: &RunRecord, objective: &ObjectiveRecord) -> bool {
     let workload = record.workloads.get(&objective.workload);
-    objective.value.is_none() && workload.is_some_and(|workload| workload.count("issued") == 0)
+    objective.verdict() != Verdict::Missed
+        && objective.value.is_none()
+        && workload.is_some_and(|workload| workload.count("issued") == 0)
 }
 
 fn line(objective: &ObjectiveRecord, workload: &str, width: usize, page: &mut Page) {
@@ -188,7 +258,7 @@ fn degraded(record: &RunRecord, page: &mut Page) {
     for (name, workload) in &record.workloads {
         let is_shown = |o: &ObjectiveRecord| o.workload == *name && o.unit() == Unit::Ratio;
         let degraded = workload.count("degraded");
-        if degraded == 0 || record.slo.iter().any(is_shown) {
+        if degraded == 0 || stated(record).any(is_shown) {
             continue;
         }
         let ended = workload.count("succeeded") + workload.failed();

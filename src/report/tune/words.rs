@@ -178,6 +178,9 @@ fn objectives(record: &Tune, tested: &Tested) -> String {
         name => format!(" in `{name}`"),
     };
     let closest = tested.objectives.first().map(measured);
+    if tested.holds && tested.objectives.is_empty() {
+        return "does no harm that was seen; the model has no objectives (`slo`)".to_owned();
+    }
     if tested.holds {
         let how = if tested.verdict == Verdict::Met {
             ""

@@ -92,7 +92,8 @@ pub fn weakest_files(record: &Weakest) -> Result<Vec<File>, Error> {
         .number("recovery_s", |it| it.recovery_s)
         .text("smallest", |it| it.smallest.as_deref().unwrap_or(""))
         .number("shortest_s", |it| it.shortest_s)
-        .text("like", |it| it.like.as_deref().unwrap_or(""));
+        .text("like", |it| it.like.as_deref().unwrap_or(""))
+        .text("workload", |it| &it.workload);
     files.push(table.csv("weakest")?);
     if !record.weaknesses.is_empty() {
         files.extend(Chart::files(chart::weakest(record)?));

@@ -57,6 +57,13 @@ impl<'a> Group<'a> {
     pub(crate) fn details(self, record: &Weakest) -> Vec<String> {
         let first = self.first();
         let mut lines = Vec::from_iter(listed(first.objectives.iter().map(measured), 2, ", "));
+        let is_of_other = first.workload != record.workload && self.minutes() > 0.0;
+        lines.extend(is_of_other.then(|| {
+            format!(
+                "its bad minutes and its budget are those of {}",
+                first.workload
+            )
+        }));
         lines.extend(cause(first).map(|cause| format!("why: {cause}")));
         lines.extend(first.smallest.as_ref().map(|name| {
             if first.hurts_at_any_size {
@@ -157,27 +164,78 @@ pub(crate) fn headline(record: &Weakest) -> (Tone, String) {
     });
     let is_assumed = record.rates.iter().any(|rate| rate.assumed);
     let text = format!(
-        "{sets}: {} bad minutes a year{}{}",
+        "{sets}: {} bad minutes a year{}{}{}",
         few_digits(minutes),
+        if record.budgets.len() > 1 {
+            format!(" for {}", record.workload)
+        } else {
+            String::new()
+        },
         if is_assumed { " at assumed rates" } else { "" },
         of_budget.unwrap_or_default()
     );
     let is_over = |minutes| budget.is_some_and(|budget| minutes > budget);
     match record.outcome {
         WeakestOutcome::MissedWithoutFaults => {
-            let text = "most requests fail even without faults; `stormglass run` says why";
+            let text = "most requests fail, or a backlog grows, even without faults; `stormglass run` says why";
             (Tone::Bad, text.to_owned())
         }
         WeakestOutcome::Unfinished => (Tone::Warning, format!("so far, {text}")),
+        _ if let Some(loss) = loss(record) => (Tone::Bad, format!("{text}; {loss}")),
         _ if is_over(minutes) => (Tone::Bad, text),
         WeakestOutcome::NoneFound => (Tone::Good, text),
         _ => (Tone::Warning, text),
     }
 }
 
+/// `pay refusing: orders wrong 63 % (target ≤ 0 %)`: the first loss that bad minutes do not count.
+pub(crate) fn loss(record: &Weakest) -> Option<String> {
+    let (weakness, one) = record.worst_loss()?;
+    Some(format!(
+        "faults also do lasting harm, as with {}: {}",
+        weakness.name,
+        measured(one)
+    ))
+}
+
+/// Whose bad minutes the total has, and how many of them need no fault.
+pub(crate) fn whose(record: &Weakest) -> Vec<String> {
+    let calm = record
+        .budgets
+        .first()
+        .map(|it| it.calm_minutes_per_year)
+        .filter(|it| *it > 0.0);
+    let whose =
+        (record.budgets.len() > 1).then(|| format!("for {}, which fares worst", record.workload));
+    let calm = calm.map(|it| format!("{} of them with everything up", few_digits(it)));
+    whose.into_iter().chain(calm).collect()
+}
+
+/// The bad minutes of each workload and queue, unless the headline has said it all.
+fn budgets(record: &Weakest) -> Vec<String> {
+    let each = record.budgets.iter().map(|it| {
+        let budget = it
+            .budget_minutes_per_year
+            .map(|it| format!(" of {}", three_digits(it)));
+        let calm = (it.calm_minutes_per_year > 0.0).then(|| {
+            format!(
+                ", {} of them with everything up",
+                few_digits(it.calm_minutes_per_year)
+            )
+        });
+        let (minutes, [budget, calm]) = (
+            few_digits(it.bad_minutes_per_year),
+            [budget, calm].map(Option::unwrap_or_default),
+        );
+        format!("{}: {minutes}{budget}{calm}", it.workload)
+    });
+    each.filter(|_| !whose(record).is_empty()).collect()
+}
+
 /// All but the ranking: headings with their lines.
 pub(crate) fn sections(record: &Weakest) -> Vec<(&'static str, Vec<String>)> {
     let mut sections = vec![
+        ("Bad minutes a year", budgets(record)),
         ("Other faults", others(record)),
         ("How sure the total is", uncertainty(record)),
         ("Assumed values", record.depends.iter().map(turn).collect()),

@@ -5,6 +5,7 @@ use crate::measure::figures::times::Statistic;
 use crate::measure::figures::{ModelParts, Row, kinds};
 use crate::measure::observed::Observed;
 use crate::measure::wanted::{Scope, Wanted};
+use crate::record::Harm;
 use cluster::World;
 use model::Model;
 use std::sync::LazyLock;
@@ -96,6 +97,12 @@ impl Metric {
         !Scope::Resources.has(self.kind, self.row)
     }
 
+    /// If it measures a harm: what suffers it, such as `queues.mail`, and its kind.
+    pub(crate) fn harm(&self) -> Option<(&str, Harm)> {
+        let harm = Harm::of_figure(self.kind, &self.row.key)?;
+        Some((self.name.rsplit_once('.')?.0, harm))
+    }
+
     /// The distribution of which it is the mean.
     pub(crate) fn mean_of(&self) -> Option<Timed> {
         // Few have a statistic, and that is quicker to see than the basis.
@@ -115,7 +122,7 @@ impl Metric {
         match (self.kind, self.row.statistic) {
             ("workloads", Some(statistic)) => Basis::Time(latency, statistic),
             ("workloads", _) if key == "throughput" => Basis::Throughput,
-            ("workloads", _) if key.starts_with("keys.") => Basis::Other,
+            ("workloads", _) if key.starts_with("keys.") || self.harm().is_some() => Basis::Other,
             ("workloads", _) if self.unit == Unit::Ratio => Basis::Share(Some(latency)),
             ("queues", Some(statistic)) if key.starts_with("delay") => {
                 Basis::Time(Timed::Delay(self.number), statistic)

@@ -11,6 +11,7 @@ pub(crate) mod exhausted;
 pub mod explain;
 pub(crate) mod fault_log;
 pub mod figures;
+pub(crate) mod growth;
 pub(crate) mod json;
 pub(crate) mod metrics;
 pub mod objectives;

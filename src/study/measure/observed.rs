@@ -26,6 +26,7 @@ use crate::measure::sections::{Section, Sectioned};
 use crate::measure::windows::Windows;
 use clock::Instant;
 use cluster::LimitOwner;
+use model::Source;
 use stats::Histogram;
 use std::collections::BTreeMap;
 
@@ -148,7 +149,14 @@ impl Observed {
             });
         }
         for (w, latency) in measured.latencies.iter().enumerate() {
+            let users = match parts.model.workloads[w].source {
+                Source::Closed { users, .. } => users,
+                _ => 0,
+            };
+            let (growth, hanging) = measured.backlogs[w];
             it.workloads.push(Workload {
+                growth,
+                hanging: per(hanging as f64, users.into()).map(|share| share.min(1.0)),
                 requests: measured.edges[w],
                 unanswered: measured.unanswered[w].count,
                 latency: Times::of(latency),
@@ -198,6 +206,8 @@ impl Observed {
         let workloads = workloads.map(|(requests, latency)| Workload {
             requests: *requests,
             unanswered: 0,
+            growth: 0.0,
+            hanging: None,
             latency: *latency,
             seconds,
         });

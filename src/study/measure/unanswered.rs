@@ -1,7 +1,7 @@
 //! Requests that are still waiting at the end of a run, and would have failed or been slow in a longer one.
 //!
-//! Most runs end with a few requests in flight, which have no significance. Those that have waited for longer
-//! than any answer took count as unanswered. If there is a backlog, because more requests arrive than are
+//! Most runs end with a few requests in flight, which have no significance. Those that have waited for twice as long
+//! as any answer took count as unanswered. If there is a backlog, because more requests arrive than are
 //! answered, the answers get slower and slower: then those that have waited for longer than the mean answer
 //! count.
 
@@ -14,6 +14,10 @@ const MIN_SHARE: f64 = 0.01;
 /// By Little's law, the requests in flight are those that arrive in the time of a mean answer. A queue that
 /// grows all the time has twice as many.
 const PILE: f64 = 1.5;
+/// A stable queue near its capacity can hold this many times the root of all arrivals, by chance.
+const BY_CHANCE: f64 = 3.0;
+/// A user does not hang before having waited for this share of the measured time.
+const OF_RUN: f64 = 0.1;
 
 /// The requests of a workload that count as unanswered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -45,16 +49,27 @@ pub(crate) fn unanswered(
 ) -> Vec<Duration> {
     let mean_s = answered.mean().unwrap_or(0.0) / 1e9;
     let usual = issued as f64 * mean_s / seconds;
-    let piles_up = waited.len() >= MIN_WAITING
-        && waited.len() as f64 > (PILE * usual).max(MIN_SHARE * issued as f64);
+    let least = (MIN_SHARE * issued as f64).max(BY_CHANCE * (issued as f64).sqrt());
+    let piles_up = waited.len() >= MIN_WAITING && waited.len() as f64 > (PILE * usual).max(least);
     let longest = match answered.max() {
         _ if piles_up => Duration::from_secs_f64(mean_s),
-        Some(longest) => Duration::from_nanos(longest),
+        Some(longest) => Duration::from_nanos(longest).saturating_mul(2),
         // A run that ends before its first answer does not show how long an answer takes.
         None => Duration::MAX,
     };
     waited.retain(|waited| *waited > longest);
     waited
+}
+
+/// How many of the requests that were issued at these times, in the warm-up or after it, hang at the end.
+pub(crate) fn hanging(
+    issued: &[Instant],
+    answered: &Histogram,
+    (from, end): (Instant, Instant),
+) -> u64 {
+    let longest = Duration::from_nanos(answered.max().unwrap_or(0)).saturating_mul(2);
+    let longest = longest.max(end.since(from).mul_f64(OF_RUN));
+    issued.iter().filter(|at| end.since(**at) > longest).count() as u64
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use crate::measure::figures::{ComponentKind, Row, kinds};
 use crate::measure::metrics::{Metric, is_of_workload, plain_name};
+use crate::record::Harm;
 use std::sync::LazyLock;
 
 /// A set of metrics: those of a scope, and some by name.
@@ -55,7 +56,7 @@ const OF_RESOURCES: [(&str, &[&str]); 4] = [
 ];
 
 impl Wanted {
-    /// Those of workloads and message queues, by which objectives are judged.
+    /// Those of workloads and message queues, and all harms: what the judge reads.
     pub(crate) const USERS: Self = Self::of(Scope::Users);
     /// Also how busy services, pools and locks are.
     pub(crate) const RESOURCES: Self = Self::of(Scope::Resources);
@@ -105,9 +106,10 @@ impl Scope {
 
     pub(super) fn has(self, kind: &str, row: &Row) -> bool {
         let is_listed = |(of, keys): &(&str, &[&str])| *of == kind && keys.contains(&&*row.key);
+        let is_of_users = OF_USERS.contains(&kind) || Harm::of_figure(kind, &row.key).is_some();
         match self {
-            Self::Users => OF_USERS.contains(&kind),
-            Self::Resources => OF_USERS.contains(&kind) || OF_RESOURCES.iter().any(is_listed),
+            Self::Users => is_of_users,
+            Self::Resources => is_of_users || OF_RESOURCES.iter().any(is_listed),
             Self::All => true,
         }
     }

@@ -5,6 +5,7 @@
 //! ordered, so that the same run gives the same bytes.
 
 pub(crate) mod assumptions;
+pub(crate) mod bottleneck;
 mod causes;
 pub(crate) mod edge;
 mod entry;
@@ -21,7 +22,7 @@ mod workload;
 
 pub use causes::{Cause, CauseCount, CauseKind, Causes, DueKind, DueTo};
 pub use entry::{Entry, Value};
-pub use objectives::{Budget, ObjectiveRecord, Verdict};
+pub use objectives::{Budget, Harm, ObjectiveRecord, Verdict};
 pub use series::{
     EdgeSeries, FaultSpan, LimitSeries, QueueSeries, Series, ServiceSeries, UNANSWERED,
     WorkloadSeries,

@@ -36,12 +36,53 @@ impl Verdict {
     }
 }
 
-/// An objective and whether it was met.
+keywords! {
+    /// What users can suffer even if they get timely answers. Each is the share of the same name among the figures.
+    #[non_exhaustive]
+    Harm {
+        /// Orders are half done, lost, duplicated or corrupt.
+        Wrong = "wrong",
+        /// Messages are dropped, expire or become dead letters.
+        Lost = "lost",
+        /// The undo or the confirmation of transactions never succeeds.
+        Stuck = "stuck",
+        /// Users wait for ever.
+        Hanging = "hanging",
+        /// A backlog of requests or messages still grows at the end.
+        Growth = "growth",
+    }
+}
+
+impl Harm {
+    /// The harm that an objective of this name limits.
+    pub fn named(name: &str) -> Option<Self> {
+        let all = [
+            Self::Wrong,
+            Self::Lost,
+            Self::Stuck,
+            Self::Hanging,
+            Self::Growth,
+        ];
+        all.into_iter().find(|harm| harm.name() == name)
+    }
+
+    /// The harm that a figure of a kind of component measures.
+    pub(crate) fn of_figure(kind: &str, key: &str) -> Option<Self> {
+        Self::named(key).filter(|harm| match harm {
+            Self::Wrong => kind == "orders",
+            Self::Lost => kind == "queues",
+            Self::Stuck => kind == "transactions",
+            Self::Hanging | Self::Growth => kind == "workloads" || kind == "queues",
+        })
+    }
+}
+
+/// An objective and whether it was met. A [`Harm`] that no objective allows has an entry, too, if it was seen.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub struct ObjectiveRecord {
-    /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue.
+    /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue; or the name of a harm.
     pub objective: String,
-    /// The workload, or `queues.NAME` for a message queue.
+    /// The workload, `queues.NAME`, `orders` or `transactions.NAME`.
     pub workload: String,
     /// A ratio, or milliseconds.
     pub target: f64,
@@ -50,7 +91,7 @@ pub struct ObjectiveRecord {
     /// `met`, `missed` or `unclear`; absent in results of older versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verdict: Option<Verdict>,
-    /// Why the verdict is unclear, and what would settle it.
+    /// Why the verdict is unclear, and what would settle it; or that the model does not state this objective.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub doubt: Option<String>,
     /// Whether the run finished and the measured value is good enough, which may be by chance; with a `budget`, whether
@@ -97,10 +138,23 @@ impl ObjectiveRecord {
 
     /// The unit of target and value.
     pub fn unit(&self) -> Unit {
-        match &*self.objective {
-            "availability" | "degraded" => Unit::Ratio,
-            _ => Unit::Milliseconds,
+        if self.objective.contains('.') {
+            Unit::Milliseconds
+        } else {
+            Unit::Ratio
         }
+    }
+
+    /// How the `doubt` of an objective begins that the model does not state.
+    pub(crate) const IMPLIED: &str = "harm even without an objective";
+
+    /// The harm that it is about, if the model does not state it.
+    pub fn implied(&self) -> Option<Harm> {
+        let doubt = self
+            .doubt
+            .as_ref()
+            .filter(|it| it.starts_with(Self::IMPLIED));
+        doubt.and(Harm::named(&self.objective))
     }
 
     /// Whether the target is a minimum; otherwise it is a maximum.

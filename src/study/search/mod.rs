@@ -1,17 +1,22 @@
 //! The questions that take many runs, one folder each. A search asks `trials` for figures and decides what to try next;
 //! it knows no threads, clock or files.
 //!
-//! `saved` has their results as folders and reports keep them. Below is what the searches for a load share.
+//! No question uses another, except `review`. They share the `catalogue` of what can go wrong, the `assumptions`, and the
+//! single files here. `saved` has their results as folders and reports keep them. Below is what searches for a load share.
 
 pub mod advice;
-pub mod assumptions;
+pub(crate) mod assumptions;
+pub(crate) mod bottleneck;
 pub mod capacity;
 pub(crate) mod catalogue;
 pub mod change;
 pub mod compare;
 pub mod fit;
 pub(crate) mod hash;
+pub(crate) mod losses;
+pub(crate) mod points;
 pub mod review;
+pub(crate) mod saturation;
 pub(crate) mod saved;
 pub(crate) mod shell;
 pub mod size;

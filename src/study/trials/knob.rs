@@ -1,7 +1,7 @@
 //! A value of a model that a search may change, and its range: `services.db.workers=1..64`.
 
-use super::quantity::{ValueType, number, significant, written};
-use crate::StudyError;
+use super::quantity::{ValueType, significant, written};
+
 use model::{Alternatives, Assumption, Dimension, Set, parse_quantity};
 use std::str::FromStr;
 
@@ -151,29 +151,20 @@ impl FromStr for Knob {
     }
 }
 
-/// Where the answer of a search turns on the way to an `end` of an assumption: below or above which value. Neither, if it
-/// has alternatives and no range.
-pub(crate) fn threshold(
-    assumption: &Assumption,
-    end: &str,
-    turns_at: &dyn Fn(&str) -> Result<bool, StudyError>,
-) -> Result<(Option<String>, Option<String>), StudyError> {
-    if !matches!(assumption.range, Alternatives::Between(..)) {
-        return Ok((None, None));
-    }
-    let (mut same, mut other) = (assumption.assumed.clone(), end.to_owned());
+/// Halves the way from a value with which an answer is the `same` to one with which it is another. `turns` gives `None`
+/// for a value that cannot be tried, such as 1.5 workers, which ends the search.
+pub(crate) fn bisect(
+    [mut same, mut other]: [String; 2],
+    mut turns: impl FnMut(&str) -> Option<bool>,
+) -> [String; 2] {
     while let Some(next) = middle(&same, &other) {
-        if turns_at(&next)? {
-            other = next;
-        } else {
-            same = next;
+        match turns(&next) {
+            Some(true) => other = next,
+            Some(false) => same = next,
+            None => break,
         }
     }
-    Ok(if number(end) < number(&same) {
-        (Some(same), None)
-    } else {
-        (None, Some(same))
-    })
+    [same, other]
 }
 
 /// The next value of a bisection, with two digits: the geometric mean of two quantities, and a whole number if

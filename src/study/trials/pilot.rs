@@ -125,6 +125,14 @@ impl Observer for Pilot<'_> {
     }
 }
 
+/// A warm-up that needs no run, and so is the same for all variants: the model's own, or a tenth of the run.
+pub(crate) fn fixed_warmup(model: &Model) -> Duration {
+    match model.run.warmup {
+        model::Warmup::Fixed(length) => length,
+        model::Warmup::Auto => model.run.duration.mul_f64(0.1),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

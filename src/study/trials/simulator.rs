@@ -122,6 +122,7 @@ impl<'a> Simulator<'a> {
             recorder.left_in_queue(ended.at, queue, world);
         }
         recorder.left_waiting(world.waiting_requests());
+        recorder.left_stuck(world.stuck_transactions());
         recorder.left_queued(world.queued_requests());
         let mut measured = recorder.finish(ended.at, &mut world.counters);
         let causes = measured.causes.take();

@@ -4,7 +4,7 @@
 
 use crate::StudyError;
 use crate::measure::metrics::{Metric, find_metric};
-use crate::measure::objectives::{Compliance, Objectives};
+use crate::measure::objectives::{Compliance, Judgement, Objective, Objectives};
 use crate::measure::observed::Pooled;
 use crate::measure::sample::{Sample, Tally};
 use crate::measure::schedule::Schedule;
@@ -13,6 +13,7 @@ use crate::measure::windows::{Windowed, Windows};
 use crate::measure::within_run::within_run;
 use crate::record::replication::{ReplicationResult, summary};
 use crate::trials::evaluate::evaluate;
+use crate::trials::period::Period;
 use crate::trials::pilot::warmup;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
@@ -23,6 +24,9 @@ use model::Model;
 use std::borrow::Cow;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
+/// A few runs do not show a share of degraded answers more exactly.
+const MORE_DEGRADED: f64 = 0.01;
+
 /// A model that is ready to run: its warm-up is known.
 pub struct Variant<'a> {
     pub(crate) model: Cow<'a, Model>,
@@ -30,6 +34,9 @@ pub struct Variant<'a> {
     progress: &'a Progress,
     schedule: Schedule,
     is_single: bool,
+    /// Whether it is judged as a load that lasts for the whole period of its objectives.
+    is_lasting: bool,
+    period: Option<Period>,
     wanted: Wanted,
     /// Their names need a world: that of the first replication, unless they are asked for earlier.
     metrics: OnceLock<Vec<Metric>>,
@@ -40,7 +47,7 @@ pub struct Variant<'a> {
     /// From the first replication on, without a gap.
     pub(crate) runs: Vec<ReplicationResult>,
     /// Of all replications that were run to their end, or into a limit.
-    tally: Tally,
+    pub(super) tally: Tally,
 }
 
 /// Changes the result of a replication by what the windows of its requests show.
@@ -73,6 +80,8 @@ impl<'a> Variant<'a> {
             progress,
             schedule: Schedule::of(&model, warmup.length),
             is_single: false,
+            is_lasting: false,
+            period: None,
             wanted,
             metrics: OnceLock::new(),
             warnings: warmup.warnings,
@@ -86,6 +95,12 @@ impl<'a> Variant<'a> {
     /// There will be only one replication, which gets intervals within it.
     pub fn single(mut self) -> Self {
         self.is_single = true;
+        self
+    }
+
+    /// Its load lasts for the whole period of its objectives, so an error budget pays only for faults that pass.
+    pub(crate) fn lasting(mut self) -> Self {
+        (self.is_lasting, self.period) = (true, Period::of(&self.model, || self.metrics()));
         self
     }
 
@@ -155,10 +170,35 @@ impl<'a> Variant<'a> {
         self.runs.iter().map(|run| run.events).sum()
     }
 
-    /// Whether it meets its objectives; `None` for a model without any.
+    /// Whether it meets its objectives; `None` for a model without any, and without harm.
     pub(crate) fn compliance(&self) -> Option<Compliance> {
-        let objectives = Objectives::in_run(&self.model, self.metrics(), self.measured_seconds());
-        objectives.compliance(&self.sample(), self.is_finished())
+        self.objectives()
+            .compliance(&self.sample(), self.is_finished())
+    }
+
+    /// The same for a search, with further implied objectives. A wrong verdict has at most this probability.
+    pub(crate) fn judge(&self, guards: &[Objective], error: f64) -> Judgement {
+        let objectives = self.objectives().and(guards, self.metrics());
+        objectives.judge(&self.sample(), self.is_finished(), error)
+    }
+
+    /// Degraded answers are worse than full ones. For each workload without an objective for them: about as many as it
+    /// has had.
+    pub(crate) fn guards(&self) -> Vec<Objective> {
+        let workloads = self.model.workloads.iter().enumerate();
+        let open = workloads.filter(|(at, _)| self.model.slo.of_workload(*at).degraded.is_none());
+        let guard = |name: &str| {
+            let share = self.mean(&format!("{name}.degraded")).unwrap_or(0.0) + MORE_DEGRADED;
+            Objective::share(name, "degraded", (share.min(1.0) * 1e3).round() / 1e3)
+        };
+        open.map(|(_, workload)| guard(&workload.name)).collect()
+    }
+
+    fn objectives(&self) -> Objectives {
+        if self.is_lasting {
+            return Objectives::lasting(&self.model, self.metrics());
+        }
+        Objectives::in_run(&self.model, self.metrics(), self.measured_seconds())
     }
 
     /// `requests`: whether the caller reads their windows.
@@ -224,7 +264,7 @@ pub(crate) fn run_variants(
     let (mut missing, mut tallies) = (Vec::new(), Vec::new());
     for (variant, count) in &wanted {
         missing.push((
-            variant.simulator(adjust.is_some()),
+            variant.simulator(adjust.is_some() || variant.period.is_some()),
             variant.next()..variant.first + count,
         ));
         tallies.push(Mutex::new(Tally::new(&variant.model)));
@@ -232,6 +272,9 @@ pub(crate) fn run_variants(
     let results = evaluate(&missing, &|at, simulated, mut own| {
         let variant = &wanted[at].0;
         let (mut run, tally) = variant.result(&missing[at].0, simulated, &mut own)?;
+        if let Some(period) = &variant.period {
+            period.extend(&mut run, &own.windows, &variant.schedule);
+        }
         if let Some(adjust) = adjust {
             adjust(&mut run, &own.windows, &variant.schedule);
         }

@@ -5,9 +5,10 @@ use crate::html::value_format::ValueFormat;
 use crate::html::view::Snapshot;
 use crate::html::{capital, lines, prose};
 use crate::style::Tone;
-use crate::text::orders::wrong;
+
 use crate::text::verdict::{
-    caveat, headline, is_without_data, mark, measured, name, spent, target,
+    allowed_wrong_orders, caveat, harms, headline, is_without_data, mark, measured, name, spent,
+    stated, target,
 };
 use crate::text::violation;
 use crate::units::{availability, count, milliseconds, rate};
@@ -20,13 +21,16 @@ const SHOWN: usize = 6;
 /// The verdict, the most important figures, also as they were `before`, and the warnings.
 pub(crate) fn draw(record: &RunRecord, before: &Snapshot) -> Markup {
     let (words, tone) = headline(record);
-    let mut objectives: Vec<&ObjectiveRecord> = record.slo.iter().collect();
+    let mut objectives: Vec<&ObjectiveRecord> = stated(record).collect();
     objectives.sort_by_key(|o| o.verdict().strength());
-    let objectives = Vec::from_iter(
-        objectives
-            .into_iter()
-            .map(|o| line(o, is_without_data(record, o))),
-    );
+    let harms = harms(record).map(|(one, text)| {
+        let tone = mark(one).1;
+        html! { span.mark.(tone.class()) { (tone.sign()) } " " b { (text) } span.soft { " · " (prose(one.doubt.as_deref().unwrap_or_default())) } }
+    });
+    let objectives = objectives
+        .into_iter()
+        .map(|o| line(o, is_without_data(record, o)));
+    let objectives = Vec::from_iter(harms.chain(objectives));
     html! {
         div.verdict.(tone.class()) role="status" {
             strong { (capital(&words)) } (caveat(record))
@@ -105,7 +109,7 @@ fn notes(record: &RunRecord) -> Markup {
         }
         @for one in record.violations.iter().take(20) { p.note.bad { (violation(one)) } }
         @if record.violations.len() > 20 { p.note.bad { "… and " (record.violations.len() - 20) " more broken invariants." } }
-        @if let Some(text) = record.orders.as_ref().and_then(wrong) { p.note { (text) } }
+        @if let Some(text) = allowed_wrong_orders(record) { p.note { (text) } }
         @for warning in &record.warnings { p.note { (prose(&capital(warning))) } }
     }
 }

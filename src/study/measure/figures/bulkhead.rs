@@ -30,8 +30,8 @@ pub(crate) struct BulkheadCounts {
 /// The bulkheads of an edge, or a pool of connections, in one replication. Times are milliseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Bulkhead {
-    pub(super) utilization: Option<f64>,
-    pub(super) max: Option<f64>,
+    pub(crate) utilization: Option<f64>,
+    pub(crate) max: Option<f64>,
     pub(super) waited: u64,
     pub(super) wait: Option<f64>,
     pub(super) refused: u64,

@@ -56,6 +56,12 @@ pub(super) fn kind() -> ComponentKind {
         )
     })
     .help("Confirmed ÷ placed");
+    let wrong = |orders: &Orders| {
+        let states = [S::Duplicated, S::Corrupt, S::Lost, S::Stuck];
+        states.iter().map(|state| orders[*state as usize]).sum()
+    };
+    t.share("wrong", Less, wrong, |orders| orders.iter().sum())
+        .help("Orders that are `duplicated`, `corrupt`, `lost` or `stuck`");
     ComponentKind {
         key: "orders",
         singular: "orders",

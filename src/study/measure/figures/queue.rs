@@ -7,11 +7,13 @@ use super::times::{Statistic, Times};
 use super::{ComponentKind, Table, busiest, named};
 use crate::measure::counters::counters;
 use crate::measure::drain::Draining;
+use crate::measure::growth::Growth;
 use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds};
+use crate::measure::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::measure::observed::per;
 use clock::{Duration, Instant};
 use cluster::MessageFact;
+use model::Model;
 use stats::{Backlog, Gauge, Histogram};
 
 /// Counts the events of one queue.
@@ -25,8 +27,11 @@ pub(crate) struct QueueRecorder {
     times: Histogram,
     /// The ages of the messages that were in the queue at the end.
     ages: Histogram,
-    /// The ages of expired messages.
-    expired: Histogram,
+    /// The messages that are lost, including those of the warm-up.
+    lost: u64,
+    /// The delay with which they count.
+    pub(crate) for_ever: Duration,
+    growth: Growth,
     depth: Gauge,
     /// How the queue drains after its peak.
     draining: Draining,
@@ -49,6 +54,7 @@ struct QueueCounts {
     recognized: u64,
     dead_lettered: u64,
     dropped: u64,
+    expired: u64,
     replayed: u64,
 }
 
@@ -102,6 +108,9 @@ impl QueueRecorder {
             MessageFact::Published => totals.published += 1,
             MessageFact::Acknowledged => totals.acknowledged += 1,
             MessageFact::Refused => totals.refused += 1,
+            MessageFact::DeadLettered | MessageFact::Dropped | MessageFact::Expired => {
+                self.lost += 1
+            }
             _ => {}
         }
         match fact {
@@ -132,7 +141,7 @@ impl QueueRecorder {
             MessageFact::Recognized => counts.recognized += 1,
             MessageFact::DeadLettered => counts.dead_lettered += 1,
             MessageFact::Dropped => counts.dropped += 1,
-            MessageFact::Expired => self.expired.add(now.since(published).as_nanos()),
+            MessageFact::Expired => counts.expired += 1,
             MessageFact::Replayed => counts.replayed += 1,
         }
     }
@@ -143,6 +152,10 @@ impl QueueRecorder {
         if depth == 0 {
             self.backlog.clear();
         }
+    }
+
+    pub(crate) fn read_backlog(&mut self) {
+        (self.growth).read(self.depth.level(), self.totals.published * self.groups);
     }
 
     pub(crate) fn end_warmup(&mut self, at: Instant) {
@@ -165,11 +178,13 @@ impl QueueRecorder {
         }
     }
 
-    /// The times of acknowledged messages, and the ages of all others.
+    /// The times of acknowledged messages, the ages of those that are left, and `for_ever` for lost ones.
     pub(crate) fn delays(&self) -> Histogram {
         let mut delays = self.times.clone();
         delays.merge(&self.ages);
-        delays.merge(&self.expired);
+        for _ in 0..self.counts.dead_lettered + self.counts.dropped + self.counts.expired {
+            delays.add(self.for_ever.as_nanos());
+        }
         delays
     }
 
@@ -182,13 +197,23 @@ impl QueueRecorder {
             time: Times::of(&self.times),
             delay: Times::of(&self.delays()),
             in_queue: self.ages.count(),
-            expired: self.expired.count(),
+            lost: (self.lost, self.totals.published * self.groups),
+            growth: self.growth.share(),
             drain: self.draining.drain(end).filter(|_| measured),
             depth_mean: per(depth as f64 / 1e9, seconds),
             depth_max: measured.then(|| self.depth.max() as f64),
             depth_end: measured.then(|| self.depth.level() as f64),
         }
     }
+}
+
+/// The delay of a lost message: longer than any that a run can show, and than its objectives allow.
+pub(crate) fn for_ever(model: &Model, queue: usize) -> Duration {
+    let own = model.slo.queues.iter().filter(|(of, _)| *of == queue);
+    let limits = own
+        .flat_map(|(_, limits)| limits)
+        .map(|(_, limit)| limit.saturating_mul(2));
+    limits.fold(model.run.duration, Duration::max)
 }
 
 /// A queue in one replication.
@@ -198,7 +223,9 @@ pub(crate) struct Queue {
     time: Option<Times>,
     delay: Option<Times>,
     in_queue: u64,
-    expired: u64,
+    /// The lost messages, and all that were due, from the start of the run.
+    lost: (u64, u64),
+    growth: f64,
     /// The time that it took to drain after its peak, and whether it was drained before the end.
     drain: Option<(Duration, bool)>,
     depth_mean: Option<f64>,
@@ -227,7 +254,7 @@ pub(super) fn kind() -> ComponentKind {
         .help("Messages given up after `max_deliveries`");
     t.sum("dropped", Less, |q| q.counts.dropped)
         .help("Messages that a full queue dropped (`when_full: drop_oldest`)");
-    t.sum("expired", Less, |q| q.expired)
+    t.sum("expired", Less, |q| q.counts.expired)
         .help("Messages that no consumer got in time")
         .only("with `expire_after`", |parts, q| {
             parts.model.queues[q].expire_after < Duration::MAX
@@ -245,7 +272,8 @@ pub(super) fn kind() -> ComponentKind {
     t.times("time_ms", &Statistic::ALL, |q| q.time)
         .help("From publication to acknowledgement, of acknowledged messages only");
     t.times("delay_ms", &Statistic::ALL, |q| q.delay).help(
-        "From publication to acknowledgement; expired messages and those left at the end count with their age. \
+        "From publication to acknowledgement; messages left at the end count with their age, and lost ones with the \
+         length of the run, or twice the objective if that is longer. \
          Objectives and the page use this figure",
     );
     t.mean("drain.time_ms", Milliseconds, Less, |q| {
@@ -263,6 +291,11 @@ pub(super) fn kind() -> ComponentKind {
     .help("Replications that ended before the queue drained")
     .only_measured("where messages ever had to wait");
     t.extend(busiest::of_queues());
+    t.share("lost", Less, |q| q.lost.0, |q| q.lost.1)
+        .help("Messages that were dropped, expired or became dead letters, including those of the warm-up");
+    t.mean("growth", Ratio, Less, |q| Some(q.growth))
+        .help("The share of the last messages by which the backlog still grows at the end; 0 if it does not")
+        .total();
     ComponentKind {
         key: "queues",
         singular: "queue",

@@ -15,7 +15,7 @@ use stats::Histogram;
 /// Counts the events of the transactions of one step.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct TransactionRecorder {
-    counts: TransactionCounts,
+    pub(crate) counts: TransactionCounts,
     /// Participants that have voted and not learned the outcome.
     in_doubt: u64,
     /// The latencies of committed transactions, until the step knew the outcome.
@@ -26,7 +26,8 @@ pub(crate) struct TransactionRecorder {
 
 /// The number of events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct TransactionCounts {
+pub(crate) struct TransactionCounts {
+    pub(crate) stuck: u64,
     started: u64,
     committed: u64,
     aborted: u64,
@@ -163,6 +164,8 @@ pub(super) fn kind() -> ComponentKind {
         per(tx.counts.forced_writes as f64, tx.counts.started as f64)
     })
     .help("Records forced to a log ÷ transactions started");
+    t.share("stuck", Less, |tx| tx.counts.stuck, |tx| tx.counts.started)
+        .help("Transactions whose undo or confirmation still fails at the end, more than three times in a row and twice as often as any that succeeded");
     ComponentKind {
         key: "transactions",
         singular: "transaction",

@@ -6,6 +6,7 @@ use super::{ComponentKind, Table, named, tenants};
 use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::{Milliseconds, PerSecond, Ratio};
 use crate::measure::observed::per;
+use model::Source;
 
 /// A workload in one replication, or in a part of it.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -16,6 +17,9 @@ pub(crate) struct Workload {
     pub(crate) unanswered: u64,
     /// The latencies of successful requests, with the ages of the unanswered ones.
     pub(crate) latency: Option<Times>,
+    pub(crate) growth: f64,
+    /// Only for users who wait for their answers.
+    pub(crate) hanging: Option<f64>,
     pub(crate) seconds: f64,
 }
 
@@ -52,7 +56,7 @@ pub(super) fn kind() -> ComponentKind {
     t.mean("availability", Ratio, More, Workload::availability)
     .help(
         "Succeeded ÷ (succeeded + failed + unanswered). Unanswered are requests in flight at the end that \
-         have waited for longer than any answer took, or than the mean answer where requests pile up",
+         have waited for twice as long as any answer took, or longer than the mean answer where requests pile up",
     );
     t.mean("throughput", PerSecond, More, |w| {
         per(w.requests.succeeded() as f64, w.seconds)
@@ -64,6 +68,13 @@ pub(super) fn kind() -> ComponentKind {
     );
     error_budgets(&mut t);
     t.extend(tenants::of_workloads());
+    t.mean("growth", Ratio, Less, |w| Some(w.growth))
+        .help("The share of the last requests by which those in flight still grow at the end; 0 if they do not")
+        .total();
+    t.mean("hanging", Ratio, Less, |w| w.hanging)
+        .help("The share of users who at the end have waited for twice as long as any answer took, and a tenth of the run")
+        .only("with `closed`", |parts, w| matches!(parts.model.workloads[w].source, Source::Closed { .. }))
+        .total();
     ComponentKind {
         key: "workloads",
         singular: "workload",

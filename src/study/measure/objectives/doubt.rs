@@ -15,6 +15,8 @@ const MIN_REPLICATIONS: f64 = 5.0;
 
 pub(super) const UNFINISHED: &str = "the run did not finish";
 pub(super) const NO_REQUESTS: &str = "no request was made after the warm-up";
+pub(super) const NO_MESSAGES: &str = "no message was published after the warm-up";
+pub(crate) const NOT_STEADY: &str = "a longer run would be worse";
 
 /// For an objective whose bounds are on both sides of its limit, or that a fault has not put to the test.
 pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds) -> String {
@@ -24,6 +26,25 @@ pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds)
         .max_by(|a, b| a.cycle_s.total_cmp(&b.cycle_s))
     {
         return seldom(fault, tally);
+    }
+    let measured = tally.seconds() * f64::from(tally.replications);
+    if let Some((needed, _)) = tally.seldom_bursts().next() {
+        return format!(
+            "bursts of arrivals came too seldom; {}",
+            remedy(tally, needed / measured)
+        );
+    }
+    let spell = match sample.metrics[criterion.at].basis() {
+        Basis::Share(of) => tally.spell(of),
+        Basis::Time(of, _) => tally.spell(Some(of)),
+        _ => 0.0,
+    };
+    if spell > 0.0 {
+        let (spell, count) = (duration(spell), (measured / spell).ceil());
+        return format!(
+            "slower requests can take all its slots for about {spell}, and the runs are worth {count} such spells; {}",
+            remedy(tally, 10.0 / RESERVE)
+        );
     }
     if let (Some(Withheld::FewRequests), Basis::Time(of, statistic)) =
         (bounds.withheld, sample.metrics[criterion.at].basis())

@@ -4,21 +4,28 @@
 //! recurring fault has struck too seldom. The objectives together are as weak as the weakest of them. They are met if
 //! each is met at the level of a single one (an intersection-union test: R. L. Berger, "Multiparameter hypothesis
 //! testing and acceptance sampling", Technometrics 24, 1982).
+//!
+//! A [`Harm`] that the model states no objective for has an implied one: none of it. An implied objective needs no
+//! evidence. It is met while its value is good, and is then not shown.
 
 use super::compliance::{Compliance, ObjectiveVerdict};
-use super::doubt::{NO_REQUESTS, UNFINISHED, doubt};
+use super::doubt::{NO_MESSAGES, NO_REQUESTS, NOT_STEADY, UNFINISHED, doubt};
+use super::judgement::{Judged, Judgement, WORST};
 use crate::measure::metrics::{Metric, find_metric};
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::sample::{ERROR, Sample};
-use crate::record::Estimate;
-use crate::record::Verdict;
 use crate::record::replication::ReplicationResult;
+use crate::record::{Estimate, Harm, Verdict};
 use model::Model;
 
-/// A workload with fewer requests in a replication would keep every load of a search unclear.
-const SPARSE: f64 = 30.0;
+/// A stable backlog seems to grow now and then, by less than this share on average.
+const BY_CHANCE: f64 = 0.001;
+/// Where no harm is allowed, each such share of it lowers the margin by 1.
+const STEP: f64 = 0.01;
+/// A queue without messages is starved if a workload has less availability.
+const MOST: f64 = 0.5;
 
-/// The objectives of a model.
+/// The objectives of a model, then the implied ones.
 #[derive(Clone, Debug)]
 pub(crate) struct Objectives(Vec<Criterion>);
 
@@ -26,137 +33,136 @@ pub(crate) struct Objectives(Vec<Criterion>);
 #[derive(Clone, Debug)]
 pub(crate) struct Criterion {
     pub(crate) objective: Objective,
+    pub(crate) is_implied: bool,
     /// The position of its metric in a replication.
     pub(super) at: usize,
     /// The target, or what an error budget allows a single run.
     pub(super) limit: f64,
 }
 
-/// The judgement of one load.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Judgement {
-    pub(crate) verdict: Verdict,
-    /// By objective.
-    pub(crate) each: Vec<ObjectiveVerdict>,
-    /// By objective: by how much the estimate is better than the target, as a share of the best possible margin;
-    /// minus infinity if nothing was measured.
-    pub(crate) margins: Vec<f64>,
-}
-
-impl Judgement {
-    /// Of a load that has not been run.
-    pub(crate) const NONE: Self = Self {
-        verdict: Verdict::Unclear,
-        each: Vec::new(),
-        margins: Vec::new(),
-    };
-}
-
 impl Objectives {
     /// The objectives that `run` judges, for a load that lasts as long as their period.
     pub(crate) fn lasting(model: &Model, metrics: &[Metric]) -> Self {
-        Self::with_limits(model, metrics, |objective| objective.target)
+        Self::in_run(model, metrics, f64::INFINITY)
     }
 
     /// The objectives as `run` judges them, for runs with this many measured seconds.
     pub(crate) fn in_run(model: &Model, metrics: &[Metric], seconds: f64) -> Self {
-        Self::with_limits(model, metrics, |objective| objective.limit(seconds))
+        let stated = objectives_of(model).into_iter().filter_map(|objective| {
+            Some(Criterion {
+                at: find_metric(metrics, &objective.metric())?,
+                limit: objective.limit(seconds),
+                is_implied: false,
+                objective,
+            })
+        });
+        let mut all = Vec::from_iter(stated);
+        let stated = all.len();
+        for (at, metric) in metrics.iter().enumerate() {
+            if let Some((of, harm)) = metric.harm()
+                && all[..stated].iter().all(|it| it.at != at)
+            {
+                let limit = if harm == Harm::Growth { BY_CHANCE } else { 0.0 };
+                all.push(Criterion::implied(
+                    Objective::share(of, harm.name(), limit),
+                    at,
+                ));
+            }
+        }
+        Self(all)
     }
 
-    /// The same with further objectives, which have no error budget.
+    /// The same with further implied objectives, which replace those of the same metrics.
     pub(crate) fn and(mut self, more: &[Objective], metrics: &[Metric]) -> Self {
-        self.0.extend(
-            more.iter()
-                .filter_map(|it| Criterion::of(it.clone(), it.target, metrics)),
-        );
+        for objective in more {
+            if let Some(at) = find_metric(metrics, &objective.metric()) {
+                self.0.retain(|it| !it.is_implied || it.at != at);
+                self.0.push(Criterion::implied(objective.clone(), at));
+            }
+        }
         self
     }
 
-    fn with_limits(model: &Model, metrics: &[Metric], limit: impl Fn(&Objective) -> f64) -> Self {
-        let judged = |objective: Objective| {
-            let limit = limit(&objective);
-            Criterion::of(objective, limit, metrics)
-        };
-        Self(
-            objectives_of(model)
-                .into_iter()
-                .filter_map(judged)
-                .collect(),
-        )
-    }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-
-    pub(crate) fn all(&self) -> impl Iterator<Item = &Objective> {
-        self.0.iter().map(|judged| &judged.objective)
-    }
-
-    pub(crate) fn judged(&self) -> impl Iterator<Item = &Criterion> {
+    pub(crate) fn all(&self) -> impl Iterator<Item = &Criterion> {
         self.0.iter()
     }
 
-    /// By the 95 % intervals; all are unclear if a replication did not finish. `None` without objectives.
-    pub(crate) fn compliance(&self, sample: &Sample<'_>, is_finished: bool) -> Option<Compliance> {
-        let judge = |criterion: &Criterion| {
-            let judged = criterion.judge(sample, ERROR, ERROR);
-            if is_finished {
-                return judged;
+    /// Those that are shown, by their 95 % intervals; all are unclear if a replication did not finish.
+    pub(super) fn shown(
+        &self,
+        sample: &Sample<'_>,
+        is_finished: bool,
+    ) -> Vec<(&Criterion, ObjectiveVerdict)> {
+        let each = self.0.iter().zip(self.each(sample, ERROR, ERROR));
+        let shown = each.filter(|(_, judged)| judged.is_shown());
+        let finished = |(criterion, Judged { mut one, .. })| {
+            if !is_finished {
+                (one.verdict, one.doubt) = (Verdict::Unclear, Some(UNFINISHED.to_owned()));
             }
-            ObjectiveVerdict {
-                verdict: Verdict::Unclear,
-                doubt: Some(UNFINISHED.to_owned()),
-                ..judged
-            }
+            (criterion, one)
         };
-        let objectives: Vec<ObjectiveVerdict> = self.0.iter().map(judge).collect();
+        shown.map(finished).collect()
+    }
+
+    /// `None` without objectives and without harm.
+    pub(crate) fn compliance(&self, sample: &Sample<'_>, is_finished: bool) -> Option<Compliance> {
+        let (criteria, objectives): (Vec<_>, Vec<_>) =
+            self.shown(sample, is_finished).into_iter().unzip();
         Some(Compliance {
             verdict: Verdict::weakest(objectives.iter().map(|judged| judged.verdict))?,
-            sure: self.0.iter().all(|criterion| criterion.is_sure(sample)),
+            sure: criteria.iter().all(|criterion| criterion.is_sure(sample)),
             objectives,
         })
     }
 
-    /// Judges a load of a search, so that a wrong verdict has at most this probability: the objectives share that of a
-    /// wrong miss (Bonferroni). A load that drives a replication into a limit of the simulator is too high. An
-    /// objective of a sparse workload is left out while it is unclear and its value is good.
+    /// Judges a setting of a search, so that a wrong verdict has at most this probability: the stated objectives share
+    /// that of a wrong miss (Bonferroni).
     pub(crate) fn judge(&self, sample: &Sample<'_>, is_finished: bool, error: f64) -> Judgement {
-        let shared = error / self.0.len().max(1) as f64;
-        let each: Vec<ObjectiveVerdict> = (self.0.iter())
-            .map(|criterion| criterion.judge(sample, error, shared))
-            .collect();
-        let margins = self.0.iter().zip(&each).map(|(criterion, judged)| {
-            let value = judged.value.mean.or(criterion.objective.unmeasured());
-            value.map_or(f64::NEG_INFINITY, |value| criterion.margin(value))
-        });
-        let cut = (!is_finished).then_some(Verdict::Missed);
-        let counted = self.0.iter().zip(&each).filter(|(criterion, judged)| {
-            let is_good = judged.value.mean.is_some_and(|it| criterion.is_met(it));
-            let is_sparse = || criterion.issued(sample).is_some_and(|n| n < SPARSE);
-            !(judged.verdict == Verdict::Unclear && is_good && is_sparse())
-        });
-        let verdicts = counted.map(|(_, judged)| judged.verdict).chain(cut);
-        Judgement {
-            verdict: Verdict::weakest(verdicts).unwrap_or(Verdict::Unclear),
-            margins: margins.collect(),
-            each,
+        let stated = self.0.iter().filter(|it| !it.is_implied).count();
+        Judgement::of(
+            self.each(sample, error, error / stated.max(1) as f64),
+            is_finished,
+        )
+    }
+
+    /// However good the figures of a workload or a queue are so far, they are not met while it falls behind.
+    fn each(&self, sample: &Sample<'_>, if_met: f64, if_missed: f64) -> Vec<Judged> {
+        let mut each = Vec::from_iter(self.0.iter().map(|it| it.judge(sample, if_met, if_missed)));
+        let behind = each
+            .iter()
+            .filter(|it| it.margin < 0.0)
+            .map(|it| &it.one.objective);
+        let behind = behind.filter(|it| matches!(it.harm(), Some(Harm::Growth | Harm::Hanging)));
+        let behind = Vec::from_iter(behind.map(|it| it.workload.clone()));
+        for Judged {
+            one, is_implied, ..
+        } in &mut each
+        {
+            if !*is_implied
+                && one.verdict == Verdict::Met
+                && behind.contains(&one.objective.workload)
+            {
+                (one.verdict, one.doubt) = (Verdict::Unclear, Some(NOT_STEADY.to_owned()));
+            }
         }
+        each
     }
 }
 
 impl Criterion {
-    fn of(objective: Objective, limit: f64, metrics: &[Metric]) -> Option<Self> {
-        let at = find_metric(metrics, &objective.metric())?;
-        Some(Self {
+    fn implied(objective: Objective, at: usize) -> Self {
+        Self {
+            limit: objective.target,
+            is_implied: true,
             objective,
             at,
-            limit,
-        })
+        }
     }
 
+    /// `None` if nothing was measured, although there was to be something.
     pub(crate) fn value(&self, run: &ReplicationResult) -> Option<f64> {
-        run.values[self.at].or_else(|| self.objective.unmeasured())
+        let best = f64::from(self.objective.is_least());
+        run.values[self.at].or(self.is_implied.then_some(best))
     }
 
     /// Whether a value is good enough.
@@ -171,49 +177,76 @@ impl Criterion {
     }
 
     /// A wrong *met*, and a wrong *missed*, have at most these probabilities.
-    fn judge(&self, sample: &Sample<'_>, if_met: f64, if_missed: f64) -> ObjectiveVerdict {
+    fn judge(&self, sample: &Sample<'_>, if_met: f64, if_missed: f64) -> Judged {
         let shown = sample.bounds(self.at, ERROR);
-        let sides = |error: f64| {
-            let bounds = if error == ERROR {
-                shown
-            } else {
-                sample.bounds(self.at, error)
-            }?;
-            Some((
-                bounds,
-                [bounds.low, bounds.high].map(|end| self.is_met(end)),
-            ))
+        let (verdict, doubt) = match shown {
+            Some(shown) => self.verdict(sample, shown.value, [if_met, if_missed]),
+            None => self.unmeasured(sample),
         };
-        // Bounds take long to compute, and those around a good value are never both bad.
-        let is_good = shown.is_some_and(|bounds| self.is_met(bounds.value));
-        let if_missed = if is_good { None } else { sides(if_missed) };
-        let seldom = sample.tally.seldom().next();
-        let (verdict, doubt) = match (sides(if_met), if_missed) {
-            (_, Some((_, [false, false]))) => (Verdict::Missed, None),
-            (Some((_, [true, true])), _) if seldom.is_none() => (Verdict::Met, None),
-            (Some((bounds, _)), _) => (Verdict::Unclear, Some(doubt(self, sample, &bounds))),
-            (None, _) if self.objective.unmeasured().is_some() => match seldom {
-                None => (Verdict::Met, None),
-                Some(fault) => (Verdict::Unclear, Some(super::seldom(fault, sample.tally))),
-            },
-            (None, _) if self.issued(sample) == Some(0.0) => {
-                (Verdict::Unclear, Some(NO_REQUESTS.to_owned()))
-            }
-            // Requests were made, and none was answered.
-            (None, _) => (Verdict::Missed, None),
+        let margin = match shown {
+            Some(shown) => self.margin(shown.value).max(WORST),
+            None if verdict == Verdict::Missed => WORST,
+            None => 1.0,
         };
-        ObjectiveVerdict {
+        let one = ObjectiveVerdict {
             objective: self.objective.clone(),
             value: shown.map_or_else(Estimate::default, |bounds| bounds.estimate()),
             verdict,
             doubt,
+        };
+        Judged {
+            one,
+            margin,
+            is_implied: self.is_implied,
         }
     }
 
-    /// The mean number of requests of its workload in a replication.
-    fn issued(&self, sample: &Sample<'_>) -> Option<f64> {
-        let issued = format!("{}.issued", self.objective.workload);
-        sample.record(find_metric(sample.metrics, &issued)?).mean
+    fn verdict(
+        &self,
+        sample: &Sample<'_>,
+        value: f64,
+        [if_met, if_missed]: [f64; 2],
+    ) -> (Verdict, Option<String>) {
+        let (is_good, harm) = (self.is_met(value), self.objective.harm());
+        let allows_none = harm.is_some() && self.limit == 0.0;
+        if is_good && (self.is_implied || allows_none) {
+            return (Verdict::Met, None);
+        }
+        if allows_none || harm == Some(Harm::Growth) && sample.is_mostly_above_zero(self.at) {
+            return (Verdict::Missed, None);
+        }
+        let error = if is_good { if_met } else { if_missed };
+        let bounds = sample.bounds(self.at, error).expect("it has a value");
+        match [bounds.low, bounds.high].map(|end| self.is_met(end)) {
+            [false, false] => (Verdict::Missed, None),
+            [true, true] if sample.tally.seldom().next().is_none() => (Verdict::Met, None),
+            _ => (Verdict::Unclear, Some(doubt(self, sample, &bounds))),
+        }
+    }
+
+    /// Without traffic nothing is met. It is missed if the system is the reason.
+    fn unmeasured(&self, sample: &Sample<'_>) -> (Verdict, Option<String>) {
+        let of = &self.objective.workload;
+        let (is_starved, why) = match of.split_once('.') {
+            _ if self.is_implied => return (Verdict::Met, None),
+            Some(("queues", _)) => {
+                let mut shares = sample
+                    .metrics
+                    .iter()
+                    .filter_map(|it| it.name.strip_suffix(".availability"));
+                let is_down = |of: &str| match sample.mean(of, "availability") {
+                    Some(share) => share < MOST,
+                    None => is_kept_waiting(sample, of),
+                };
+                (shares.any(is_down), NO_MESSAGES)
+            }
+            _ => (is_kept_waiting(sample, of), NO_REQUESTS),
+        };
+        if is_starved {
+            (Verdict::Missed, None)
+        } else {
+            (Verdict::Unclear, Some(why.to_owned()))
+        }
     }
 
     /// Above zero if a value is better than the limit: 1 for no latency at all, or no failure.
@@ -223,10 +256,21 @@ impl Criterion {
             (value - limit) / if limit < 1.0 { 1.0 - limit } else { 1.0 }
         } else if limit > 0.0 {
             1.0 - value / limit
-        } else {
+        } else if self.objective.harm().is_none() {
             limit - value
+        } else if value > 0.0 {
+            -1.0 - value / STEP
+        } else {
+            1.0
         }
     }
+}
+
+/// Whether a workload that got no answer has asked for one, after the warm-up or in it.
+fn is_kept_waiting(sample: &Sample<'_>, workload: &str) -> bool {
+    ["issued", "hanging"]
+        .iter()
+        .any(|figure| sample.mean(workload, figure) > Some(0.0))
 }
 
 #[cfg(test)]
@@ -244,6 +288,7 @@ mod tests {
                 period_s: None,
             },
             at: 0,
+            is_implied: false,
             limit: target,
         }
     }

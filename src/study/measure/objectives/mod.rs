@@ -6,11 +6,13 @@
 mod compliance;
 mod doubt;
 mod judge;
+mod judgement;
 
-pub use crate::record::Verdict;
+pub use crate::record::{Harm, Verdict};
 pub use compliance::{Compliance, ObjectiveVerdict};
-pub(crate) use doubt::seldom;
-pub(crate) use judge::{Criterion, Judgement, Objectives};
+pub(crate) use doubt::{NOT_STEADY, seldom};
+pub(crate) use judge::{Criterion, Objectives};
+pub(crate) use judgement::{Judged, Judgement, WORST};
 
 use crate::measure::metrics::{Unit, find_metric};
 use crate::measure::sample::Sample;
@@ -22,9 +24,9 @@ use serde::{Deserialize, Serialize};
 /// An objective of a workload or a message queue.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Objective {
-    /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue.
+    /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue; or the name of a harm.
     pub objective: String,
-    /// The workload that it applies to, or `queues.NAME` for a message queue.
+    /// What it applies to: a workload, `queues.NAME`, `orders` or `transactions.NAME`.
     pub workload: String,
     /// A ratio, or milliseconds.
     pub target: f64,
@@ -68,9 +70,30 @@ impl Objective {
         }
     }
 
-    /// What counts as measured where nothing was: messages that never came were not late.
-    fn unmeasured(&self) -> Option<f64> {
-        self.workload.starts_with("queues.").then_some(0.0)
+    /// The harm that it limits, if it is about one.
+    pub fn harm(&self) -> Option<Harm> {
+        Harm::named(&self.objective)
+    }
+
+    /// A limit of a share, without a period.
+    pub(crate) fn share(of: &str, objective: &str, target: f64) -> Self {
+        Self {
+            objective: objective.to_owned(),
+            workload: of.to_owned(),
+            target,
+            unit: Unit::Ratio,
+            period_s: None,
+        }
+    }
+
+    /// Where a model states it.
+    pub(crate) fn path(&self) -> String {
+        let is_named = self.workload == "orders" || self.workload.starts_with("queues.");
+        format!(
+            "slo.{}{}",
+            if is_named { "" } else { "workloads." },
+            self.metric()
+        )
     }
 
     /// The share of bad requests at this value.
@@ -79,19 +102,16 @@ impl Objective {
     }
 }
 
-/// All objectives of a model: those of its workloads in their order, then those of its queues.
+/// All objectives of a model: those of its workloads in their order, then those of its queues and orders.
 pub(crate) fn objectives_of(model: &Model) -> Vec<Objective> {
     let mut objectives = Vec::new();
     let period_s = model.slo.period.map(|period| period.as_secs_f64());
     for (number, workload) in model.workloads.iter().enumerate() {
         let name = &workload.name;
         let slo = model.slo.of_workload(number);
-        let share = |objective: &str, target| Objective {
-            objective: objective.to_owned(),
-            workload: name.clone(),
-            target,
-            unit: Unit::Ratio,
+        let share = |objective, target| Objective {
             period_s,
+            ..Objective::share(name, objective, target)
         };
         objectives.extend(slo.availability.map(|t| share("availability", t)));
         objectives.extend(slo.degraded.map(|t| share("degraded", t)));
@@ -101,6 +121,12 @@ pub(crate) fn objectives_of(model: &Model) -> Vec<Objective> {
         let name = format!("queues.{}", model.queues[*queue].name);
         objectives.extend(quantiles(&name, "delay", limits));
     }
+    for (queue, limit) in &model.slo.losses.messages {
+        let name = format!("queues.{}", model.queues[*queue].name);
+        objectives.push(Objective::share(&name, Harm::Lost.name(), *limit));
+    }
+    let wrong = model.slo.losses.orders;
+    objectives.extend(wrong.map(|limit| Objective::share("orders", Harm::Wrong.name(), limit)));
     objectives
 }
 
@@ -126,8 +152,6 @@ pub(crate) fn records(
 ) -> Vec<ObjectiveRecord> {
     let seconds = sample.tally.seconds();
     let objectives = Objectives::in_run(model, sample.metrics, seconds);
-    let compliance = objectives.compliance(sample, is_finished);
-    let verdicts = compliance.into_iter().flat_map(|all| all.objectives);
     let record = |(criterion, judged): (&Criterion, ObjectiveVerdict)| {
         let (objective, value) = (judged.objective, judged.value.mean);
         let degraded = find_metric(sample.metrics, &format!("{}.degraded", objective.workload));
@@ -136,12 +160,20 @@ pub(crate) fn records(
         let requests = sample.tally.trials(criterion.at) as f64;
         let requests = requests / f64::from(sample.tally.replications);
         let is_good = |value| criterion.is_met(value);
+        let implied = criterion.is_implied.then(|| match objective.harm() {
+            Some(Harm::Wrong | Harm::Lost) => format!(
+                "{}; `{}` can allow a share",
+                ObjectiveRecord::IMPLIED,
+                objective.path()
+            ),
+            _ => ObjectiveRecord::IMPLIED.to_owned(),
+        });
         ObjectiveRecord {
             target: objective.target,
             value,
             verdict: Some(judged.verdict),
-            doubt: judged.doubt,
-            met: is_finished && value.or(objective.unmeasured()).is_some_and(is_good),
+            doubt: implied.or(judged.doubt),
+            met: is_finished && value.is_some_and(is_good),
             confidence: match (judged.verdict, criterion.is_sure(sample)) {
                 (Verdict::Unclear, _) => "unclear",
                 (_, false) => "unknown",
@@ -155,7 +187,11 @@ pub(crate) fn records(
             workload: objective.workload,
         }
     };
-    objectives.judged().zip(verdicts).map(record).collect()
+    objectives
+        .shown(sample, is_finished)
+        .into_iter()
+        .map(record)
+        .collect()
 }
 
 /// What a replication of this many seconds and requests has used; `None` without a period.

@@ -6,6 +6,7 @@ use crate::measure::figures::bulkhead::BulkheadCounts;
 use crate::measure::figures::call::CallCounts;
 use crate::measure::figures::limit::LimitWindow;
 use crate::measure::figures::service::ServiceTotals;
+use crate::measure::growth::Growth;
 use crate::measure::sections::Totals;
 use crate::measure::windows::{EdgeWindow, QUANTILES, WorkloadWindow};
 use clock::Instant;
@@ -25,6 +26,16 @@ impl Recorder<'_> {
     /// Passes the ends of windows and of the warm-up that are not after `now`, at which nothing has happened
     /// yet. The last window stays open for events at the last instant.
     pub(super) fn pass(&mut self, now: Instant, counters: &mut Counters) {
+        while self.next_reading.1 <= now {
+            for (growth, calls) in self.growth.iter_mut().zip(&counters.calls) {
+                growth.read(calls.in_flight().unwrap_or(0), calls.started);
+            }
+            for queue in &mut self.queues {
+                queue.read_backlog();
+            }
+            let number = self.next_reading.0 + 1;
+            self.next_reading = (number, Growth::due(&self.schedule, number));
+        }
         loop {
             let window_end = self.window_end();
             if !self.warm && self.schedule.warmup_end <= now.min(window_end) {

@@ -24,15 +24,16 @@ use crate::measure::figures::call::CallCounts;
 use crate::measure::figures::deployment::{Deployment, changes};
 use crate::measure::figures::discovery::{Discovery, DiscoveryRecorder};
 use crate::measure::figures::group::{Group, GroupRecorder, GroupTimes};
-use crate::measure::figures::queue::{Queue, QueueRecorder};
+use crate::measure::figures::queue::{Queue, QueueRecorder, for_ever};
 use crate::measure::figures::service::{Extremes, ServiceTotals};
 use crate::measure::figures::store::StoreReads;
 use crate::measure::figures::tenants::{MessageRecorder, Messages};
 use crate::measure::figures::times::Times;
 use crate::measure::figures::transaction::{Transaction, TransactionRecorder};
+use crate::measure::growth::Growth;
 use crate::measure::schedule::Schedule;
 use crate::measure::sections::{Sectioned, Sections};
-use crate::measure::unanswered::{Unanswered, unanswered};
+use crate::measure::unanswered::{Unanswered, hanging, unanswered};
 use crate::measure::windows::{Windowed, Windows, busiest, window_at};
 use checks::Checks;
 use clock::{Duration, Instant};
@@ -66,6 +67,10 @@ pub(crate) struct Recorder<'a> {
     latencies: Vec<Histogram>,
     /// By workload: the issue times of the requests that are still waiting at the end.
     waiting: Vec<Vec<Instant>>,
+    /// By workload: its requests in flight.
+    growth: Vec<Growth>,
+    /// The number of the next reading of all backlogs, and when it is due.
+    next_reading: (usize, Instant),
     /// By service: the arrival times of the requests that are still in its queues at the end.
     queued: Vec<Vec<Instant>>,
     services: Vec<ServiceMarks>,
@@ -129,6 +134,8 @@ pub(crate) struct Measured {
     pub(crate) latencies: Vec<Histogram>,
     /// By workload: the requests that had been waiting for too long at the end.
     pub(crate) unanswered: Vec<Unanswered>,
+    /// By workload: how its requests in flight still grow, and how many hang.
+    pub(crate) backlogs: Vec<(f64, u64)>,
     pub(crate) groups: Vec<(Group, GroupTimes)>,
     pub(crate) windows: Windows,
     /// Only if they were requested.
@@ -187,6 +194,9 @@ impl<'a> Recorder<'a> {
             let queues =
                 queues.map(|(queue, at_once)| QueueRecorder::of(queue.consumers.len(), at_once));
             it.queues = queues.collect();
+            for (at, queue) in it.queues.iter_mut().enumerate() {
+                queue.for_ever = for_ever(model, at);
+            }
             it.windows.queues = vec![Vec::new(); model.queues.len()];
         }
         if !model.deployments.is_empty() || model.config.is_some() {
@@ -213,6 +223,8 @@ impl<'a> Recorder<'a> {
             pools: Vec::new(),
             latencies: vec![Histogram::default(); workloads],
             waiting: vec![Vec::new(); workloads],
+            growth: vec![Growth::default(); workloads],
+            next_reading: (0, schedule.warmup_end),
             queued: vec![Vec::new(); services],
             services: vec![ServiceMarks::default(); services],
             busiest: BusiestRecorder::default(),
@@ -263,9 +275,14 @@ impl<'a> Recorder<'a> {
     /// The run has ended with unanswered requests of workloads, which were issued at these times.
     pub(crate) fn left_waiting(&mut self, requests: impl Iterator<Item = (usize, Instant)>) {
         for (workload, issued) in requests {
-            if issued >= self.schedule.warmup_end {
-                self.waiting[workload].push(issued);
-            }
+            self.waiting[workload].push(issued);
+        }
+    }
+
+    /// The run has ended with transactions whose undo keeps failing: their steps, and when they began.
+    pub(crate) fn left_stuck(&mut self, transactions: impl Iterator<Item = (usize, Instant)>) {
+        for (step, started) in transactions {
+            self.transactions[step].counts.stuck += u64::from(started >= self.schedule.warmup_end);
         }
     }
 
@@ -297,7 +314,13 @@ impl<'a> Recorder<'a> {
             .advance(self.schedule.end.since(self.checks.reported()));
         let (warm, warmup_end) = (self.warm, self.schedule.warmup_end);
         let seconds = end.since(warmup_end).as_secs_f64();
+        let mut backlogs = Vec::new();
+        for (w, growth) in self.growth.iter().enumerate() {
+            let hanging = hanging(&self.waiting[w], &self.latencies[w], (warmup_end, end));
+            backlogs.push((growth.share(), hanging));
+        }
         let mut measured = Measured {
+            backlogs,
             time: end.since(warmup_end),
             unanswered: self.count_unanswered(end, counters),
             services: self.finish_services(end, counters),
@@ -410,7 +433,9 @@ impl<'a> Recorder<'a> {
             let rows = &mut self.windows.workloads[w];
             let mut waited = Vec::new();
             for issued in &self.waiting[w] {
-                waited.push(end.since(*issued));
+                if *issued >= self.schedule.warmup_end {
+                    waited.push(end.since(*issued));
+                }
             }
             let issued = counters.calls[w].started - self.calls[w].warmup;
             let unanswered = unanswered(waited, latencies, issued, seconds);

@@ -28,12 +28,12 @@ impl Observer for Recorder<'_> {
         if !self.warm {
             next = next.min(self.schedule.warmup_end);
         }
-        Tick::At(next.min(self.schedule.end))
+        Tick::At(next.min(self.next_reading.1).min(self.schedule.end))
     }
 
     fn wants_readings(&self, now: Instant) -> bool {
         let ends_warmup = !self.warm && now >= self.schedule.warmup_end;
-        ends_warmup || now >= self.window_end()
+        ends_warmup || now >= self.window_end().min(self.next_reading.1)
     }
 
     fn wants_details(&self) -> bool {

@@ -11,6 +11,8 @@ pub(crate) const ENOUGH_STRIKES: u64 = 10;
 
 /// Two faults that are expected to meet less often than this may never have met.
 const ENOUGH_OVERLAPS: f64 = 3.0;
+/// A state of one fault, such as "four instances are down", is known after it was expected so often.
+const ENOUGH_EPISODES: f64 = 5.0;
 
 /// A fault that struck seldom may harm requests for this many times as long as it lasts.
 const AFTERMATH: f64 = 2.0;
@@ -23,8 +25,10 @@ pub(crate) struct Recurring {
     pub(crate) label: String,
     /// The mean time from one strike to the next, in seconds.
     pub(crate) cycle_s: f64,
-    /// The share of the time in which it is active, or instances start after it.
+    /// The mean number of places at which it is active, or instances start after it.
     share: f64,
+    /// The number of places that it strikes independently.
+    clocks: usize,
     pub(crate) strikes: Strikes,
 }
 
@@ -48,11 +52,31 @@ impl Recurring {
                 label: fault.kind.label(model),
                 cycle_s: cycle / 1e9,
                 // `min` also takes care of means that are infinite.
-                share: ((mttr.mean_ns() + startup) / cycle).min(1.0),
+                share: ((mttr.mean_ns() + startup) / cycle).min(clocks as f64),
+                clocks,
                 strikes: Strikes::default(),
             })
         });
         recurring.collect()
+    }
+
+    /// The share of the time in which it is active at more places at once than its strikes are likely to have shown.
+    /// The number of these places is binomial.
+    fn unseen_overlaps(&self) -> f64 {
+        let (all, down) = (self.clocks as f64, self.share / self.clocks as f64);
+        if down >= 1.0 {
+            return 0.0;
+        }
+        // How many of the other places are down when it strikes.
+        let (mut others, mut unseen) = (libm::pow(1.0 - down, all - 1.0), 0.0);
+        for before in (0..self.clocks).map(|count| count as f64) {
+            let is_rare = others * (self.strikes.count as f64) < ENOUGH_EPISODES;
+            if is_rare && before > self.share {
+                unseen += others * self.share / (before + 1.0);
+            }
+            others *= (all - 1.0 - before) / (before + 1.0) * down / (1.0 - down);
+        }
+        unseen
     }
 
     pub(super) fn is_seldom(&self) -> bool {
@@ -61,15 +85,16 @@ impl Recurring {
 }
 
 /// The share of the time that faults take in the long run, but may not have taken in these nanoseconds: that of faults
-/// that struck seldom, and of pairs that hardly met. Any request in it may fail.
+/// that struck seldom, and of those that hardly met. Any request in it may fail.
 pub(super) fn unseen_share(faults: &[Recurring], measured: u128) -> f64 {
     let mut unseen = 0.0;
     for (at, fault) in faults.iter().enumerate() {
         if fault.is_seldom() {
             let seen = fault.strikes.active as f64 / measured.max(1) as f64;
-            unseen += (AFTERMATH * fault.share - seen).max(0.0);
+            unseen += (AFTERMATH * fault.share.min(1.0) - seen).max(0.0);
             continue;
         }
+        unseen += fault.unseen_overlaps();
         for other in faults[..at].iter().filter(|other| !other.is_seldom()) {
             let overlaps =
                 fault.strikes.count as f64 * other.share + other.strikes.count as f64 * fault.share;

@@ -6,6 +6,7 @@
 
 mod faults;
 mod shares;
+mod spells;
 mod tally;
 mod times;
 
@@ -13,7 +14,7 @@ pub(crate) use faults::{ENOUGH_STRIKES, Recurring};
 pub(crate) use tally::Tally;
 
 use crate::measure::figures::times::Statistic;
-use crate::measure::metrics::{Basis, Metric, Timed};
+use crate::measure::metrics::{Basis, Metric, Timed, find_metric};
 use crate::record::replication::{ReplicationResult, summary};
 use crate::record::{Estimate, MetricRecord, Withheld};
 use stats::{Interval, Summary, student_t_quantile};
@@ -94,6 +95,17 @@ impl<'a> Sample<'a> {
             withheld: bounds.withheld,
             ..MetricRecord::new(bounds.estimate(), unit)
         }
+    }
+
+    /// The mean of a figure of a workload over the replications.
+    pub(crate) fn mean(&self, of: &str, figure: &str) -> Option<f64> {
+        (self.values)(find_metric(self.metrics, &format!("{of}.{figure}"))?).mean()
+    }
+
+    /// Whether a metric that is often 0 is above that in most replications.
+    pub(crate) fn is_mostly_above_zero(&self, at: usize) -> bool {
+        let values = (self.values)(at);
+        values.mean() > Some(values.variance().unwrap_or(0.0).sqrt())
     }
 
     /// Each end is wrong with at most this probability. `None` if nothing was measured.

@@ -53,7 +53,7 @@ impl Sample<'_> {
             ends.high = ends.high.max(share_interval(bad, bursts, error).high);
         }
         if better != Better::Neither {
-            ends.high += self.tally.unseen_share();
+            ends.high += self.tally.unseen_share(of);
         }
         let (one, other) = (turn(ends.low), turn(ends.high));
         Bounds {

@@ -2,6 +2,7 @@
 
 use super::Spread;
 use super::faults::{Recurring, unseen_share};
+use super::spells::{bursts, spell};
 use crate::measure::metrics::{Metric, Timed};
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::within_run::is_steady;
@@ -11,6 +12,9 @@ use policy::config::{LayerConfig, Span};
 use stats::Histogram;
 use std::collections::BTreeMap;
 use std::mem::take;
+
+/// What did not happen in some episodes may still happen in this many of them (the rule of three).
+const UNSEEN: f64 = 3.0;
 
 /// The counts and distributions of all replications, and what has to be known of their model.
 #[derive(Clone, PartialEq, Debug)]
@@ -28,8 +32,11 @@ pub(crate) struct Tally {
     times: BTreeMap<Timed, Histogram>,
     recurring: Vec<Recurring>,
     unseen_share: f64,
+    /// By workload: the seconds of a [`spell`].
+    spells: Vec<f64>,
+    bursts: Vec<(f64, f64)>,
     /// Whether a request took half as long as a timeout, or a bounded queue was half full.
-    pub(super) is_near_a_limit: bool,
+    pub(crate) is_near_a_limit: bool,
     /// By metric: its spread within the only replication. Empty without sections.
     pub(crate) sections: Vec<Option<Spread>>,
 }
@@ -48,6 +55,8 @@ impl Tally {
             times: BTreeMap::new(),
             recurring: Recurring::all(model),
             unseen_share: 0.0,
+            spells: vec![0.0; model.workloads.len()],
+            bursts: bursts(model),
             is_near_a_limit: false,
             sections: Vec::new(),
         }
@@ -79,6 +88,9 @@ impl Tally {
         for observed in replications {
             tally.measured += (observed.seconds * 1e9) as u128;
             tally.is_near_a_limit |= is_near_a_limit(model, observed);
+            for (at, longest) in tally.spells.iter_mut().enumerate() {
+                *longest = longest.max(spell(model, observed, at));
+            }
             for fault in &mut tally.recurring {
                 let strikes = observed.strikes.get(fault.number);
                 fault.strikes.add(&strikes.copied().unwrap_or_default());
@@ -101,6 +113,9 @@ impl Tally {
         self.measured += other.measured;
         self.is_near_a_limit |= other.is_near_a_limit;
         self.sections.clear();
+        for (mine, theirs) in self.spells.iter_mut().zip(other.spells) {
+            *mine = mine.max(theirs);
+        }
         for (mine, theirs) in self.trials.iter_mut().zip(other.trials) {
             *mine += theirs;
         }
@@ -132,9 +147,27 @@ impl Tally {
         self.recurring.iter().filter(|fault| fault.is_seldom())
     }
 
-    /// The share of the time that recurring faults take in the long run, but may not have taken here.
-    pub(super) fn unseen_share(&self) -> f64 {
-        self.unseen_share
+    /// The share of the time that trouble takes in the long run, but may not have taken here: recurring faults, bursts
+    /// of arrivals, and the spells of a workload.
+    pub(super) fn unseen_share(&self, of: Option<Timed>) -> f64 {
+        let spells = UNSEEN * self.spell(of) / (self.measured.max(1) as f64 / 1e9);
+        self.unseen_share + spells + self.seldom_bursts().map(|it| it.1).sum::<f64>()
+    }
+
+    /// The seconds of a spell in which a workload would be shut out; 0 if none came near.
+    pub(crate) fn spell(&self, of: Option<Timed>) -> f64 {
+        match of {
+            Some(Timed::Latency(workload)) => self.spells[workload],
+            _ => 0.0,
+        }
+    }
+
+    /// The [`bursts`] that came too seldom.
+    pub(crate) fn seldom_bursts(&self) -> impl Iterator<Item = &(f64, f64)> {
+        let measured = self.measured as f64 / 1e9;
+        self.bursts
+            .iter()
+            .filter(move |(needed, _)| measured < *needed)
     }
 }
 

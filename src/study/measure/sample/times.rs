@@ -94,7 +94,7 @@ impl Sample<'_> {
         // With too few bursts, the quantile may be above the highest value: without any, by as much again.
         let needed = -libm::log(error) / tail;
         let beyond = (1.0 - independent / needed).max(0.0);
-        let unseen = self.tally.unseen_share();
+        let unseen = self.tally.unseen_share(Some(of));
         let highest = if beyond > 0.0 {
             0.0
         } else {

@@ -6,6 +6,7 @@
 //! turns, the values that decide are narrowed down to their thresholds (`turns.rs`). The work is bounded by a number of
 //! events, so the result does not depend on the machine.
 
+mod ends;
 mod figure;
 mod screen;
 mod settings;
@@ -16,8 +17,10 @@ mod verdicts;
 pub use crate::record::assumptions::{
     AssumedValue, Dependence, Effect, FigureRange, Ranges, Subject, Threshold,
 };
+pub(crate) use ends::{End, try_ends};
 pub(crate) use figure::{Claim, Figure};
-pub use settings::{of_comparison, of_run, ranked};
+pub(crate) use settings::{Asked, Probe};
+pub use settings::{of_run, ranked};
 pub(crate) use tried::{Measured, Point, Reading, WORK};
 
 use crate::trials::progress::Progress;
@@ -57,11 +60,6 @@ impl<'a> Assumed<'a> {
         }
         self.template.assuming(&sets)
     }
-}
-
-/// The warning of a search that has not tried so many of all assumed values.
-pub(crate) fn untried(count: usize, all: usize) -> String {
-    format!("the answer may depend on assumed values that were not tried ({count} of {all})")
 }
 
 /// Whether two models assume the same thing.

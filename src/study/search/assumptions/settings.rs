@@ -5,7 +5,7 @@ use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
-use crate::search::compare::{Comparison, Difference, Verdict};
+
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::variant::Variant;
@@ -26,11 +26,9 @@ const TIMES: u64 = 10;
 /// Each model has up to so many replications, as far as the work lasts for about `USUAL` models.
 const MAX_REPLICATIONS: u64 = 8;
 const USUAL: u64 = 120;
-/// A difference no longer counts below this share of itself.
-const GONE: f64 = 0.1;
 
 /// How a figure is read from the runs of the settings.
-enum Probe {
+pub(crate) enum Probe {
     Metric,
     /// A setting minus the first one.
     Difference(usize),
@@ -39,14 +37,14 @@ enum Probe {
 }
 
 /// The settings, and what is asked about them.
-struct Asked<'a> {
+pub(crate) struct Asked<'a> {
     models: &'a [Assumed<'a>],
     seed: Option<u64>,
     /// By setting: the warm-up that the result had, in seconds.
     warmups: Vec<f64>,
     probes: Vec<Probe>,
     figures: Vec<Figure>,
-    claims: Vec<Claim>,
+    pub(crate) claims: Vec<Claim>,
 }
 
 /// What the figures and verdicts of a run owe to the assumptions of its model; `None` if it has none.
@@ -92,34 +90,8 @@ pub fn ranked(assumed: &Assumed<'_>, load: f64, progress: &Progress) -> Option<R
     asked.answer(variant.events(), 1, progress)
 }
 
-/// What the differences and verdicts of a comparison owe to the assumptions of its settings; `None` if they have none.
-/// An assumption that several settings share has the same value in all of them.
-pub fn of_comparison(
-    settings: &[Assumed<'_>],
-    record: &Comparison,
-    progress: &Progress,
-) -> Option<Ranges> {
-    let warmups = record.settings.iter().map(|setting| setting.warmup_s);
-    let mut asked = Asked::new(settings, Some(record.seed), warmups.collect());
-    for (at, setting) in record.settings.iter().enumerate() {
-        let own = record
-            .differences
-            .iter()
-            .filter(|one| one.setting == setting.name);
-        own.for_each(|difference| asked.difference(at, difference));
-    }
-    for (at, setting) in record.settings.iter().enumerate() {
-        for judged in setting.objectives.iter().flat_map(|all| &all.objectives) {
-            let (name, seconds) = (Some(&*setting.name), setting.simulated_s - setting.warmup_s);
-            asked.objective(at, name, &judged.objective, judged.value.mean, seconds);
-        }
-    }
-    let events = record.settings.iter().map(|setting| setting.events).sum();
-    asked.answer(events, record.replications, progress)
-}
-
 impl<'a> Asked<'a> {
-    fn new(models: &'a [Assumed<'a>], seed: Option<u64>, warmups: Vec<f64>) -> Self {
+    pub(crate) fn new(models: &'a [Assumed<'a>], seed: Option<u64>, warmups: Vec<f64>) -> Self {
         Self {
             models,
             seed,
@@ -130,7 +102,7 @@ impl<'a> Asked<'a> {
         }
     }
 
-    fn add(&mut self, probe: Probe, figure: Figure) -> usize {
+    pub(crate) fn add(&mut self, probe: Probe, figure: Figure) -> usize {
         self.probes.push(probe);
         self.figures.push(figure);
         self.figures.len() - 1
@@ -146,7 +118,7 @@ impl<'a> Asked<'a> {
         }
     }
 
-    fn objective(
+    pub(crate) fn objective(
         &mut self,
         setting: usize,
         name: Option<&str>,
@@ -173,32 +145,13 @@ impl<'a> Asked<'a> {
         });
     }
 
-    fn difference(&mut self, setting: usize, of: &Difference) {
-        let mut figure = Figure::new(&of.metric, Some(&of.setting), of.unit, of.mean);
-        (figure.subject.is_difference, figure.reference) = (true, of.baseline);
-        let mean = of.mean.unwrap_or(0.0);
-        let tolerance = figure.tolerance(mean);
-        let figure = self.add(Probe::Difference(setting), figure);
-        let (verdict, edge) = (of.verdict.name(), (GONE * mean.abs()).min(tolerance));
-        let (bounds, otherwise) = match of.verdict {
-            Verdict::Unknown => return,
-            Verdict::Indistinguishable | Verdict::Same => {
-                let far = mean.abs() + tolerance;
-                ((-far, far), "different".to_owned())
-            }
-            _ if mean > 0.0 => ((edge, f64::INFINITY), format!("no longer {verdict}")),
-            _ => ((f64::NEG_INFINITY, -edge), format!("no longer {verdict}")),
-        };
-        self.claims.push(Claim {
-            figure,
-            bounds,
-            unmeasured: None,
-            words: (verdict.to_owned(), otherwise),
-        });
-    }
-
     /// The result took these events for these replications.
-    fn answer(self, events: u64, replications: u32, progress: &Progress) -> Option<Ranges> {
+    pub(crate) fn answer(
+        self,
+        events: u64,
+        replications: u32,
+        progress: &Progress,
+    ) -> Option<Ranges> {
         let assumptions = distinct(self.models);
         if assumptions.is_empty() {
             return None;
@@ -263,10 +216,9 @@ impl<'a> Asked<'a> {
     }
 }
 
-/// At least 0 if the objective is met; `None` if nothing was measured. Messages that never came were not late.
+/// At least 0 if the objective is met; `None` if nothing was measured.
 fn margin(objective: &Objective, value: Option<f64>, seconds: f64) -> Option<f64> {
-    let value = value.or(objective.workload.starts_with("queues.").then_some(0.0))?;
-    let above = value - objective.limit(seconds);
+    let above = value? - objective.limit(seconds);
     Some(if objective.is_least() { above } else { -above })
 }
 

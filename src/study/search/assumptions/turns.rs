@@ -2,14 +2,12 @@
 
 use super::tried::{Point, Tried, joined, least};
 use super::{Claim, Dependence, Question, Threshold};
-use crate::trials::knob::middle;
+use crate::trials::knob::bisect;
 use crate::trials::quantity::number;
 use model::Alternatives;
 
 /// So many values are named for a verdict.
 const MAX_NAMED: usize = 3;
-/// A threshold is known when it lies between two close values, or after so many halvings.
-const HALVINGS: usize = 8;
 
 pub(super) fn dependences(question: &Question<'_>, tried: &mut Tried<'_>) -> Vec<Dependence> {
     let mut all = Vec::new();
@@ -65,27 +63,19 @@ fn threshold(
 ) -> Threshold {
     let is_range = |at: usize| matches!(question.assumptions[at].range, Alternatives::Between(..));
     let mut others = point.clone();
-    let (at, mut turns_at) =
-        others.remove(point.iter().position(|one| is_range(one.0)).unwrap_or(0));
+    let (at, turns_at) = others.remove(point.iter().position(|one| is_range(one.0)).unwrap_or(0));
     let assumption = &question.assumptions[at];
-    let mut holds_at = assumption.assumed.clone();
+
     let mut is_known = is_range(at) && tried.has_figures(&others) && !tried.turns(&others, claim);
-    for _ in 0..HALVINGS {
-        let Some(middle) = middle(&holds_at, &turns_at).filter(|_| is_known) else {
-            break;
-        };
-        let point = joined(&others, &[(at, middle.clone())]);
-        if !tried.try_one(&point) {
-            // There is no value between two whole numbers.
-            is_known = tried.is_invalid(&point);
-            break;
+    let [holds_at, turns_at] = bisect([assumption.assumed.clone(), turns_at], |value| {
+        let point = joined(&others, &[(at, value.to_owned())]);
+        if is_known && tried.try_one(&point) {
+            return Some(tried.turns(&point, claim));
         }
-        if tried.turns(&point, claim) {
-            turns_at = middle;
-        } else {
-            holds_at = middle;
-        }
-    }
+        // There is no value between two whole numbers.
+        is_known &= tried.is_invalid(&point);
+        None
+    });
     let is_below = number(&turns_at) < number(&holds_at);
     Threshold {
         path: assumption.path().to_owned(),

@@ -3,13 +3,12 @@
 use super::{Dependence, Ranges};
 use crate::measure::objectives::Verdict;
 use crate::record::{ObjectiveRecord, RunRecord};
-use crate::search::compare::Comparison;
 
 /// How the doubt of such an objective begins.
 const DEPENDS_ON: &str = "depends on ";
 
 impl Dependence {
-    fn doubt(&self) -> String {
+    pub(crate) fn doubt(&self) -> String {
         let paths = self.depends_on.iter().map(|on| &*on.path);
         format!("{DEPENDS_ON}{}", Vec::from_iter(paths).join(", "))
     }
@@ -36,28 +35,6 @@ impl RunRecord {
                 (one.verdict, one.doubt) = (Some(Verdict::Unclear), Some(found.doubt()));
                 one.confidence = "unclear".into();
             }
-        }
-        self.assumptions = ranges;
-    }
-}
-
-impl Comparison {
-    /// Adds the ranges; objectives that depend on assumptions become unclear.
-    pub fn set_assumptions(&mut self, ranges: Option<Ranges>) {
-        for setting in &mut self.settings {
-            let (Some(ranges), Some(compliance)) = (&ranges, &mut setting.objectives) else {
-                continue;
-            };
-            for one in &mut compliance.objectives {
-                if let Some(found) =
-                    ranges.of_objective(Some(&setting.name), &one.objective.metric())
-                {
-                    (one.verdict, one.doubt) = (Verdict::Unclear, Some(found.doubt()));
-                }
-            }
-            let verdicts = compliance.objectives.iter().map(|one| one.verdict);
-            let weakest = verdicts.min_by_key(|verdict| verdict.strength());
-            compliance.verdict = weakest.unwrap_or(compliance.verdict);
         }
         self.assumptions = ranges;
     }

@@ -1,15 +1,16 @@
 //! The search for the capacity of one case: the complete system, or the system with a loss.
 
-use super::bottleneck::bottleneck;
 use super::confirm::{Requirements, Test, find};
 use super::crossing::Reading;
 use super::curve::{crossing, knee, missed_objectives, recorded};
 use super::estimate::rough_search;
 use super::runner::{LoadRunner, MeasuredLoad};
-use super::{Bounded, CONFIDENCE, CapacityPlan, Case, LoadRecord, Outcome, curve, losses};
+use super::{Bounded, CONFIDENCE, CapacityPlan, Case, LoadRecord, Outcome, curve};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
 use crate::record::replication::violations;
+use crate::search::bottleneck::bottleneck;
+use crate::search::losses;
 use crate::search::{FURTHEST_DOWN, FURTHEST_UP, bracket, rounded};
 use clock::Duration;
 use model::Model;
@@ -190,9 +191,7 @@ impl<'a> Search<'a> {
             capacity,
             low,
             high,
-            limits: limit.map_or_else(Vec::new, |point| {
-                missed_objectives(&runner.objectives, &point.judgement)
-            }),
+            limits: limit.map_or_else(Vec::new, |point| missed_objectives(&point.judgement)),
             headroom: headroom(),
             left: None,
             bottleneck: fullest.and_then(|point| {
@@ -226,8 +225,12 @@ fn is_close(low: Option<f64>, high: Option<f64>) -> bool {
 
 /// The loads between which the capacity certainly lies.
 fn between(tested: &[MeasuredLoad]) -> (Option<f64>, Option<f64>) {
-    let searched = tested.iter().filter(|point| point.searched);
-    bracket(searched.map(|point| (point.load, point.judgement.verdict)))
+    let verdict = |point: &MeasuredLoad| (point.load, point.judgement.verdict);
+    match bracket(tested.iter().filter(|point| point.searched).map(verdict)) {
+        // What the curve has shown is not denied because the search did not see it.
+        (None, Some(high)) => (bracket(tested.iter().map(verdict)).0, Some(high)),
+        found => found,
+    }
 }
 
 /// A quarter of the replications suffices for most points.

@@ -175,7 +175,7 @@ impl Objectives {
         if runs.iter().any(|run| run.cut.is_some()) {
             return worst;
         }
-        let readings = self.judged().map(|criterion| {
+        let readings = self.all().map(|criterion| {
             if runs.iter().any(|run| criterion.value(run).is_none()) {
                 return worst;
             }

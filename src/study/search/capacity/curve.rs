@@ -5,7 +5,7 @@ use super::record::{Bounded, Latencies, LoadRecord, ObjectiveAtLoad};
 use super::runner::{LoadRunner, MeasuredLoad};
 use crate::StudyError;
 use crate::measure::metrics::find_metric;
-use crate::measure::objectives::{Judgement, Objective, Objectives, Verdict};
+use crate::measure::objectives::{Judgement, Objective, Verdict, WORST};
 use crate::record::Estimate;
 use crate::record::replication::summary;
 use crate::search::rounded;
@@ -103,7 +103,7 @@ pub(super) fn doubt(
             && between.contains(&point.load)
     });
     let point = open.min_by_key(|point| std::cmp::Reverse(point.variant.runs.len()))?;
-    let mut each = point.judgement.each.iter();
+    let mut each = point.judgement.each.iter().map(|it| &it.one);
     let (metric, doubt) =
         each.find_map(|one| Some((one.objective.metric(), one.doubt.as_ref()?)))?;
     Some(format!(
@@ -115,7 +115,9 @@ pub(super) fn doubt(
 /// The objectives that the load which meets all others has too few requests to judge.
 pub(super) fn left_out(tested: &[MeasuredLoad], low: Option<f64>) -> Vec<String> {
     let met = tested.iter().filter(|point| Some(point.load) == low);
-    let each = met.flat_map(|point| &point.judgement.each);
+    let each = met
+        .flat_map(|point| &point.judgement.each)
+        .map(|it| &it.one);
     let unclear = each.filter(|one| one.verdict == Verdict::Unclear);
     let warning = |metric| format!("`{metric}` has too few requests to be judged, and is left out");
     unclear.map(|one| warning(one.objective.metric())).collect()
@@ -123,8 +125,8 @@ pub(super) fn left_out(tested: &[MeasuredLoad], low: Option<f64>) -> Vec<String>
 
 /// The reading of a load with the margin by which it was judged, that of all replications together.
 pub(super) fn pooled(reading: Reading, point: &MeasuredLoad) -> Reading {
-    let margin = worst(&point.judgement);
-    if !margin.is_finite() || !point.variant.is_finished() {
+    let margin = point.judgement.margin();
+    if margin <= WORST {
         return reading;
     }
     Reading {
@@ -140,37 +142,23 @@ pub(super) fn crossing(tested: &[MeasuredLoad], low: f64, high: f64) -> f64 {
         .iter()
         .filter(|point| (low..=high).contains(&point.load));
     let margins: Vec<(f64, f64)> = inside
-        .map(|point| (point.load, worst(&point.judgement)))
+        .map(|point| (point.load, point.judgement.margin()))
         .collect();
     let falls = margins
         .windows(2)
         .rfind(|pair| pair[0].1 >= 0.0 && pair[1].1 < 0.0);
     match falls {
-        Some(&[(a, above), (b, below)]) if below.is_finite() => {
-            a + (b - a) * above / (above - below)
-        }
+        Some(&[(a, above), (b, below)]) if below > WORST => a + (b - a) * above / (above - below),
         // Nothing was answered at the higher load, so nothing can be interpolated.
         Some(&[(a, _), (b, _)]) => f64::midpoint(a, b),
         _ => f64::midpoint(low, high),
     }
 }
 
-fn worst(judgement: &Judgement) -> f64 {
-    let margins = judgement.margins.iter().copied();
-    margins.fold(f64::INFINITY, f64::min)
-}
-
-/// The objectives that are missed in a judgement, the worst first; only the worst if none is missed on its own.
-pub(super) fn missed_objectives(objectives: &Objectives, judgement: &Judgement) -> Vec<Objective> {
-    let mut missed: Vec<(f64, &Objective)> = (judgement.margins.iter().copied())
-        .zip(objectives.all())
-        .filter(|(margin, _)| *margin < 0.0)
-        .collect();
-    missed.sort_by(|a, b| a.0.total_cmp(&b.0));
-    missed
-        .into_iter()
-        .map(|(_, objective)| objective.clone())
-        .collect()
+/// The objectives that are missed in a judgement, the worst first.
+pub(super) fn missed_objectives(judgement: &Judgement) -> Vec<Objective> {
+    let missed = judgement.only(|it| it.margin < 0.0).shown();
+    missed.into_iter().map(|one| one.objective).collect()
 }
 
 /// The record of one load.
@@ -189,8 +177,8 @@ pub(super) fn recorded(tested: &MeasuredLoad, runner: &LoadRunner<'_>) -> LoadRe
         None => Estimate::default(),
     };
     let measured = tested.judgement.each.iter().map(|judged| ObjectiveAtLoad {
-        value: judged.value,
-        verdict: judged.verdict,
+        value: judged.one.value,
+        verdict: judged.one.verdict,
     });
     LoadRecord {
         load: tested.load,

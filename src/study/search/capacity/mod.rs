@@ -5,41 +5,34 @@
 //! certainly met, or missed (`confirm.rs`). All loads share their seeds (common random numbers). With a
 //! probability of 95 %, no test of a capacity is wrong, and it lies in the interval.
 
-mod bottleneck;
 mod case;
 mod confirm;
 mod crossing;
 mod curve;
 mod estimate;
-mod losses;
-mod period;
+
 mod ranges;
 mod record;
 mod runner;
-mod saturation;
 
-pub(super) use bottleneck::{bottleneck, resources};
-pub(super) use losses::{gone, unaware};
-pub(super) use period::Period;
+pub use crate::record::bottleneck::{Bottleneck, Resource};
 pub use ranges::ranges;
-pub use record::{
-    Bottleneck, Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome, Resource,
-};
-pub(super) use saturation::derived;
+pub use record::{Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome};
 
 use crate::StudyError;
-use crate::measure::metrics::Metric;
-use crate::measure::objectives::Objectives;
-use crate::measure::wanted::Wanted;
+
+use crate::measure::objectives::{Objective, Verdict, objectives_of};
+
+use crate::search::{losses, saturation};
 use crate::trials::load::Load;
 use crate::trials::loss::Loss;
+use crate::trials::period::last_fault;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use case::{Search, SearchResult, curve_runs};
 use clock::{Duration, Instant};
 use model::Model;
-use period::last_fault;
-use runner::LoadRunner;
+use runner::{LoadRunner, guards};
 
 /// Of all intervals of a case together.
 const CONFIDENCE: f64 = 0.95;
@@ -88,11 +81,11 @@ pub fn capacity(
         }
     }
     let model = &model;
-    let metrics = Metric::of(model, &Wanted::USERS);
-    let objectives = Objectives::lasting(model, &metrics);
-    if objectives.is_empty() {
+    if objectives_of(model).is_empty() {
         return Err(StudyError::NoObjective);
     }
+    let guards = guards(model, &options, progress)?;
+    let mut objectives = Vec::new();
     let wanted = 1 + losses.len();
     progress.reserve(likely_time(model, plan, wanted));
 
@@ -103,7 +96,13 @@ pub fn capacity(
         let intact = found.first().map(|found| found.case.clone());
         let first = intact.as_ref().and_then(|case| case.capacity);
         // A system with a loss has its own figures.
-        let runner = LoadRunner::new(model, &load, &options, progress);
+        let runner = LoadRunner::new(model, &load, &guards, &options, progress);
+        objectives = Vec::from_iter(
+            runner
+                .objectives
+                .all()
+                .map(|it| (it.objective.clone(), it.is_implied)),
+        );
         let search = Search {
             runner,
             plan,
@@ -123,6 +122,7 @@ pub fn capacity(
             break;
         }
     }
+    let objectives = shown(objectives, &mut found);
     Ok(Capacity {
         assumptions: None,
         stopped: progress.is_stopped().then(|| stopped(&found, wanted)),
@@ -137,7 +137,7 @@ pub fn capacity(
             .iter()
             .all(|found| is_precise(&found.case, plan.within)),
         confidence: CONFIDENCE,
-        objectives: objectives.all().cloned().collect(),
+        objectives,
         warnings: (derived.map(|_| saturation::NOTE.to_owned()).into_iter())
             .chain(period_warning(model))
             .chain(warnings(&found))
@@ -145,6 +145,27 @@ pub fn capacity(
         violations: found.iter().map(|found| found.violations).sum(),
         cases: found.into_iter().map(|found| found.case).collect(),
     })
+}
+
+/// Leaves out the implied objectives that limit no capacity.
+fn shown(all: Vec<(Objective, bool)>, found: &mut [SearchResult]) -> Vec<Objective> {
+    let mut shown = Vec::new();
+    for (objective, is_implied) in all {
+        let at = shown.len();
+        let limits = |case: &Case| {
+            let lowest = case.loads.first().and_then(|load| load.objectives.get(at));
+            case.limits.contains(&objective) || lowest.is_some_and(|it| it.verdict != Verdict::Met)
+        };
+        if !is_implied || found.iter().any(|it| limits(&it.case)) {
+            shown.push(objective);
+        } else {
+            let loads = found.iter_mut().flat_map(|it| &mut it.case.loads);
+            loads
+                .filter(|load| at < load.objectives.len())
+                .for_each(|load| _ = load.objectives.remove(at));
+        }
+    }
+    shown
 }
 
 /// An estimate of the simulated time of all searches: a few quick runs, half of the maximum number of replications on

@@ -4,13 +4,14 @@
 //! value without influence costs two loads.
 
 use super::curve::{POINTWISE, pooled};
-use super::runner::LoadRunner;
-use super::{Capacity, CapacityPlan, Case, saturation};
+use super::runner::{LoadRunner, guards};
+use super::{Capacity, CapacityPlan, Case};
 use crate::measure::metrics::Unit;
 use crate::search::assumptions::{
     Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK,
 };
 use crate::search::rounded;
+use crate::search::saturation;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
@@ -37,8 +38,9 @@ pub fn ranges(
     }
     let options = Options::seeded(plan.seed);
     // Objectives that were derived for the assumed values hold for all others.
-    let derived =
-        saturation::derived(&assumed.at(assumptions, &Point::new())?, &options, progress).ok()?;
+    let as_assumed = assumed.at(assumptions, &Point::new())?;
+    let derived = saturation::derived(&as_assumed, &options, progress).ok()?;
+    let guards = guards(&as_assumed, &options, progress).ok()?;
     let starts: Vec<f64> = record.cases.iter().map(start).collect();
     let estimate = |point: &Point, from: &[i32]| {
         let mut model = assumed.at(assumptions, point)?;
@@ -51,8 +53,9 @@ pub fn ranges(
         let mut events = 0;
         let rungs = cases.zip(&starts).zip(from).map(|((model, start), from)| {
             let model = model?;
+            let runner = LoadRunner::new(&model, &load, &guards, &options, progress);
             let mut is_met = |rung| {
-                let (is_met, used) = meets(&model, &load, at(*start, rung), &options, progress)?;
+                let (is_met, used) = meets(&runner, &model, at(*start, rung))?;
                 events += used;
                 Some(is_met)
             };
@@ -129,14 +132,7 @@ fn at(start: f64, rung: i32) -> f64 {
 }
 
 /// Whether the means meet the objectives, and the events that it took to see; `None` after a stop.
-fn meets(
-    model: &Model,
-    load: &Load,
-    rate: f64,
-    options: &Options,
-    progress: &Progress,
-) -> Option<(bool, u64)> {
-    let runner = LoadRunner::new(model, load, options, progress);
+fn meets(runner: &LoadRunner<'_>, model: &Model, rate: f64) -> Option<(bool, u64)> {
     let mut point = runner.prepare(model, rate).ok()?;
     runner.run(&mut [(&mut point, REPLICATIONS)]).ok()?;
     point.judgement = runner.judge(&point, POINTWISE);

@@ -5,22 +5,23 @@
 //! which loads are judged.
 
 use super::estimate::{Effort, RoughResult};
-use super::period::Period;
+
 use crate::StudyError;
 use crate::measure::metrics::{Metric, find_metric};
-use crate::measure::objectives::{Judgement, Objectives};
+use crate::measure::objectives::{Judged, Judgement, Objective, Objectives, Verdict};
 use crate::measure::wanted::Wanted;
 use crate::measure::within_run::is_steady;
+use crate::trials::bench::SEARCHING;
 use crate::trials::load::Load;
 use crate::trials::progress::Progress;
 use crate::trials::run::Options;
-use crate::trials::variant::Variant;
+use crate::trials::variant::{Variant, run_variants};
 use clock::Duration;
 use model::{Model, Warmup};
 use std::borrow::Cow;
 
-/// The first replication of the quick runs.
-const FIRST_QUICK_RUN: u32 = 1 << 31;
+/// A workload with fewer requests in a replication would keep every load unclear.
+const SPARSE: f64 = 30.0;
 /// The number of whole replications in a look at a load.
 const FULL_RUNS: u32 = 2;
 /// The number of requests that a short run should have, of the workload whose load is varied.
@@ -33,8 +34,6 @@ pub(super) struct LoadRunner<'a> {
     pub(super) load: &'a Load,
     pub(super) objectives: Objectives,
     pub(super) metrics: Vec<Metric>,
-    /// If shares are to be judged over a period.
-    period: Option<Period>,
     options: &'a Options,
     pub(super) progress: &'a Progress,
 }
@@ -52,14 +51,14 @@ impl<'a> LoadRunner<'a> {
     pub(super) fn new(
         model: &Model,
         load: &'a Load,
+        guards: &[Objective],
         options: &'a Options,
         progress: &'a Progress,
     ) -> Self {
         let metrics = Metric::of(model, &Wanted::RESOURCES);
         Self {
             load,
-            objectives: Objectives::lasting(model, &metrics),
-            period: Period::of(model, || &metrics),
+            objectives: Objectives::lasting(model, &metrics).and(guards, &metrics),
             metrics,
             options,
             progress,
@@ -72,10 +71,22 @@ impl<'a> LoadRunner<'a> {
         self.load.names().filter_map(position).collect()
     }
 
-    /// Judges a load, so that a wrong verdict has at most this probability.
+    /// Judges a load, so that a wrong verdict has at most this probability. An objective of a sparse workload does not count
+    /// while it is unclear and its value is good.
     pub(super) fn judge(&self, point: &MeasuredLoad<'_>, error: f64) -> Judgement {
         let variant = &point.variant;
-        (self.objectives).judge(&variant.sample(), variant.is_finished(), error)
+        let mut judgement =
+            (self.objectives).judge(&variant.sample(), variant.is_finished(), error);
+        let counts = |it: &Judged| {
+            let issued = variant.mean(&format!("{}.issued", it.one.objective.workload));
+            let is_open = it.one.verdict == Verdict::Unclear && it.margin >= 0.0 && !it.is_idle();
+            !(is_open && issued.is_some_and(|issued| issued < SPARSE))
+        };
+        let counted = judgement.only(counts);
+        if counted.each.iter().any(|it| !it.is_implied) {
+            judgement.verdict = counted.verdict;
+        }
+        judgement
     }
 
     /// Prepares a load.
@@ -83,7 +94,7 @@ impl<'a> LoadRunner<'a> {
         let model = Cow::Owned(self.load.at(model, load));
         Ok(MeasuredLoad {
             load,
-            variant: Variant::of(model, Wanted::RESOURCES, self.options, self.progress)?,
+            variant: Variant::of(model, Wanted::RESOURCES, self.options, self.progress)?.lasting(),
             judgement: Judgement::NONE,
             searched: false,
         })
@@ -94,7 +105,7 @@ impl<'a> LoadRunner<'a> {
         let wanted = loads
             .iter_mut()
             .map(|(point, count)| (&mut point.variant, *count));
-        Period::run(self.period.as_ref(), wanted.collect())
+        run_variants(wanted.collect(), None)
     }
 
     /// A quick look at a load, with its own draws.
@@ -116,9 +127,10 @@ impl<'a> LoadRunner<'a> {
             Wanted::RESOURCES,
             self.options,
             self.progress,
-        )?;
-        variant.first = FIRST_QUICK_RUN + number * FULL_RUNS;
-        Period::run(self.period.as_ref(), vec![(&mut variant, runs)])?;
+        )?
+        .lasting();
+        variant.first = SEARCHING + number * FULL_RUNS;
+        variant.run_up_to(runs)?;
         let done = variant.runs;
         let mean = |at: usize| {
             let values = done.iter().map(|run| run.values[at].unwrap_or(0.0));
@@ -149,4 +161,15 @@ fn shorten(model: &mut Model, load: f64) {
     let warmup = warmup.min(measured / 2.0);
     model.run.duration = Duration::from_secs_f64((warmup + measured).min(all));
     model.run.warmup = Warmup::Fixed(Duration::from_secs_f64(warmup));
+}
+
+/// The [guards](Variant::guards) of a model at its own load.
+pub(super) fn guards(
+    model: &Model,
+    options: &Options,
+    progress: &Progress,
+) -> Result<Vec<Objective>, StudyError> {
+    let mut variant = Variant::of(Cow::Borrowed(model), Wanted::USERS, options, progress)?;
+    variant.run_up_to(1)?;
+    Ok(variant.guards())
 }

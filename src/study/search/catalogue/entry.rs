@@ -185,6 +185,8 @@ pub(crate) struct Entry {
     pub(crate) name: String,
     pub(crate) kind: Kind,
     pub(crate) scope: Option<Scope>,
+    /// If a place fails: which, and how.
+    pub(crate) place: Option<(Place, Way)>,
     /// If it hits only one.
     pub(crate) service: Option<ServiceId>,
     pub(crate) size: Option<Size>,
@@ -207,6 +209,7 @@ impl Entry {
             name,
             kind,
             scope: None,
+            place: None,
             service: None,
             size: None,
             hits: Vec::new(),
@@ -269,6 +272,7 @@ impl Entry {
         let hits = instances(model, place);
         Self {
             scope: Some(scope),
+            place: Some((place, way)),
             service,
             size,
             effect: if hits.is_empty() {

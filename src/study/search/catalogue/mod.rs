@@ -4,6 +4,8 @@
 //! A new kind of fault is a variant of `Kind`, a function here that lists its entries, and a row of defaults in `rates`.
 
 mod entry;
+mod lost;
+mod mirrors;
 mod own;
 mod places;
 mod rates;
@@ -13,10 +15,13 @@ mod yaml;
 
 pub(crate) use entry::{DEPLOYMENTS, Entry, FAULTS, Hit, PUSHES, Size, Way};
 pub use entry::{Kind, Scope};
+pub use lost::Survive;
+pub(crate) use lost::loss_cases;
+pub(crate) use mirrors::{Mirrors, Shape};
 pub(crate) use places::dependencies;
 pub use rates::Rate;
 pub(crate) use rates::{SECTION, YEAR, manual_recovery};
-pub(crate) use stage::{Level, Stage};
+pub(crate) use stage::{Level, Stage, without_faults};
 pub(crate) use yaml::yaml;
 
 use clock::Duration;

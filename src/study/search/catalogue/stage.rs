@@ -8,7 +8,7 @@ use super::times::Times;
 use super::yaml;
 use crate::trials::quantity::significant;
 use clock::{Duration, Instant};
-use model::{Dimension, Loaded, RateProfile, Set, Source, parse_quantity};
+use model::{Dimension, Loaded, RateProfile, Set, Source, Sources, parse_quantity};
 use serde_json::Value;
 
 /// The rate at which a load that varies is held.
@@ -57,9 +57,7 @@ impl Stage {
             (parts.last()).is_some_and(|last| last.at + last.ramp > Instant::ZERO + onset)
         };
 
-        let stated = [FAULTS, DEPLOYMENTS, PUSHES].into_iter();
-        let stated = stated.filter(|list| sources.value(list).is_some());
-        let mut calm = Vec::from_iter(stated.map(|list| Set::new(list, "[]")));
+        let mut calm = without_faults(sources);
         // The error budget of a period would hide what a short run misses.
         calm.extend(model.slo.period.map(|_| Set::new("slo.period", "1s")));
         let load = sources.value("run.load");
@@ -179,6 +177,14 @@ impl Stage {
     pub(crate) fn measured(&self) -> Duration {
         self.end.saturating_sub(self.settled)
     }
+}
+
+/// What removes the faults, deployments and pushes of a model.
+pub(crate) fn without_faults(sources: &Sources) -> Vec<Set> {
+    let stated = [FAULTS, DEPLOYMENTS, PUSHES]
+        .into_iter()
+        .filter(|list| sources.value(list).is_some());
+    stated.map(|list| Set::new(list, "[]")).collect()
 }
 
 /// Requests per second; a guess for users who wait for their answers.

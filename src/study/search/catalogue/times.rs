@@ -1,6 +1,5 @@
 //! How long the parts of a stage must be for a model to warm up, to react to a fault, and to be judged.
 
-use crate::search::size::noticing;
 use clock::{Duration, Instant};
 use model::{Discovery, Model, Occurrence, Service, Sharing, Step, Warmup};
 use policy::config::{LayerConfig, Span};
@@ -36,7 +35,7 @@ impl Times {
         // Heavy loads settle in fewer seconds, which cost more.
         let step = (20_000.0 / rate).clamp(2.0, 5.0);
         let learning = (LEARNING.0 / rate).min(LEARNING.1);
-        let reaction = (longest(reaction).max(rebalance(model)) + step).max(learning);
+        let reaction = (reaction_time(model) + step).max(learning);
         let measured = (requests(model) / rate).max(3.0 * step.max(highest_limit(model)));
         // Requests that wait for a timeout at the end of a shorter run would count as unanswered.
         let (timeout, starting) = (timeout(model), longest(startup));
@@ -54,6 +53,15 @@ impl Times {
             ),
         }
     }
+}
+
+/// Seconds after which all parts of a model have reacted to an instance that refuses connections.
+pub(super) fn reaction_time(model: &Model) -> f64 {
+    model
+        .services
+        .iter()
+        .map(reaction)
+        .fold(rebalance(model), f64::max)
 }
 
 /// The number of requests in which the strictest availability can be judged.
@@ -171,4 +179,23 @@ fn rebalance(model: &Model) -> f64 {
         Sharing::Competing => 0.0,
     });
     times.fold(0.0, f64::max)
+}
+
+/// Seconds after which all callers know of an instance that refuses connections.
+fn noticing(discovery: &Discovery) -> f64 {
+    let seconds = Duration::as_secs_f64;
+    match discovery {
+        Discovery::Static => 0.0,
+        Discovery::Dns { ttl } => seconds(*ttl),
+        Discovery::HealthCheck(check) => seconds(check.interval) * f64::from(check.unhealthy + 1),
+        Discovery::Lease(lease) => {
+            let delays = [lease.eviction, lease.response_cache, lease.refresh];
+            2.0 * seconds(lease.expiry) + delays.map(seconds).iter().sum::<f64>()
+        }
+        // Enough rounds to suspect a member and to spread that, in a group of thousands.
+        Discovery::Gossip(gossip) => {
+            30.0 * seconds(gossip.probe_interval) + gossip.suspect_for.map_or(0.0, seconds)
+        }
+        Discovery::Kubernetes(endpoints) => 5.0 * endpoints.propagation.mean_ns() / 1e9,
+    }
 }

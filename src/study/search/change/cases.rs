@@ -1,14 +1,18 @@
 //! The loads and faults under which a change is judged, those that matter most first.
 
 use super::Version;
-use crate::search::catalogue::{DEPLOYMENTS, Entry, FAULTS, Level, PUSHES, Stage, Way};
-use crate::search::catalogue::{dependencies, yaml};
+use crate::search::catalogue::{
+    DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way,
+};
+use crate::search::catalogue::{catalogue, dependencies, yaml};
 use crate::trials::load::Load;
 use clock::Duration;
-use model::{Model, Place, Scenario, ServiceId, Set, Source, Step};
+use model::{Model, Part, Place, Scenario, ServiceId, Set, Source, Step};
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 const SURGE: f64 = 2.0;
+/// Beside those of the catalogue, and whatever `failure_rates` say.
 const OF_A_SERVICE: [Way; 4] = [Way::Refusing, Way::Silent, SLOW, Way::Failing(0.2)];
 const OF_AN_INSTANCE: [Way; 2] = [Way::Refusing, Way::Silent];
 const SLOW: Way = Way::Slow(5.0);
@@ -27,7 +31,10 @@ pub(super) struct Case {
     pub(super) name: String,
     /// What makes each of the two models this case.
     pub(super) sets: [Vec<Set>; 2],
+    /// Whether it is part of every day, as a restart is.
     pub(super) is_calm: bool,
+    /// If instances have moved: the kind of its place and its fault, and the number of places that it stands for.
+    pub(super) moved: Option<((Scope, Kind), u32)>,
     /// Whether it is run however long that takes.
     pub(super) is_required: bool,
 }
@@ -52,41 +59,36 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
     cases.extend(written(&versions[1], scenarios));
 
     let before = counterparts(&names(old), &names(new));
-    let used = dependencies(new);
-    let mut faults = Vec::new();
-    for (service, before) in before.into_iter().enumerate() {
-        let is_changed = before.is_none_or(|before| {
+    let is_changed = |service: ServiceId| {
+        before[service].is_none_or(|before| {
             old.services[before] != new.services[service]
                 || calls_to(old, before) != calls_to(new, service)
-        });
-        let whole = if used.contains(&service) {
-            &OF_A_SERVICE[..]
-        } else {
-            &[SLOW]
+        })
+    };
+    let have_moved = old.places() != new.places();
+    let mut staged_faults = Vec::new();
+    for (entries, count) in distinct([old, new], faults(versions, &before)) {
+        let Some(entry) = &entries[1] else { continue };
+        let is_whole = entry.scope == Some(Scope::Dependency);
+        let is_outage = matches!(entry.kind, Kind::Refusing | Kind::Silent | Kind::Restart);
+        let is_main = is_outage || entry.rates.is_empty();
+        let longest = if is_whole { brief } else { Duration::MAX };
+        let order = (
+            !is_main,
+            !entry.service.map_or(have_moved, is_changed),
+            longest,
+        );
+        let machines = entry
+            .scope
+            .filter(|it| have_moved && matches!(it, Scope::Node | Scope::Zone));
+        let case = Case {
+            moved: machines.map(|scope| ((scope, entry.kind), count)),
+            ..staged(&entry.label(), &peak, entries.clone(), longest)
         };
-        let mut add = |place: fn(ServiceId) -> Place, way: &Way, longest| {
-            let entry = Entry::at(new, place(service), *way);
-            let name = entry.label();
-            let entries = [
-                before.map(|it| Entry::at(old, place(it), *way)),
-                Some(entry),
-            ];
-            faults.push((
-                (!is_changed, longest),
-                staged(&name, &peak, entries, longest),
-            ));
-        };
-        whole.iter().for_each(|way| add(Place::Service, way, brief));
-        let instances = before.map_or(0, |before| old.services[before].instances);
-        if instances.max(new.services[service].instances) > 1 {
-            let first = |service| Place::Instance(service, 0);
-            OF_AN_INSTANCE
-                .iter()
-                .for_each(|way| add(first, way, Duration::MAX));
-        }
+        staged_faults.push((order, case));
     }
-    faults.sort_by_key(|(order, _)| *order);
-    for (at, ((is_unchanged, _), case)) in faults.into_iter().enumerate() {
+    staged_faults.sort_by_key(|(order, _)| *order);
+    for (at, ((_, is_unchanged, _), case)) in staged_faults.into_iter().enumerate() {
         let is_required = !is_unchanged && at < REQUIRED;
         cases.push(Case {
             is_required,
@@ -96,26 +98,153 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
     cases
 }
 
+/// The same fault for both models. The old one stays calm while a service fails that it does not have.
+type Fault = [Option<Entry>; 2];
+
+/// Those of each service, and all that `weakest` would try in the new model. `before` has the old services.
+fn faults(versions: &[Version<'_>; 2], before: &[Option<ServiceId>]) -> Vec<Fault> {
+    let [old, new] = versions.each_ref().map(|it| &it.loaded.model);
+    let (used, mut entries) = (dependencies(new), Vec::new());
+    for (service, before) in before.iter().enumerate() {
+        let whole = if used.contains(&service) {
+            &OF_A_SERVICE[..]
+        } else {
+            &[SLOW]
+        };
+        entries.extend(
+            whole
+                .iter()
+                .map(|way| Entry::at(new, Place::Service(service), *way)),
+        );
+        let instances = before.map_or(0, |before| old.services[before].instances);
+        if instances.max(new.services[service].instances) > 1 {
+            entries
+                .extend(OF_AN_INSTANCE.map(|way| Entry::at(new, Place::Instance(service, 0), way)));
+        }
+    }
+    let [of_old, of_new] = versions
+        .each_ref()
+        .map(|it| catalogue(it.loaded, &|kind, _| kind != Kind::Own));
+    // The surge of all workloads is a case already.
+    entries.extend(
+        of_new
+            .into_iter()
+            .filter(|it| it.kind != Kind::Surge || it.hits.len() < new.workloads.len()),
+    );
+    let pair = |entry: Entry| {
+        let service = entry.service.map(|service| before[service]);
+        let mut same = match (entry.place, service) {
+            (_, Some(None)) => return Some([None, Some(entry)]),
+            (Some((place, way)), _) => Entry::at(
+                old,
+                place_before([old, new], place, service.flatten())?,
+                way,
+            ),
+            (None, Some(service)) => {
+                let mut same = of_old
+                    .iter()
+                    .filter(|it| (it.kind, it.service) == (entry.kind, service));
+                same.next()?.clone()
+            }
+            (None, None) => of_old.iter().find(|it| it.name == entry.name)?.clone(),
+        };
+        // A change of `failure_rates` is no regression.
+
+        same.size = entry.size;
+        Some([Some(same), Some(entry)])
+    };
+    entries.into_iter().filter_map(pair).collect()
+}
+
+/// The place of the old model with the same name, or else one of its kind; `None` if it has no zones.
+fn place_before(
+    [old, new]: [&Model; 2],
+    place: Place,
+    service: Option<ServiceId>,
+) -> Option<Place> {
+    let zone = |zone: usize| {
+        let named = old
+            .zones
+            .iter()
+            .position(|it| it.name == new.zones[zone].name);
+        let at = named.unwrap_or(zone % old.zones.len());
+        Some((at, old.zones[at].nodes?))
+    };
+    Some(match place {
+        Place::Service(_) => Place::Service(service?),
+        Place::Instance(_, number) => {
+            Place::Instance(service?, number % old.services[service?].instances.max(1))
+        }
+        Place::Zone(at) => Place::Zone(zone(at)?.0),
+        Place::Node(at, node) => zone(at).map(|(at, nodes)| Place::Node(at, node % nodes))?,
+        Place::Part(part) => Place::Part(Part {
+            service,
+            zone: Some(zone(part.zone?)?.0),
+            ..part
+        }),
+        Place::Workload(_) => return None,
+    })
+}
+
+/// One of each group of faults that are mirror images in both models, with the size of the group.
+fn distinct(models: [&Model; 2], faults: Vec<Fault>) -> Vec<(Fault, u32)> {
+    let shapes = [0, 1].map(|side| {
+        let entries = Vec::from_iter(faults.iter().filter_map(|it| it[side].clone()));
+        let (mirrors, mut positions) = (Mirrors::of(models[side], &entries), 0..);
+        let shape = |it: &Fault| {
+            it[side]
+                .as_ref()
+                .and_then(|_| positions.next())
+                .map(|at| mirrors.shape(&[at]))
+        };
+        Vec::from_iter(faults.iter().map(shape))
+    });
+    let (mut kept, mut firsts) = (Vec::<(Fault, u32)>::new(), BTreeMap::new());
+    for (at, fault) in faults.into_iter().enumerate() {
+        // Nodes and zones are added up if instances have moved, so they are kept apart from what else hits the same.
+        let machines = fault[1]
+            .as_ref()
+            .and_then(|it| it.scope.filter(|_| it.service.is_none()));
+        let first = *firsts
+            .entry((shapes[0][at], shapes[1][at], machines))
+            .or_insert(kept.len());
+        match kept.get_mut(first) {
+            Some((_, count)) => *count += 1,
+            None => kept.push((fault, 1)),
+        }
+    }
+    kept
+}
+
 /// A short run, of which the fault takes the first two thirds: the rest shows whether the system recovers.
-fn staged(name: &str, stages: &[Stage; 2], entries: [Option<Entry>; 2], longest: Duration) -> Case {
+fn staged(name: &str, stages: &[Stage; 2], entries: Fault, longest: Duration) -> Case {
     let longer = |time: fn(&Stage) -> Duration| time(&stages[0]).max(time(&stages[1]));
+    let passes = entries[1].as_ref().and_then(|it| it.passes);
     let (onset, length) = (longer(|it| it.onset), longer(Stage::length).min(longest));
-    let end = onset.saturating_add(length.mul_f64(1.5));
+    let end = onset.saturating_add(length.max(passes.unwrap_or_default()).mul_f64(1.5));
     let sets = [0, 1].map(|side| {
         let mut sets = stages[side].calm.clone();
         sets.push(Set::new("run.duration", end.to_string()));
         sets.push(Set::new("run.warmup", onset.to_string()));
-        if let Some(entry) = &entries[side] {
-            let faults = Value::Array(entry.elements(FAULTS, onset, Some(length)));
-            sets.retain(|set| set.path != FAULTS);
-            sets.push(Set::new(FAULTS, yaml(&faults)));
+        for list in [FAULTS, DEPLOYMENTS] {
+            let entry = entries[side].iter();
+            let elements = Vec::from_iter(
+                entry.flat_map(|it| it.elements(list, onset, Some(passes.unwrap_or(length)))),
+            );
+            if !elements.is_empty() {
+                sets.retain(|set| set.path != list);
+                sets.push(Set::new(list, yaml(&Value::Array(elements))));
+            }
         }
         sets
     });
     Case {
         name: name.to_owned(),
         sets,
-        is_calm: entries[1].is_none(),
+        is_calm: entries[1]
+            .as_ref()
+            .is_none_or(|it| it.kind == Kind::Restart),
+        moved: None,
         is_required: true,
     }
 }
@@ -143,6 +272,7 @@ fn written(new: &Version<'_>, scenarios: &[Scenario]) -> Vec<Case> {
                 own,
             ],
             is_calm: false,
+            moved: None,
             is_required: true,
         }
     };

@@ -2,18 +2,19 @@
 
 use super::cases::counterparts;
 use super::record::{ChangeOutcome, ChangedFigure};
-use crate::measure::metrics::{Unit, find_metric};
-use crate::measure::objectives::objectives_of;
+use crate::measure::metrics::{Metric, Unit, find_metric};
+use crate::measure::objectives::{Harm, Objective, objectives_of};
 use crate::trials::variant::Variant;
-use model::Model;
+use model::{LatencyQuantile, MessageQueue, Model};
 use stats::Paired;
+use std::collections::BTreeMap;
 
 /// The tolerances of a share and of a time, without and with a fault. That of a time is a part of its old value.
 const OF_A_SHARE: (f64, f64) = (0.001, 0.01);
 const OF_A_TIME: (f64, f64) = (0.1, 0.25);
 const MIN_MILLISECONDS: f64 = 1.0;
-/// The percentiles that are judged, and the answers that a run needs for each.
-const PERCENTILES: [(&str, f64); 2] = [("p50", 20.0), ("p99", 300.0)];
+/// A percentile needs so many answers in a run, and the second number above it.
+const MIN_ANSWERS: (f64, f64) = (20.0, 3.0);
 /// Times are not judged if a smaller share of the requests is answered.
 const MOST: f64 = 0.5;
 
@@ -27,21 +28,62 @@ pub(super) struct Rules {
     pub(super) is_calm: bool,
 }
 
-/// The figures of the model before and after the change; the one that decides is the first.
-pub(super) fn figures(both: &[Variant<'_>; 2], rules: Rules) -> Vec<ChangedFigure> {
-    let judge = Judge { both, rules };
+/// The figures of the model before and after the change, of which the first decides; and the metrics that cannot be judged.
+pub(super) fn figures(both: &[Variant<'_>; 2], rules: Rules) -> (Vec<ChangedFigure>, Vec<String>) {
+    let objectives = objectives_of(&both[1].model);
+    let mut judge = Judge {
+        both,
+        rules,
+        objectives,
+        figures: Vec::new(),
+        left_out: Vec::new(),
+    };
     let [old, new] = both.each_ref().map(|it| workloads(&it.model));
-    let mut figures = Vec::new();
-    for (name, before) in new.iter().zip(counterparts(&old, &new)) {
-        let Some(before) = before else { continue };
-        figures.extend(judge.workload([old[before], name]).into_iter().flatten());
+    let pairs = new.iter().zip(counterparts(&old, &new));
+    let renamed =
+        BTreeMap::from_iter(pairs.filter_map(|(name, before)| Some((*name, old[before?]))));
+    for (name, before) in &renamed {
+        judge.workload([before, name]);
     }
     for queue in &both[1].model.queues {
         let name = format!("queues.{}", queue.name);
-        figures.extend(judge.time([&name, &name], "delay.p99"));
+        if both[0].model.queues.iter().any(|it| it.name == queue.name) {
+            judge.times([&name, &name], "delay", f64::INFINITY);
+        }
     }
-    figures.sort_by(ChangedFigure::order);
-    figures
+    let follow_orders = both.iter().all(|it| it.model.orders.is_some());
+    for (of, harm) in both[1].metrics().iter().filter_map(Metric::harm) {
+        if harm != Harm::Wrong || follow_orders {
+            judge.harm([renamed.get(of).unwrap_or(&of), of], harm);
+        }
+    }
+    judge.figures.sort_by(ChangedFigure::order);
+    (judge.figures, judge.left_out)
+}
+
+/// What no case can judge.
+pub(super) fn unknown(both: [&Model; 2]) -> Vec<String> {
+    let lacks = |has: fn(&Model) -> bool| match both.map(has) {
+        [true, true] => None,
+        [false, false] => Some("the models have no"),
+        [false, true] => Some("the old model has no"),
+        [true, false] => Some("the new model has no"),
+    };
+    let zones = lacks(|it| it.zones.iter().any(|zone| zone.nodes.is_some()));
+    let writes = both.iter().any(|it| !it.stores.is_empty());
+    let orders = lacks(|it| it.orders.is_some()).filter(|_| writes);
+    let mut all =
+        Vec::from_iter(zones.map(|lacks| format!("the loss of a node or a zone: {lacks} `zones`")));
+    all.extend(orders.map(|lacks| format!("wrong orders: {lacks} `orders`")));
+    let is_new = |queue: &&MessageQueue| both[0].queues.iter().all(|it| it.name != queue.name);
+    let queues = both[1].queues.iter().filter(is_new);
+    all.extend(queues.map(|it| {
+        format!(
+            "the delay of `{}`: only the new model has this queue",
+            it.name
+        )
+    }));
+    all
 }
 
 /// A warning for each workload that only one of the models has.
@@ -66,56 +108,124 @@ fn workloads(model: &Model) -> Vec<&str> {
 struct Judge<'a> {
     both: &'a [Variant<'a>; 2],
     rules: Rules,
+    /// Of the new model.
+    objectives: Vec<Objective>,
+    figures: Vec<ChangedFigure>,
+    left_out: Vec<String>,
 }
 
 impl Judge<'_> {
     /// Times leave out failed requests, so they count only where both models answer about as many.
-    fn workload(&self, names: [&str; 2]) -> Option<Vec<ChangedFigure>> {
-        let answered = self.values(names, "availability")?;
-        let availability = self.share(names[1], "availability", &answered)?;
-        let mut figures = Vec::new();
-        let degraded = self.values(names, "degraded")?;
+    fn workload(&mut self, names: [&str; 2]) {
+        // Users who have asked, or hang, and got no answer have no availability.
+        let (mut answered, issued) = (
+            self.values(names, "availability"),
+            self.values(names, "issued"),
+        );
+        let hanging = self.values(names, "hanging");
+        for ((answered, issued), hanging) in answered.iter_mut().zip(&issued).zip(&hanging) {
+            *answered = [0, 1].map(|side| {
+                let has_asked = issued[side] > Some(0.0) || hanging[side] > Some(0.0);
+                answered[side].or(has_asked.then_some(0.0))
+            });
+        }
+        let Some(availability) = self.share(names[1], "availability", &answered) else {
+            return self.left_out.push(format!("{}.availability", names[1]));
+        };
+        let degraded = self.values(names, "degraded");
         if degraded.iter().flatten().flatten().any(|it| *it > 0.0) {
-            let full = answered
-                .iter()
-                .zip(degraded)
-                .map(|(all, degraded)| [0, 1].map(|side| Some(all[side]? - degraded[side]?)));
-            figures.extend(self.share(names[1], "full_answers", &Vec::from_iter(full)));
+            let full = answered.iter().zip(degraded);
+            let full = full.map(|(all, degraded)| {
+                [0, 1].map(|side| Some(all[side]? - degraded[side].unwrap_or(0.0)))
+            });
+            self.figures
+                .extend(self.share(names[1], "full_answers", &Vec::from_iter(full)));
         }
         let least = availability.old.min(availability.new);
-        if availability.loss().abs() <= 1.0 && least >= MOST {
-            let answers = least * paired(&self.values(names, "issued")?).second().mean()?;
-            for (name, _) in PERCENTILES.iter().filter(|(_, least)| answers >= *least) {
-                figures.extend(self.time(names, &format!("latency.{name}")));
-            }
+        let is_alike = (availability.new - availability.old).abs() <= self.tolerance(OF_A_SHARE);
+        let answers = least * paired(&issued).second().mean().unwrap_or(0.0);
+        if is_alike && least >= MOST {
+            self.times(names, "latency", answers);
+        } else if !is_alike || least > 0.0 {
+            self.left_out.push(format!("{}.latency", names[1]));
         }
-        figures.insert(0, availability);
-        Some(figures)
+        self.figures.push(availability);
     }
 
+    /// With a fault, a share that meets its objective may not fall below it.
     fn share(&self, of: &str, name: &str, values: &[[Option<f64>; 2]]) -> Option<ChangedFigure> {
-        let tolerance = self.tolerance(OF_A_SHARE);
+        let (metric, pairs) = (format!("{of}.{name}"), paired(values));
+        let target = self.target(&metric).unwrap_or(0.0);
+        let room = Some(pairs.first().mean()? - target).filter(|room| *room >= 0.0);
+        let tolerance = self.tolerance(OF_A_SHARE).min(room.unwrap_or(1.0));
         self.figure(
-            format!("{of}.{name}"),
+            metric,
             Unit::Ratio,
-            &paired(values),
-            tolerance,
+            &pairs,
+            tolerance.max(self.rules.tolerance * OF_A_SHARE.0),
         )
     }
 
-    /// With a fault, a time may also rise up to its objective.
-    fn time(&self, names: [&str; 2], name: &str) -> Option<ChangedFigure> {
-        let pairs = paired(&self.values(names, name)?);
-        let (metric, old) = (format!("{}.{name}", names[1]), pairs.first().mean()?);
-        let mut objectives = objectives_of(&self.both[1].model).into_iter();
-        let objective = objectives.find(|it| !self.rules.is_calm && it.metric() == metric);
-        let room = objective.map_or(0.0, |objective| objective.target - old);
-        let tolerance = (self.tolerance(OF_A_TIME) * old).max(room);
-        self.figure(
-            metric,
-            Unit::Milliseconds,
-            &pairs,
-            tolerance.max(MIN_MILLISECONDS),
+    /// The median, the 99th percentile, and those with an objective. With a fault, a time that meets its objective may
+    /// rise up to it.
+    fn times(&mut self, names: [&str; 2], kind: &str, answers: f64) {
+        for quantile in LatencyQuantile::ALL {
+            let figure = format!("{kind}.{}", quantile.name());
+            let (metric, pairs) = (
+                format!("{}.{figure}", names[1]),
+                paired(&self.values(names, &figure)),
+            );
+            let (target, old) = (self.target(&metric), pairs.first().mean().unwrap_or(0.0));
+            let is_usual = quantile == LatencyQuantile::P99
+                || quantile == LatencyQuantile::P50 && kind == "latency";
+            if !is_usual && target.is_none() {
+                continue;
+            }
+            let least = self.rules.tolerance * OF_A_TIME.0 * old;
+            let tolerance = match target.filter(|target| !self.rules.is_calm && old <= *target) {
+                Some(target) => (target - old).max(least),
+                None => self.tolerance(OF_A_TIME) * old,
+            };
+            let needed = MIN_ANSWERS
+                .0
+                .max((MIN_ANSWERS.1 / (1.0 - quantile.probability())).round());
+            let figure = self.figure(
+                metric.clone(),
+                Unit::Milliseconds,
+                &pairs,
+                tolerance.max(MIN_MILLISECONDS),
+            );
+            match figure.filter(|_| answers >= needed) {
+                Some(figure) => self.figures.push(figure),
+                None => self.left_out.push(metric),
+            }
+        }
+    }
+
+    /// What a model does not have does no harm. Where there was none, even a fault may bring hardly any.
+    fn harm(&mut self, names: [&str; 2], harm: Harm) {
+        let values = self.values(names, harm.name()).into_iter();
+        let pairs: Paired = values
+            .map(|[old, new]| (old.unwrap_or(0.0), new.unwrap_or(0.0)))
+            .collect();
+        let [old, new] = [pairs.first(), pairs.second()].map(|it| it.mean().unwrap_or(0.0));
+        let least = if harm == Harm::Growth {
+            OF_A_SHARE.1
+        } else {
+            OF_A_SHARE.0
+        };
+        let tolerance = self.rules.tolerance * least.max(OF_A_TIME.0 * old);
+        let metric = format!("{}.{}", names[1], harm.name());
+        let figure = self.figure(metric, Unit::Ratio, &pairs, tolerance);
+        self.figures.extend(figure.filter(|_| old + new > 0.0));
+    }
+
+    fn target(&self, metric: &str) -> Option<f64> {
+        Some(
+            self.objectives
+                .iter()
+                .find(|it| it.metric() == metric)?
+                .target,
         )
     }
 
@@ -124,16 +234,21 @@ impl Judge<'_> {
     }
 
     /// By replication: a figure of something that has these names before and after the change.
-    fn values(&self, names: [&str; 2], figure: &str) -> Option<Vec<[Option<f64>; 2]>> {
-        let at = |side: usize| {
-            let metric = format!("{}.{figure}", names[side]);
-            find_metric(self.both[side].metrics(), &metric)
-        };
-        let (before, after) = (at(0)?, at(1)?);
+    fn values(&self, names: [&str; 2], figure: &str) -> Vec<[Option<f64>; 2]> {
+        let [before, after] = [0, 1].map(|side| {
+            find_metric(
+                self.both[side].metrics(),
+                &format!("{}.{figure}", names[side]),
+            )
+        });
         let pairs = self.both[0].runs.iter().zip(&self.both[1].runs);
-        Some(Vec::from_iter(
-            pairs.map(|(old, new)| [old.values[before], new.values[after]]),
-        ))
+        let both = pairs.map(|(old, new)| {
+            [
+                before.and_then(|at| old.values[at]),
+                after.and_then(|at| new.values[at]),
+            ]
+        });
+        both.collect()
     }
 
     fn figure(

@@ -11,17 +11,17 @@ pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, OtherOutcome}
 
 use crate::StudyError;
 use crate::measure::wanted::Wanted;
-use crate::record::replication::violations;
+use crate::search::assumptions::try_ends;
 use crate::search::shell::run_command;
-use crate::search::size::warmup;
+use crate::trials::bench::Bench;
+use crate::trials::pilot::fixed_warmup;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::variant::{Variant, run_variants};
+use crate::trials::variant::Variant;
 use cases::{Case, OVERLOAD, cases};
 use clock::Duration;
-use judge::{Rules, figures, not_judged};
+use judge::{Rules, figures, not_judged, unknown};
 use model::{Loaded, Scenario, Set, Template, Warmup};
-use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 /// The events for cases, then for more replications of them, then for other assumed values.
 const FOR_CASES: u64 = 60_000_000;
@@ -32,6 +32,8 @@ const FIRST: u32 = 2;
 const WITH_OTHER_VALUE: u32 = 6;
 /// The probability that any figure of any case is called better or worse by chance.
 const ERROR: f64 = 0.05;
+/// A loss at some places is made up for by this share of it at others.
+const OFFSET: f64 = 0.8;
 
 /// A model before or after a change.
 #[derive(Clone, Copy)]
@@ -88,7 +90,7 @@ pub fn change(
     plan: &ChangePlan,
     progress: &Progress,
 ) -> Result<Change, StudyError> {
-    let (cases, before) = (cases(&versions, scenarios), progress.finished());
+    let cases = cases(&versions, scenarios);
     let seed = plan.seed.unwrap_or(versions[0].loaded.model.run.seed);
     let looks = 1 + plan
         .max_replications
@@ -97,14 +99,16 @@ pub fn change(
         .ilog2();
     let model = &versions[1].loaded.model;
     let tests = cases.len() * (4 * model.workloads.len() + model.queues.len());
+    let bench = Bench::new(versions[1].template, versions[1].sets, Some(seed), progress);
     let mut study = Study {
         versions,
         plan,
-        options: Options::seeded(Some(seed)),
-        progress,
+        benches: [
+            bench.of(versions[0].template, versions[0].sets),
+            bench.clone(),
+        ],
         error: ERROR / (tests as f64 * f64::from(looks)),
-        events: 0,
-        violations: 0,
+
         tried: Vec::new(),
         depends: Vec::new(),
         warnings: not_judged(versions.map(|it| &it.loaded.model)),
@@ -133,23 +137,22 @@ pub fn change(
         new: versions[1].name.to_owned(),
         cases: found,
         not_run: waiting.iter().map(|case| case.name.clone()).collect(),
+        not_judged: study.left_out(),
         depends: study.depends,
         seed,
-        runs: progress.finished() - before,
+        runs: bench.runs(),
         warnings: study.warnings,
-        violations: study.violations,
+        violations: bench.violations(),
     })
 }
 
 struct Study<'a> {
     versions: [Version<'a>; 2],
     plan: &'a ChangePlan,
-    options: Options,
-    progress: &'a Progress,
+    /// Of both versions; they share their counts.
+    benches: [Bench<'a>; 2],
     error: f64,
-    /// Of the current step.
-    events: u64,
-    violations: u64,
+
     tried: Vec<Tried<'a>>,
     depends: Vec<OtherOutcome>,
     warnings: Vec<String>,
@@ -160,6 +163,8 @@ struct Tried<'a> {
     case: Case,
     both: [Variant<'a>; 2],
     figures: Vec<ChangedFigure>,
+    /// The metrics that cannot be judged.
+    left_out: Vec<String>,
 }
 
 impl Tried<'_> {
@@ -184,7 +189,7 @@ impl<'a> Study<'a> {
     /// Takes from `waiting` the cases that it has run.
     fn run(&mut self, waiting: &mut &[Case]) -> Result<(), StudyError> {
         while let [case, rest @ ..] = *waiting
-            && (case.is_required || self.events < FOR_CASES)
+            && (case.is_required || self.benches[1].work() < FOR_CASES)
         {
             match self.begin(case, FIRST, rest.len())? {
                 Some(tried) => {
@@ -202,8 +207,8 @@ impl<'a> Study<'a> {
             }
             *waiting = rest;
         }
-        self.events = 0;
-        while self.events < FOR_REPLICATIONS
+        let budget = self.benches[1].work() + FOR_REPLICATIONS;
+        while self.benches[1].work() < budget
             && let Some(at) = self.most_doubtful()
         {
             let mut tried = self.tried.remove(at);
@@ -212,7 +217,7 @@ impl<'a> Study<'a> {
             self.tried.insert(at, tried);
             result?;
         }
-        self.events = 0;
+        self.offset();
         self.sort();
         self.try_assumptions()
     }
@@ -226,56 +231,92 @@ impl<'a> Study<'a> {
 
     /// `None` if a model is not valid in this case. About so many cases are still `ahead`.
     fn begin(
-        &mut self,
+        &self,
         case: &Case,
         pairs: u32,
         ahead: usize,
     ) -> Result<Option<Tried<'a>>, StudyError> {
-        let model = |side: usize| {
-            let version = self.versions[side];
-            (version.template).assuming(&[version.sets, &case.sets[side]].concat())
-        };
+        let model = |side: usize| self.benches[side].model(&case.sets[side]);
         let (Some(mut old), Some(mut new)) = (model(0), model(1)) else {
             return Ok(None);
         };
-        new.run.warmup = Warmup::Fixed(warmup(&new));
+        new.run.warmup = Warmup::Fixed(fixed_warmup(&new));
         old.run.warmup = new.run.warmup;
         let runs = u64::from(2 * pairs) * (1 + ahead as u64);
-        (self.progress).reserve_at_least(new.run.duration.saturating_mul(runs));
-        let variant = |model| {
-            Variant::of(
-                Cow::Owned(model),
-                Wanted::USERS,
-                &self.options,
-                self.progress,
-            )
-        };
+        (self.benches[1].progress).reserve_at_least(new.run.duration.saturating_mul(runs));
+        let variant = |model| self.benches[1].variant_of(model, 0, Wanted::USERS);
         let mut tried = Tried {
             case: case.clone(),
             both: [variant(old)?, variant(new)?],
             figures: Vec::new(),
+            left_out: Vec::new(),
         };
         self.extend(&mut tried, pairs)?;
         Ok(Some(tried))
     }
 
-    fn extend(&mut self, tried: &mut Tried<'a>, count: u32) -> Result<(), StudyError> {
-        let (count, done) = (
-            count.min(self.plan.max_replications),
-            tried.pairs() as usize,
-        );
-        run_variants(tried.both.iter_mut().map(|it| (it, count)).collect(), None)?;
-        for new in tried.both.iter().map(|it| &it.runs[done..]) {
-            self.events += new.iter().map(|run| run.events).sum::<u64>();
-            self.violations += violations(new);
-        }
+    fn extend(&self, tried: &mut Tried<'a>, count: u32) -> Result<(), StudyError> {
+        self.benches[1].run(&mut tried.both, count.min(self.plan.max_replications), None)?;
         let rules = Rules {
             error: self.error,
             tolerance: self.plan.tolerance,
             is_calm: tried.case.is_calm,
         };
-        tried.figures = figures(&tried.both, rules);
+        (tried.figures, tried.left_out) = figures(&tried.both, rules);
         Ok(())
+    }
+
+    /// When instances move, a node loses what another gains. Only the sum over all nodes, or all zones, is a change.
+    fn offset(&mut self) {
+        let mut sums = BTreeMap::new();
+        for tried in &self.tried {
+            let Some((class, count)) = tried.case.moved else {
+                continue;
+            };
+            for one in &tried.figures {
+                let [worse, better] = sums.entry((class, one.metric.clone())).or_insert([0.0; 2]);
+                let loss = f64::from(count) * one.loss() * one.tolerance;
+                *if loss > 0.0 { worse } else { better } += loss.abs();
+            }
+        }
+        let mut is_any = false;
+        for tried in &mut self.tried {
+            let Some((class, _)) = tried.case.moved else {
+                continue;
+            };
+            for one in &mut tried.figures {
+                let [worse, better] = sums[&(class, one.metric.clone())];
+                let is_offset = if one.loss() > 0.0 {
+                    better >= OFFSET * worse
+                } else {
+                    worse >= OFFSET * better
+                };
+                if is_offset && one.outcome != ChangeOutcome::Same {
+                    (one.outcome, is_any) = (ChangeOutcome::Same, true);
+                }
+            }
+            tried.figures.sort_by(ChangedFigure::order);
+        }
+        let moved = "instances have moved: what one node or zone loses and another gains counts as the same";
+        self.warnings.extend(is_any.then(|| moved.to_owned()));
+    }
+
+    /// What the models do not allow to judge, and the figures that were left out of cases.
+    fn left_out(&self) -> Vec<String> {
+        let mut counts = BTreeMap::<_, usize>::new();
+        for metric in self.tried.iter().flat_map(|it| &it.left_out) {
+            *counts.entry(metric).or_default() += 1;
+        }
+        let mut lines = unknown(self.versions.map(|it| &it.loaded.model));
+        lines.extend(counts.into_iter().map(|(metric, count)| {
+            let why = if metric.ends_with(".latency") {
+                "many requests fail, or more in one model"
+            } else {
+                "too few requests"
+            };
+            format!("`{metric}` in {count} of {} cases: {why}", self.tried.len())
+        }));
+        lines
     }
 
     fn sort(&mut self) {
@@ -298,36 +339,30 @@ impl<'a> Study<'a> {
         };
         let (case, outcome) = (deciding.case.clone(), deciding.outcome());
         let [old, new] = self.versions.map(|it| it.loaded.sources.assumptions());
-        let mut untried = new.len();
-        for assumption in new {
-            if self.plan.as_assumed || self.events >= FOR_ASSUMPTIONS {
-                break;
-            }
-            for value in assumption.ends() {
-                let mut case = case.clone();
-                let before = old.iter().filter(|it| it.path() == assumption.path());
-                case.sets[0].extend(before.flat_map(|it| it.sets(value)));
-                case.sets[1].extend(assumption.sets(value));
-                let other = self
-                    .begin(&case, WITH_OTHER_VALUE, untried)?
-                    .map(|it| it.outcome());
-                if let Some(other) =
-                    other.filter(|it| ![outcome, ChangeOutcome::Unclear].contains(it))
-                {
-                    self.depends.push(OtherOutcome {
-                        path: assumption.path().to_owned(),
-                        value: value.to_owned(),
-                        case: case.name,
-                        outcome: other,
-                    });
-                }
-            }
-            untried -= 1;
-        }
-        if untried > 0 {
-            self.warnings
-                .push(crate::search::assumptions::untried(untried, new.len()));
-        }
+        let (budget, mut depends) = (
+            (!self.plan.as_assumed).then_some(FOR_ASSUMPTIONS),
+            Vec::new(),
+        );
+        let untried = try_ends(&self.benches[1], &Vec::from_iter(new), budget, |end| {
+            let mut case = case.clone();
+            let before = old.iter().filter(|it| it.path() == end.path());
+            case.sets[0].extend(before.flat_map(|it| it.sets(end.value)));
+            case.sets[1].extend(end.sets());
+            let other = self
+                .begin(&case, WITH_OTHER_VALUE, 0)?
+                .map(|it| it.outcome());
+            let other = other.filter(|it| ![outcome, ChangeOutcome::Unclear].contains(it));
+            let (path, value, case) = (end.path(), end.value.to_owned(), case.name);
+            depends.extend(other.map(|outcome| OtherOutcome {
+                path,
+                value,
+                case,
+                outcome,
+            }));
+            Ok(())
+        });
+        self.depends = depends;
+        self.warnings.extend(untried?);
         Ok(())
     }
 

@@ -3,6 +3,7 @@
 //! Shares are 0..=1 and times are milliseconds, as in the results of a run.
 
 use crate::measure::metrics::Unit;
+use crate::record::Harm;
 use crate::record::keywords::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -35,6 +36,9 @@ pub struct Change {
     pub cases: Vec<ChangeCase>,
     /// The names of cases that were not run, for lack of time.
     pub not_run: Vec<String>,
+    /// What could not be judged, and why.
+    #[serde(default)]
+    pub not_judged: Vec<String>,
     /// Other assumed values with which a case has another verdict.
     pub depends: Vec<OtherOutcome>,
     /// The seed of both models.
@@ -101,11 +105,16 @@ impl ChangedFigure {
     /// The difference in tolerances; above 0 if the figure got worse.
     pub fn loss(&self) -> f64 {
         let rise = (self.new - self.old) / self.tolerance;
-        if self.unit == Unit::Ratio {
+        if self.unit == Unit::Ratio && self.harm().is_none() {
             -rise
         } else {
             rise
         }
+    }
+
+    /// The harm that it measures, such as wrong orders.
+    pub fn harm(&self) -> Option<Harm> {
+        Harm::named(self.metric.rsplit('.').next()?)
     }
 
     /// Sorts the figure that matters most to the front.

@@ -4,6 +4,7 @@
 //! demands; the differences of a pair are independent from replication to replication, and their
 //! mean has a Student's t interval. All settings are compared with the first.
 
+pub(crate) mod assumed;
 mod judge;
 mod pairing;
 mod precision;

@@ -23,7 +23,7 @@ pub(super) struct Pairing {
     pub(super) degraded: Option<(usize, usize)>,
     /// For a latency: the positions of the availabilities.
     pub(super) availability: Option<(usize, usize)>,
-    /// Whether it is only compared if it shows extra load.
+    /// Whether it is only compared if it shows extra load, or harm.
     is_optional: bool,
 }
 
@@ -36,8 +36,10 @@ pub(super) fn pairings(
     let first = &names[0];
     let named = !plan.metrics.is_empty();
     let mut chosen = if named { Vec::new() } else { usual(first) };
-    // Which calls between services are repeated is only known from the runs.
-    let is_inner = |at: &usize| !named && is_inner_call(&settings[0], &first[*at].name);
+    // Which calls between services are repeated, and which harms occur, is only known from the runs.
+    let is_inner = |at: &usize| {
+        !named && (is_inner_call(&settings[0], &first[*at].name) || first[*at].harm().is_some())
+    };
     let mut optional: Vec<usize> = chosen.iter().copied().filter(is_inner).collect();
     let sought = plan.precision.iter().map(|precision| &precision.metric);
     for word in plan.metrics.iter().chain(sought) {
@@ -74,7 +76,7 @@ pub(super) fn pairings(
                     availability: availability(first, metric).zip(availability(known, metric)),
                     is_optional,
                 }),
-                None if !named && metric.name.ends_with(ATTEMPTS) => {}
+                None if !named && (metric.name.ends_with(ATTEMPTS) || is_optional) => {}
                 None => missing.push(format!("{} has no `{}`", setting.name, metric.name)),
             }
         }
@@ -107,7 +109,7 @@ fn is_inner_call(setting: &Setting, name: &str) -> bool {
     caller.is_some_and(|(caller, _)| workloads.all(|workload| workload.name != caller))
 }
 
-/// Of the optional pairings, keeps those of the calls that either side repeats most, if it does at all.
+/// Of the optional pairings, keeps the harms that occur, and the calls that either side repeats most, if it does at all.
 pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationResult]]) {
     let attempts = |pairing: &Pairing| {
         let sides = [(0, pairing.here), (pairing.of, pairing.there)];
@@ -124,6 +126,10 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
             kept.push(at);
         }
     }
+    let harms = pairings
+        .iter()
+        .filter(|it| it.metric.harm().is_some() && attempts(it) > 0.0);
+    kept.extend(harms.map(|it| it.here));
     pairings.retain(|pairing| !pairing.is_optional || kept.contains(&pairing.here));
 }
 
@@ -144,7 +150,7 @@ fn usual(metrics: &[Metric]) -> Vec<usize> {
         }
     };
     let all = metrics.iter().enumerate();
-    all.filter(|(_, metric)| is_usual(&metric.name))
+    all.filter(|(_, metric)| is_usual(&metric.name) || metric.harm().is_some())
         .map(|(at, _)| at)
         .collect()
 }

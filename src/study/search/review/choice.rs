@@ -1,13 +1,14 @@
 //! Chooses among the changes against one concern: each is tried alone, and the best of each kind is confirmed on fresh
 //! seeds.
 
-use super::bench::Bench;
 use super::changes::{Change, Kind};
+use super::setup::Setup;
 use super::{Concern, NotRecommended, Rejection};
 use crate::StudyError;
-use crate::measure::objectives::ObjectiveVerdict;
+use crate::measure::objectives::Judgement;
 use crate::record::Estimate;
-use model::Set;
+use crate::search::assumptions::try_ends;
+use model::{Assumption, Set};
 
 /// A change must improve a figure by this share of it.
 const MIN_GAIN: f64 = 0.05;
@@ -56,20 +57,23 @@ pub(super) struct Chosen {
 
 /// Tries changes, and keeps what it has found.
 pub(super) struct Choice<'a> {
-    bench: &'a Bench<'a>,
+    setup: &'a Setup<'a>,
     /// The objectives at the peak, with everything up.
-    calm: Vec<ObjectiveVerdict>,
-    /// The other values of assumptions with which a gain is checked.
-    doubts: Vec<Vec<Set>>,
+    calm: Judgement,
+    /// The assumptions at whose ends a gain is checked.
+    doubts: Vec<&'a Assumption>,
     pub(super) chosen: Vec<Chosen>,
     pub(super) rejected: Vec<NotRecommended>,
 }
 
 impl<'a> Choice<'a> {
-    pub(super) fn new(bench: &'a Bench<'a>, doubts: Vec<Vec<Set>>) -> Result<Self, StudyError> {
-        let calm = calm(bench, &[])?;
+    pub(super) fn new(
+        setup: &'a Setup<'a>,
+        doubts: Vec<&'a Assumption>,
+    ) -> Result<Self, StudyError> {
+        let calm = calm(setup, &[])?;
         Ok(Self {
-            bench,
+            setup,
             calm,
             doubts,
             chosen: Vec::new(),
@@ -146,16 +150,18 @@ impl<'a> Choice<'a> {
     }
 
     fn is_harmful(&self, change: &Change) -> Result<bool, StudyError> {
-        let changed = calm(self.bench, &change.sets)?;
-        Ok(self.calm.iter().zip(changed).any(|(before, after)| {
-            let objective = &before.objective;
-            before.value.mean.is_some_and(|before| {
-                after.value.mean.is_none_or(|after| {
-                    let is_broken = objective.is_met_by(before) && !objective.is_met_by(after);
-                    is_broken || objective.is_least() && after < before - HARM
-                })
-            })
-        }))
+        let changed = calm(self.setup, &change.sets)?;
+        Ok(self
+            .calm
+            .each
+            .iter()
+            .zip(changed.each)
+            .any(|(before, after)| {
+                let both = before.one.value.mean.zip(after.one.value.mean);
+                let fails_more = both.is_some_and(|(before, after)| after < before - HARM);
+                before.margin >= 0.0 && after.margin < 0.0
+                    || before.one.objective.is_least() && fails_more
+            }))
     }
 
     /// The assumed values with which a change has less than half of its `usual` gain.
@@ -167,12 +173,13 @@ impl<'a> Choice<'a> {
         usual: f64,
     ) -> Result<Vec<String>, StudyError> {
         let mut found = Vec::new();
-        for doubt in &self.doubts {
-            let figures = gauge.look(change, doubt)?;
+        try_ends(&self.setup.bench, &self.doubts, Some(u64::MAX), |end| {
+            let figures = gauge.look(change, &end.sets())?;
             if figures.is_some_and(|it| improvement(against, it) < usual / 2.0) {
-                found.push(Vec::from_iter(doubt.iter().map(Set::to_string)).join(" and "));
+                found.push(Set::new(end.path(), end.value).to_string());
             }
-        }
+            Ok(())
+        })?;
         Ok(found)
     }
 }
@@ -186,10 +193,9 @@ fn improvement(against: Concern, [before, after]: [f64; 2]) -> f64 {
     }
 }
 
-fn calm(bench: &Bench<'_>, changes: &[Set]) -> Result<Vec<ObjectiveVerdict>, StudyError> {
-    let variant = bench.run(bench.valid(&bench.at(1.0, changes))?, 0..4)?;
-    Ok(variant
-        .compliance()
-        .map(|all| all.objectives)
-        .unwrap_or_default())
+fn calm(setup: &Setup<'_>, changes: &[Set]) -> Result<Judgement, StudyError> {
+    let variant = setup
+        .bench
+        .screen(setup.valid(&setup.at(1.0, changes))?, 0..4)?;
+    Ok(setup.bench.judge(&variant))
 }

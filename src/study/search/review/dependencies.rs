@@ -1,11 +1,11 @@
 //! What each workload loses while a service that others call is down, silent or slow.
 
-use super::bench::Bench;
+use super::setup::Setup;
 use super::{Dependency, Effect, Trouble};
 use crate::StudyError;
-use crate::record::replication::violations;
+
 use crate::search::catalogue::{self, Entry, Way};
-use crate::trials::variant::{Variant, run_variants};
+use crate::trials::variant::Variant;
 use model::Place;
 
 /// The most dependencies that are tried: those with the most calls.
@@ -14,17 +14,17 @@ const MAX_DEPENDENCIES: usize = 40;
 pub const SLOWER: f64 = 10.0;
 
 /// The dependencies, the most harmful first, and the number of those that were not tried.
-pub(super) fn dependencies(bench: &Bench<'_>) -> Result<(Vec<Dependency>, usize), StudyError> {
-    let loaded = bench.loaded(1.0, &[]);
+pub(super) fn dependencies(setup: &Setup<'_>) -> Result<(Vec<Dependency>, usize), StudyError> {
+    let loaded = setup.loaded(1.0, &[]);
     let model =
-        |entries: &[&Entry]| bench.valid(&[&bench.stage.sets(entries)[..], &loaded].concat());
-    let calm = bench.run(model(&[])?, 0..1)?;
-    let name = |at: usize| &bench.model.services[at].name;
+        |entries: &[&Entry]| setup.valid(&[&setup.stage.sets(entries)[..], &loaded].concat());
+    let calm = setup.bench.screen(model(&[])?, 0..1)?;
+    let name = |at: usize| &setup.model.services[at].name;
     let requests = |at: &usize| {
         calm.mean(&format!("services.{}.arrivals", name(*at)))
             .unwrap_or(0.0)
     };
-    let mut used = catalogue::dependencies(&bench.model);
+    let mut used = catalogue::dependencies(&setup.model);
     used.sort_by(|a, b| requests(b).total_cmp(&requests(a)));
     let untried = used.split_off(used.len().min(MAX_DEPENDENCIES)).len();
     let mut all = Vec::new();
@@ -36,14 +36,13 @@ pub(super) fn dependencies(bench: &Bench<'_>) -> Result<(Vec<Dependency>, usize)
                 Trouble::Silent => Way::Silent,
                 Trouble::Slow => Way::Slow(SLOWER),
             };
-            let entry = Entry::at(&bench.model, Place::Service(at), way);
-            variants.push(bench.variant(model(&[&entry])?, 0)?);
+            let entry = Entry::at(&setup.model, Place::Service(at), way);
+            variants.push(setup.bench.variant(model(&[&entry])?, 0)?);
         }
-        run_variants(variants.iter_mut().map(|it| (it, 1)).collect(), None)?;
+        setup.bench.run(&mut variants, 1, None)?;
         let mut effects = Vec::new();
         for (trouble, variant) in Trouble::ALL.into_iter().zip(&variants) {
-            bench.count(violations(&variant.runs));
-            let workloads = bench.model.workloads.iter();
+            let workloads = setup.model.workloads.iter();
             effects.extend(workloads.filter_map(|it| effect(trouble, &it.name, &calm, variant)));
         }
         all.push(Dependency {

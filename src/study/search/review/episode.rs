@@ -1,16 +1,17 @@
 //! Runs in which something happens: how many requests are lost, and whether the system comes back.
 
 use super::Retries;
-use super::bench::Bench;
+use super::setup::Setup;
 use crate::StudyError;
 use crate::measure::causes::calls;
 use crate::measure::counters::succeeded;
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
-use crate::record::replication::{ReplicationResult, violations};
-use crate::search::capacity::{Bottleneck, bottleneck};
+use crate::record::replication::ReplicationResult;
+use crate::search::bottleneck::bottleneck;
+use crate::search::capacity::Bottleneck;
 use crate::search::stability::Health;
-use crate::trials::variant::{Variant, run_variants};
+use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
 use model::{LatencyQuantile, Model};
 use std::collections::BTreeMap;
@@ -46,21 +47,22 @@ pub(super) struct Course {
 
 /// Runs these replications of a model, whose trouble is `over` at some time.
 pub(super) fn episode(
-    bench: &Bench<'_>,
+    setup: &Setup<'_>,
     model: Model,
     over: Instant,
     numbers: Range<u32>,
 ) -> Result<Episode, StudyError> {
     let healths = Vec::from_iter((0..model.workloads.len()).map(|at| health(&model, at)));
-    let mut variant = bench.variant(model, numbers.start)?;
+    let mut variant = setup.bench.variant(model, numbers.start)?;
     let courses = Mutex::new(BTreeMap::new());
     let read = |run: &mut ReplicationResult, windows: &Windows, schedule: &Schedule| {
         let course = course(windows, schedule, &healths, over);
         let mut all = courses.lock().unwrap_or_else(PoisonError::into_inner);
         all.insert(run.replication, course);
     };
-    run_variants(vec![(&mut variant, numbers.len() as u32)], Some(&read))?;
-    bench.count(violations(&variant.runs));
+    setup
+        .bench
+        .run([&mut variant], numbers.len() as u32, Some(&read))?;
     let courses = courses.into_inner().unwrap_or_else(PoisonError::into_inner);
     let bottleneck = bottleneck(&variant.model, variant.metrics(), &variant.runs);
     let mut services = variant.model.services.iter();

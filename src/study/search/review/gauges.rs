@@ -1,15 +1,15 @@
 //! How the gain of a change is measured: in capacity, in bad minutes, or in lost requests.
 
-use super::bench::Bench;
 use super::changes::Change;
 use super::choice::{Gain, Gauge};
 use super::episode::Episode;
 use super::headroom;
 use super::risks::{Class, Classes};
+use super::setup::Setup;
 use crate::StudyError;
 use crate::search::capacity::Capacity;
 use crate::search::catalogue::catalogue;
-use crate::search::weakest::costs;
+use crate::search::weakest::{Weakest, costs};
 use model::Set;
 use stats::Summary;
 use std::cell::RefCell;
@@ -44,17 +44,17 @@ fn kept<T: Clone>(
 
 /// The capacity. Its own search confirms it on fresh seeds.
 pub(super) struct OfCapacity<'a> {
-    bench: &'a Bench<'a>,
+    setup: &'a Setup<'a>,
     /// The multiple of the peak that it is likely to be.
     likely: f64,
     kept: Kept<Option<Capacity>>,
 }
 
 impl<'a> OfCapacity<'a> {
-    pub(super) fn new(bench: &'a Bench<'a>, today: &Capacity, likely: f64) -> Self {
+    pub(super) fn new(setup: &'a Setup<'a>, today: &Capacity, likely: f64) -> Self {
         let kept = BTreeMap::from([(key(&[], 0), Some(today.clone()))]).into();
         Self {
-            bench,
+            setup,
             likely,
             kept,
         }
@@ -63,7 +63,7 @@ impl<'a> OfCapacity<'a> {
     /// The lowest that it may be with these changes, its estimate, and the highest; all 0 if no load meets the objectives.
     pub(super) fn with(&self, changes: &[Set]) -> Result<Option<[f64; 3]>, StudyError> {
         let found = kept(&self.kept, key(changes, 0), || {
-            headroom::with(self.bench, self.likely, changes)
+            headroom::with(self.setup, self.likely, changes)
         })?;
         Ok(found.map(|it| headroom::bounds(&it).unwrap_or_default()))
     }
@@ -90,19 +90,22 @@ impl Gauge for OfCapacity<'_> {
 
 /// The bad minutes a year. The faults on which a change is not tried keep those that they have today.
 pub(super) struct OfOutages<'a> {
-    bench: &'a Bench<'a>,
+    setup: &'a Setup<'a>,
     pub(super) classes: Classes,
+    /// Whose minutes they are.
+    workload: String,
     today: f64,
     /// By class, then by replication.
     kept: Kept<BTreeMap<Class, Vec<f64>>>,
 }
 
 impl<'a> OfOutages<'a> {
-    pub(super) fn new(bench: &'a Bench<'a>, classes: Classes, today: f64) -> Self {
+    pub(super) fn new(setup: &'a Setup<'a>, classes: Classes, today: &Weakest) -> Self {
         Self {
-            bench,
+            setup,
             classes,
-            today,
+            workload: today.workload.clone(),
+            today: today.bad_minutes_per_year,
             kept: Kept::default(),
         }
     }
@@ -124,8 +127,7 @@ impl<'a> OfOutages<'a> {
         classes: &[Class],
         numbers: Range<u32>,
     ) -> Result<Option<Vec<f64>>, StudyError> {
-        let (bench, sets) = (self.bench, self.bench.as_written(changes));
-        let Ok(loaded) = bench.template.loaded(&sets) else {
+        let Some(loaded) = self.setup.bench.loaded(changes) else {
             return Ok(None);
         };
         let mut all = self.kept.borrow_mut();
@@ -134,14 +136,8 @@ impl<'a> OfOutages<'a> {
         entries
             .retain(|it| classes.contains(&Class::of(it)) && !known.contains_key(&Class::of(it)));
         if !entries.is_empty() {
-            let (each, violations) = costs(
-                bench.template,
-                (&loaded, &sets),
-                &entries,
-                numbers.clone(),
-                bench.progress,
-            )?;
-            bench.count(violations);
+            let bench = self.setup.bench.with(changes);
+            let each = costs((bench, &loaded), &self.workload, &entries, numbers.clone())?;
             for (entry, minutes) in entries.iter().zip(each) {
                 add(
                     known

@@ -1,12 +1,13 @@
 //! How far the load can grow: the capacity, and the order in which resources fill.
 
-use super::bench::{Bench, scaled_out};
+use super::setup::{Setup, scaled_out};
 use super::{Fill, Growth, Headroom};
 use crate::StudyError;
 use crate::record::Verdict;
 use crate::search::assumptions::{Assumed, Ranges};
+use crate::search::bottleneck::resources;
 use crate::search::capacity::{
-    Bottleneck, Capacity, CapacityPlan, LoadRecord, Outcome, Resource, capacity, ranges, resources,
+    Bottleneck, Capacity, CapacityPlan, LoadRecord, Outcome, Resource, capacity, ranges,
 };
 use model::{Loaded, Model, Set};
 
@@ -26,17 +27,17 @@ const FURTHEST: f64 = 16.0;
 
 /// The headroom of the model at its peak.
 pub(super) fn headroom(
-    bench: &Bench<'_>,
+    setup: &Setup<'_>,
     peak: f64,
     growth: Option<Growth>,
 ) -> Result<Headroom, StudyError> {
-    let mut fills = fills(bench, peak, 1.0)?;
+    let mut fills = fills(setup, peak, 1.0)?;
     let likely = fills
         .first()
         .map_or(FURTHEST, |first| CALM * first.full_at / peak);
-    let sets = conditions(bench, likely, &[]);
-    let most = ((bench.effort * f64::from(REPLICATIONS)) as u32).clamp(WITH_CHANGES, REPLICATIONS);
-    let capacity = search(bench, &bench.valid(&sets)?, &plan(most, POINTS))?;
+    let sets = conditions(setup, likely, &[]);
+    let most = ((setup.effort * f64::from(REPLICATIONS)) as u32).clamp(WITH_CHANGES, REPLICATIONS);
+    let capacity = search(setup, &setup.valid(&sets)?, &plan(most, POINTS))?;
     let mut headroom = Headroom {
         capacity,
         months: None,
@@ -47,7 +48,7 @@ pub(super) fn headroom(
         .map(|limit| CALM * limit / peak)
         .filter(|it| *it < 1.0)
     {
-        fills = self::fills(bench, peak, factor)?;
+        fills = self::fills(setup, peak, factor)?;
     }
     let months = |load: f64| growth.map(|growth| growth.months_until(load / peak));
     fills
@@ -79,38 +80,43 @@ pub(super) fn bounds(found: &Capacity) -> Option<[f64; 3]> {
 
 /// Tries the ranges of the assumed values on the capacity.
 pub(super) fn over_assumptions(
-    bench: &Bench<'_>,
+    setup: &Setup<'_>,
     own: &Loaded,
     headroom: &Headroom,
 ) -> Option<Ranges> {
     let likely = headroom
         .limit()
         .map_or(1.0, |limit| limit / headroom.capacity.own_load);
-    let sets = bench.sets(&conditions(bench, likely, &[]));
-    let assumed = Assumed::new(bench.template, &sets, own);
+    let sets = setup.sets(&conditions(setup, likely, &[]));
+    let assumed = Assumed::new(setup.bench.template, &sets, own);
     let mut found = headroom.capacity.clone();
     if found.cases[0].outcome == Outcome::Below {
         found.cases[0].capacity = headroom.limit();
     }
-    ranges(&assumed, &plan(REPLICATIONS, 0), &found, bench.progress)
+    ranges(
+        &assumed,
+        &plan(REPLICATIONS, 0),
+        &found,
+        setup.bench.progress,
+    )
 }
 
 /// The capacity with changes, which is likely to be this multiple of the peak; `None` if they are not valid.
 pub(super) fn with(
-    bench: &Bench<'_>,
+    setup: &Setup<'_>,
     likely: f64,
     changes: &[Set],
 ) -> Result<Option<Capacity>, StudyError> {
-    let model = bench.model(&conditions(bench, likely, changes));
+    let model = setup.model(&conditions(setup, likely, changes));
     model
-        .map(|model| search(bench, &model, &plan(WITH_CHANGES, 0)))
+        .map(|model| search(setup, &model, &plan(WITH_CHANGES, 0)))
         .transpose()
 }
 
 /// Autoscalers have had time to reach their maximum.
-fn conditions(bench: &Bench<'_>, likely: f64, changes: &[Set]) -> Vec<Set> {
-    let most = bench.model(changes).map(|model| scaled_out(&model));
-    let timed = bench.timed(likely.clamp(1.0 / FURTHEST, FURTHEST));
+fn conditions(setup: &Setup<'_>, likely: f64, changes: &[Set]) -> Vec<Set> {
+    let most = setup.model(changes).map(|model| scaled_out(&model));
+    let timed = setup.timed(likely.clamp(1.0 / FURTHEST, FURTHEST));
     [changes, &timed, &most.unwrap_or_default()].concat()
 }
 
@@ -126,16 +132,16 @@ fn plan(most: u32, points: u32) -> CapacityPlan {
     }
 }
 
-fn search(bench: &Bench<'_>, model: &Model, plan: &CapacityPlan) -> Result<Capacity, StudyError> {
-    let found = capacity(model, plan, bench.progress)?;
-    bench.count(found.violations);
-    bench.goes_on().map(|()| found)
+fn search(setup: &Setup<'_>, model: &Model, plan: &CapacityPlan) -> Result<Capacity, StudyError> {
+    let found = capacity(model, plan, setup.bench.progress)?;
+    setup.bench.count(0, found.violations);
+    setup.goes_on().map(|()| found)
 }
 
 /// Measures all resources at a multiple of the peak. Each fills in proportion to the load (the utilization law).
-fn fills(bench: &Bench<'_>, peak: f64, factor: f64) -> Result<Vec<Fill>, StudyError> {
-    let model = bench.valid(&[bench.at(factor, &[]), scaled_out(&bench.model)].concat())?;
-    let variant = bench.run(model, 0..4)?;
+fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<Vec<Fill>, StudyError> {
+    let model = setup.valid(&[setup.at(factor, &[]), scaled_out(&setup.model)].concat())?;
+    let variant = setup.bench.screen(model, 0..4)?;
     let all = resources(&variant.model, variant.metrics(), &variant.runs).into_iter();
     let fills = all.filter(|it| it.busy * AMPLE > factor).map(|used| Fill {
         full_at: factor * peak / used.busy,

@@ -1,6 +1,6 @@
 //! Whether the objectives hold at today's load, at the peak and after growth, in each case of a loss or a deployment.
 
-use super::bench::Bench;
+use super::setup::Setup;
 use super::{Case, Cell, Growth, Level, LoadRow};
 use crate::StudyError;
 use crate::search::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
@@ -19,11 +19,11 @@ const MORE: f64 = 1.5;
 const LOWER: f64 = 0.9;
 
 /// The loads of the table, as multiples of the peak.
-pub(super) fn levels(bench: &Bench<'_>, own: &Loaded, growth: Option<Growth>) -> Vec<(Level, f64)> {
-    let Some(peak) = bench.peak else {
+pub(super) fn levels(setup: &Setup<'_>, own: &Loaded, growth: Option<Growth>) -> Vec<(Level, f64)> {
+    let Some(peak) = setup.peak else {
         return vec![(Level::Today, 1.0)];
     };
-    let mean = bench.model(&Stage::of(own, catalogue::Level::Mean).calm);
+    let mean = setup.model(&Stage::of(own, catalogue::Level::Mean).calm);
     let mean = mean.and_then(|model| Load::of(&model, None).ok());
     let mean = mean.map_or(1.0, |load| load.own() / peak);
     let mut levels = if mean < LOWER {
@@ -55,22 +55,22 @@ fn cases(model: &Model) -> Vec<Case> {
 
 /// Tests the model with these changes at a multiple of the peak.
 pub(super) fn row(
-    bench: &Bench<'_>,
+    setup: &Setup<'_>,
     own: &Loaded,
     (level, factor): (Level, f64),
     changes: &[Set],
 ) -> Result<LoadRow, StudyError> {
-    let sets = bench.at(factor, changes);
-    let model = bench.valid(&sets)?;
+    let sets = setup.at(factor, changes);
+    let model = setup.valid(&sets)?;
     let mut cells = Vec::new();
     for case in cases(&model) {
         let (mut trial, margin) = match case {
-            Case::AllUp => bench.test(&model, None)?,
-            Case::Instance => bench.test(&model, Some(Survive::Instance))?,
-            Case::Node => bench.test(&model, Some(Survive::Node))?,
-            Case::Zone => bench.test(&model, Some(Survive::Zone))?,
-            Case::Deployment => match bench.model(&deploying(bench, own, factor, changes)) {
-                Some(model) if !model.deployments.is_empty() => bench.test(&model, None)?,
+            Case::AllUp => setup.test(&model, None)?,
+            Case::Instance => setup.test(&model, Some(Survive::Instance))?,
+            Case::Node => setup.test(&model, Some(Survive::Node))?,
+            Case::Zone => setup.test(&model, Some(Survive::Zone))?,
+            Case::Deployment => match setup.model(&deploying(setup, own, factor, changes)) {
+                Some(model) if !model.deployments.is_empty() => setup.test(&model, None)?,
                 _ => continue,
             },
         };
@@ -82,21 +82,21 @@ pub(super) fn row(
             trial,
         });
     }
-    let load = bench.peak.map(|peak| significant(factor * peak, 4));
+    let load = setup.peak.map(|peak| significant(factor * peak, 4));
     Ok(LoadRow { level, load, cells })
 }
 
 /// The changes of a run in which each service is restarted once, one after the other.
-pub(super) fn deploying(bench: &Bench<'_>, own: &Loaded, factor: f64, changes: &[Set]) -> Vec<Set> {
-    let changed = bench.template.loaded(&bench.as_written(changes)).ok();
+pub(super) fn deploying(setup: &Setup<'_>, own: &Loaded, factor: f64, changes: &[Set]) -> Vec<Set> {
+    let changed = setup.bench.loaded(changes);
     let restarts = catalogue(changed.as_ref().unwrap_or(own), &|kind, _| {
         kind == Kind::Restart
     });
-    let gap = bench.seconds(factor) / (restarts.len() + 1) as f64;
+    let gap = setup.seconds(factor) / (restarts.len() + 1) as f64;
     let each = restarts.iter().zip(0..).flat_map(|(restart, turn)| {
-        let at = significant(bench.warmup_s + gap * (f64::from(turn) + 0.5), 4);
+        let at = significant(setup.warmup_s + gap * (f64::from(turn) + 0.5), 4);
         restart.elements(DEPLOYMENTS, Duration::from_secs_f64(at), None)
     });
     let deployments = Set::new(DEPLOYMENTS, yaml(&each.collect()));
-    [bench.at(factor, changes), vec![deployments]].concat()
+    [setup.at(factor, changes), vec![deployments]].concat()
 }

@@ -1,10 +1,9 @@
 //! A capacity review: whether a model holds, how far its load can grow, what will hurt it, and what to change.
 //!
-//! All parts run on one `bench`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
+//! All parts share one `setup`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
 //! `dependencies` and `overload` have runs of their own. Then `recommend` picks `changes` by what these have found,
 //! `choice` tries and confirms them with the `gauges`, and `patch` writes them down. `gaps` says what is left open.
 
-mod bench;
 mod changes;
 mod choice;
 mod dependencies;
@@ -19,6 +18,7 @@ mod patch;
 mod recommend;
 mod record;
 mod risks;
+mod setup;
 
 pub use dependencies::SLOWER;
 pub use growth::Growth;
@@ -32,10 +32,10 @@ use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumptions::{Assumed, Ranges, of_run};
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run};
-use bench::{Bench, Part, has_own_faults};
 use model::{Loaded, Template};
 use overload::Surge;
 use recommend::Adviser;
+use setup::{Part, Setup, has_own_faults};
 
 /// Changes are tried against the model's own faults if its run has at most this many events.
 const MAX_OWN_EVENTS: f64 = 5e6;
@@ -70,17 +70,16 @@ pub fn review(
     plan: &ReviewPlan,
     progress: &Progress,
 ) -> Result<Review, StudyError> {
-    let before = progress.finished();
-    let bench = Bench::new(template, loaded, file, plan.effort.unwrap_or(1.0), progress)?;
+    let setup = Setup::new(template, loaded, file, plan.effort.unwrap_or(1.0), progress)?;
     let mut record = Review {
         outcome: ReviewOutcome::Unfinished,
         concerns: Vec::new(),
         advice: Advice::default(),
         model: loaded.model.name.clone(),
         growth: plan.growth.as_ref().map(|(_, text)| text.clone()),
-        objectives: objectives_of(&bench.model),
-        has_objectives: !bench.is_derived(),
-        workloads: workloads(&bench)?,
+        objectives: objectives_of(&setup.model),
+        has_objectives: !setup.is_derived,
+        workloads: workloads(&setup)?,
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
         measurements: None,
         loads: Vec::new(),
@@ -99,77 +98,80 @@ pub fn review(
         runs: 0,
         violations: 0,
     };
-    match fill(&mut record, &bench, loaded, plan) {
+    match fill(&mut record, &setup, loaded, plan) {
         Ok(()) => record.outcome = outcome(&record),
         Err(StudyError::Stopped) => record.concerns = concerns(&record),
         Err(error) => return Err(error),
     }
     record.lacks = gaps::lacks(loaded, &record, plan);
+    record.not_covered.extend(setup.bench.lax_guard());
     record.commands = gaps::commands(file, loaded, &record, plan);
-    record.runs = progress.finished() - before;
-    record.violations = bench.violations.get();
+    record.runs = setup.bench.runs();
+    record.violations = setup.bench.violations();
     Ok(record)
 }
 
 /// Adds part after part.
 fn fill(
     record: &mut Review,
-    bench: &Bench<'_>,
+    setup: &Setup<'_>,
     own: &Loaded,
     plan: &ReviewPlan,
 ) -> Result<(), StudyError> {
     let growth = plan.growth.as_ref().map(|it| it.0);
-    bench.begin(Part::Loads);
-    for level in loads::levels(bench, own, growth) {
-        record.loads.push(loads::row(bench, own, level, &[])?);
+    setup.begin(Part::Loads);
+    for level in loads::levels(setup, own, growth) {
+        record.loads.push(loads::row(setup, own, level, &[])?);
     }
     let mut repeats_own = true;
     if has_own_faults(&own.model) {
-        let (found, events) = own_faults(bench)?;
-        (record.own_faults, repeats_own) = (found, events as f64 <= MAX_OWN_EVENTS * bench.effort);
+        let (found, events) = own_faults(setup)?;
+        (record.own_faults, repeats_own) = (found, events as f64 <= MAX_OWN_EVENTS * setup.effort);
     }
-    bench.begin(Part::Headroom);
-    record.headroom = bench
+    setup.begin(Part::Headroom);
+    record.headroom = setup
         .peak
-        .map(|peak| headroom::headroom(bench, peak, growth))
+        .map(|peak| headroom::headroom(setup, peak, growth))
         .transpose()?;
     if record.assumptions.is_some() && !plan.as_assumed {
         record.assumptions =
-            assumptions(bench, own, record.headroom.as_ref())?.or(record.assumptions.take());
-        bench.goes_on()?;
+            assumptions(setup, own, record.headroom.as_ref())?.or(record.assumptions.take());
+        setup.goes_on()?;
     }
-    bench.begin(Part::Dependencies);
-    let (dependencies, untried) = dependencies::dependencies(bench)?;
+    setup.begin(Part::Dependencies);
+    let (dependencies, untried) = dependencies::dependencies(setup)?;
     record.dependencies = dependencies;
     record.not_covered = gaps::not_covered(own, untried, repeats_own);
-    bench.begin(Part::Risks);
-    record.risks = risks::risks(bench)?;
-    bench.begin(Part::Overloads);
+    setup.begin(Part::Risks);
+    record.risks = risks::risks(setup)?;
+    setup.begin(Part::Overloads);
     let surges = record
         .headroom
         .as_ref()
-        .map(|it| Surge::all(bench, it))
+        .map(|it| Surge::all(setup, it))
         .unwrap_or_default();
     for surge in &surges {
-        record.overloads.extend(surge.overload(bench, &[])?);
+        record.overloads.extend(surge.overload(setup, &[])?);
     }
-    bench.begin(Part::AgainstCapacity);
+    setup.begin(Part::AgainstCapacity);
     record.concerns = concerns(record);
     let (surge, as_assumed) = (surges.last().copied(), plan.as_assumed);
     Adviser {
-        bench,
+        setup,
         own,
         surge,
         repeats_own,
         as_assumed,
     }
     .fill(record)?;
-    bench.begin(Part::End);
+    setup.begin(Part::End);
     Ok(())
 }
 
-fn workloads(bench: &Bench<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
-    let variant = bench.run(bench.valid(&bench.at(1.0, &[]))?, 0..4)?;
+fn workloads(setup: &Setup<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
+    let variant = setup
+        .bench
+        .screen(setup.valid(&setup.at(1.0, &[]))?, 0..4)?;
     let each = variant.model.workloads.iter().map(|workload| {
         let figure = |name: &str| variant.mean(&format!("{}.{name}", workload.name));
         let issued = figure("issued").unwrap_or(0.0) / variant.measured_seconds();
@@ -185,13 +187,15 @@ fn workloads(bench: &Bench<'_>) -> Result<Vec<WorkloadAtPeak>, StudyError> {
 }
 
 /// Runs the model as it is written; with the number of events.
-fn own_faults(bench: &Bench<'_>) -> Result<(Option<OwnFaults>, u64), StudyError> {
-    let Some(model) = bench.template.assuming(&bench.as_written(&[])) else {
+fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError> {
+    let Some(model) = setup.bench.model(&[]) else {
         return Ok((None, 0));
     };
-    let record = run(&model, &Options::default(), bench.progress)?;
-    bench.count(record.violations.len() as u64);
-    bench.goes_on()?;
+    let record = run(&model, &Options::default(), setup.bench.progress)?;
+    setup
+        .bench
+        .count(record.events, record.violations.len() as u64);
+    setup.goes_on()?;
     let mut roots = Vec::from_iter(
         explain(&record)
             .bursts
@@ -218,17 +222,21 @@ fn own_faults(bench: &Bench<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
 
 /// What the capacity owes to the assumed values; without one, what the objectives do.
 fn assumptions(
-    bench: &Bench<'_>,
+    setup: &Setup<'_>,
     own: &Loaded,
     headroom: Option<&Headroom>,
 ) -> Result<Option<Ranges>, StudyError> {
     if let Some(headroom) = headroom {
-        return Ok(headroom::over_assumptions(bench, own, headroom));
+        return Ok(headroom::over_assumptions(setup, own, headroom));
     }
-    let changes = bench.at(1.0, &[]);
-    let record = run(&bench.valid(&changes)?, &Options::default(), bench.progress)?;
-    let assumed = Assumed::new(bench.template, &bench.sets(&changes), own);
-    Ok(of_run(&assumed, &record, bench.progress))
+    let changes = setup.at(1.0, &[]);
+    let record = run(
+        &setup.valid(&changes)?,
+        &Options::default(),
+        setup.bench.progress,
+    )?;
+    let assumed = Assumed::new(setup.bench.template, &setup.sets(&changes), own);
+    Ok(of_run(&assumed, &record, setup.bench.progress))
 }
 
 fn concerns(record: &Review) -> Vec<Concern> {
@@ -255,7 +263,8 @@ fn concerns(record: &Review) -> Vec<Concern> {
         ),
         (
             Concern::Outages,
-            budget.map_or(is_fragile, |left| left < 0.0),
+            budget.map_or(is_fragile, |left| left < 0.0)
+                || record.risks.iter().any(|it| it.worst_loss().is_some()),
         ),
         (
             Concern::Overload,

@@ -1,7 +1,7 @@
 //! What is served while the load is twice as high, and whether the system comes back afterwards.
 
-use super::bench::{Bench, time};
 use super::episode::{Course, Episode, episode};
+use super::setup::{Setup, time};
 use super::{Headroom, Overload};
 use crate::StudyError;
 use crate::trials::quantity::significant;
@@ -32,37 +32,37 @@ pub(super) struct Surge {
 
 impl Surge {
     /// One from the peak, and one from near the capacity.
-    pub(super) fn all(bench: &Bench<'_>, headroom: &Headroom) -> Vec<Self> {
+    pub(super) fn all(setup: &Setup<'_>, headroom: &Headroom) -> Vec<Self> {
         let found = headroom.limit().filter(|_| !headroom.is_open());
         let busy = found.map(|it| significant(BUSY * it, 2) / headroom.capacity.own_load);
         let factors = [1.0].into_iter().chain(busy.filter(|it| *it > CLEARLY));
         let surge = |factor| {
-            let lasts_s = bench
+            let lasts_s = setup
                 .shortest(|it| it.objective.starts_with("latency"))
-                .max(bench.seconds(factor).min(MAX_SECONDS));
+                .max(setup.seconds(factor).min(MAX_SECONDS));
             Self {
                 factor,
-                from_s: bench.warmup_s + BEFORE * lasts_s,
+                from_s: setup.warmup_s + BEFORE * lasts_s,
                 lasts_s,
             }
         };
         factors.map(surge).collect()
     }
 
-    fn sets(self, bench: &Bench<'_>, changes: &[Set]) -> Vec<Set> {
+    fn sets(self, setup: &Setup<'_>, changes: &[Set]) -> Vec<Set> {
         let (at, lasts) = (time(self.from_s), time(self.lasts_s));
-        let each = bench.model.workloads.iter().map(|it| {
+        let each = setup.model.workloads.iter().map(|it| {
             format!(
                 "{{at: {at}, for: {lasts}, surge: {{workload: {}, factor: {SURGE}}}}}",
                 it.name
             )
         });
         let faults = Set::new("faults", format!("[{}]", Vec::from_iter(each).join(", ")));
-        let lasting = bench.lasting((BEFORE + 1.0 + AFTER) * self.lasts_s);
+        let lasting = setup.lasting((BEFORE + 1.0 + AFTER) * self.lasts_s);
         [
             changes,
             &lasting,
-            &bench.loaded(self.factor, changes),
+            &setup.loaded(self.factor, changes),
             &[faults],
         ]
         .concat()
@@ -71,24 +71,24 @@ impl Surge {
     /// `None` if the changes are not valid.
     pub(super) fn run(
         self,
-        bench: &Bench<'_>,
+        setup: &Setup<'_>,
         changes: &[Set],
         numbers: Range<u32>,
     ) -> Result<Option<Episode>, StudyError> {
         let over = Instant::ZERO + Duration::from_secs_f64(self.from_s + self.lasts_s);
-        let model = bench.model(&self.sets(bench, changes));
+        let model = setup.model(&self.sets(setup, changes));
         model
-            .map(|model| episode(bench, model, over, numbers))
+            .map(|model| episode(setup, model, over, numbers))
             .transpose()
     }
 
     /// What it does to the model with these changes.
     pub(super) fn overload(
         self,
-        bench: &Bench<'_>,
+        setup: &Setup<'_>,
         changes: &[Set],
     ) -> Result<Option<Overload>, StudyError> {
-        let Some(episode) = self.run(bench, changes, 0..REPLICATIONS)? else {
+        let Some(episode) = self.run(setup, changes, 0..REPLICATIONS)? else {
             return Ok(None);
         };
         let (courses, window_s) = (&episode.courses, episode.window_s);
@@ -105,7 +105,7 @@ impl Surge {
             [0.5, 1.0].map(|part| ((self.from_s + part * self.lasts_s) / window_s) as usize);
         let recoveries = Vec::from_iter(courses.iter().filter_map(|it| it.recovery));
         Ok(Some(Overload {
-            load: significant(self.factor * bench.peak.unwrap_or_default(), 4),
+            load: significant(self.factor * setup.peak.unwrap_or_default(), 4),
             from_s: self.from_s,
             lasts_s: self.lasts_s,
             watched_s: AFTER * self.lasts_s,
@@ -119,7 +119,7 @@ impl Surge {
             answered,
             bottleneck: episode.bottleneck,
             retries: episode.retries,
-            command: bench.command(&self.sets(bench, changes)),
+            command: setup.command(&self.sets(setup, changes)),
         }))
     }
 }

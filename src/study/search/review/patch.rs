@@ -22,13 +22,13 @@ pub(super) fn merged(chosen: &[Chosen]) -> Vec<Set> {
     all
 }
 
+/// A deployment that was only added to try a rollback is no part of it.
 pub(super) fn advice(file: ModelFile<'_>, sets: &[Set]) -> Advice {
+    let sets = &Vec::from_iter(sets.iter().filter(|set| set.path != DEPLOYMENTS).cloned());
     let mut advice = Advice::new(file, sets, |_| true);
     if advice.patch.is_none() || sets.iter().any(|set| set.path == "policies") {
         let edit = |text: String, set: &Set| {
-            let edited =
-                with_policy(&text, set).or_else(|| edited(&text, std::slice::from_ref(set)));
-            edited.or_else(|| with_deployments(&text, set))
+            with_policy(&text, set).or_else(|| edited(&text, std::slice::from_ref(set)))
         };
         let text = sets.iter().try_fold(file.text.to_owned(), edit);
         advice.patch = text
@@ -65,20 +65,4 @@ fn with_policy(text: &str, set: &Set) -> Option<String> {
         ),
     }
     Some(lines.concat())
-}
-
-/// Adds `deployments` to a model without any, each on its own line.
-fn with_deployments(text: &str, set: &Set) -> Option<String> {
-    let is_new = set.path == DEPLOYMENTS && !text.lines().any(|line| line.starts_with(DEPLOYMENTS));
-    let list = set
-        .value
-        .strip_prefix('[')?
-        .strip_suffix(']')
-        .filter(|_| is_new)?;
-    let lines = format!(
-        "\n{DEPLOYMENTS}:\n  - {}\n",
-        list.replace("}, {", "}\n  - {")
-    );
-    let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
-    Some(format!("{text}{}", lines.replace('\n', newline)))
 }

@@ -1,6 +1,5 @@
 //! The recommendations: which changes are tried against which concern, and what all confirmed ones do together.
 
-use super::bench::{Bench, Part};
 use super::changes::{Change, Changes, short};
 use super::choice::{Choice, Chosen};
 use super::episode::{Episode, episode};
@@ -8,12 +7,13 @@ use super::gauges::{OfCapacity, OfEpisode, OfOutages};
 use super::overload::Surge;
 use super::patch::{advice, merged};
 use super::risks::Classes;
+use super::setup::{Part, Setup};
 use super::{Case, Concern, Headroom, Level, Recommendation, Review, Together, loads};
 use crate::StudyError;
 use crate::search::catalogue::Kind;
 use crate::trials::quantity::{number, significant};
 use clock::Instant;
-use model::{Loaded, Model, Set};
+use model::{Assumption, Loaded, Model, Set};
 use std::ops::Range;
 
 /// A change aims at a capacity of this many times the load of the last row.
@@ -30,12 +30,12 @@ const TIMEOUT: f64 = 3.0;
 const WAIT: f64 = 0.5;
 /// The most dependencies for which a fallback is tried.
 const MAX_FALLBACKS: usize = 2;
-/// The most other values of assumptions with which a gain is checked.
-const MAX_DOUBTS: usize = 4;
+/// The most assumptions at whose ends a gain is checked.
+const MAX_DOUBTS: usize = 2;
 
 /// Finds the recommendations for what a review has found.
 pub(super) struct Adviser<'a> {
-    pub(super) bench: &'a Bench<'a>,
+    pub(super) setup: &'a Setup<'a>,
     pub(super) own: &'a Loaded,
     /// The hardest one.
     pub(super) surge: Option<Surge>,
@@ -44,23 +44,21 @@ pub(super) struct Adviser<'a> {
     pub(super) as_assumed: bool,
 }
 
-impl Adviser<'_> {
+impl<'a> Adviser<'a> {
     /// After an error, the record has what was confirmed until then.
     pub(super) fn fill(&self, record: &mut Review) -> Result<(), StudyError> {
-        let mut choice = Choice::new(self.bench, self.doubts(record))?;
+        let mut choice = Choice::new(self.setup, self.doubts(record))?;
         // Outages are measured at the peak, so the objectives must hold there.
         let holds = record.peak().is_some_and(|row| row.cells[0].trial.holds);
-        let outages = record.risks.as_ref().filter(|_| holds).map(|it| {
-            OfOutages::new(
-                self.bench,
-                Classes::of(self.own, it),
-                it.bad_minutes_per_year,
-            )
-        });
+        let outages = record
+            .risks
+            .as_ref()
+            .filter(|_| holds)
+            .map(|it| OfOutages::new(self.setup, Classes::of(self.own, it), it));
         let limited = record.headroom.as_ref().filter(|it| !it.is_open());
         let capacity = limited.map(|it| {
             let likely = 1.5 * it.limit().map_or(1.0, |limit| limit / it.capacity.own_load);
-            OfCapacity::new(self.bench, &it.capacity, likely)
+            OfCapacity::new(self.setup, &it.capacity, likely)
         });
         let searched = self.search(record, &mut choice, capacity.as_ref(), outages.as_ref());
         let mut chosen = choice.chosen;
@@ -68,17 +66,17 @@ impl Adviser<'_> {
         record.not_recommended = choice.rejected;
         record.recommendations = chosen.iter().map(|it| self.recommendation(it)).collect();
         let all = merged(&chosen);
-        record.advice = advice(self.bench.file, &all);
+        record.advice = advice(self.setup.file, &all);
         searched?;
-        self.bench.begin(Part::Together);
+        self.setup.begin(Part::Together);
         for (recommended, chosen) in record.recommendations.iter_mut().zip(&chosen) {
             if let Some(surge) = self.surge.filter(|_| chosen.against == Concern::Overload) {
-                recommended.overload = surge.overload(self.bench, &chosen.change.sets)?;
+                recommended.overload = surge.overload(self.setup, &chosen.change.sets)?;
             }
         }
         if let Some(peak) = record
             .peak()
-            .filter(|_| !all.is_empty() && self.bench.model(&all).is_some())
+            .filter(|_| !all.is_empty() && self.setup.model(&all).is_some())
         {
             let (instances, cost) = self.price(&all);
             // A fallback would pass off a starved service as more capacity.
@@ -86,12 +84,12 @@ impl Adviser<'_> {
             let whole = merged(&chosen);
             let capacity = capacity.map(|it| it.with(&whole)).transpose()?.flatten();
             record.together = Some(Together {
-                peak: loads::row(self.bench, self.own, (peak.level, 1.0), &all)?,
+                peak: loads::row(self.setup, self.own, (peak.level, 1.0), &all)?,
                 capacity: capacity.map(|[_, estimate, _]| estimate),
                 bad_minutes_per_year: outages.map(|it| it.total(&all)).transpose()?.flatten(),
                 overload: self
                     .surge
-                    .map(|it| it.overload(self.bench, &all))
+                    .map(|it| it.overload(self.setup, &all))
                     .transpose()?
                     .flatten(),
                 instances,
@@ -108,7 +106,7 @@ impl Adviser<'_> {
         capacity: Option<&OfCapacity<'_>>,
         outages: Option<&OfOutages<'_>>,
     ) -> Result<(), StudyError> {
-        let (bench, changes) = (self.bench, Changes::of(self.own));
+        let (setup, changes) = (self.setup, Changes::of(self.own));
         if let Some((headroom, gauge)) = record.headroom.as_ref().zip(capacity) {
             choice.among(
                 Concern::Capacity,
@@ -116,13 +114,13 @@ impl Adviser<'_> {
                 gauge,
             )?;
         }
-        bench.begin(Part::AgainstOverload);
+        setup.begin(Part::AgainstOverload);
         let is_worth = record
             .overloads
             .last()
             .is_some_and(|it| it.lost >= MIN_LOST);
         if let Some(surge) = self.surge.filter(|_| is_worth) {
-            let run = |sets: &[Set], numbers: Range<u32>| surge.run(bench, sets, numbers);
+            let run = |sets: &[Set], numbers: Range<u32>| surge.run(setup, sets, numbers);
             let proposed = run(&[], 0..1)?.map(|it| self.for_overload(record, &it));
             choice.among(
                 Concern::Overload,
@@ -130,7 +128,7 @@ impl Adviser<'_> {
                 &OfEpisode::new(&run),
             )?;
         }
-        bench.begin(Part::AgainstOutages);
+        setup.begin(Part::AgainstOutages);
         if let Some(gauge) = outages {
             choice.among(
                 Concern::Outages,
@@ -138,17 +136,15 @@ impl Adviser<'_> {
                 gauge,
             )?;
         }
-        bench.begin(Part::AgainstOthers);
+        setup.begin(Part::AgainstOthers);
         let run = |model: Option<Model>, numbers| {
             model
-                .map(|it| episode(bench, it, Instant::ZERO, numbers))
+                .map(|it| episode(setup, it, Instant::ZERO, numbers))
                 .transpose()
         };
         let all = Vec::from_iter(self.own.model.services.iter().map(|it| &*it.name));
         if record.concerns.contains(&Concern::OwnFaults) && self.repeats_own {
-            let run = |sets: &[Set], numbers: Range<u32>| {
-                run(bench.template.assuming(&bench.as_written(sets)), numbers)
-            };
+            let run = |sets: &[Set], numbers: Range<u32>| run(setup.bench.model(sets), numbers);
             let mut proposed = Vec::new();
             if let Some(seen) = run(&[], 0..1)? {
                 proposed = self.for_overload(record, &seen);
@@ -167,7 +163,7 @@ impl Adviser<'_> {
         if record.concerns.contains(&Concern::Deployments) {
             let run = |sets: &[Set], numbers: Range<u32>| {
                 run(
-                    bench.model(&loads::deploying(bench, self.own, 1.0, sets)),
+                    setup.model(&loads::deploying(setup, self.own, 1.0, sets)),
                     numbers,
                 )
             };
@@ -265,34 +261,16 @@ impl Adviser<'_> {
     }
 
     /// The assumed values that change the capacity most, and then the alternatives.
-    fn doubts(&self, record: &Review) -> Vec<Vec<Set>> {
+    fn doubts(&self, record: &Review) -> Vec<&'a Assumption> {
         let values = record
             .assumptions
             .iter()
             .filter(|_| !self.as_assumed)
             .flat_map(|it| &it.values);
-        let others = values.filter_map(|value| {
-            let mut all = self.own.sources.assumptions().iter();
-            let assumption = all.find(|it| it.path() == value.path)?;
-            let other = value
-                .effect
-                .as_ref()
-                .map(|it| &it.at)
-                .or(value.or.first())?;
-            let with = value.effect.iter().flat_map(|it| &it.with);
-            Some(
-                assumption
-                    .sets(other)
-                    .chain(with.filter_map(|it| it.parse().ok()))
-                    .collect::<Vec<Set>>(),
-            )
-        });
-        let mut doubts: Vec<Vec<Set>> = Vec::new();
-        for mut sets in others {
-            sets.sort_by(|a, b| a.path.cmp(&b.path));
-            doubts.extend((doubts.len() < MAX_DOUBTS && !doubts.contains(&sets)).then_some(sets));
-        }
-        doubts
+        let values = values.filter(|it| it.effect.is_some() || !it.or.is_empty());
+        let all = self.own.sources.assumptions();
+        let found = values.filter_map(|value| all.iter().find(|it| it.path() == value.path));
+        found.take(MAX_DOUBTS).collect()
     }
 
     fn recommendation(&self, chosen: &Chosen) -> Recommendation {
@@ -306,7 +284,7 @@ impl Adviser<'_> {
         Recommendation {
             against: *against,
             change: change.words.clone(),
-            advice: advice(self.bench.file, &change.sets),
+            advice: advice(self.setup.file, &change.sets),
             before: gain.before,
             after: gain.after,
             gain: gain.estimate(),
@@ -321,7 +299,7 @@ impl Adviser<'_> {
     /// The instances that changes add, and what they cost.
     fn price(&self, changes: &[Set]) -> (u32, Option<f64>) {
         let changed = self
-            .bench
+            .setup
             .model(changes)
             .map(|it| it.services)
             .unwrap_or_default();

@@ -35,6 +35,7 @@ keywords! {
         /// The load is beyond the capacity, or will be within a year of the growth.
         Capacity = "capacity",
         /// Faults cost more bad minutes than the error budget has; without a budget, one lost instance is too much.
+ /// Or they leave orders wrong, or lose messages.
         Outages = "outages",
         /// The system does not come back after an overload.
         Overload = "overload",

@@ -1,7 +1,7 @@
 //! What single faults cost in a year, as `weakest` ranks them, and which of them a change is tried on.
 
-use super::bench::Bench;
 use super::changes::{Change, Kind as Does};
+use super::setup::Setup;
 use crate::StudyError;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::{Entry, Kind, Scope, catalogue};
@@ -16,34 +16,35 @@ const MAX_CLASSES: usize = 16;
 const MOST: f64 = 0.9;
 
 /// The ranking of the model as it is; `None` if it fails without any fault, or has turned all off.
-pub(super) fn risks(bench: &Bench<'_>) -> Result<Option<Weakest>, StudyError> {
-    let sets = bench.as_written(&[]);
-    let Ok(loaded) = bench.template.loaded(&sets) else {
+pub(super) fn risks(setup: &Setup<'_>) -> Result<Option<Weakest>, StudyError> {
+    let Some(loaded) = setup.bench.loaded(&[]) else {
         return Ok(None);
     };
     let plan = WeakestPlan {
         // With less, not even the single faults of a small model are all tried.
-        effort: EFFORT * bench.effort.max(0.2),
+        effort: EFFORT * setup.effort.max(0.2),
         max_faults: 1,
         as_assumed: true,
         ..WeakestPlan::default()
     };
     let file = ModelFile {
-        sets: &sets,
-        ..bench.file
+        sets: &setup.bench.sets,
+        ..setup.file
     };
-    let mut found = match weakest(bench.template, &loaded, file, &plan, bench.progress) {
+    let mut found = match weakest(
+        setup.bench.template,
+        &loaded,
+        file,
+        &plan,
+        setup.bench.progress,
+    ) {
         Err(StudyError::NoFaults { .. }) => return Ok(None),
         other => other?,
     };
-    bench.count(found.violations);
-    bench.goes_on()?;
-    if bench.is_derived() {
-        // No budget was promised.
-        found.budget_minutes_per_year = None;
-        for weakness in &mut found.weaknesses {
-            (weakness.budget_share, weakness.times_per_year_for_budget) = (None, None);
-        }
+    setup.bench.count(0, found.violations);
+    setup.goes_on()?;
+    if setup.is_derived {
+        found.drop_budgets();
     }
     Ok((found.outcome != WeakestOutcome::MissedWithoutFaults).then_some(found))
 }
@@ -85,19 +86,11 @@ pub(super) struct Classes(pub(super) Vec<(Class, f64)>);
 
 impl Classes {
     pub(super) fn of(own: &Loaded, risks: &Weakest) -> Self {
-        let hurting = risks
-            .weaknesses
-            .iter()
-            .map(|it| (&it.name, it.bad_minutes_per_year));
-        let tolerated = risks
-            .tolerated
-            .iter()
-            .map(|it| (&it.name, it.bad_minutes_per_year));
-        let minutes = BTreeMap::from_iter(hurting.chain(tolerated));
+        let minutes = |name: &str| risks.budgets.first()?.by_name.get(name);
         let mut sums = BTreeMap::new();
         for entry in catalogue(own, &|_, _| true) {
             *sums.entry(Class::of(&entry)).or_insert(0.0) +=
-                minutes.get(&entry.label()).unwrap_or(&0.0);
+                minutes(&entry.label()).unwrap_or(&0.0);
         }
         let mut all = Vec::from_iter(sums.into_iter().filter(|(_, minutes)| *minutes > 0.0));
         all.sort_by(|a, b| b.1.total_cmp(&a.1));

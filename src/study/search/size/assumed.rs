@@ -1,65 +1,61 @@
-//! The assumed values with which the answer would be another. They are tried one at a time, at the ends of their ranges.
+//! The assumed values with which the answer would be another.
 
-use super::bench::{Bench, Effort};
 use super::dials::{Dial, Point, sets};
 use super::search::Search;
+use super::tester::{Effort, Tester};
 use super::{SizeOutcome, Turn};
 use crate::StudyError;
 use crate::search::advice::settings;
-use crate::trials::knob::threshold;
-use model::Assumption;
+use crate::search::assumptions::try_ends;
+use model::{Assumption, Set};
 
-/// No further assumption is tried after this many replications.
-const MAX_RUNS: u32 = 600;
+/// The events for all assumptions.
+const BUDGET: u64 = 80_000_000;
 /// The number of ends for which the model is sized again.
 const MAX_SIZED: usize = 3;
 
-/// Adds the turns of the answer `best`, which `held` or not. Returns the number of assumptions that were not tried.
+/// Adds the turns of the answer `best`, which `held` or not. Returns the warning about assumptions that were not tried.
 pub(super) fn turns(
-    bench: &Bench<'_>,
+    tester: &Tester<'_>,
     dials: &[Dial],
     (best, held): (&Point, bool),
-    assumptions: &[&Assumption],
+    (assumptions, as_assumed): (&[&Assumption], bool),
     turns: &mut Vec<Turn>,
-) -> Result<usize, StudyError> {
-    let (numbers, before) = (sets(dials, best), bench.progress.finished());
-    for (done, assumption) in assumptions.iter().enumerate() {
-        if bench.progress.finished() - before > MAX_RUNS {
-            return Ok(assumptions.len() - done);
-        }
-        let turns_at = |value: &str, effort| {
-            let sets = Vec::from_iter(assumption.sets(value).chain(numbers.clone()));
-            let tested = bench.test(&sets, effort, &[])?;
-            Ok::<_, StudyError>(tested.map(|tested| tested.trial.holds != held))
-        };
-        for end in assumption.ends() {
-            let turns_there = |effort| turns_at(end, effort).map(|it| it == Some(true));
-            if !(turns_there(Effort::Quick)? && turns_there(Effort::Thorough)?) {
-                continue;
+) -> Result<Option<String>, StudyError> {
+    let numbers = sets(dials, best);
+    let differs = |assumed: Vec<Set>, effort| {
+        let tested = tester.test(&[assumed, numbers.clone()].concat(), effort, &[])?;
+        Ok(tested.is_some_and(|tested| tested.trial.holds != held))
+    };
+    try_ends(
+        &tester.bench,
+        assumptions,
+        (!as_assumed).then_some(BUDGET),
+        |end| {
+            if !(differs(end.sets(), Effort::Quick)? && differs(end.sets(), Effort::Long)?) {
+                return Ok(());
             }
-            // The threshold must be a value that the model allows, so not 1.1 workers.
-            let is_beyond = |value: &str| Ok(turns_at(value, Effort::Quick)?.unwrap_or(true));
-            let (below, above) = threshold(assumption, end, &is_beyond)?;
-            let mut turn = Turn {
-                path: assumption.path().to_owned(),
-                below,
-                above,
-                at: end.to_owned(),
-                outcome: SizeOutcome::Unfinished,
-                settings: settings(&[]),
-            };
+            let (below, above) = end.threshold(|assumed| differs(assumed, Effort::Quick))?;
+            let (mut outcome, mut other) = (SizeOutcome::Unfinished, Vec::new());
             if turns.len() < MAX_SIZED {
-                let mut search = Search::new(bench, dials, assumption.sets(end).collect());
+                let mut search = Search::new(tester, dials, end.sets());
                 let point = search.solve()?;
-                turn.outcome = SizeOutcome::NoNumberIsEnough;
+                outcome = SizeOutcome::NoNumberIsEnough;
                 if search.result(&point).is_some_and(|it| it.trial.holds) {
-                    let mut other = sets(dials, &point);
+                    (outcome, other) = (SizeOutcome::Found, sets(dials, &point));
                     other.retain(|set| !held || !numbers.contains(set));
-                    (turn.outcome, turn.settings) = (SizeOutcome::Found, settings(&other));
                 }
             }
-            turns.push(turn);
-        }
-    }
-    Ok(0)
+            let (path, at, settings) = (end.path(), end.value.to_owned(), settings(&other));
+            turns.push(Turn {
+                path,
+                below,
+                above,
+                at,
+                outcome,
+                settings,
+            });
+            Ok(())
+        },
+    )
 }

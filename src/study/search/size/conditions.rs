@@ -1,15 +1,11 @@
-//! What is the same for all numbers that are tried: the load, the length of a run, and the limit of degraded answers.
+//! What is the same for all numbers that are tried: the load, and the length of a run.
 
 use crate::StudyError;
-use crate::measure::metrics::find_metric;
-use crate::measure::wanted::Wanted;
+use crate::trials::bench::Bench;
 use crate::trials::load::Load;
-use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::variant::Variant;
+use crate::trials::pilot::fixed_warmup;
 use clock::{Duration, Instant};
 use model::{Model, RateProfile, RateSegment, Source, Step, Warmup, Workload};
-use std::borrow::Cow;
 
 /// A run with more events is long. It is held at its peak for the second number of events, and at least for a minute.
 const LONG: f64 = 4e6;
@@ -17,41 +13,34 @@ const SHORT: f64 = 7e5;
 const MIN_SECONDS: f64 = 60.0;
 /// Such a run warms up for a tenth of that time, and at least for this long.
 const MIN_WARMUP: Duration = Duration::from_secs(10);
-/// The share of degraded answers may rise by this much: a single run does not show today's more exactly.
-const MORE_DEGRADED: f64 = 0.01;
-/// From this share on, users are told that today's degraded answers are accepted.
-const MUCH_DEGRADED: f64 = 0.1;
 
 #[derive(Default)]
-pub(super) struct Conditions {
+pub(crate) struct Conditions {
     /// If the load is held at its peak: for how long it is measured.
     pub(super) peak: Option<Duration>,
-    /// By workload: the limit of its degraded answers, unless the model has one.
-    pub(super) degraded: Vec<(String, f64)>,
 }
 
 impl Conditions {
-    /// `today` is the model at its own load.
+    /// `today` is the model at its own load. Gives the bench the guards of that.
     pub(super) fn of(
         model: &Model,
         today: &Model,
         may_shorten: bool,
-        options: &Options,
-        progress: &Progress,
+        bench: &mut Bench<'_>,
     ) -> Result<Self, StudyError> {
         let mut conditions = Self::default();
-        let run = |conditions: &Self| {
-            let model = Cow::Owned(conditions.apply(today.clone()));
-            let mut variant = Variant::of(model, Wanted::USERS, options, progress)?;
-            variant.run_up_to(1).map(|()| variant)
-        };
+        let run = |conditions: &Self| bench.screen(conditions.apply(today.clone()), 0..1);
         let mut variant = run(&conditions)?;
         if may_shorten
             && only_load_varies(model)
             && let (Ok(load), Ok(own)) = (Load::of(model, None), Load::of(today, None))
         {
             let events = variant.events() as f64;
-            let requests: f64 = of_workloads(&variant, "issued").sum();
+            let issued = today
+                .workloads
+                .iter()
+                .map(|it| format!("{}.issued", it.name));
+            let requests: f64 = issued.filter_map(|name| variant.mean(&name)).sum();
             if events * load.own() / own.own() > LONG {
                 let seconds = (SHORT * requests / events / load.own()).max(MIN_SECONDS);
                 let seconds = seconds.min(variant.measured_seconds());
@@ -59,29 +48,13 @@ impl Conditions {
                 variant = run(&conditions)?;
             }
         }
-        let shares = today
-            .workloads
-            .iter()
-            .zip(of_workloads(&variant, "degraded"));
-        for (at, (workload, share)) in shares.enumerate() {
-            if today.slo.of_workload(at).degraded.is_none() {
-                let limit = ((share + MORE_DEGRADED).min(1.0) * 1e3).round() / 1e3;
-                conditions.degraded.push((workload.name.clone(), limit));
-            }
-        }
+        bench.guards = variant.guards();
         Ok(conditions)
-    }
-
-    pub(super) fn warning(&self) -> Option<String> {
-        let (name, _) = (self.degraded.iter()).find(|(_, limit)| *limit > MUCH_DEGRADED)?;
-        Some(format!(
-            "many answers of `{name}` are degraded today, and may stay so; limit them with `slo.degraded`"
-        ))
     }
 
     /// The model under these conditions. Its warm-up is fixed, so that all numbers are measured over the same time.
     pub(super) fn apply(&self, mut model: Model) -> Model {
-        let mut warmup = warmup(&model);
+        let mut warmup = fixed_warmup(&model);
         if let Some(measured) = self.peak {
             if !warms_slowly(&model) {
                 warmup = warmup.min(measured.mul_f64(0.1).max(MIN_WARMUP));
@@ -90,14 +63,6 @@ impl Conditions {
             model.workloads.iter_mut().for_each(hold_at_peak);
         }
         model.run.warmup = Warmup::Fixed(warmup);
-        for (name, limit) in &self.degraded {
-            if let Some(at) = model.workloads.iter().position(|it| it.name == *name) {
-                let mut slo = model.slo.of_workload(at);
-                slo.degraded.get_or_insert(*limit);
-                model.slo.workloads.retain(|(of, _)| *of != at);
-                model.slo.workloads.push((at, slo));
-            }
-        }
         model
     }
 
@@ -108,22 +73,6 @@ impl Conditions {
         model.run.duration = model.run.duration.saturating_sub(saved);
         model
     }
-}
-
-/// The model's own, or a tenth of the run.
-pub(crate) fn warmup(model: &Model) -> Duration {
-    match model.run.warmup {
-        Warmup::Fixed(length) => length,
-        Warmup::Auto => model.run.duration.mul_f64(0.1),
-    }
-}
-
-/// A figure of each workload in the first replication.
-fn of_workloads(variant: &Variant<'_>, figure: &str) -> impl Iterator<Item = f64> {
-    variant.model.workloads.iter().map(move |workload| {
-        let at = find_metric(variant.metrics(), &format!("{}.{figure}", workload.name));
-        at.and_then(|at| variant.runs[0].values[at]).unwrap_or(0.0)
-    })
 }
 
 /// Whether a rate changes over time, and nothing else does, so that the peak is the hardest part of a run.

@@ -1,7 +1,7 @@
 //! The numbers of a model that are sized. Each is a count of steps, so that "one fewer" has a meaning for all.
 
-use super::ModelWith;
 use crate::StudyError;
+use crate::trials::bench::Bench;
 use crate::trials::knob::Knob;
 use crate::trials::quantity::{number, written};
 use model::{Dimension, Loaded, Placement, Set, parse_quantity};
@@ -96,8 +96,8 @@ impl Dial {
     }
 
     /// Whole numbers have steps of 1, others of a unit in the second digit of today's value.
-    fn other(of: &Varied, loaded: &Loaded, model_with: &ModelWith<'_>) -> Result<Self, StudyError> {
-        let accepts = |value: &str| model_with(&[Set::new(&of.path, value)]).is_some();
+    fn other(of: &Varied, loaded: &Loaded, bench: &Bench<'_>) -> Result<Self, StudyError> {
+        let accepts = |value: &str| bench.model(&[Set::new(&of.path, value)]).is_some();
         let today = loaded.sources.value(&of.path);
         let ends = of.range.as_ref().map(|(low, high)| (&**low, &**high));
         let known = today.as_deref().filter(|today| number(today) != Some(0.0));
@@ -133,7 +133,7 @@ impl Dial {
 pub(super) fn dials(
     loaded: &Loaded,
     varied: &[Varied],
-    model_with: &ModelWith<'_>,
+    bench: &Bench<'_>,
     warnings: &mut Vec<String>,
 ) -> Result<Vec<Dial>, StudyError> {
     let (mut dials, mut others) = (Vec::new(), Vec::from_iter(varied));
@@ -163,7 +163,7 @@ pub(super) fn dials(
     }
     warnings.extend(fill_prices(&mut dials));
     for one in others {
-        dials.push(Dial::other(one, loaded, model_with)?);
+        dials.push(Dial::other(one, loaded, bench)?);
     }
     if dials.is_empty() {
         let why = "all services are external or replicated; name the numbers to vary".to_owned();

@@ -1,42 +1,39 @@
 //! The fewest instances, or the cheapest, with which a model meets its objectives, also while any one place is lost.
 //!
-//! `dials` are the numbers, and `search` decides which to try. The `bench` tests them under the same `conditions`, in
-//! all `cases`. If no number is enough, `remedy` tries other changes; `assumed` tries other assumed values.
+//! `dials` are the numbers, and `search` decides which to try. The `tester` tests them under the same `conditions`, in
+//! all cases. If no number is enough, `remedy` tries other changes; `assumed` tries other assumed values.
 
 mod assumed;
-mod bench;
-mod cases;
+mod tester;
+
 mod conditions;
 mod dials;
 mod record;
 mod remedy;
 mod search;
 
-pub(crate) use bench::test;
-pub(crate) use cases::noticing;
-pub(crate) use conditions::warmup;
+pub use crate::search::catalogue::Survive;
 pub use dials::Varied;
-pub use record::{Fewer, Remedy, Size, SizeOutcome, SizedValue, Survive, Totals, Trial, Turn};
+pub use record::{Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn};
+pub(crate) use tester::{Effort, Tester};
 
 use crate::StudyError;
-use crate::measure::objectives::objectives_of;
 use crate::search::advice::{Advice, ModelFile};
+use crate::search::saturation;
+use crate::trials::bench::Bench;
 use crate::trials::load::Load;
-use crate::trials::memory_limit::check_memory;
+
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use bench::{Bench, Effort, Tested};
+
 use clock::Duration;
 use conditions::Conditions;
 use dials::{Dial, Kind, Point, sets};
-use model::{Assumption, Loaded, Model, Set, Template};
+use model::{Assumption, Loaded, Set, Template};
 use search::Search;
+use tester::Tested;
 
 /// The runs that the progress expects of a search for each of its numbers.
 const USUAL_RUNS: u64 = 15;
-
-/// Makes the model with further changes; `None` if it is not valid with them.
-type ModelWith<'a> = dyn Fn(&[Set]) -> Option<Model> + 'a;
 
 /// The settings of a search for the fewest instances.
 #[derive(Clone, Debug, Default)]
@@ -61,7 +58,8 @@ pub struct SizePlan {
 /// The record is the same for any number of threads. If `progress` requests a stop, it has what was found so far.
 ///
 /// # Errors
-/// [`StudyError::Stopped`] when it was stopped before today's numbers were tested; [`StudyError::NoObjective`];
+/// [`StudyError::Stopped`] when it was stopped before today's numbers were tested; [`StudyError::NoObjective`] for a
+/// model without `slo` that answers nothing;
 /// [`StudyError::NoSize`] if there is no number to size.
 pub fn size(
     template: &Template,
@@ -71,35 +69,31 @@ pub fn size(
     progress: &Progress,
 ) -> Result<Size, StudyError> {
     let model = &loaded.model;
-    if objectives_of(model).is_empty() {
-        return Err(StudyError::NoObjective);
+    let (mut bench, mut warnings) = (
+        Bench::new(template, file.sets, plan.seed, progress),
+        Vec::new(),
+    );
+    let dials = dials::dials(loaded, &plan.vary, &bench, &mut warnings)?;
+    if let Some(objectives) = saturation::derived_set(model, &bench)? {
+        bench.sets.push(objectives);
+        warnings.push(saturation::JUDGED.to_owned());
     }
-    let model_with = |sets: &[Set]| {
-        let model = template.assuming(&[file.sets, sets].concat());
-        model.filter(|model| check_memory(model).is_ok())
-    };
-    let mut warnings = Vec::new();
-    let dials = dials::dials(loaded, &plan.vary, &model_with, &mut warnings)?;
-    let (options, before) = (Options::seeded(plan.seed), progress.finished());
     let is_load = |set: &&Set| set.path == "run.load" || set.path.contains(".arrivals");
     let unloaded = Vec::from_iter(file.sets.iter().filter(|set| !is_load(set)).cloned());
     let unloaded = template.assuming(&unloaded);
     let own = unloaded.as_ref().unwrap_or(model);
-    let conditions = Conditions::of(model, own, !plan.whole_run, &options, progress)?;
-    warnings.extend(conditions.warning());
+    let conditions = Conditions::of(model, own, !plan.whole_run, &mut bench)?;
+    warnings.extend(bench.lax_guard());
     let duration = conditions.apply(model.clone()).run.duration;
     progress.reserve(duration.saturating_mul(USUAL_RUNS * dials.len() as u64));
     let held_at = conditions.peak.and_then(|_| Load::of(model, None).ok());
-    let bench = Bench {
-        model_with: &model_with,
+    let tester = Tester {
+        bench,
         conditions,
         survive: plan.survive,
         max_replications: plan.max_replications.max(2),
-        options,
-        progress,
-        violations: 0.into(),
     };
-    let today = bench.test(&[], Effort::Thorough, &[])?;
+    let today = tester.test(&[], Effort::Long, &[])?;
     let mut record = Size {
         outcome: SizeOutcome::Unfinished,
         advice: Advice::default(),
@@ -121,7 +115,7 @@ pub fn size(
         violations: 0,
     };
     let sizing = Sizing {
-        bench: &bench,
+        tester: &tester,
         dials: &dials,
         loaded,
         file,
@@ -131,8 +125,8 @@ pub fn size(
         other => other?,
     }
     progress.reserve_at_most(Duration::ZERO);
-    record.runs = progress.finished() - before;
-    record.violations = bench.violations.get();
+    record.runs = tester.bench.runs();
+    record.violations = tester.bench.violations();
     Ok(record)
 }
 
@@ -143,7 +137,7 @@ fn too_large() -> StudyError {
 
 /// Turns searches into a record.
 struct Sizing<'a> {
-    bench: &'a Bench<'a>,
+    tester: &'a Tester<'a>,
     dials: &'a [Dial],
     loaded: &'a Loaded,
     file: ModelFile<'a>,
@@ -152,7 +146,7 @@ struct Sizing<'a> {
 impl Sizing<'_> {
     /// After an error, the record has what was found until then.
     fn fill(&self, record: &mut Size, as_assumed: bool) -> Result<(), StudyError> {
-        let mut search = Search::new(self.bench, self.dials, Vec::new());
+        let mut search = Search::new(self.tester, self.dials, Vec::new());
         let solved = search.solve();
         let shown = solved.as_ref().ok().cloned().or_else(|| search.cheapest());
         self.describe(record, &search, shown.as_ref());
@@ -163,23 +157,22 @@ impl Sizing<'_> {
             record.outcome = SizeOutcome::Found;
             record.advice = self.advice(&sets(self.dials, &best));
         } else {
-            record.outcome = SizeOutcome::NoNumberIsEnough;
             let remedy = tested.map(|tested| self.remedy(&best, tested));
             record.remedy = remedy.transpose()?.flatten();
+            record.outcome = SizeOutcome::NoNumberIsEnough;
         }
         let is_sized = |one: &&Assumption| self.dials.iter().any(|dial| dial.path == one.path());
         let assumptions = self.loaded.sources.assumptions().iter();
         let assumptions = Vec::from_iter(assumptions.filter(|one| !is_sized(one)));
-        let untried = if as_assumed {
-            assumptions.len()
-        } else {
-            let (answer, turns) = ((&best, holds), &mut record.depends);
-            assumed::turns(self.bench, self.dials, answer, &assumptions, turns)?
-        };
-        if untried > 0 {
-            let warning = crate::search::assumptions::untried(untried, assumptions.len());
-            record.warnings.push(warning);
-        }
+        let (answer, turns) = ((&best, holds), &mut record.depends);
+        let untried = assumed::turns(
+            self.tester,
+            self.dials,
+            answer,
+            (&assumptions, as_assumed),
+            turns,
+        )?;
+        record.warnings.extend(untried);
         Ok(())
     }
 
@@ -239,11 +232,11 @@ impl Sizing<'_> {
     fn remedy(&self, closest: &Point, tested: &Tested) -> Result<Option<Remedy>, StudyError> {
         let numbers = sets(self.dials, closest);
         let (kept, holds) =
-            remedy::remedies(self.bench, &self.loaded.sources, &numbers, tested.clone())?;
+            remedy::remedies(self.tester, &self.loaded.sources, &numbers, tested.clone())?;
         let (changes, all): (Vec<String>, Vec<Vec<Set>>) = kept.into_iter().unzip();
         let (mut all, mut values) = (all.concat(), Vec::new());
         if holds {
-            let mut search = Search::new(self.bench, self.dials, all.clone());
+            let mut search = Search::new(self.tester, self.dials, all.clone());
             let best = search.solve()?;
             if search.result(&best).is_some_and(|it| it.trial.holds) {
                 all.extend(sets(self.dials, &best));

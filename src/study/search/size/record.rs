@@ -1,33 +1,12 @@
 //! What a search for the fewest instances has found.
 
 use crate::measure::objectives::{ObjectiveVerdict, Verdict};
+use crate::record::bottleneck::Bottleneck;
 use crate::record::keywords::keywords;
 use crate::search::advice::{Advice, Settings};
-use crate::search::capacity::Bottleneck;
+use crate::search::catalogue::Survive;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-keywords! {
-    /// The kind of place of which any one may be lost.
-    Survive {
-        /// An instance of any service.
-        Instance = "instance",
-        /// A node.
-        Node = "node",
-        /// A zone.
-        Zone = "zone",
-    }
-}
-
-impl std::str::FromStr for Survive {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let mut all = [Self::Instance, Self::Node, Self::Zone].into_iter();
-        all.find(|kind| kind.name() == text)
-            .ok_or_else(|| "expected `instance`, `node` or `zone`".to_owned())
-    }
-}
 
 keywords! {
     /// Whether there are numbers with which the objectives hold.

@@ -1,19 +1,18 @@
 //! Other changes, for when no number is enough. Each is tried at the numbers that came closest, and kept if it helps.
+//! None touches the objectives or the faults.
 
 use super::Trial;
-use super::bench::{Bench, Effort, Tested};
 use super::search::SMALLER;
+use super::tester::{Effort, Tested, Tester};
 use crate::StudyError;
-use crate::measure::metrics::Unit;
-use crate::search::capacity::{Bottleneck, Resource};
-use crate::trials::quantity::written;
-use model::{Dimension, Discovery, Model, Placement, Service, Set, Sources};
+
+use crate::record::bottleneck::{Bottleneck, Resource};
+
+use model::{Discovery, Model, Placement, Service, Set, Sources};
 
 /// A resource is short from this share on, and is multiplied by the second number.
 const BUSY: f64 = 0.5;
 const TIMES: u32 = 4;
-/// A relaxed objective allows this many times the latency, or the bad requests, that were measured.
-const RELAXED: f64 = 1.25;
 
 /// A change in words, and as sets.
 pub(super) type Change = (String, Vec<Set>);
@@ -23,24 +22,22 @@ type Proposal<'a> = &'a dyn Fn(&Model, &Trial) -> Option<Change>;
 
 /// The changes that brought the objectives closer, and whether they hold with them.
 pub(super) fn remedies(
-    bench: &Bench<'_>,
+    tester: &Tester<'_>,
     sources: &Sources,
     numbers: &[Set],
     mut now: Tested,
 ) -> Result<(Vec<Change>, bool), StudyError> {
     let (mut kept, mut sets) = (Vec::new(), Vec::new());
     // The least drastic first. More resources may be needed in two places.
-    let proposals: [Proposal<'_>; 7] = [
+    let proposals: [Proposal<'_>; 5] = [
         &|model, trial| more_zones(model, sources, trial),
         &discovery,
         &more_resources,
         &more_resources,
         &more_instances,
-        &no_faults,
-        &lower_objectives,
     ];
     for remedy in proposals {
-        let model = (bench.model_with)(&[&sets, numbers].concat());
+        let model = tester.bench.model(&[&sets, numbers].concat());
         let Some((words, change)) = model.and_then(|model| remedy(&model, &now.trial)) else {
             continue;
         };
@@ -49,7 +46,7 @@ pub(super) fn remedies(
             continue;
         }
         let all = [&sets, &change, numbers].concat();
-        let Some(next) = bench.test(&all, Effort::Quick, &now.demand)? else {
+        let Some(next) = tester.test(&all, Effort::Quick, &now.demand)? else {
             continue;
         };
         if next.shortfall < SMALLER * now.shortfall || next.trial.lost.len() < now.trial.lost.len()
@@ -147,27 +144,4 @@ fn more_instances(model: &Model, trial: &Trial) -> Option<Change> {
     let count = TIMES * service.instances;
     let words = format!("{count} instances of `{}`", service.name);
     Some((words, vec![set(service, "instances", count)]))
-}
-
-fn no_faults(model: &Model, _: &Trial) -> Option<Change> {
-    model.faults.first()?;
-    let words = "none of the model's own faults";
-    Some((words.to_owned(), vec![Set::new("faults", "[]")]))
-}
-
-fn lower_objectives(_: &Model, trial: &Trial) -> Option<Change> {
-    let relaxed = trial.objectives.iter().filter_map(|one| {
-        let objective = &one.objective;
-        let value = one.value.mean.filter(|it| !objective.is_met_by(*it))?;
-        let percent = |share: f64| format!("{}%", written(Dimension::Number, 100.0 * share, 4));
-        let target = match objective.unit {
-            Unit::Milliseconds => written(Dimension::Duration, value * RELAXED, 2),
-            _ if objective.is_least() => percent(1.0 - (1.0 - value) * RELAXED),
-            _ => percent(value * RELAXED),
-        };
-        let is_queue = objective.workload.starts_with("queues.");
-        let of = if is_queue { "" } else { "workloads." };
-        Some(Set::new(format!("slo.{of}{}", objective.metric()), target))
-    });
-    Some(("lower objectives".to_owned(), relaxed.collect()))
 }

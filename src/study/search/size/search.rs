@@ -6,8 +6,8 @@
 //!    a wider margin at the same cost: services share their objectives.
 //! 4. The result, and one fewer of each number, are tested on fresh replications. A surprise sends the search back.
 
-use super::bench::{Bench, Effort, Tested};
 use super::dials::{Dial, Kind, Point, sets, valid};
+use super::tester::{Effort, Tested, Tester};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
 use model::Set;
@@ -31,13 +31,15 @@ const TRADERS: usize = 4;
 type Found<T> = Result<T, StudyError>;
 
 pub(super) struct Search<'a> {
-    bench: &'a Bench<'a>,
+    tester: &'a Tester<'a>,
     dials: &'a [Dial],
     /// Other changes of the model.
     changes: Vec<Set>,
     /// `None` if the model is not valid there.
     tried: BTreeMap<Point, Option<Tested>>,
     confirmed: BTreeSet<Point>,
+    /// The points that held by a quick test, and not by a thorough one. Quick tests of lower ones would mislead, too.
+    surprises: Vec<Point>,
     /// By dial: lower counts were hopeless, and only the last step tries them again.
     floors: Point,
     /// By service, with ample instances.
@@ -45,13 +47,14 @@ pub(super) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    pub(super) fn new(bench: &'a Bench<'a>, dials: &'a [Dial], changes: Vec<Set>) -> Self {
+    pub(super) fn new(tester: &'a Tester<'a>, dials: &'a [Dial], changes: Vec<Set>) -> Self {
         Self {
-            bench,
+            tester,
             dials,
             changes,
             tried: BTreeMap::new(),
             confirmed: BTreeSet::new(),
+            surprises: Vec::new(),
             floors: dials.iter().map(|dial| dial.low).collect(),
             demand: Vec::new(),
         }
@@ -63,6 +66,7 @@ impl<'a> Search<'a> {
         'search: loop {
             let held = self.holds(&best)?;
             if self.confirm(&best)? != held {
+                self.surprises.extend(held.then(|| best.clone()));
                 best = self.descend()?;
                 continue;
             }
@@ -157,17 +161,19 @@ impl<'a> Search<'a> {
             (_, Some(today)) => today.round() as u32,
         });
         let points = Vec::from_iter(rungs.chain([today, ample.clone()]));
-        let mut closest = ample.clone();
-        let mut least = SMALLER * self.shortfall(&ample)?;
+        let mut missed = Vec::new();
         for point in points {
             if self.holds(&point)? {
                 return Ok(point);
             }
-            let shortfall = self.shortfall(&point)?;
-            if shortfall < least {
-                (closest, least) = (point, shortfall);
-            }
+            missed.push((self.shortfall(&point)?, point));
         }
+        // The lowest that comes about as close as any.
+        let least = missed.iter().map(|it| it.0).fold(f64::INFINITY, f64::min);
+        let closest = missed
+            .into_iter()
+            .find(|(shortfall, _)| SMALLER * shortfall <= least);
+        let closest = closest.map_or(ample, |(_, point)| point);
         self.approach(closest)
     }
 
@@ -177,7 +183,7 @@ impl<'a> Search<'a> {
         match dial.kind {
             Kind::Instances(of) => {
                 let busy = self.demand.get(of).unwrap_or(&1.0) * factor;
-                busy as u32 + 1 + u32::from(self.bench.survive.is_some())
+                busy as u32 + 1 + u32::from(self.tester.survive.is_some())
             }
             Kind::Minimum { .. } => dial.high,
             Kind::Other => (f64::from(dial.low.max(1)) * factor).round() as u32,
@@ -294,8 +300,13 @@ impl<'a> Search<'a> {
     }
 
     fn holds(&mut self, point: &Point) -> Found<bool> {
-        if !self.tried.contains_key(&valid(self.dials, point)) {
+        let point = &valid(self.dials, point);
+        if !self.tried.contains_key(point) {
             self.test(point, Effort::Quick)?;
+        }
+        let is_above = |other: &Point| other.iter().zip(point).all(|(other, own)| other >= own);
+        if !self.confirmed.contains(point) && self.surprises.iter().any(is_above) {
+            return Ok(false);
         }
         Ok(self.result(point).is_some_and(|tested| tested.trial.holds))
     }
@@ -310,7 +321,7 @@ impl<'a> Search<'a> {
     fn confirm(&mut self, point: &Point) -> Found<bool> {
         if self.confirmed.insert(valid(self.dials, point)) {
             let missed = self.result(point).filter(|it| !it.trial.holds).cloned();
-            self.test(point, Effort::Thorough)?;
+            self.test(point, Effort::Long)?;
             if let (Some(quick), Some(thorough)) = (missed, self.result(point))
                 && thorough.trial.holds
                 && thorough.trial.verdict == Verdict::Unclear
@@ -324,7 +335,7 @@ impl<'a> Search<'a> {
 
     fn test(&mut self, point: &Point, effort: Effort) -> Found<()> {
         let sets = [self.changes.clone(), sets(self.dials, point)].concat();
-        let tested = self.bench.test(&sets, effort, &self.demand)?;
+        let tested = self.tester.test(&sets, effort, &self.demand)?;
         self.tried.insert(valid(self.dials, point), tested);
         Ok(())
     }

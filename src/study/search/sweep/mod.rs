@@ -13,11 +13,11 @@ mod kept;
 pub(crate) mod manifest;
 mod outline;
 mod plan;
-pub(crate) mod points;
 mod record;
 #[cfg(test)]
 pub(crate) mod tests;
 
+pub use crate::search::points::is_condition;
 pub use crate::trials::quantity::{ValueType, number};
 pub use cell::{CellResult, Figure, Method};
 pub use cells::{Cells, MemoryCells};
@@ -27,5 +27,4 @@ pub use forecast::{Forecast, forecast_by_clock};
 pub use manifest::{manifest, manifest_schema};
 pub use outline::{AxisOutline, Cell, Outline, Precision, Program, ReplicationRange, Source};
 pub use plan::{PlanError, SweepPlan};
-pub use points::is_condition;
 pub use record::SweepRecord;

@@ -2,8 +2,8 @@
 
 use super::check::Checker;
 use super::outline::{Cell, Outline, Program, Source};
-use super::points::points;
 use crate::measure::recorder::Watcher;
+use crate::search::points::points;
 use crate::trials::evaluate::each;
 use crate::trials::progress::Progress;
 use clock::Duration;

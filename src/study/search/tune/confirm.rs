@@ -3,11 +3,11 @@
 //! The best of many settings is partly the luckiest, and tends to sit on an objective. So the finalists get more
 //! replications, and are then tested in their order on replications that the search has not seen.
 
-use super::bench::Bench;
-use super::judge::Margins;
+use super::field::Field;
 use super::space::Point;
 use super::{Standing, TuneOutcome};
 use crate::StudyError;
+use crate::measure::objectives::Judgement;
 use crate::measure::objectives::Verdict;
 use crate::trials::stopping::{HalfWidth, until_precise};
 
@@ -21,7 +21,7 @@ const NARROW: f64 = 0.1;
 
 /// What fresh replications have shown.
 pub(super) struct Confirmed<'a> {
-    pub(super) bench: Bench<'a>,
+    pub(super) field: Field<'a>,
     pub(super) best: Point,
     /// The settings that hold, and that no other beats in all goals.
     pub(super) front: Vec<Point>,
@@ -32,55 +32,56 @@ pub(super) struct Confirmed<'a> {
     pub(super) outcome: TuneOutcome,
 }
 
-pub(super) fn confirm<'a>(search: &mut Bench<'a>) -> Result<Confirmed<'a>, StudyError> {
+pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, StudyError> {
     let (finalists, today) = (race(search)?, &search.problem.today);
-    let (mut bench, mut open) = (search.fresh(), finalists.clone());
+    let (mut field, mut open) = (search.fresh(), finalists.clone());
     let (best, front) = loop {
         let next = search.unbeaten(&open);
-        decide(&mut bench, &next)?;
+        decide(&mut field, &next)?;
+        field.prolong(&next)?;
         if next.is_empty() {
-            let (best, front) = choose(&bench, &bench.select(Margins::holds));
-            compare(&mut bench, &best, today)?;
+            let (best, front) = choose(&field, &field.select(Judgement::holds));
+            compare(&mut field, &best, today)?;
             break (best, front);
         }
-        if next.iter().all(|point| bench.margins(point).is_met()) {
-            let (best, front) = choose(&bench, &next);
+        if next.iter().all(|point| field.judgement(point).is_met()) {
+            let (best, front) = choose(&field, &next);
             // With the replications that this adds, it may no longer be sure.
-            compare(&mut bench, &best, today)?;
-            if bench.margins(&best).is_met() {
+            compare(&mut field, &best, today)?;
+            if field.judgement(&best).is_met() {
                 break (best, front);
             }
         }
-        open.retain(|point| !next.contains(point) || bench.margins(point).is_met());
+        open.retain(|point| !next.contains(point) || field.judgement(point).is_met());
     };
-    let holding = bench.select(Margins::holds);
+    let holding = field.select(Judgement::holds);
 
-    let is_tie = |bench: &Bench<'_>, point: &Point| {
-        let is_close = bench
+    let is_tie = |field: &Field<'_>, point: &Point| {
+        let is_close = field
             .differences(point, &best)
             .iter()
             .all(|it| it.verdict == Standing::Tie);
-        *point != best && is_close && bench.margins(point).holds()
+        *point != best && is_close && field.judgement(point).holds()
     };
     let mut ties = Vec::from_iter(
         finalists
             .into_iter()
-            .filter(|it| bench.found[&best].tested.holds && is_tie(search, it)),
+            .filter(|it| field.found[&best].tested.holds && is_tie(search, it)),
     );
-    decide(&mut bench, &ties)?;
-    let is_as_sure = |point: &Point| sureness(&bench, point) >= sureness(&bench, &best);
-    ties.retain(|point| is_tie(&bench, point) && is_as_sure(point));
+    decide(&mut field, &ties)?;
+    let is_as_sure = |point: &Point| sureness(&field, point) >= sureness(&field, &best);
+    ties.retain(|point| is_tie(&field, point) && is_as_sure(point));
     let is_unsure = |point: &Point| {
-        bench.found[point].tested.holds && !is_as_sure(point) && beats(&bench, point, &best)
+        field.found[point].tested.holds && !is_as_sure(point) && beats(&field, point, &best)
     };
     let unsure = Vec::from_iter(holding.into_iter().filter(is_unsure));
 
-    let answer = if is_better(&bench, &best, today) {
+    let answer = if is_better(&field, &best, today) {
         &best
     } else {
         today
     };
-    let outcome = if !bench.found[answer].tested.holds {
+    let outcome = if !field.found[answer].tested.holds {
         TuneOutcome::NothingMeets
     } else if answer == today {
         TuneOutcome::KeepToday
@@ -89,7 +90,7 @@ pub(super) fn confirm<'a>(search: &mut Bench<'a>) -> Result<Confirmed<'a>, Study
     };
     let answer = answer.clone();
     Ok(Confirmed {
-        bench,
+        field,
         best,
         front,
         ties,
@@ -100,54 +101,54 @@ pub(super) fn confirm<'a>(search: &mut Bench<'a>) -> Result<Confirmed<'a>, Study
 }
 
 /// Gives the leading settings all their replications, and returns them.
-fn race(bench: &mut Bench<'_>) -> Result<Vec<Point>, StudyError> {
-    let count = bench.problem.replications;
+fn race(field: &mut Field<'_>) -> Result<Vec<Point>, StudyError> {
+    let count = field.problem.replications;
     let is_raced =
-        |bench: &Bench<'_>, point: &Point| bench.found[point].tested.replications >= count;
+        |field: &Field<'_>, point: &Point| field.found[point].tested.replications >= count;
     for _ in 0..ROUNDS {
-        let leading = finalists(bench, |_| true);
-        bench.measure(&leading, count)?;
+        let leading = finalists(field, |_| true);
+        field.measure(&leading, count)?;
     }
-    Ok(finalists(bench, |point| is_raced(bench, point)))
+    Ok(finalists(field, |point| is_raced(field, point)))
 }
 
 /// Of the wanted settings: the best that hold, that may hold, and that surely do; or else those that miss least.
-fn finalists(bench: &Bench<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point> {
-    let leading = |is_kind: fn(&Margins) -> bool, count: usize| {
-        let (mut rest, mut taken) = (bench.select(is_kind), Vec::new());
+fn finalists(field: &Field<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point> {
+    let leading = |is_kind: fn(&Judgement) -> bool, count: usize| {
+        let (mut rest, mut taken) = (field.select(is_kind), Vec::new());
         rest.retain(&is_wanted);
         while taken.len() < count && !rest.is_empty() {
-            taken.extend(bench.unbeaten(&rest));
+            taken.extend(field.unbeaten(&rest));
             rest.retain(|point| !taken.contains(point));
         }
         taken
     };
-    let mut all = leading(Margins::holds, FINALISTS);
+    let mut all = leading(Judgement::holds, FINALISTS);
     if all.is_empty() {
-        all.extend(bench.ranked().into_iter().filter(&is_wanted).take(DOUBTFUL));
+        all.extend(field.ranked().into_iter().filter(&is_wanted).take(DOUBTFUL));
     }
     all.extend(leading(
-        |it| it.verdict != Verdict::Missed && it.least > -1.0,
+        |it| it.verdict != Verdict::Missed && it.margin() > -1.0,
         DOUBTFUL,
     ));
-    all.extend(leading(Margins::is_met, 1));
-    all.sort_by(|a, b| bench.order(a, b).then(a.cmp(b)));
+    all.extend(leading(Judgement::is_met, 1));
+    all.sort_by(|a, b| field.order(a, b).then(a.cmp(b)));
     all.dedup();
     all
 }
 
 /// The best of these settings, or else the nearest of all; and their front.
-fn choose(bench: &Bench<'_>, among: &[Point]) -> (Point, Vec<Point>) {
-    let mut front = bench.unbeaten(among);
+fn choose(field: &Field<'_>, among: &[Point]) -> (Point, Vec<Point>) {
+    let mut front = field.unbeaten(among);
     let nearest = front.first().cloned();
-    let nearest = nearest.unwrap_or_else(|| bench.ranked().swap_remove(0));
-    front.retain(|point| bench.found[point].tested.holds);
-    (compromise(bench, &front).unwrap_or(nearest), front)
+    let nearest = nearest.unwrap_or_else(|| field.ranked().swap_remove(0));
+    front.retain(|point| field.found[point].tested.holds);
+    (compromise(field, &front).unwrap_or(nearest), front)
 }
 
 /// The setting of a front that is nearest to the best of all goals, each as a share of its range there.
-fn compromise(bench: &Bench<'_>, front: &[Point]) -> Option<Point> {
-    let losses = |point: &Point| &bench.found[point].losses;
+fn compromise(field: &Field<'_>, front: &[Point]) -> Option<Point> {
+    let losses = |point: &Point| &field.found[point].losses;
     let ends = losses(front.first()?).iter().zip(losses(front.last()?));
     let distance = |point: &Point| {
         let shares = ends
@@ -163,27 +164,30 @@ fn compromise(bench: &Bench<'_>, front: &[Point]) -> Option<Point> {
 }
 
 /// Whether more replications may still show that a setting meets the objectives, or that it does not.
-fn is_open(bench: &Bench<'_>, point: &Point) -> bool {
-    let (margins, count) = (bench.margins(point), bench.found[point].tested.replications);
-    let first = bench.problem.replications;
-    match margins.verdict {
-        Verdict::Met => margins.least < NARROW && count < 4 * first,
-        Verdict::Unclear => margins.holds() || count < 2 * first,
+fn is_open(field: &Field<'_>, point: &Point) -> bool {
+    let (judgement, count) = (
+        field.judgement(point),
+        field.found[point].tested.replications,
+    );
+    let first = field.problem.replications;
+    match judgement.verdict {
+        Verdict::Met => judgement.margin() < NARROW && count < 4 * first,
+        Verdict::Unclear => judgement.holds() || count < 2 * first,
         Verdict::Missed => false,
     }
 }
 
 /// Doubles the replications of these settings until none is open.
-pub(super) fn decide(bench: &mut Bench<'_>, points: &[Point]) -> Result<(), StudyError> {
+pub(super) fn decide(field: &mut Field<'_>, points: &[Point]) -> Result<(), StudyError> {
     let (mut count, most) = (
-        bench.problem.replications,
-        bench.problem.plan.max_replications,
+        field.problem.replications,
+        field.problem.plan.max_replications,
     );
     let mut open = points.to_vec();
     while !open.is_empty() {
-        bench.measure(&open, count)?;
+        field.measure(&open, count)?;
         open.retain(|point| {
-            count < most && bench.found.contains_key(point) && is_open(bench, point)
+            count < most && field.found.contains_key(point) && is_open(field, point)
         });
         count = (2 * count).min(most);
     }
@@ -191,58 +195,59 @@ pub(super) fn decide(bench: &mut Bench<'_>, points: &[Point]) -> Result<(), Stud
 }
 
 /// Adds replications until the differences are known to half their size.
-fn compare(bench: &mut Bench<'_>, best: &Point, today: &Point) -> Result<(), StudyError> {
+fn compare(field: &mut Field<'_>, best: &Point, today: &Point) -> Result<(), StudyError> {
     let both = [best.clone(), today.clone()];
-    decide(bench, &both)?;
+    decide(field, &both)?;
     let first = both
         .iter()
-        .map(|it| bench.found[it].tested.replications)
+        .map(|it| field.found[it].tested.replications)
         .max();
     until_precise(
         first.unwrap_or_default(),
-        bench.problem.plan.max_replications,
+        field.problem.plan.max_replications,
         |count| {
-            bench.measure(&both, count)?;
-            let widths = bench.differences(best, today).into_iter().filter_map(|it| {
+            field.measure(&both, count)?;
+            let widths = field.differences(best, today).into_iter().filter_map(|it| {
                 let (now, wanted) = (it.estimate.half_width()?, it.estimate.mean?.abs() / 2.0);
                 Some(HalfWidth { now, wanted })
             });
             Ok(widths.collect())
         },
     )?;
-    decide(bench, &both)
+    decide(field, &both)?;
+    field.prolong(&both)
 }
 
 /// Rises with how sure it is that a setting meets all objectives, then those that count.
-fn sureness(bench: &Bench<'_>, point: &Point) -> (bool, bool, bool) {
-    let margins = bench.margins(point);
+fn sureness(field: &Field<'_>, point: &Point) -> (bool, bool, bool) {
+    let judgement = field.judgement(point);
     (
-        bench.found[point].tested.holds,
-        margins.holds(),
-        margins.is_met(),
+        field.found[point].tested.holds,
+        judgement.holds(),
+        judgement.is_met(),
     )
 }
 
 /// Whether a setting is better in a goal, and worse in none.
-pub(super) fn beats(bench: &Bench<'_>, own: &Point, other: &Point) -> bool {
-    let all = bench.differences(own, other);
+pub(super) fn beats(field: &Field<'_>, own: &Point, other: &Point) -> bool {
+    let all = field.differences(own, other);
     let has = |verdict| all.iter().any(|it| it.verdict == verdict);
     has(Standing::Better) && !has(Standing::Worse)
 }
 
 /// Whether there is a reason to change today's setting.
-fn is_better(bench: &Bench<'_>, best: &Point, today: &Point) -> bool {
-    let (own, other) = (sureness(bench, best), sureness(bench, today));
+fn is_better(field: &Field<'_>, best: &Point, today: &Point) -> bool {
+    let (own, other) = (sureness(field, best), sureness(field, today));
     if own != other {
         return own > other;
     }
-    if !bench.margins(best).holds() {
-        return bench.margins(best).shortfall < bench.margins(today).shortfall;
+    if !field.judgement(best).holds() {
+        return field.judgement(best).shortfall() < field.judgement(today).shortfall();
     }
-    let goals = bench
+    let goals = field
         .differences(best, today)
         .into_iter()
-        .zip(&bench.found[best].losses);
+        .zip(&field.found[best].losses);
     let mut gains = goals.map(|(it, loss)| {
         it.verdict == Standing::Better || it.verdict == Standing::Unknown && loss.is_finite()
     });

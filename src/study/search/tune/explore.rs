@@ -3,12 +3,12 @@
 //! A setting promises its expected improvement, times the probability that it meets the objectives (Gardner et al.,
 //! "Bayesian optimization with inequality constraints", ICML 2014). Goals count by their ranks, so that no scale matters.
 
-use super::bench::Bench;
+use super::field::Field;
 use super::guess::{Guess, Guesser};
-use super::judge::Margins;
 use super::problem::MAX_DRAWS;
 use super::space::{Point, Space};
 use crate::StudyError;
+use crate::measure::objectives::Judgement;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use std::collections::BTreeSet;
@@ -25,8 +25,8 @@ const LEADERS: usize = 8;
 const MAX_KNOWN: usize = 80;
 
 /// Tries as many settings as the plan says, or all that it finds.
-pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
-    let problem = bench.problem;
+pub(super) fn explore(field: &mut Field<'_>) -> Result<(), StudyError> {
+    let problem = field.problem;
     let budget = problem.plan.settings as usize;
     let first = problem.plan.settings.div_ceil(3);
     let mut spread = problem
@@ -39,9 +39,9 @@ pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
         .is_some_and(|size| size <= budget as u64);
     let mut random = Xoshiro256PlusPlus::seed_from_u64(problem.seed);
     loop {
-        let tried = bench.ranked().len();
+        let tried = field.ranked().len();
         let is_guessed = !is_small && tried >= first as usize;
-        let promising = is_guessed.then(|| promising(bench, &mut random));
+        let promising = is_guessed.then(|| promising(field, &mut random));
         let mut candidates = promising.into_iter().flatten().chain(&mut spread);
         let size = MIN_BATCH.max(budget / MAX_GUESSES).min(budget - tried);
         let mut batch = Vec::new();
@@ -49,9 +49,9 @@ pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
             let Some(point) = candidates.next() else {
                 break;
             };
-            if !bench.found.contains_key(&point)
+            if !field.found.contains_key(&point)
                 && !batch.contains(&point)
-                && bench.admits(&point)?
+                && field.admits(&point)?
             {
                 batch.push(point);
             }
@@ -59,23 +59,23 @@ pub(super) fn explore(bench: &mut Bench<'_>) -> Result<(), StudyError> {
         if batch.is_empty() {
             return Ok(());
         }
-        bench.measure(&batch, FIRST)?;
+        field.measure(&batch, FIRST)?;
     }
 }
 
 /// Settings near the leading ones that were not tried, the most promising first.
-fn promising(bench: &Bench<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
-    let (space, mut known) = (&bench.problem.space, bench.ranked());
-    let sorted = Vec::from_iter((0..bench.problem.goals.len()).map(|goal| {
-        let mut losses = Vec::from_iter(known.iter().map(|it| bench.found[it].losses[goal]));
+fn promising(field: &Field<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
+    let (space, mut known) = (&field.problem.space, field.ranked());
+    let sorted = Vec::from_iter((0..field.problem.goals.len()).map(|goal| {
+        let mut losses = Vec::from_iter(known.iter().map(|it| field.found[it].losses[goal]));
         losses.sort_by(f64::total_cmp);
         losses
     }));
     let ranks = |point: &Point| {
-        let all = sorted.iter().zip(&bench.found[point].losses);
+        let all = sorted.iter().zip(&field.found[point].losses);
         Vec::from_iter(all.map(|(all, own)| all.partition_point(|other| other < own) as f64))
     };
-    let front = bench.unbeaten(&bench.select(Margins::holds));
+    let front = field.unbeaten(&field.select(Judgement::holds));
     let (to_beat, worst) = (Vec::from_iter(front.iter().map(ranks)), known.len() as f64);
     known.sort_by_key(|point| !front.contains(point));
     known.truncate(MAX_KNOWN);
@@ -87,7 +87,7 @@ fn promising(bench: &Bench<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
     // The logarithm of the share that is used of what the closest objective allows. Once a setting meets the objectives,
     // it only matters where that is near 1.
     let most = if front.is_empty() { f64::INFINITY } else { 4.0 };
-    let used = |point: &Point| libm::log((1.0 - bench.margins(point).least).clamp(0.25, most));
+    let used = |point: &Point| libm::log((1.0 - field.judgement(point).margin()).clamp(0.25, most));
     let (of_used, nearest) = (figure(&used), used(&known[0]));
     let promise = |point: &Point| {
         let untried = guesser.untried(known.iter().map(|it| kernel.covariance(it, point)));
@@ -103,7 +103,7 @@ fn promising(bench: &Bench<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
         let among = front.len().max(1 + draw(LEADERS)).min(known.len());
         changed(space, &known[draw(among)], &mut draw)
     }));
-    let new = near.into_iter().filter(|it| !bench.found.contains_key(it));
+    let new = near.into_iter().filter(|it| !field.found.contains_key(it));
     let mut new = Vec::from_iter(new.map(|point| (promise(&point), point)));
     new.sort_by(|a, b| b.0.total_cmp(&a.0));
     new.into_iter().map(|(_, point)| point).collect()

@@ -1,16 +1,16 @@
 //! The best setting of an experiment's space that meets the objectives, in the model and all its scenarios.
 //!
 //! The `problem` has the `space`, the `goal`s and the cases. `explore` decides which settings to try, by a `guess`; the
-//! `bench` runs them, and `judge` tells how close they are to the objectives. `confirm` makes an answer of that, on fresh
+//! `field` keeps them, and each must stay within the `guard`s. `confirm` makes an answer of that, on fresh
 //! replications; `assumed` tries other assumed values.
 
 mod assumed;
-mod bench;
 mod confirm;
 mod explore;
+mod field;
 mod goal;
+mod guard;
 mod guess;
-mod judge;
 mod problem;
 mod record;
 mod space;
@@ -23,10 +23,10 @@ use crate::StudyError;
 use crate::measure::objectives::Objective;
 use crate::search::advice::{Advice, ModelFile, settings};
 use crate::trials::progress::Progress;
-use bench::Bench;
 use clock::Duration;
 use confirm::Confirmed;
-use judge::Guard;
+use field::Field;
+use guard::Guard;
 use model::{Experiment, Loaded, Template};
 use problem::Problem;
 use space::Point;
@@ -70,10 +70,7 @@ pub fn tune(
             "it takes one or two goals, a setting and two replications".to_owned(),
         ));
     }
-    let (problem, before) = (
-        Problem::new((template, loaded, file), experiment, plan, progress)?,
-        progress.finished(),
-    );
+    let problem = Problem::new((template, loaded, file), experiment, plan, progress)?;
     let settings = problem
         .space
         .size()
@@ -88,7 +85,7 @@ pub fn tune(
             .duration
             .saturating_mul(runs * problem.cases.len() as u64),
     );
-    let search = Bench::new(&problem, Vec::new())?;
+    let search = Field::new(&problem, Vec::new())?;
     let mut search = search.ok_or_else(|| refused("the model is not valid as it is".to_owned()))?;
     let mut record = Tune {
         outcome: TuneOutcome::Unfinished,
@@ -131,13 +128,13 @@ pub fn tune(
         )
     }));
     progress.reserve_at_most(Duration::ZERO);
-    record.runs = progress.finished() - before;
-    record.violations = problem.violations.get();
+    record.runs = problem.bench.runs();
+    record.violations = problem.bench.violations();
     Ok(record)
 }
 
 /// After an error, the record has what was found until then.
-fn solve(search: &mut Bench<'_>, record: &mut Tune) -> Result<(), StudyError> {
+fn solve(search: &mut Field<'_>, record: &mut Tune) -> Result<(), StudyError> {
     explore::explore(search)?;
     if search.ranked().is_empty() {
         return Err(refused(
@@ -149,29 +146,20 @@ fn solve(search: &mut Bench<'_>, record: &mut Tune) -> Result<(), StudyError> {
     let problem = search.problem;
     let assumptions = problem.loaded.sources.assumptions().iter();
     let assumptions = Vec::from_iter(assumptions.filter(|it| !problem.is_chosen(it.path())));
-    let untried = if problem.plan.as_assumed || assumptions.is_empty() {
-        assumptions.len()
-    } else {
-        assumed::depends(&confirmed, &assumptions, &mut record.depends)?
-    };
-    if untried > 0 {
-        record.warnings.push(format!(
-            "the answer may depend on assumed values that were not tried ({untried} of {})",
-            assumptions.len()
-        ));
-    }
+    let untried = assumed::depends(&confirmed, &assumptions, &mut record.depends)?;
+    record.warnings.extend(untried);
     Ok(())
 }
 
 fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
     let Confirmed {
-        bench,
+        field,
         best,
         answer,
         ..
     } = confirmed;
-    let problem = bench.problem;
-    let tested = |point: &Point| bench.found[point].tested.clone();
+    let problem = field.problem;
+    let tested = |point: &Point| field.found[point].tested.clone();
     let advice = if *answer == problem.today {
         Advice {
             settings: settings(&problem.stated(answer)),
@@ -191,7 +179,7 @@ fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
     record.paths = paths(problem, best);
     record.today = tested(&problem.today);
     record.best = Some(tested(best));
-    record.differences = bench.differences(best, &problem.today);
+    record.differences = field.differences(best, &problem.today);
     record.ties = confirmed.ties.iter().map(tested).collect();
     record.unsure = confirmed.unsure.iter().map(tested).collect();
     if problem.goals.len() > 1 {

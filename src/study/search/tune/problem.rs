@@ -7,24 +7,27 @@ use crate::StudyError;
 use crate::measure::metrics::Metric;
 use crate::measure::wanted::Wanted;
 use crate::search::advice::ModelFile;
+use crate::trials::bench::Bench;
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::{ValueType, number};
 use model::{Experiment, Loaded, Model, Set, Template};
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+/// The probability of a wrong verdict at one look.
+const ERROR: f64 = 0.01;
 /// So many points are looked at to find one that keeps the constraints and has a valid model.
 pub(super) const MAX_DRAWS: usize = 20_000;
 /// No further setting is looked for after so many invalid models.
 const MAX_INVALID: usize = 2000;
 
 pub(super) struct Problem<'a> {
-    template: &'a Template,
+    pub(super) bench: Bench<'a>,
     pub(super) loaded: &'a Loaded,
     pub(super) file: ModelFile<'a>,
     pub(super) plan: &'a TunePlan,
-    pub(super) progress: &'a Progress,
+
     pub(super) space: Space<'a>,
     pub(super) goals: Vec<Goal>,
     pub(super) cases: Vec<Case>,
@@ -35,7 +38,7 @@ pub(super) struct Problem<'a> {
     pub(super) replications: u32,
     /// The settings whose model is not valid, with the reason.
     pub(super) invalid: RefCell<BTreeMap<Point, String>>,
-    pub(super) violations: Cell<u64>,
+
     pub(super) warnings: Vec<String>,
 }
 
@@ -53,12 +56,14 @@ impl<'a> Problem<'a> {
         progress: &'a Progress,
     ) -> Result<Self, StudyError> {
         let names = Vec::from_iter(plan.goals.iter().map(|(name, _)| &**name));
+        // Each case has the sets of the file, after those of its scenario.
+        let mut bench = Bench::new(template, &[], plan.seed, progress);
+        bench.error = ERROR;
         let mut problem = Self {
-            template,
+            bench,
             loaded,
             file,
             plan,
-            progress,
             space: Space::of(experiment, &names)?,
             goals: Vec::new(),
             cases: Vec::new(),
@@ -70,7 +75,7 @@ impl<'a> Problem<'a> {
                 .max(4)
                 .min(plan.max_replications),
             invalid: RefCell::default(),
-            violations: Cell::new(0),
+
             warnings: Vec::new(),
         };
         problem.add_cases()?;
@@ -103,6 +108,7 @@ impl<'a> Problem<'a> {
         let mut scenarios = vec![(String::new(), Vec::new())];
         let mut left_out = Vec::new();
         for scenario in self
+            .bench
             .template
             .scenarios(self.loaded)
             .map_err(StudyError::InvalidModel)?
@@ -152,7 +158,7 @@ impl<'a> Problem<'a> {
             Some(today) => number(&set.value) == Some(today),
             None => {
                 let sets = [self.file.sets, std::slice::from_ref(set)].concat();
-                self.template.assuming(&sets).as_ref() == Some(&self.loaded.model)
+                self.bench.template.assuming(&sets).as_ref() == Some(&self.loaded.model)
             }
         }
     }
@@ -183,18 +189,14 @@ impl<'a> Problem<'a> {
 
     /// By case; `None` if one is not valid.
     pub(super) fn models(&self, assumed: &[Set], point: &Point) -> Option<Vec<Model>> {
-        let model = |case| self.template.assuming(&self.sets(case, assumed, point));
-        let fits = |model: &Model| check_memory(model).is_ok();
-        self.cases
-            .iter()
-            .map(|case| model(case).filter(fits))
-            .collect()
+        let model = |case| self.bench.model(&self.sets(case, assumed, point));
+        self.cases.iter().map(model).collect()
     }
 
     /// Why a point has no models.
     pub(super) fn check(&self, point: &Point) -> Result<(), StudyError> {
         self.cases.iter().try_for_each(|case| {
-            let model = self.template.with(&self.sets(case, &[], point));
+            let model = self.bench.template.with(&self.sets(case, &[], point));
             check_memory(&model.map_err(StudyError::InvalidModel)?)
         })
     }
@@ -227,7 +229,8 @@ impl<'a> Problem<'a> {
         for choice in choices.filter(|it| it.kind == ValueType::Text) {
             for value in &choice.values {
                 let with = |sets: &[Set]| {
-                    self.template
+                    self.bench
+                        .template
                         .with(&[sets, &[Set::new(&choice.axis.path, value)]].concat())
                 };
                 with(self.file.sets)
@@ -255,7 +258,7 @@ impl<'a> Problem<'a> {
             {
                 Formula::constant(self.values(point)[at].as_deref().and_then(number))
             } else if name == COST {
-                let loaded = self.template.loaded(&self.sets(case, assumed, point));
+                let loaded = self.bench.template.loaded(&self.sets(case, assumed, point));
                 loaded.map_or(Formula::constant(None), |it| Formula::cost(&it, metrics))
             } else {
                 Formula::metric(name, metrics)

@@ -5,8 +5,8 @@
 use super::guess::{Kernel, likeness};
 use super::{Bound, refused};
 use crate::StudyError;
-use crate::search::sweep::is_condition;
-use crate::search::sweep::points::{holds, latin_hypercube, points};
+use crate::search::points::is_condition;
+use crate::search::points::{holds, latin_hypercube, points};
 use crate::trials::quantity::{ValueType, number, significant};
 use model::{Axis, Experiment, Sampling, Set};
 use std::collections::BTreeSet;

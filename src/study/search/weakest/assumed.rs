@@ -1,15 +1,15 @@
-//! The assumed values with which other sets hurt, or the total is another. They are tried one at a time, at the ends of
-//! their ranges, on the sets that are closest to an objective.
+//! The assumed values with which other sets hurt, or the total is another.  They are tried on
+//! the sets that are closest to an objective.
 
-use super::bench::Bench;
-use super::minutes::Ledger;
-use super::search::{Faults, Harm, Search, harm_of};
-use super::{Turn, WeakestPlan, name};
+use super::minutes::{Ledger, total_of};
+use super::search::{Effect, Faults, Search, effect_of};
+use super::staged::Staged;
+use super::{Turn, Weakest, WeakestPlan, name};
 use crate::StudyError;
+use crate::search::assumptions::{End, try_ends};
 use crate::search::catalogue::{Entry, SECTION};
-use crate::trials::knob::threshold;
-use model::{Assumption, Loaded};
-use std::collections::BTreeMap;
+use crate::trials::evaluate::each;
+use model::{Loaded, Set};
 
 /// The events for all assumptions.
 const BUDGET: f64 = 60e6;
@@ -21,17 +21,17 @@ pub(super) fn turns(
     search: &Search<'_>,
     loaded: &Loaded,
     plan: &WeakestPlan,
-    (turns, warnings): (&mut Vec<Turn>, &mut Vec<String>),
+    record: &mut Weakest,
 ) -> Result<(), StudyError> {
-    let (assumptions, bench) = (loaded.sources.assumptions(), &search.examiner.bench);
-    let ends = assumptions
-        .iter()
-        .flat_map(|one| one.ends().into_iter().map(move |end| (one, end)));
-    let ends = Vec::from_iter(ends);
+    let (assumptions, staged) = (
+        Vec::from_iter(loaded.sources.assumptions()),
+        &search.examiner.staged,
+    );
+    let ends: usize = assumptions.iter().map(|one| one.ends().len()).sum();
     let mut sets = Vec::from_iter(search.distinct_tolerated().into_iter().map(|at| vec![at]));
     sets.extend(
         search
-            .minimal(Harm::Hurts)
+            .minimal(Effect::Hurts)
             .iter()
             .map(|group| group[0].clone()),
     );
@@ -44,64 +44,52 @@ pub(super) fn turns(
     };
     let mut sets = Vec::from_iter(&sets);
     sets.sort_by(|a, b| distance(a).total_cmp(&distance(b)));
-    let runs = bench.budget(BUDGET) / bench.usual_events.max(1);
-    let count = (runs as usize / ends.len().max(1))
-        .max(MIN_SETS)
-        .min(sets.len());
+    let runs = staged.budget(BUDGET) / staged.usual_events.max(1);
+    let count = (runs as usize / ends.max(1)).max(MIN_SETS).min(sets.len());
     let retry = Retry {
         search,
         plan,
         sets: &sets[..count],
+        workload: record.workload.clone(),
     };
-    let wanted = Vec::from_iter((0..ends.len()).filter(|_| !plan.as_assumed));
-    let (mut found, work) = (BTreeMap::new(), (2.0 * BUDGET, count as u64 + 1));
-    let outcome = bench.within(work, &mut found, &wanted, |at| {
-        retry.turn(ends[*at].0, ends[*at].1)
-    });
-    if found.len() < ends.len() {
-        let untried = ends.len() - found.len();
-        warnings.push(format!(
-            "the result may depend on assumed values: {untried} of the {} ends of their ranges were not tried",
-            ends.len()
-        ));
-    }
-    if !found.is_empty() && count < sets.len() {
-        warnings.push(format!(
+    let budget = (!plan.as_assumed).then(|| staged.budget(2.0 * BUDGET));
+    if budget.is_some() && ends > 0 && count < sets.len() {
+        record.warnings.push(format!(
             "assumed values were tried on the {count} of {} sets that are closest to an objective",
             sets.len()
         ));
     }
-    turns.extend(found.into_values().flatten());
-    outcome
+    let untried = try_ends(&staged.bench, &assumptions, budget, |end| {
+        record.depends.extend(retry.turn(end)?);
+        Ok(())
+    })?;
+    record.warnings.extend(untried);
+    Ok(())
 }
 
 struct Retry<'a> {
     search: &'a Search<'a>,
     plan: &'a WeakestPlan,
     sets: &'a [&'a Faults],
+    /// Whose total is given.
+    workload: String,
 }
 
 impl<'a> Retry<'a> {
-    /// The bench with another value; if that is about faults, also the model and its catalogue.
-    fn with(
-        &self,
-        assumption: &Assumption,
-        value: &str,
-    ) -> (Bench<'a>, Option<(Loaded, Vec<Entry>)>) {
+    /// The tests with another value; if that is about faults, also the model and its catalogue.
+    fn with(&self, assumed: &[Set]) -> (Staged<'a>, Option<(Loaded, Vec<Entry>)>) {
         let examiner = &self.search.examiner;
-        let mut bench = examiner.bench.clone();
-        bench.sets.extend(assumption.sets(value));
+        let mut staged = examiner.staged.clone();
+        staged.bench = staged.bench.with(assumed);
         let sections = [SECTION, "faults", "deployments", "config"];
-        let is_about_faults = sections.iter().any(|it| assumption.path().starts_with(it));
-        let loaded = is_about_faults
-            .then(|| bench.template.loaded(&bench.sets).ok())
-            .flatten();
+        let is_about_faults = sections.iter().any(|it| assumed[0].path.starts_with(it));
+        let loaded = is_about_faults.then(|| staged.bench.loaded(&[])).flatten();
         let other = loaded.map(|loaded| {
             let entries = self.plan.catalogue(&loaded);
             (loaded, entries)
         });
         (
-            bench,
+            staged,
             other.filter(|(_, entries)| entries.len() == examiner.entries.len()),
         )
     }
@@ -109,19 +97,18 @@ impl<'a> Retry<'a> {
     /// Whether a set is a weakness with one value and not with the other. The empty set stands for no faults.
     fn flips(
         &self,
-        assumption: &Assumption,
-        value: &str,
+        assumed: &[Set],
         set: &[usize],
         must_confirm: bool,
     ) -> Result<bool, StudyError> {
-        let (bench, other) = self.with(assumption, value);
+        let (staged, other) = self.with(assumed);
         let all = other
             .as_ref()
             .map_or(&self.search.examiner.entries, |(_, entries)| entries);
         let entries = Vec::from_iter(set.iter().map(|at| &all[*at]));
         let judged = self.search.finding(set).and_then(|it| it.judged.as_ref());
         let missed = judged.is_some_and(|it| it.margin() < 0.0);
-        if bench
+        if staged
             .screen(&entries, 1)?
             .is_none_or(|it| (it.margin() < 0.0) == missed)
         {
@@ -130,35 +117,44 @@ impl<'a> Retry<'a> {
         if !must_confirm {
             return Ok(true);
         }
-        let other_harm = if missed { Harm::None } else { Harm::Hurts };
-        Ok(bench
+        let other_harm = if missed { Effect::None } else { Effect::Hurts };
+        Ok(staged
             .confirm(&entries, 2)?
-            .is_some_and(|it| harm_of(&it) == other_harm))
+            .is_some_and(|it| effect_of(&it) == other_harm))
     }
 
-    fn turn(&self, assumption: &Assumption, end: &str) -> Result<Option<Turn>, StudyError> {
+    fn turn(&self, end: &End<'_>) -> Result<Option<Turn>, StudyError> {
+        let (assumed, at) = (end.sets(), end.value.to_owned());
         let mut turn = Turn {
-            path: assumption.path().to_owned(),
-            at: end.to_owned(),
+            path: end.path(),
+            at,
             ..Turn::default()
         };
         let is_rate = turn
             .path
             .split('.')
             .any(|key| ["mtbf", "mttr", "manual_recovery"].contains(&key));
-        if is_rate && let (_, Some((loaded, entries))) = self.with(assumption, end) {
-            let ledger = Ledger::new(self.search, &entries, &loaded.sources, 1.0);
-            turn.bad_minutes_per_year = Some(ledger.total().mean);
+        if is_rate && let (_, Some((loaded, entries))) = self.with(&assumed) {
+            let ledgers = Ledger::all(self.search, &entries, &loaded.sources, 1.0);
+            turn.bad_minutes_per_year = Some(total_of(&ledgers, &self.workload));
             return Ok(Some(turn));
         }
-        turn.missed_without_faults = self.flips(assumption, end, &[], true)?;
+        turn.missed_without_faults = self.flips(&assumed, &[], true)?;
         let mut first = turn.missed_without_faults.then_some(&[][..]);
-        for set in self.sets.iter().filter(|_| !turn.missed_without_faults) {
-            if self.flips(assumption, end, set, true)? {
+        let sets = if turn.missed_without_faults {
+            &[]
+        } else {
+            self.sets
+        };
+        for (set, flips) in sets
+            .iter()
+            .zip(each(sets, |set| self.flips(&assumed, set, true)))
+        {
+            if flips? {
                 let hurts = self
                     .search
                     .finding(set)
-                    .is_some_and(|it| it.harm == Harm::Hurts);
+                    .is_some_and(|it| it.effect == Effect::Hurts);
                 let names = if hurts {
                     &mut turn.removes
                 } else {
@@ -171,11 +167,7 @@ impl<'a> Retry<'a> {
         let Some(first) = first else {
             return Ok(None);
         };
-        // The threshold must be a value that the model allows, so not 1.5 workers.
-        let is_invalid = |value: &str| self.with(assumption, value).0.model(&[]).is_none();
-        let flips =
-            |value: &str| Ok(is_invalid(value) || self.flips(assumption, value, first, false)?);
-        (turn.below, turn.above) = threshold(assumption, end, &flips)?;
+        (turn.below, turn.above) = end.threshold(|assumed| self.flips(&assumed, first, false))?;
         Ok(Some(turn))
     }
 }

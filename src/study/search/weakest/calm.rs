@@ -1,9 +1,10 @@
 //! The model without faults, against which all faults are measured.
 
-use super::bench::{Bench, Judged};
+use super::course::Scale;
+use super::staged::Staged;
 use crate::StudyError;
-use crate::measure::objectives::ObjectiveVerdict;
-use crate::search::catalogue::{Level, Stage};
+use crate::measure::objectives::{Harm, Judged, Objective, Verdict};
+use crate::search::catalogue::{Level, Stage, without_faults};
 use crate::trials::quantity::significant;
 use model::{Loaded, Set, Source};
 
@@ -11,28 +12,30 @@ use model::{Loaded, Set, Source};
 const MIN_AVAILABILITY: f64 = 0.5;
 /// A lower objective for availability is at most so many points below what was measured.
 const MAX_POINTS: f64 = 10.0;
+/// The replications without faults.
+const REPLICATIONS: (u32, u32) = (2, 16);
 
-/// Puts the bench on a stage on which the model meets its objectives: at the peak of its load, or else at the mean, or
-/// else with lower objectives. Returns its test there; `None` if most requests fail.
+/// Finds a stage on which the model meets its objectives: at the peak of its load, or else at the mean, or else with lower
+/// objectives. Returns what is usual there; `None` if most requests fail, or a backlog grows.
 pub(super) fn settle(
-    bench: &mut Bench<'_>,
+    staged: &mut Staged<'_>,
     loaded: &Loaded,
     warnings: &mut Vec<String>,
-) -> Result<Option<Judged>, StudyError> {
-    let test = |bench: &Bench<'_>| {
-        let why =
-            "the model is not valid without its own faults, deployments and pushes".to_owned();
-        bench.confirm(&[], 2)?.ok_or(StudyError::NoFaults { why })
-    };
-    let mut calm = test(bench)?;
-    if bench.stage.is_held && calm.margin() < 0.0 {
-        bench.stage = Stage::of(loaded, Level::Mean);
-        calm = test(bench)?;
+) -> Result<Option<Scale>, StudyError> {
+    let why = "the model is not valid without its own faults, deployments and pushes".to_owned();
+    let invalid = || StudyError::NoFaults { why: why.clone() };
+    let (mut calm, mut judgement) = staged.test(&[], 0, REPLICATIONS)?.ok_or_else(invalid)?;
+    let mut whole_day = None;
+    if staged.stage.is_held && !judgement.holds() {
+        staged.stage = Stage::of(loaded, Level::Mean);
+        (calm, judgement) = staged.test(&[], 0, REPLICATIONS)?.ok_or_else(invalid)?;
+        let model = staged.bench.model(&without_faults(&loaded.sources));
+        whole_day = Some(staged.bench.screen(model.ok_or_else(invalid)?, 0..1)?);
         warnings.push(
             "the load is held at its mean, without any batch: at its peak, the objectives are missed without faults"
                 .to_owned(),
         );
-    } else if bench.stage.is_held {
+    } else if staged.stage.is_held {
         let mut sources = loaded.model.workloads.iter().map(|it| &it.source);
         let text = if sources.any(|it| matches!(it, Source::Times(_))) {
             "recorded arrival times are replaced by a steady load at their mean rate"
@@ -41,49 +44,64 @@ pub(super) fn settle(
         };
         warnings.push(text.to_owned());
     }
-    if calm.issued.iter().sum::<f64>() == 0.0 {
+    let issued = |name: &str| calm.mean(&format!("{name}.issued")).unwrap_or(0.0);
+    let mut workloads = loaded.model.workloads.iter();
+    if judgement.holds() && workloads.all(|it| issued(&it.name) == 0.0) {
         let why = "the workloads send no requests".to_owned();
         return Err(StudyError::NoFaults { why });
     }
-    bench.usual_events = calm.events / u64::from(calm.replications);
+    staged.usual_events = calm.events() / calm.runs.len() as u64;
+    staged.bench.guards = calm.guards();
+    warnings.extend(staged.bench.lax_guard());
+    let idle = judgement.each.iter().filter(|it| it.is_idle());
+    warnings.extend(idle.map(|it| {
+        format!(
+            "`{}` is not judged: it has no traffic",
+            it.one.objective.metric()
+        )
+    }));
     let mut lower = Vec::new();
-    for (_, missed) in calm.each.iter().filter(|(margin, _)| *margin < 0.0) {
-        let Some(set) = lowered(missed) else {
+    for missed in judgement.each.iter().filter(|it| it.margin < 0.0) {
+        let (Some((target, text)), of) = (lowered(missed), &missed.one.objective) else {
             return Ok(None);
         };
-        lower.push(set);
+        if matches!(of.harm(), None | Some(Harm::Wrong | Harm::Lost)) {
+            staged.stage.calm.push(Set::new(of.path(), &text));
+            lower.push(format!("`{}={text}`", of.path()));
+        } else {
+            staged.bench.guards.push(Objective {
+                target,
+                ..of.clone()
+            });
+            lower.push(format!("`{}` up to {text}", of.metric()));
+        }
     }
     if !lower.is_empty() {
-        let sets = Vec::from_iter(lower.iter().map(|set| format!("`{set}`")));
+        let lower = lower.join(", ");
         warnings.push(format!(
-            "objectives are missed without faults, so faults are judged by lower ones: {}",
-            sets.join(", ")
+            "objectives are missed without faults, so faults are judged by lower ones: {lower}"
         ));
     }
-    bench.stage.calm.extend(lower);
-    Ok(Some(calm))
+    let mut scale = Scale::of(&loaded.model, staged, 0..3)?;
+    scale.add_failures(whole_day.as_ref().unwrap_or(&calm));
+    Ok(Some(scale))
 }
 
-/// An objective that allows twice what was measured.
-fn lowered(missed: &ObjectiveVerdict) -> Option<Set> {
-    let (objective, value) = (&missed.objective, missed.value.mean?);
-    let target = match &*objective.objective {
-        "availability" if value <= MIN_AVAILABILITY => return None,
+/// A target that allows twice what was measured, also as a model writes it.
+fn lowered(Judged { one, .. }: &Judged) -> Option<(f64, String)> {
+    let value = one.value.mean?;
+    let percent = |percent: f64| Some((percent / 100.0, format!("{percent}%")));
+    match &*one.objective.objective {
+        "availability" if value <= MIN_AVAILABILITY => None,
         "availability" => {
             let failed = 100.0 * (1.0 - value);
-            let allowed = significant(failed + failed.min(MAX_POINTS), 2);
-            format!("{}%", significant(100.0 - allowed, 8))
+            percent(significant(
+                100.0 - significant(failed + failed.min(MAX_POINTS), 2),
+                8,
+            ))
         }
-        "degraded" => format!("{}%", significant(200.0 * value, 2).min(100.0)),
-        _ => format!("{}ms", significant(2.0 * value, 2)),
-    };
-    let within = if objective.workload.starts_with("queues.") {
-        ""
-    } else {
-        "workloads."
-    };
-    Some(Set::new(
-        format!("slo.{within}{}", objective.metric()),
-        target,
-    ))
+        "growth" if one.verdict == Verdict::Missed => None,
+        share if !share.contains('.') => percent(significant(200.0 * value, 2).min(100.0)),
+        _ => Some((2.0 * value, format!("{}ms", significant(2.0 * value, 2)))),
+    }
 }

@@ -1,27 +1,18 @@
 //! The course of an incident: the bad requests of its onset, of the time that it lasts, and of the recovery.
 //!
-//! A request is bad if it fails, hangs, or takes longer than the highest latency limit of its workload.
+//! Each workload, and each queue with an objective, has a course of its own. `watch` says what is bad.
 
-use super::bench::Bench;
+use super::staged::Staged;
+use super::watch::Watch;
 use crate::StudyError;
-use crate::measure::counters::succeeded;
 use crate::measure::recorder::Watcher;
 use crate::search::catalogue::Entry;
-use crate::trials::progress::Ticker;
 use crate::trials::trial::Trial;
+use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
-use cluster::{Counters, EndReason, Observer, Tick};
-use model::{Model, Source};
+use cluster::EndReason;
+use model::{Model, QuantileLimits, Source};
 use std::ops::Range;
-
-/// Recovery is watched in slices, of which the measured part has so many.
-const SLICES: f64 = 6.0;
-/// It is over after so many good slices in a row.
-const GOOD_SLICES: usize = 3;
-/// A slice is good if its share of bad requests is within the error budget, kept within these bounds.
-const TOLERANCE: (f64, f64) = (0.005, 0.05);
-/// Smaller changes, in standard deviations, are noise.
-const NOISE: f64 = 3.0;
 
 /// What one incident costs, beyond the bad requests without faults.
 #[derive(Clone, Copy, Debug, Default)]
@@ -30,6 +21,8 @@ pub(super) struct Course {
     pub(super) bad_s: f64,
     /// The share of bad requests in the measured part.
     pub(super) loss: f64,
+    /// If a backlog grows for as long as the faults last: the bad seconds that each second of them adds to the recovery.
+    pub(super) aftermath: f64,
     /// The share that stays if it does not recover.
     pub(super) left: f64,
     pub(super) recovery_s: f64,
@@ -43,72 +36,140 @@ impl Course {
         Self {
             bad_s: mean(|it| it.bad_s),
             loss: mean(|it| it.loss),
+            aftermath: mean(|it| it.aftermath),
             left: mean(|it| it.left),
             recovery_s: mean(|it| it.recovery_s),
             length_s: mean(|it| it.length_s),
         }
     }
+}
 
-    /// Whether most of them do not recover.
-    pub(super) fn is_stuck(all: &[Self]) -> bool {
-        2 * all.iter().filter(|it| it.left > 0.0).count() > all.len()
+/// The courses of some replications, each by the subjects of a [`Scale`].
+#[derive(Clone, Debug, Default)]
+pub(super) struct Courses(pub(super) Vec<Vec<Course>>);
+
+impl Courses {
+    /// By replication.
+    pub(super) fn of(&self, subject: usize) -> Vec<Course> {
+        self.0.iter().map(|all| all[subject]).collect()
+    }
+
+    /// Whether most replications do not recover.
+    pub(super) fn is_stuck(&self) -> bool {
+        let stuck = self
+            .0
+            .iter()
+            .filter(|all| all.iter().any(|it| it.left > 0.0));
+        2 * stuck.count() > self.0.len()
     }
 }
 
-/// How bad requests are counted.
+/// Whose bad minutes are counted: the workloads and queues with a budget, or else all workloads.
 #[derive(Clone, Debug)]
-pub(super) struct Scale {
-    workloads: Vec<Counted>,
-    /// The share of bad requests that the objectives allow.
+pub(super) struct Scale(pub(super) Vec<Subject>);
+
+/// A workload or a queue.
+#[derive(Clone, Debug)]
+pub(super) struct Subject {
+    /// As objectives have it.
+    pub(super) name: String,
+    pub(super) kind: SubjectKind,
+    /// Its position among the workloads, or among the queues.
+    pub(super) at: usize,
+    /// Its highest limit of a latency or a delay, and the share that may exceed it.
+    pub(super) limit: Option<(Duration, f64)>,
+    /// The share of bad requests that its objectives allow.
     pub(super) allowed: Option<f64>,
-    /// The share without faults.
+    /// The share on the stage without faults.
     pub(super) usual: f64,
+    /// The share that counts against its budget with everything up.
+    pub(super) calm: f64,
 }
 
-#[derive(Clone, Debug)]
-struct Counted {
-    /// Its share of all requests that count.
-    weight: f64,
-    limit: Option<Duration>,
-    is_closed: bool,
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum SubjectKind {
+    Open,
+    Closed,
+    /// With so many groups of consumers.
+    Queue(u64),
 }
 
 impl Scale {
-    /// Workloads count by the requests that they have `issued`; those without an objective only if none has one.
-    pub(super) fn of(model: &Model, issued: &[f64]) -> Self {
-        let slos = Vec::from_iter((0..issued.len()).map(|at| model.slo.of_workload(at)));
-        let targets = slos.iter().map(|slo| {
-            let quantile = slo
-                .latency
+    /// Measures what is usual by these replications.
+    pub(super) fn of(
+        model: &Model,
+        staged: &Staged<'_>,
+        replications: Range<u32>,
+    ) -> Result<Self, StudyError> {
+        let subject = |name, kind, at, limits: &QuantileLimits, availability: Option<f64>| {
+            let limit = limits
                 .last()
-                .map(|(quantile, _)| quantile.probability());
-            slo.availability.or(quantile)
-        });
-        let targets = Vec::from_iter(targets);
-        let has_any = targets.iter().any(Option::is_some);
-        let requests = |at: usize| {
-            if has_any && targets[at].is_none() {
-                0.0
-            } else {
-                issued[at]
+                .map(|(quantile, limit)| (*limit, 1.0 - quantile.probability()));
+            let allowed = availability
+                .map(|target| 1.0 - target)
+                .or(limit.map(|it| it.1));
+            Subject {
+                name,
+                kind,
+                at,
+                limit,
+                allowed,
+                usual: 0.0,
+                calm: 0.0,
             }
         };
-        let all = (0..issued.len())
-            .map(requests)
-            .sum::<f64>()
-            .max(f64::MIN_POSITIVE);
-        let workloads = (0..issued.len()).map(|at| Counted {
-            weight: requests(at) / all,
-            limit: slos[at].latency.last().map(|(_, limit)| *limit),
-            is_closed: matches!(model.workloads[at].source, Source::Closed { .. }),
-        });
-        let workloads = Vec::from_iter(workloads);
-        let allowed = workloads.iter().zip(&targets);
-        let allowed = allowed.map(|(it, target)| it.weight * (1.0 - target.unwrap_or(1.0)));
-        Self {
-            allowed: has_any.then(|| allowed.sum()),
-            workloads,
-            usual: 0.0,
+        let mut all = Vec::new();
+        for (at, workload) in model.workloads.iter().enumerate() {
+            let (slo, is_closed) = (
+                model.slo.of_workload(at),
+                matches!(workload.source, Source::Closed { .. }),
+            );
+            let kind = if is_closed {
+                SubjectKind::Closed
+            } else {
+                SubjectKind::Open
+            };
+            all.push(subject(
+                workload.name.clone(),
+                kind,
+                at,
+                &slo.latency,
+                slo.availability,
+            ));
+        }
+        for (at, limits) in &model.slo.queues {
+            let queue = &model.queues[*at];
+            let kind = SubjectKind::Queue(queue.consumers.len() as u64);
+            all.push(subject(
+                format!("queues.{}", queue.name),
+                kind,
+                *at,
+                limits,
+                None,
+            ));
+        }
+        if all.iter().any(|it| it.allowed.is_some()) {
+            all.retain(|it| it.allowed.is_some());
+        }
+        let mut scale = Self(all);
+        let usual = scale.watch(staged, &[], None, replications)?;
+        for (at, subject) in scale.0.iter_mut().enumerate() {
+            subject.usual = Course::mean(&usual.of(at)).loss;
+            // Beside an availability, a latency has a budget of its own.
+            let tail = subject
+                .limit
+                .map(|it| it.1)
+                .filter(|tail| subject.allowed != Some(*tail));
+            subject.calm = (subject.usual - tail.unwrap_or(0.0)).max(0.0);
+        }
+        Ok(scale)
+    }
+
+    /// Counts the requests that fail in these runs without faults.
+    pub(super) fn add_failures(&mut self, calm: &Variant<'_>) {
+        for subject in &mut self.0 {
+            let availability = calm.mean(&format!("{}.availability", subject.name));
+            subject.calm = subject.calm.max(1.0 - availability.unwrap_or(1.0));
         }
     }
 
@@ -116,33 +177,24 @@ impl Scale {
     /// none if they cannot happen together.
     pub(super) fn watch(
         &self,
-        bench: &Bench<'_>,
+        staged: &Staged<'_>,
         entries: &[&Entry],
         length: Option<Duration>,
         replications: Range<u32>,
-    ) -> Result<Vec<Course>, StudyError> {
-        let (stage, progress) = (bench.stage.fitted(entries), bench.progress);
+    ) -> Result<Courses, StudyError> {
+        let (stage, bench) = (staged.stage.fitted(entries), &staged.bench);
         let length = length.unwrap_or(stage.length());
         let passed = entries.iter().filter_map(|entry| entry.passes);
         let passed = passed.map(|time| stage.settled.saturating_add(time));
         let over = passed.fold(stage.end, Duration::max);
         let duration = over.saturating_add(stage.awaited);
         let Some(model) = bench.model(&stage.sets_for(entries, Some(length), duration)) else {
-            return Ok(Vec::new());
+            return Ok(Courses::default());
         };
-        let slice = stage.measured().mul_f64(1.0 / SLICES);
-        let course = |replication| {
+        let courses = |replication| {
+            let progress = bench.progress;
             progress.claim(duration);
-            let mut watch = Watch {
-                scale: self,
-                ticker: Ticker::every(slice.mul_f64(0.25), progress),
-                edges: [stage.onset, stage.settled, stage.end].map(|time| Instant::ZERO + time),
-                slice,
-                started: Instant::ZERO + over.saturating_add(stage.starting),
-                before: vec![Totals::default(); self.workloads.len()],
-                shares: Vec::new(),
-                has_recovered: false,
-            };
+            let mut watch = Watch::new(self, &stage, over, progress);
             let mut trial = Trial::new(&model, &bench.options, progress, replication);
             let ended = trial.run(&mut watch);
             trial.discard();
@@ -151,145 +203,12 @@ impl Scale {
             }
             progress.advance((Instant::ZERO + duration).since(ended.at));
             progress.finish_one();
-            bench.meter.add(ended.events, ended.violations.len() as u64);
-            Ok(watch.course(matches!(ended.reason, EndReason::Limit(_))))
+            bench.count(ended.events, ended.violations.len() as u64);
+            Ok(watch.courses(matches!(ended.reason, EndReason::Limit(_))))
         };
-        replications.map(course).collect()
-    }
-
-    fn tolerance(&self) -> f64 {
-        self.allowed.unwrap_or(0.0).clamp(TOLERANCE.0, TOLERANCE.1)
-    }
-}
-
-/// The requests of a workload so far.
-#[derive(Clone, Copy, Default)]
-struct Totals {
-    issued: f64,
-    failed: f64,
-    waiting: f64,
-}
-
-/// Watches a run, and ends it when it has recovered.
-struct Watch<'a> {
-    scale: &'a Scale,
-    ticker: Ticker<'a>,
-    /// The ends of the lead-in, the onset and the measured part; slices follow.
-    edges: [Instant; 3],
-    slice: Duration,
-    /// From here on, all instances are back.
-    started: Instant,
-    before: Vec<Totals>,
-    /// By part of the run: the share of bad requests among those that are usually good.
-    shares: Vec<f64>,
-    has_recovered: bool,
-}
-
-impl Watch<'_> {
-    fn end_of(&self, part: usize) -> Instant {
-        let slices = part.saturating_sub(2);
-        self.edges[part - slices] + self.slice.saturating_mul(slices as u64)
-    }
-
-    fn close_part(&mut self, counters: &mut Counters) {
-        let (mut share, mut requests) = (0.0, 0.0);
-        for (at, (workload, before)) in self
-            .scale
-            .workloads
-            .iter()
-            .zip(&mut self.before)
-            .enumerate()
-        {
-            let ended = counters.calls[at].ended_in_all();
-            let now = Totals {
-                issued: counters.calls[at].started as f64,
-                failed: (ended.iter().sum::<u64>() - succeeded(&ended)) as f64,
-                waiting: counters.calls[at].in_flight().unwrap_or(0) as f64,
-            };
-            let mut bad = now.failed - before.failed;
-            for latencies in &mut counters.latencies[at].recent {
-                let slow = workload
-                    .limit
-                    .map(|limit| latencies.count_above(limit.as_nanos()));
-                bad += slow.unwrap_or(0) as f64;
-                latencies.clear();
-            }
-            // Requests that pile up count at once, and so not again when they end.
-            let piled = now.waiting - before.waiting;
-            if piled.abs() > NOISE * (now.waiting + before.waiting + 1.0).sqrt() {
-                bad += piled;
-            }
-            let issued = now.issued - before.issued;
-            let all_hang = workload.is_closed && issued == 0.0 && piled == 0.0 && now.waiting > 0.0;
-            let own = if all_hang {
-                1.0
-            } else {
-                (bad / issued.max(1.0)).clamp(0.0, 1.0)
-            };
-            share += workload.weight * own;
-            requests += issued;
-            *before = now;
-        }
-        let usual = self.scale.usual;
-        let noise = NOISE * (usual * (1.0 - usual) / requests.max(1.0)).sqrt();
-        let beyond = share - usual;
-        self.shares.push(if beyond > noise {
-            beyond / (1.0 - usual)
-        } else {
-            0.0
-        });
-    }
-
-    /// The slices so far.
-    fn recovery(&self) -> &[f64] {
-        self.shares.get(self.edges.len()..).unwrap_or_default()
-    }
-
-    /// In a run that a limit of the simulator has `cut`, all further requests are bad.
-    fn course(mut self, is_cut: bool) -> Course {
-        if is_cut {
-            let parts = self.shares.len().max(self.edges.len()) + GOOD_SLICES;
-            self.shares.resize(parts, 1.0);
-        }
-        let share = |part: usize| self.shares.get(part).copied().unwrap_or(0.0);
-        let seconds = |part: usize| self.end_of(part).since(self.end_of(part - 1)).as_secs_f64();
-        let (slices, tolerance) = (self.recovery(), self.scale.tolerance());
-        let last = slices.iter().rev().take(GOOD_SLICES).sum::<f64>() / GOOD_SLICES as f64;
-        let is_stuck = !self.has_recovered && last > tolerance;
-        let parts = if is_stuck {
-            self.edges.len()
-        } else {
-            self.shares.len()
-        };
-        let bad_slices = slices.iter().rposition(|share| *share > tolerance);
-        Course {
-            bad_s: (1..parts).map(|part| share(part) * seconds(part)).sum(),
-            loss: share(2),
-            length_s: seconds(1) + seconds(2),
-            left: if is_stuck { last } else { 0.0 },
-            recovery_s: bad_slices.map_or(0.0, |at| (at + 1) as f64 * self.slice.as_secs_f64()),
-        }
-    }
-}
-
-impl Observer for Watch<'_> {
-    fn tick(&mut self, now: Instant, counters: &mut Counters) -> Tick {
-        let Tick::At(next) = self.ticker.tick(now) else {
-            return Tick::Stop;
-        };
-        while self.end_of(self.shares.len()) <= now {
-            self.close_part(counters);
-        }
-        let slices = self.recovery().iter().rev();
-        let good = slices.take_while(|share| **share <= self.scale.tolerance());
-        self.has_recovered = good.count() >= GOOD_SLICES && now >= self.started + self.slice;
-        if self.has_recovered {
-            return Tick::Stop;
-        }
-        Tick::At(next.min(self.end_of(self.shares.len())))
-    }
-
-    fn wants_details(&self) -> bool {
-        false
+        replications
+            .map(courses)
+            .collect::<Result<_, _>>()
+            .map(Courses)
     }
 }

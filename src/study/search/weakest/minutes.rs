@@ -1,7 +1,7 @@
 //! Bad minutes a year: frequency × (onset + loss × duration + recovery), for faults that happen independently.
 
-use super::course::Course;
-use super::search::{Faults, Harm, Search};
+use super::course::{Course, Subject};
+use super::search::{Effect, Faults, Search};
 use crate::search::catalogue::{Entry, Rate, YEAR, manual_recovery};
 use model::Sources;
 use stats::Summary;
@@ -39,7 +39,11 @@ impl Odds {
 
     /// The bad minutes a year of incidents with this course. The loss of one that `lasts` goes on for its whole duration.
     pub(super) fn minutes(self, course: &Course, lasts: bool, manual_recovery_s: f64) -> f64 {
-        let loss = if lasts { course.loss } else { 0.0 };
+        let loss = if lasts {
+            course.loss + course.aftermath
+        } else {
+            0.0
+        };
         let once = course.bad_s - loss * course.length_s + course.left * manual_recovery_s;
         (self.per_year * once + self.share * YEAR * loss).clamp(0.0, YEAR) / 60.0
     }
@@ -52,9 +56,11 @@ pub(super) struct Minutes {
     pub(super) noise: [f64; 2],
 }
 
-/// Turns what a search has measured into bad minutes a year.
+/// Turns what a search has measured into the bad minutes a year of one subject.
+#[derive(Clone)]
 pub(super) struct Ledger<'a> {
     search: &'a Search<'a>,
+    subject: usize,
     entries: &'a [Entry],
     weaknesses: BTreeSet<&'a Faults>,
     /// The entries that are often there, with their shares of the time.
@@ -64,25 +70,57 @@ pub(super) struct Ledger<'a> {
 }
 
 impl<'a> Ledger<'a> {
-    /// The `entries` are those of the search, or the same with other rates. `scale` multiplies all frequencies.
-    pub(super) fn new(
+    /// One for each subject. The `entries` are those of the search, or the same with other rates. `scale` multiplies all
+    /// frequencies.
+    pub(super) fn all(
         search: &'a Search<'a>,
         entries: &'a [Entry],
         sources: &Sources,
         scale: f64,
-    ) -> Self {
+    ) -> Vec<Self> {
         let shares = entries.iter().map(|entry| Odds::of(&[entry], scale).share);
-        Self {
+        let first = Self {
             search,
+            subject: 0,
             entries,
-            weaknesses: search.minimal(Harm::Hurts).into_iter().flatten().collect(),
+            weaknesses: search
+                .minimal(Effect::Hurts)
+                .into_iter()
+                .flatten()
+                .collect(),
             frequent: shares
                 .enumerate()
                 .filter(|(_, share)| *share >= FREQUENT)
                 .collect(),
             manual_recovery_s: manual_recovery(sources).0,
             scale,
-        }
+        };
+        let subjects = 0..search.examiner.scale.0.len();
+        subjects
+            .map(|subject| Self {
+                subject,
+                ..first.clone()
+            })
+            .collect()
+    }
+
+    pub(super) fn subject(&self) -> &'a Subject {
+        &self.search.examiner.scale.0[self.subject]
+    }
+
+    /// The bad minutes that its objectives allow.
+    pub(super) fn budget(&self) -> Option<f64> {
+        self.subject().allowed.map(|share| share * YEAR / 60.0)
+    }
+
+    /// Those with everything up.
+    pub(super) fn calm(&self) -> f64 {
+        self.subject().calm * YEAR / 60.0
+    }
+
+    /// What so many minutes weigh against those of other subjects.
+    pub(super) fn weight(&self, minutes: f64) -> f64 {
+        minutes / self.budget().map_or(1.0, |budget| budget.max(1e-9))
     }
 
     pub(super) fn odds(&self, set: &[usize]) -> Odds {
@@ -92,10 +130,9 @@ impl<'a> Ledger<'a> {
         )
     }
 
-    fn courses(&self, set: &[usize]) -> &[Course] {
-        self.search
-            .finding(set)
-            .map_or(&[], |finding| &finding.courses)
+    pub(super) fn courses(&self, set: &[usize]) -> Vec<Course> {
+        let finding = self.search.finding(set);
+        finding.map_or(Vec::new(), |finding| finding.courses.of(self.subject))
     }
 
     /// Of several faults, only what they add to the cost of each.
@@ -105,7 +142,7 @@ impl<'a> Ledger<'a> {
         let minutes = |course: &Course| {
             let mut added = *course;
             for at in set.iter().filter(|_| set.len() > 1) {
-                let alone = Course::mean(self.courses(&[*at]));
+                let alone = Course::mean(&self.courses(&[*at]));
                 let longer = if lasts(at) {
                     course.length_s - alone.length_s
                 } else {
@@ -113,6 +150,7 @@ impl<'a> Ledger<'a> {
                 };
                 added.bad_s -= alone.bad_s + alone.loss * longer;
                 added.loss -= alone.loss;
+                added.aftermath -= alone.aftermath;
                 added.left -= alone.left;
             }
             unshared * odds.minutes(&added, set.iter().all(lasts), self.manual_recovery_s)
@@ -144,7 +182,7 @@ impl<'a> Ledger<'a> {
                 with.sort_unstable();
                 self.weaknesses
                     .contains(&with)
-                    .then(|| Course::mean(self.courses(&with)).loss)
+                    .then(|| Course::mean(&self.courses(&with)).loss)
             });
             let losses = Vec::from_iter(completed);
             let (count, loss) = (
@@ -156,13 +194,23 @@ impl<'a> Ledger<'a> {
         share
     }
 
-    /// Of all weaknesses, and of all other single faults.
+    /// Of all weaknesses, of all other single faults, and with everything up.
     pub(super) fn total(&self) -> Minutes {
         let weaknesses = self.weaknesses.iter().map(|set| self.minutes(set));
         let all = weaknesses.chain(self.search.tolerated().map(|at| self.minutes(&[at])));
-        all.fold(Minutes::default(), |sum, one| Minutes {
-            mean: sum.mean + one.mean,
+        let calm = Minutes {
+            mean: self.calm(),
+            noise: [self.calm(); 2],
+        };
+        all.fold(calm, |sum, one| Minutes {
+            mean: (sum.mean + one.mean).min(YEAR / 60.0),
             noise: [0, 1].map(|end| sum.noise[end] + one.noise[end]),
         })
     }
+}
+
+/// The bad minutes a year of the subject with this name.
+pub(super) fn total_of(ledgers: &[Ledger<'_>], name: &str) -> f64 {
+    let ledger = ledgers.iter().find(|it| it.subject().name == name);
+    ledger.map_or(0.0, |it| it.total().mean)
 }

@@ -1,39 +1,40 @@
 //! The smallest sets of faults that hurt, ranked by bad minutes a year.
 //!
-//! `search` decides which sets of the catalogue to try, and leaves out `mirrors`. The `bench` tests them against the
-//! model when it is `calm`, `course` measures what one incident costs, and `minutes` what a year does. `ranking` makes
+//! `search` decides which sets of the catalogue to try, and leaves out mirror images. They are `staged` against the
+//! model when it is `calm`, `course` and `watch` measure what one incident costs, and `minutes` what a year does. `ranking` makes
 //! the record, with what `shrink` finds and with `scenarios`; `assumed` tries other assumed values.
 
 mod assumed;
-mod bench;
 mod calm;
 mod costs;
 mod course;
 mod minutes;
-mod mirrors;
 mod ranking;
 mod record;
 mod scenarios;
 mod search;
 mod shrink;
+mod staged;
+mod watch;
 
 pub use crate::search::catalogue::{Kind, Rate, Scope};
 pub(crate) use costs::costs;
 pub use record::{
-    Coverage, Part, Scenario, Threshold, Tolerated, Turn, Uncertainty, Weakest, WeakestOutcome,
-    Weakness,
+    Budget, Coverage, Part, Scenario, Threshold, Tolerated, Turn, Uncertainty, Weakest,
+    WeakestOutcome, Weakness,
 };
 
 use crate::StudyError;
-use crate::measure::objectives::objectives_of;
 use crate::search::advice::ModelFile;
-use crate::search::catalogue::{Entry, Level, Stage, YEAR, catalogue, manual_recovery};
+use crate::search::catalogue::{Entry, Level, Stage, catalogue, manual_recovery};
+use crate::search::saturation;
+use crate::trials::bench::Bench;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use bench::{Bench, Judged, Meter};
+
 use clock::Duration;
-use course::{Course, Scale};
-use mirrors::Mirrors;
+use staged::Staged;
+
+use crate::search::catalogue::Mirrors;
 use model::{Loaded, Template};
 use ranking::Ranking;
 use search::{Examiner, Search};
@@ -91,7 +92,8 @@ impl WeakestPlan {
 /// The record is the same for any number of threads. If `progress` requests a stop, it has what was found so far.
 ///
 /// # Errors
-/// [`StudyError::Stopped`] when it was stopped before the model was run without faults; [`StudyError::NoObjective`];
+/// [`StudyError::Stopped`] when it was stopped before the model was run without faults; [`StudyError::NoObjective`]
+/// for a model without `slo` that answers nothing;
 /// [`StudyError::NoFaults`] if there is nothing to try.
 pub fn weakest(
     template: &Template,
@@ -100,35 +102,52 @@ pub fn weakest(
     plan: &WeakestPlan,
     progress: &Progress,
 ) -> Result<Weakest, StudyError> {
-    let (model, entries) = (&loaded.model, plan.catalogue(loaded));
-    if objectives_of(model).is_empty() {
-        return Err(StudyError::NoObjective);
+    let (model, bench) = (
+        &loaded.model,
+        Bench::new(template, file.sets, plan.seed, progress),
+    );
+    if let Some(objectives) = saturation::derived_set(model, &bench)? {
+        let sets = [file.sets, &[objectives]].concat();
+        let loaded = template.loaded(&sets).map_err(StudyError::InvalidModel)?;
+        let mut record = weakest(
+            template,
+            &loaded,
+            ModelFile {
+                sets: &sets,
+                ..file
+            },
+            plan,
+            progress,
+        )?;
+        record.drop_budgets();
+        record.warnings.insert(0, saturation::JUDGED.to_owned());
+        return Ok(record);
     }
+    let entries = plan.catalogue(loaded);
     if entries.is_empty() {
         let why = "the model has none of the chosen kinds at the chosen places, or `failure_rates` has turned them off";
         return Err(StudyError::NoFaults {
             why: why.to_owned(),
         });
     }
-    let (meter, before) = (Meter::default(), progress.finished());
-    let mut bench = Bench {
-        template,
-        sets: file.sets.to_vec(),
+    let mut staged = Staged {
+        bench: bench.clone(),
         stage: Stage::of(loaded, Level::Peak),
-        options: Options::seeded(plan.seed),
-        progress,
-        meter: &meter,
         effort: plan.effort,
         usual_events: 0,
     };
-    progress.reserve(bench.stage.end.saturating_mul(entries.len() as u64));
+    progress.reserve(staged.stage.end.saturating_mul(entries.len() as u64));
     let mut warnings = Vec::new();
-    let calm = calm::settle(&mut bench, loaded, &mut warnings)?;
-    let mut record = blank(&bench, loaded, &entries, warnings);
-    if let Some(calm) = calm {
+    let calm = calm::settle(&mut staged, loaded, &mut warnings)?;
+    let mut record = blank(&staged, loaded, &entries, warnings);
+    if let Some((scale, calm)) = calm.zip(staged.screen(&[], 1)?) {
         let mirrors = Mirrors::of(model, &entries);
-        let examiner = examiner(bench, entries, loaded, &calm)?;
-        record.budget_minutes_per_year = examiner.scale.allowed.map(|share| share * YEAR / 60.0);
+        let examiner = Examiner {
+            staged,
+            entries,
+            scale,
+            calm,
+        };
         match fill(
             &mut record,
             Search::new(examiner, mirrors),
@@ -144,25 +163,9 @@ pub fn weakest(
         }
     }
     progress.reserve_at_most(Duration::ZERO);
-    record.runs = progress.finished() - before;
-    record.violations = meter.violations.into_inner();
+    record.runs = bench.runs();
+    record.violations = bench.violations();
     Ok(record)
-}
-
-fn examiner<'a>(
-    bench: Bench<'a>,
-    entries: Vec<Entry>,
-    loaded: &Loaded,
-    calm: &Judged,
-) -> Result<Examiner<'a>, StudyError> {
-    let mut scale = Scale::of(&loaded.model, &calm.issued);
-    scale.usual = Course::mean(&scale.watch(&bench, &[], None, 0..3)?).loss;
-    Ok(Examiner {
-        calm: bench.screen(&[], 1)?.unwrap_or_else(|| calm.clone()),
-        bench,
-        entries,
-        scale,
-    })
 }
 
 /// After an error, the record has what was found until then.
@@ -192,16 +195,16 @@ fn fill(
     }
     ranking.deepen(record, &sets)?;
     ranking.thresholds(record)?;
-    assumed::turns(
-        search,
-        loaded,
-        plan,
-        (&mut record.depends, &mut record.warnings),
-    )
+    assumed::turns(search, loaded, plan, record)
 }
 
 /// The record before any fault was tried.
-fn blank(bench: &Bench<'_>, loaded: &Loaded, entries: &[Entry], warnings: Vec<String>) -> Weakest {
+fn blank(
+    staged: &Staged<'_>,
+    loaded: &Loaded,
+    entries: &[Entry],
+    warnings: Vec<String>,
+) -> Weakest {
     let mut rates: Vec<Rate> = Vec::new();
     for rate in entries.iter().flat_map(|entry| &entry.rates) {
         if !rates.contains(rate) {
@@ -209,12 +212,14 @@ fn blank(bench: &Bench<'_>, loaded: &Loaded, entries: &[Entry], warnings: Vec<St
         }
     }
     let (manual_recovery_s, manual_recovery_assumed) = manual_recovery(&loaded.sources);
-    let stage = bench.stage.fitted(&[]);
+    let stage = staged.stage.fitted(&[]);
     Weakest {
         outcome: WeakestOutcome::MissedWithoutFaults,
         model: loaded.model.name.clone(),
         weaknesses: Vec::new(),
+        workload: String::new(),
         bad_minutes_per_year: 0.0,
+        budgets: Vec::new(),
         budget_minutes_per_year: None,
         uncertainty: Uncertainty::default(),
         tolerated: Vec::new(),
@@ -228,14 +233,14 @@ fn blank(bench: &Bench<'_>, loaded: &Loaded, entries: &[Entry], warnings: Vec<St
         scenarios: None,
         patch: None,
         reaction_s: stage.settled.saturating_sub(stage.onset).as_secs_f64(),
-        reaction_to_silence_s: bench
+        reaction_to_silence_s: staged
             .stage
             .settled
             .saturating_sub(stage.onset)
             .as_secs_f64(),
         measured_s: stage.measured().as_secs_f64(),
         awaited_s: stage.awaited.as_secs_f64(),
-        seed: bench.options.seed_for(&loaded.model),
+        seed: staged.bench.options.seed_for(&loaded.model),
         runs: 0,
         warnings,
         violations: 0,

@@ -1,10 +1,10 @@
 //! Turns the findings of a search into ranked weaknesses, and explains and shrinks the worst of them.
 
 use super::course::Course;
-use super::minutes::{Ledger, Odds};
+use super::minutes::{Ledger, Odds, total_of};
 use super::scenarios::{self, scenario, shown};
-use super::search::{Faults, Harm, Search};
-use super::{Part, Tolerated, Uncertainty, Weakest, Weakness, name};
+use super::search::{Effect, Faults, Search};
+use super::{Budget, Part, Tolerated, Uncertainty, Weakest, Weakness, name};
 use crate::StudyError;
 use crate::measure::explain::explain;
 use crate::measure::objectives::Verdict;
@@ -30,30 +30,29 @@ pub(super) struct Ranking<'a> {
 }
 
 impl<'a> Ranking<'a> {
-    fn ledger(&self, scale: f64) -> Ledger<'a> {
-        Ledger::new(
-            self.search,
-            &self.search.examiner.entries,
-            &self.loaded.sources,
-            scale,
-        )
+    fn ledgers(&self, scale: f64) -> Vec<Ledger<'a>> {
+        let (search, sources) = (self.search, &self.loaded.sources);
+        Ledger::all(search, &search.examiner.entries, sources, scale)
     }
 
     /// Fills in all that needs no further run. Returns the sets of the weaknesses, in their order.
     pub(super) fn rank(&self, record: &mut Weakest) -> Vec<&'a Faults> {
-        let (search, ledger) = (self.search, self.ledger(1.0));
+        let (search, mut ledgers) = (self.search, self.ledgers(1.0));
         let name = |set: &[usize]| name(search.examiner.entries(set));
+        let totals = BTreeMap::from_iter(ledgers.iter().map(|it| (&it.subject().name, it.total())));
+        let used = |it: &Ledger<'_>| it.weight(totals[&it.subject().name].mean);
+        ledgers.sort_by(|a, b| used(b).total_cmp(&used(a)));
         let mut ranked = Vec::new();
-        for (number, group) in search.minimal(Harm::Hurts).into_iter().enumerate() {
-            let figures = |set: &'a Faults| {
-                (
-                    ledger.minutes(set).mean,
-                    ledger.odds(set).share,
-                    number,
-                    set,
-                )
-            };
-            ranked.extend(group.into_iter().map(figures));
+        for (number, group) in search.minimal(Effect::Hurts).into_iter().enumerate() {
+            for set in group {
+                let each = ledgers
+                    .iter()
+                    .map(|it| (it.weight(it.minutes(set).mean), it));
+                let worst = each.reduce(|worst, next| if next.0 > worst.0 { next } else { worst });
+                ranked.extend(
+                    worst.map(|(weight, it)| (weight, it.odds(set).share, it, number, set)),
+                );
+            }
         }
         ranked.sort_by(|a, b| b.0.total_cmp(&a.0).then(b.1.total_cmp(&a.1)));
         if ranked.len() > MAX_LISTED {
@@ -64,26 +63,44 @@ impl<'a> Ranking<'a> {
             ranked.truncate(MAX_LISTED);
         }
         let mut firsts = BTreeMap::new();
-        for (rank, (.., group, set)) in ranked.iter().enumerate() {
+        for (rank, (.., ledger, group, set)) in ranked.iter().enumerate() {
             let first = *firsts.entry(group).or_insert(set);
             let like = (first != set).then(|| name(first));
-            let budget = record
-                .budget_minutes_per_year
-                .filter(|budget| *budget > 0.0);
-            record
-                .weaknesses
-                .extend(self.weakness(&ledger, (set, rank + 1), like, budget));
+            let minutes_in_total = Some(ledgers[0].minutes(set).mean);
+            let weakness = self.weakness(ledger, (set, rank + 1), like);
+            (record.weaknesses).extend(weakness.map(|it| Weakness {
+                minutes_in_total,
+                ..it
+            }));
         }
-        let total = ledger.total();
+        let budget = |ledger: &Ledger<'_>| {
+            let singles = (0..search.examiner.entries.len())
+                .map(|at| (name(&[at]), ledger.minutes(&[at]).mean));
+            Budget {
+                workload: ledger.subject().name.clone(),
+                bad_minutes_per_year: totals[&ledger.subject().name].mean,
+                calm_minutes_per_year: ledger.calm(),
+                budget_minutes_per_year: ledger.budget(),
+                by_name: singles.collect(),
+            }
+        };
+        record.budgets = ledgers.iter().map(budget).collect();
+        record.workload.clone_from(&record.budgets[0].workload);
+        let total = totals[&record.workload];
         record.bad_minutes_per_year = total.mean;
+        record.budget_minutes_per_year = ledgers[0].budget();
         record.uncertainty = Uncertainty {
             noise: total.noise,
             not_run: search.not_run.min(1.0) * YEAR / 60.0,
-            rates: [1.0 / RATES_OFF, RATES_OFF].map(|scale| self.ledger(scale).total().mean),
+            rates: [1.0 / RATES_OFF, RATES_OFF]
+                .map(|scale| total_of(&self.ledgers(scale), &record.workload)),
         };
         let tolerated = search.tolerated().map(|at| Tolerated {
             name: name(&[at]),
-            bad_minutes_per_year: ledger.minutes(&[at]).mean,
+            bad_minutes_per_year: ledgers
+                .iter()
+                .map(|it| it.minutes(&[at]).mean)
+                .fold(0.0, f64::max),
         });
         record.tolerated = tolerated
             .filter(|it| it.bad_minutes_per_year > 0.0)
@@ -91,7 +108,7 @@ impl<'a> Ranking<'a> {
         (record.tolerated)
             .sort_by(|a, b| b.bad_minutes_per_year.total_cmp(&a.bad_minutes_per_year));
         record.unclear = search
-            .minimal(Harm::Unclear)
+            .minimal(Effect::Unclear)
             .iter()
             .map(|group| name(group[0]))
             .collect();
@@ -113,30 +130,24 @@ impl<'a> Ranking<'a> {
         ledger: &Ledger<'_>,
         (set, rank): (&Faults, usize),
         like: Option<String>,
-        budget: Option<f64>,
     ) -> Option<Weakness> {
         let (examiner, finding) = (&self.search.examiner, self.search.finding(set)?);
-        let (bench, entries, judged) = (
-            &examiner.bench,
+        let (staged, entries, judged) = (
+            &examiner.staged,
             examiner.entries(set),
             finding.judged.as_ref()?,
         );
         let (minutes, Odds { per_year, share }) = (ledger.minutes(set), ledger.odds(set));
         let (course, is_stuck) = (
-            Course::mean(&finding.courses),
-            Course::is_stuck(&finding.courses),
+            Course::mean(&ledger.courses(set)),
+            finding.courses.is_stuck(),
         );
-        let mut missed = Vec::from_iter(
-            judged
-                .each
-                .iter()
-                .filter(|(_, one)| one.verdict == Verdict::Missed),
-        );
+        let mut missed = judged
+            .judgement
+            .only(|it| it.one.verdict == Verdict::Missed)
+            .shown();
         // Where requests fail, the latency of the others is beside the point.
-        missed.sort_by(|(a, one), (b, other)| {
-            let by_kind = other.objective.is_least().cmp(&one.objective.is_least());
-            by_kind.then(a.total_cmp(b))
-        });
+        missed.sort_by_key(|one| !one.objective.is_least());
         let parts = entries.iter().map(|entry| Part {
             name: entry.label(),
             kind: entry.kind,
@@ -147,24 +158,36 @@ impl<'a> Ranking<'a> {
         });
         let name = name(entries.iter().copied());
         let scenario = like.is_none().then(|| {
-            let shown = shown(bench, &entries, is_stuck);
-            scenario(bench, self.file, (&name, rank), shown, judged.replications)
+            let shown = shown(staged, &entries, is_stuck);
+            scenario(staged, self.file, (&name, rank), shown, judged.replications)
         });
-        let stage = bench.stage.fitted(&entries);
+        let stage = staged.stage.fitted(&entries);
         let length = missed.is_empty().then(|| stage.length());
         let elements = |list| stage.elements(&entries, list, length);
-        let budget_share = budget.map(|budget| minutes.mean / budget);
+        let budget_share = ledger
+            .budget()
+            .filter(|it| *it > 0.0)
+            .map(|budget| minutes.mean / budget);
+        let duration_s = share * YEAR / per_year.max(f64::MIN_POSITIVE);
+        let lasts = entries.iter().all(|entry| entry.passes.is_none());
+        let longer_s = if lasts {
+            course.aftermath * (duration_s - course.length_s)
+        } else {
+            0.0
+        };
         Some(Weakness {
             name,
             parts: parts.collect(),
             faults: elements(FAULTS),
             deployments: elements(DEPLOYMENTS),
             pushes: elements(PUSHES),
+            workload: ledger.subject().name.clone(),
             bad_minutes_per_year: minutes.mean,
+            minutes_in_total: None,
             noise: minutes.noise,
             budget_share,
             times_per_year: per_year,
-            duration_s: share * YEAR / per_year.max(f64::MIN_POSITIVE),
+            duration_s,
             times_per_year_for_budget: budget_share
                 .filter(|share| *share > 0.0)
                 .map(|share| per_year / share),
@@ -173,8 +196,8 @@ impl<'a> Ranking<'a> {
                 .flat_map(|entry| &entry.rates)
                 .any(|rate| rate.assumed),
             loss: course.loss,
-            recovery_s: (!is_stuck).then_some(course.recovery_s),
-            objectives: missed.into_iter().map(|(_, one)| one.clone()).collect(),
+            recovery_s: (!is_stuck).then_some((course.recovery_s + longer_s).max(0.0)),
+            objectives: missed,
             replications: judged.replications,
             smallest: None,
             hurts_at_any_size: false,
@@ -196,7 +219,7 @@ impl<'a> Ranking<'a> {
                 .iter()
                 .filter_map(|group| position(group[0])),
         );
-        let (bench, mut whys, mut shrunk) = (&examiner.bench, BTreeMap::new(), BTreeMap::new());
+        let (staged, mut whys, mut shrunk) = (&examiner.staged, BTreeMap::new(), BTreeMap::new());
         let why = |at: &usize| self.why(sets[*at], all[*at].objectives.is_empty());
         let shrink = |at: &usize| {
             let (weakness, entries) = (&all[*at], examiner.entries(sets[*at]));
@@ -210,8 +233,8 @@ impl<'a> Ranking<'a> {
                 shortest.transpose()?.flatten(),
             ))
         };
-        let outcome = (bench.within((EXPLAINING, 1), &mut whys, &order, why))
-            .and_then(|()| bench.within((SHRINKING, 8), &mut shrunk, &order, shrink));
+        let outcome = (staged.within((EXPLAINING, 1), &mut whys, &order, why))
+            .and_then(|()| staged.within((SHRINKING, 8), &mut shrunk, &order, shrink));
         if whys.len().min(shrunk.len()) < order.len() {
             let (explained, shrunk, all) = (whys.len(), shrunk.len(), order.len());
             record.warnings.push(format!(
@@ -235,22 +258,25 @@ impl<'a> Ranking<'a> {
 
     fn why(&self, set: &[usize], only_afterwards: bool) -> Result<Vec<String>, StudyError> {
         let examiner = &self.search.examiner;
-        let bench = &examiner.bench;
-        let Some(model) = bench.model(&shown(bench, &examiner.entries(set), only_afterwards))
+        let staged = &examiner.staged;
+        let Some(model) =
+            staged
+                .bench
+                .model(&shown(staged, &examiner.entries(set), only_afterwards))
         else {
             return Ok(Vec::new());
         };
         let options = Options {
             replications: Some(1),
-            ..bench.options
+            ..staged.bench.options
         };
-        let record = run(&model, &options, bench.progress)?;
-        if bench.progress.is_stopped() {
+        let record = run(&model, &options, staged.bench.progress)?;
+        if staged.bench.progress.is_stopped() {
             return Err(StudyError::Stopped);
         }
-        bench
-            .meter
-            .add(record.events, record.violations.len() as u64);
+        staged
+            .bench
+            .count(record.events, record.violations.len() as u64);
         let found = explain(&record);
         let bursts = found
             .bursts
@@ -285,7 +311,7 @@ impl<'a> Ranking<'a> {
         let (mut found, work) = (BTreeMap::new(), |at: &usize| {
             examiner.threshold(&examiner.entries[*at])
         });
-        let outcome = (examiner.bench).within((THRESHOLDS, 12), &mut found, &wanted, work);
+        let outcome = (examiner.staged).within((THRESHOLDS, 12), &mut found, &wanted, work);
         if found.len() < wanted.len() {
             let (untried, all) = (wanted.len() - found.len(), wanted.len());
             record

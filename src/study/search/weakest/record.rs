@@ -1,12 +1,13 @@
 //! What a search for the weakest points has found.
 
-use crate::measure::objectives::ObjectiveVerdict;
+use crate::measure::objectives::{Harm, ObjectiveVerdict};
+use crate::record::bottleneck::Bottleneck;
 use crate::record::keywords::keywords;
-use crate::search::capacity::Bottleneck;
 use crate::search::catalogue::{Kind, Rate, Scope};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 keywords! {
     /// Whether faults were found that hurt.
@@ -16,7 +17,7 @@ keywords! {
         Found = "found",
         /// None of the sets that were tried does.
         NoneFound = "none_found",
-        /// Most requests fail even without faults, so none was tried.
+        /// Most requests fail, or a backlog grows, even without faults, so none was tried.
         MissedWithoutFaults = "missed_without_faults",
         /// The search was stopped; the result has what was found so far.
         Unfinished = "unfinished",
@@ -32,10 +33,16 @@ pub struct Weakest {
     pub outcome: WeakestOutcome,
     /// The model's name.
     pub model: String,
-    /// The sets, the one with most bad minutes first.
+    /// The sets, the one that uses most of a budget first.
     pub weaknesses: Vec<Weakness>,
-    /// Of all weaknesses and all tolerated faults.
+    /// The workload or queue that uses most of its own budget. The total, its uncertainty and the budget are its.
+    #[serde(default)]
+    pub workload: String,
+    /// Of all weaknesses, all tolerated faults, and with everything up.
     pub bad_minutes_per_year: f64,
+    /// The same for each workload and queue that has a budget, the worst first.
+    #[serde(default)]
+    pub budgets: Vec<Budget>,
     /// The bad minutes that the objectives allow; null without an objective for availability or latency.
     pub budget_minutes_per_year: Option<f64>,
     /// How far off the total may be.
@@ -81,7 +88,31 @@ pub struct Weakest {
 }
 
 impl Weakest {
-    /// Each weakness with its mirror images, the group with most bad minutes first.
+    /// For a model that has promised nothing.
+    pub(crate) fn drop_budgets(&mut self) {
+        self.budget_minutes_per_year = None;
+        self.budgets
+            .iter_mut()
+            .for_each(|it| it.budget_minutes_per_year = None);
+        for weakness in &mut self.weaknesses {
+            (weakness.budget_share, weakness.times_per_year_for_budget) = (None, None);
+        }
+    }
+
+    /// The first weakness that leaves orders wrong or undos stuck, or loses messages. Bad minutes do not count these.
+    pub fn worst_loss(&self) -> Option<(&Weakness, &ObjectiveVerdict)> {
+        let is_loss = |one: &&ObjectiveVerdict| {
+            matches!(
+                one.objective.harm(),
+                Some(Harm::Wrong | Harm::Lost | Harm::Stuck)
+            )
+        };
+        self.weaknesses
+            .iter()
+            .find_map(|it| Some((it, it.objectives.iter().find(is_loss)?)))
+    }
+
+    /// Each weakness with its mirror images, the group that uses most of a budget first.
     pub fn groups(&self) -> Vec<Vec<&Weakness>> {
         let mut groups: Vec<Vec<&Weakness>> = Vec::new();
         for weakness in &self.weaknesses {
@@ -92,11 +123,33 @@ impl Weakest {
                 None => groups.push(vec![weakness]),
             }
         }
-        let minutes =
-            |group: &[&Weakness]| group.iter().map(|it| it.bad_minutes_per_year).sum::<f64>();
+        let minutes = |group: &[&Weakness]| {
+            group
+                .iter()
+                .map(|it| it.budget_share.unwrap_or(it.bad_minutes_per_year))
+                .sum::<f64>()
+        };
         groups.sort_by(|a, b| minutes(b).total_cmp(&minutes(a)));
         groups
     }
+}
+
+/// The bad minutes a year of a workload or a queue.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "BadMinutes")]
+#[non_exhaustive]
+pub struct Budget {
+    /// Its name, or `queues.NAME`.
+    pub workload: String,
+    /// In all.
+    pub bad_minutes_per_year: f64,
+    /// Those of them with everything up.
+    pub calm_minutes_per_year: f64,
+    /// Those that its objectives allow.
+    pub budget_minutes_per_year: Option<f64>,
+    /// Those of each single fault.
+    #[serde(skip)]
+    pub(crate) by_name: BTreeMap<String, f64>,
 }
 
 /// Faults that break an objective together, or leave a failure that outlives them. No smaller set of them does.
@@ -115,9 +168,15 @@ pub struct Weakness {
     /// As `config.pushes` in a model.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pushes: Vec<Value>,
+    /// The workload or queue of whose budget it uses most. The following figures are its.
+    #[serde(default)]
+    pub workload: String,
     /// For several faults: beyond what each costs alone.
     pub bad_minutes_per_year: f64,
-    /// Their 95 % interval over replications.
+    /// What it adds to the total, which may be that of another workload.
+    #[serde(default)]
+    pub minutes_in_total: Option<f64>,
+    /// The 95 % interval of its bad minutes over replications.
     pub noise: [f64; 2],
     /// The share of the error budget that they use.
     pub budget_share: Option<f64>,
@@ -131,7 +190,8 @@ pub struct Weakness {
     pub assumed: bool,
     /// The share of requests that fail or are too slow while it lasts, beyond those without faults.
     pub loss: f64,
-    /// Seconds from its end until requests are good again; null if they were still bad after `awaited_s`.
+    /// Seconds from its end until requests are good again, after it has lasted for `duration_s`;
+    /// null if they were still bad after `awaited_s`.
     pub recovery_s: Option<f64>,
     /// The objectives that it breaks, on replications that the search has not seen; the worst first.
     pub objectives: Vec<ObjectiveVerdict>,
@@ -197,7 +257,7 @@ pub struct Uncertainty {
 pub struct Tolerated {
     /// Its name.
     pub name: String,
-    /// What it costs.
+    /// What it costs the workload or queue that it costs most.
     pub bad_minutes_per_year: f64,
 }
 

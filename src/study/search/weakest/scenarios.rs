@@ -1,7 +1,7 @@
 //! Weaknesses as scenarios: commands, YAML for a model, and a patch of its file.
 
 use super::Scenario;
-use super::bench::Bench;
+use super::staged::Staged;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::{Entry, FAULTS, yaml};
 use crate::search::shell::run_command;
@@ -16,8 +16,8 @@ const MAX_NAME: usize = 90;
 const SECTION: &str = "scenarios:";
 
 /// The changes with which a run shows a weakness. If it does not recover, the faults end, and the run goes on.
-pub(super) fn shown(bench: &Bench<'_>, entries: &[&Entry], is_stuck: bool) -> Vec<Set> {
-    let stage = bench.stage.fitted(entries);
+pub(super) fn shown(staged: &Staged<'_>, entries: &[&Entry], is_stuck: bool) -> Vec<Set> {
+    let stage = staged.stage.fitted(entries);
     if is_stuck {
         let duration = stage.end.saturating_add(stage.awaited);
         stage.sets_for(entries, Some(stage.length()), duration)
@@ -28,13 +28,14 @@ pub(super) fn shown(bench: &Bench<'_>, entries: &[&Entry], is_stuck: bool) -> Ve
 
 /// `number` tells it from others whose names are cut to the same.
 pub(super) fn scenario(
-    bench: &Bench<'_>,
+    staged: &Staged<'_>,
     file: ModelFile<'_>,
     (name, number): (&str, usize),
     shown: Vec<Set>,
     replications: u32,
 ) -> Scenario {
-    let seed = bench
+    let seed = staged
+        .bench
         .options
         .seed
         .map(|seed| Set::new("run.seed", seed.to_string()));

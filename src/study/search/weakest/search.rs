@@ -3,13 +3,13 @@
 //! Nothing is concluded from a larger or smaller fault, because faults can mask each other.
 
 use super::Coverage;
-use super::bench::{Bench, Judged};
-use super::course::{Course, Scale};
+use super::course::{Courses, Scale};
 use super::minutes::Odds;
-use super::mirrors::{Mirrors, Shape};
+use super::staged::{Staged, Tested};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
 use crate::search::catalogue::Entry;
+use crate::search::catalogue::{Mirrors, Shape};
 use std::collections::BTreeMap;
 
 /// The events for single faults, for pairs, and for each larger size.
@@ -29,7 +29,7 @@ const CLOSE: f64 = 0.6;
 pub(super) type Faults = Vec<usize>;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Harm {
+pub(super) enum Effect {
     None,
     Unclear,
     Hurts,
@@ -38,21 +38,21 @@ pub(super) enum Harm {
 /// What a set and its mirror images do.
 #[derive(Clone, Debug)]
 pub(super) struct Finding {
-    pub(super) harm: Harm,
+    pub(super) effect: Effect,
     /// `None` if these faults cannot happen together.
-    pub(super) judged: Option<Judged>,
+    pub(super) judged: Option<Tested>,
     is_confirmed: bool,
     /// Of single faults, and of sets that hurt.
-    pub(super) courses: Vec<Course>,
+    pub(super) courses: Courses,
 }
 
 /// Examines sets of faults.
 pub(super) struct Examiner<'a> {
-    pub(super) bench: Bench<'a>,
+    pub(super) staged: Staged<'a>,
     pub(super) entries: Vec<Entry>,
     pub(super) scale: Scale,
     /// The search's replication without faults.
-    pub(super) calm: Judged,
+    pub(super) calm: Tested,
 }
 
 impl Examiner<'_> {
@@ -61,34 +61,39 @@ impl Examiner<'_> {
     }
 
     fn examine(&self, set: &[usize], must_confirm: bool) -> Result<Finding, StudyError> {
-        let (bench, entries) = (&self.bench, self.entries(set));
-        let mut judged = bench.screen(&entries, 1)?;
+        let (staged, entries) = (&self.staged, self.entries(set));
+        let mut judged = staged.screen(&entries, 1)?;
         let mut margins = judged
             .iter()
-            .flat_map(|it| it.each.iter().zip(&self.calm.each));
+            .flat_map(|it| it.judgement.each.iter().zip(&self.calm.judgement.each));
         let is_suspect =
-            margins.any(|((own, _), (calm, _))| *own < SUSPECT.0.min(calm - SUSPECT.1));
+            margins.any(|(own, calm)| own.margin < SUSPECT.0.min(calm.margin - SUSPECT.1));
         let is_far = judged.as_ref().is_some_and(|it| it.margin() <= FAR_MISSED);
         let is_confirmed = is_suspect || must_confirm;
-        let mut harm = Harm::None;
+        let mut effect = Effect::None;
         if is_confirmed {
-            judged = bench.confirm(&entries, if is_far { 1 } else { 2 })?;
-            harm = judged.as_ref().map_or(Harm::None, harm_of);
+            judged = staged.confirm(&entries, if is_far { 1 } else { 2 })?;
+            effect = judged.as_ref().map_or(Effect::None, effect_of);
         }
-        let watch = |replications| (self.scale).watch(bench, &entries, None, replications);
-        let mut courses = Vec::new();
-        if set.len() == 1 || harm == Harm::Hurts {
+        let watch = |replications| (self.scale).watch(staged, &entries, None, replications);
+        let mut courses = Courses::default();
+        if set.len() == 1 || effect == Effect::Hurts {
             courses = watch(0..1)?;
-            if courses.iter().any(|it| it.bad_s > 0.0 || it.left > 0.0) {
-                let is_enough = is_far && bench.usual_events > LONG_RUN;
-                courses.extend(watch(1..if is_enough { 2 } else { 3 })?);
+            if courses
+                .0
+                .iter()
+                .flatten()
+                .any(|it| it.bad_s > 0.0 || it.left > 0.0)
+            {
+                let is_enough = is_far && staged.usual_events > LONG_RUN;
+                courses.0.extend(watch(1..if is_enough { 2 } else { 3 })?.0);
             }
-            if Course::is_stuck(&courses) {
-                harm = Harm::Hurts;
+            if courses.is_stuck() {
+                effect = Effect::Hurts;
             }
         }
         Ok(Finding {
-            harm,
+            effect,
             judged,
             is_confirmed,
             courses,
@@ -96,11 +101,11 @@ impl Examiner<'_> {
     }
 }
 
-pub(super) fn harm_of(confirmed: &Judged) -> Harm {
-    match confirmed.verdict {
-        Verdict::Missed => Harm::Hurts,
-        _ if confirmed.margin() < 0.0 => Harm::Unclear,
-        _ => Harm::None,
+pub(super) fn effect_of(confirmed: &Tested) -> Effect {
+    match confirmed.judgement.verdict {
+        Verdict::Missed => Effect::Hurts,
+        _ if confirmed.margin() < 0.0 => Effect::Unclear,
+        _ => Effect::None,
     }
 }
 
@@ -165,7 +170,10 @@ impl<'a> Search<'a> {
                     tried: (sets.len() - untried.len()) as u64,
                 });
             }
-            parts.retain(|at| self.finding(&[*at]).is_none_or(|it| it.harm == Harm::None));
+            parts.retain(|at| {
+                self.finding(&[*at])
+                    .is_none_or(|it| it.effect == Effect::None)
+            });
         }
         outcome
     }
@@ -180,8 +188,10 @@ impl<'a> Search<'a> {
                 return false;
             }
         }
-        let is_harmless =
-            |part: &Faults| self.finding(part).is_some_and(|it| it.harm == Harm::None);
+        let is_harmless = |part: &Faults| {
+            self.finding(part)
+                .is_some_and(|it| it.effect == Effect::None)
+        };
         set.len() == 1 || subsets(set, set.len() - 1).iter().all(is_harmless)
     }
 
@@ -205,13 +215,13 @@ impl<'a> Search<'a> {
             if size == 1 { 6 } else { 1 },
         );
         let examine = |shape: &Shape| examiner.examine(shapes[shape].0, false);
-        (examiner.bench).within(work, &mut self.findings, &order, examine)?;
+        (examiner.staged).within(work, &mut self.findings, &order, examine)?;
 
         // A part that only looked harmless by chance would make many false weaknesses.
         let mut close = BTreeMap::new();
         for set in sets
             .iter()
-            .filter(|set| size > 1 && self.harm(set) == Some(Harm::Hurts))
+            .filter(|set| size > 1 && self.effect(set) == Some(Effect::Hurts))
         {
             for part in subsets(set, size - 1) {
                 let judged = self.finding(&part).filter(|it| !it.is_confirmed);
@@ -225,7 +235,7 @@ impl<'a> Search<'a> {
         }
         let (shapes, mut again) = (Vec::from_iter(close.keys().copied()), BTreeMap::new());
         let examine = |shape: &Shape| examiner.examine(&close[shape], true);
-        let outcome = (examiner.bench).within((work.0, 6), &mut again, &shapes, examine);
+        let outcome = (examiner.staged).within((work.0, 6), &mut again, &shapes, examine);
         self.findings.append(&mut again);
         outcome
     }
@@ -234,20 +244,20 @@ impl<'a> Search<'a> {
         self.findings.get(self.sets.get(set)?)
     }
 
-    fn harm(&self, set: &[usize]) -> Option<Harm> {
-        self.finding(set).map(|finding| finding.harm)
+    fn effect(&self, set: &[usize]) -> Option<Effect> {
+        self.finding(set).map(|finding| finding.effect)
     }
 
-    /// The sets with this harm of which no part does any, in groups of mirror images. The first of each was run.
-    pub(super) fn minimal(&self, harm: Harm) -> Vec<Vec<&Faults>> {
+    /// The sets with this effect of which no part has any, in groups of mirror images. The first of each was run.
+    pub(super) fn minimal(&self, effect: Effect) -> Vec<Vec<&Faults>> {
         let mut groups: BTreeMap<(usize, Shape), Vec<&Faults>> = BTreeMap::new();
         for (set, shape) in self
             .sets
             .iter()
-            .filter(|(set, _)| self.harm(set) == Some(harm))
+            .filter(|(set, _)| self.effect(set) == Some(effect))
         {
             let mut parts = (1..set.len()).flat_map(|size| subsets(set, size));
-            if parts.all(|part| self.harm(&part) == Some(Harm::None)) {
+            if parts.all(|part| self.effect(&part) == Some(Effect::None)) {
                 groups.entry((set.len(), *shape)).or_default().push(set);
             }
         }
@@ -259,7 +269,10 @@ impl<'a> Search<'a> {
     /// The single faults that were tried, and are no weakness.
     pub(super) fn tolerated(&self) -> impl Iterator<Item = usize> {
         let all = 0..self.examiner.entries.len();
-        all.filter(|at| self.harm(&[*at]).is_some_and(|harm| harm != Harm::Hurts))
+        all.filter(|at| {
+            self.effect(&[*at])
+                .is_some_and(|effect| effect != Effect::Hurts)
+        })
     }
 
     /// One of each group of mirror images among them.

@@ -1,7 +1,7 @@
 //! How small and how short faults can be and still hurt, and how large harmless ones must become.
 
 use super::Threshold;
-use super::course::Course;
+
 use super::search::Examiner;
 use crate::StudyError;
 use crate::search::catalogue::{Entry, Kind, Size};
@@ -42,14 +42,16 @@ impl Examiner<'_> {
         if !entries.iter().all(|entry| entry.has_length()) {
             return Ok(None);
         }
-        let whole = self.bench.stage.fitted(entries).length();
+        let whole = self.staged.stage.fitted(entries).length();
         let lengths = entries.iter().map(|entry| entry.passes.unwrap_or(whole));
         let longest = lengths.fold(Duration::ZERO, Duration::max).as_secs_f64();
         let seconds = |level: f64| significant(longest * libm::pow(SHORTEST, 1.0 - level), 2);
         let is_stuck = |level| {
             let length = Duration::from_secs_f64(seconds(level));
-            let courses = self.scale.watch(&self.bench, entries, Some(length), 0..1)?;
-            Ok(Course::is_stuck(&courses))
+            let courses = self
+                .scale
+                .watch(&self.staged, entries, Some(length), 0..1)?;
+            Ok(courses.is_stuck())
         };
         Ok(Some(seconds(self.bisect(LONG, &is_stuck)?.1)))
     }
@@ -83,13 +85,13 @@ impl Examiner<'_> {
 
     /// How many runs fit into a step, if they are `weight` times as heavy as usual.
     fn affordable(&self, weight: f64) -> u64 {
-        (STEP_EVENTS as f64 / (weight * self.bench.usual_events.max(1) as f64)) as u64
+        (STEP_EVENTS as f64 / (weight * self.staged.usual_events.max(1) as f64)) as u64
     }
 
     /// By the mean of a few replications.
     fn breaks(&self, entries: &[Entry], weight: f64) -> Result<bool, StudyError> {
         let count = self.affordable(weight).clamp(1, MAX_REPLICATIONS) as u32;
-        let judged = self.bench.screen(&Vec::from_iter(entries), count)?;
+        let judged = self.staged.screen(&Vec::from_iter(entries), count)?;
         Ok(judged.is_some_and(|judged| judged.margin() < 0.0))
     }
 

@@ -4,7 +4,7 @@ use super::{Change, Changes, Kind, NEW_POLICY, listed, path, set};
 use crate::measure::causes::calls;
 use crate::record::{CallSettings, edge};
 use crate::search::review::Retries;
-use crate::search::review::bench::time;
+use crate::search::review::setup::time;
 use crate::trials::quantity::significant;
 use model::{Abandoned, Set, Step};
 

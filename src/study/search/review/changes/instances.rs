@@ -139,7 +139,7 @@ impl<'a> Changes<'a> {
             format!("roll back bad releases of {} automatically", listed(names)),
             sets,
         );
-        Some(change?.but("the pipeline must watch the errors of each release"))
+        Some(change?.but("the pipeline must watch the errors of each release. A patch adds no deployment to the model"))
     }
 
     /// Lets stopping instances serve until their callers know.

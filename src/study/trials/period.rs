@@ -3,7 +3,6 @@
 //! A fault that passes happens once in the period. The rest of the period is like the end of the run, so that a
 //! failure that outlives its fault counts for all of it.
 
-use crate::StudyError;
 use crate::measure::counters::{Counter, succeeded};
 use crate::measure::metrics::{Metric, find_metric};
 use crate::measure::objectives::{Objective, objectives_of};
@@ -11,7 +10,7 @@ use crate::measure::observed::per;
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::{Windows, WorkloadWindow};
 use crate::record::replication::ReplicationResult;
-use crate::trials::variant::{Variant, run_variants};
+
 use clock::{Duration, Instant};
 use model::{Model, Occurrence};
 use policy::Outcome;
@@ -54,22 +53,13 @@ impl Period {
         (!shares.is_empty() && !left.is_zero()).then_some(Self { settled, shares })
     }
 
-    /// [`run_variants`], with the shares of the whole period if there is one.
-    pub(crate) fn run(
-        period: Option<&Self>,
-        wanted: Vec<(&mut Variant<'_>, u32)>,
-    ) -> Result<(), StudyError> {
-        let Some(period) = period else {
-            return run_variants(wanted, None);
-        };
-        run_variants(
-            wanted,
-            Some(&|run, windows, schedule| period.extend(run, windows, schedule)),
-        )
-    }
-
     /// Replaces the shares of a run by those of the whole period.
-    fn extend(&self, run: &mut ReplicationResult, windows: &Windows, schedule: &Schedule) {
+    pub(super) fn extend(
+        &self,
+        run: &mut ReplicationResult,
+        windows: &Windows,
+        schedule: &Schedule,
+    ) {
         let first = self.settled.as_nanos().div_ceil(schedule.window.as_nanos());
         let run_s = schedule.measured_seconds();
         for share in &self.shares {
@@ -103,7 +93,7 @@ impl Share {
 }
 
 /// When the last of the faults that pass is over.
-pub(super) fn last_fault(model: &Model) -> Option<Instant> {
+pub(crate) fn last_fault(model: &Model) -> Option<Instant> {
     let ends = model.faults.iter().filter_map(|fault| match fault.when {
         Occurrence::Once { at, lasts } => Some(at + lasts?),
         Occurrence::Renewal { .. } => None,

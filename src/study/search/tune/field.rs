@@ -1,29 +1,29 @@
-//! Runs settings in all cases, and keeps what they have shown.
+//! The settings that were tried, and what they have shown in all cases.
 
 use super::goal::{Formula, Values};
-use super::judge::{Guard, Judged, Margins, judge};
+use super::guard::{Guard, has_budget};
 use super::problem::Problem;
 use super::space::Point;
 use super::{GoalDifference, Tested};
 use crate::StudyError;
+use crate::measure::objectives::{Judged, Judgement};
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
-use crate::record::replication::violations;
+use crate::trials::bench::{Bench, SEARCHING};
+
 use crate::search::advice::settings;
-use crate::trials::run::Options;
-use crate::trials::variant::{Variant, run_variants};
+
+use crate::trials::variant::Variant;
 use clock::Duration;
 use model::{Set, Warmup};
-use std::borrow::Cow;
+
 use std::collections::BTreeMap;
 
-/// The first replication of a search. Confirmations begin at 0, as `run` does.
-const SEARCH: u32 = 1 << 31;
 /// The runs that the progress expects after the current ones.
 const RUNS_AHEAD: u64 = 30;
 
-/// All settings on a bench have the same random numbers.
-pub(super) struct Bench<'a> {
+/// All settings of a field have the same random numbers.
+pub(super) struct Field<'a> {
     pub(super) problem: &'a Problem<'a>,
     /// Other values than the assumed ones.
     assumed: Vec<Set>,
@@ -37,6 +37,8 @@ pub(super) struct Bench<'a> {
     is_relaxed: bool,
     /// By case: the model, and how to read the goals.
     variants: BTreeMap<Point, Vec<(Variant<'a>, Vec<Formula>)>>,
+    /// By case: what longer runs have shown, if that tells more.
+    longer: BTreeMap<Point, Vec<Option<Judgement>>>,
     pub(super) found: BTreeMap<Point, Found>,
 }
 
@@ -46,37 +48,38 @@ pub(super) struct Found {
     /// By goal; less is better.
     pub(super) losses: Vec<f64>,
     values: Vec<Values>,
-    all: Margins,
-    relaxed: Margins,
+    all: Judgement,
+    relaxed: Judgement,
 }
 
-impl<'a> Bench<'a> {
+impl<'a> Field<'a> {
     /// For a search; today's setting is run at once. `None` if the model is not valid with these values.
     pub(super) fn new(
         problem: &'a Problem<'a>,
         assumed: Vec<Set>,
     ) -> Result<Option<Self>, StudyError> {
-        let mut bench = Self {
+        let mut field = Self {
             problem,
             assumed,
-            first: SEARCH,
+            first: SEARCHING,
             guards: Vec::new(),
             warmups: Vec::new(),
             is_relaxed: false,
             variants: BTreeMap::new(),
+            longer: BTreeMap::new(),
             found: BTreeMap::new(),
         };
         let today = std::slice::from_ref(&problem.today);
-        if !bench.admits(&problem.today)? {
+        if !field.admits(&problem.today)? {
             return Ok(None);
         }
-        bench.run(today, problem.replications)?;
-        for (variant, _) in &bench.variants[&problem.today] {
-            bench.guards.push(Guard::all(variant, &problem.goals));
-            bench.warmups.push(variant.warmup());
+        field.run(today, problem.replications)?;
+        for (variant, _) in &field.variants[&problem.today] {
+            field.guards.push(Guard::all(variant, &problem.goals));
+            field.warmups.push(variant.warmup());
         }
-        bench.measure(today, problem.replications)?;
-        Ok(Some(bench))
+        field.measure(today, problem.replications)?;
+        Ok(Some(field))
     }
 
     /// The same with replications that the search has not seen, and without settings.
@@ -87,6 +90,7 @@ impl<'a> Bench<'a> {
             guards: self.guards.clone(),
             warmups: self.warmups.clone(),
             variants: BTreeMap::new(),
+            longer: BTreeMap::new(),
             found: BTreeMap::new(),
             ..*self
         }
@@ -111,15 +115,17 @@ impl<'a> Bench<'a> {
             }
             return Ok(false);
         };
-        let (options, mut all) = (Options::seeded(problem.plan.seed), Vec::new());
+        let mut all = Vec::new();
         for (at, (mut model, case)) in models.into_iter().zip(&problem.cases).enumerate() {
             if let (Warmup::Auto, Some(length)) = (model.run.warmup, self.warmups.get(at)) {
                 model.run.warmup = Warmup::Fixed(model.run.duration.mul_f64(0.5).min(*length));
             }
             // The cost is among those of resources.
             let wanted = Wanted::RESOURCES.and(problem.goals.iter().map(|goal| &*goal.name));
-            let mut variant = Variant::of(Cow::Owned(model), wanted, &options, problem.progress)?;
-            variant.first = self.first;
+            let mut variant = problem.bench.variant_of(model, self.first, wanted)?;
+            if !has_budget(&variant.model) {
+                variant = variant.lasting();
+            }
             let formulas = problem.formulas(case, &self.assumed, point, variant.metrics());
             all.push((variant, formulas));
         }
@@ -135,7 +141,7 @@ impl<'a> Bench<'a> {
                 self.found.insert(point.clone(), self.judged(point, cases));
             }
         }
-        if self.first == SEARCH {
+        if self.first == SEARCHING {
             self.is_relaxed = !self.found.values().any(|found| found.all.holds());
         }
         Ok(())
@@ -145,48 +151,72 @@ impl<'a> Bench<'a> {
         for point in points {
             self.admits(point)?;
         }
-        let Problem {
-            progress,
-            loaded,
-            violations: total,
-            ..
-        } = self.problem;
-        progress.reserve_at_least(loaded.model.run.duration.saturating_mul(RUNS_AHEAD));
+        let Problem { bench, loaded, .. } = self.problem;
+        (bench.progress).reserve_at_least(loaded.model.run.duration.saturating_mul(RUNS_AHEAD));
         let wanted = self
             .variants
             .iter_mut()
             .filter(|(point, _)| points.contains(point));
-        let wanted = wanted
-            .flat_map(|(_, cases)| cases)
-            .map(|(variant, _)| variant);
-        let mut wanted = Vec::from_iter(wanted.filter(|it| it.runs.len() < count as usize));
-        let sum = |all: &[&mut Variant<'_>]| all.iter().map(|it| violations(&it.runs)).sum::<u64>();
-        let before = sum(&wanted);
-        let result = run_variants(
-            wanted.iter_mut().map(|it| (&mut **it, count)).collect(),
+        bench.run(
+            wanted
+                .flat_map(|(_, cases)| cases)
+                .map(|(variant, _)| variant),
+            count,
             None,
-        );
-        total.set(total.get() + sum(&wanted) - before);
-        result
+        )
+    }
+
+    /// Tests those of these settings that hold by longer runs, too.
+    pub(super) fn prolong(&mut self, points: &[Point]) -> Result<(), StudyError> {
+        for point in points {
+            let holds = self.found.get(point).is_some_and(|it| it.all.holds());
+            if !holds || self.longer.contains_key(point) {
+                continue;
+            }
+            let mut longer = Vec::new();
+            for (case, (variant, _)) in self.variants[point].iter().enumerate() {
+                let bench = self.bench(case, variant);
+                longer.push(
+                    bench
+                        .prolong(variant, &bench.judge(variant))?
+                        .map(|(_, it)| it),
+                );
+            }
+            self.longer.insert(point.clone(), longer);
+        }
+        self.measure(points, 0)
+    }
+
+    /// With the guards of a setting in a case.
+    fn bench(&self, case: usize, variant: &Variant<'_>) -> Bench<'a> {
+        let mut bench = self.problem.bench.clone();
+        bench.guards = self.guards[case]
+            .iter()
+            .map(|guard| guard.of(variant))
+            .collect();
+        bench
     }
 
     fn judged(&self, point: &Point, cases: &[(Variant<'_>, Vec<Formula>)]) -> Found {
         let problem = self.problem;
-        let judged = cases.iter().zip(&self.guards).enumerate();
-        let judged = judged.flat_map(|(at, ((variant, _), guards))| judge(at, variant, guards));
-        let mut judged = Vec::from_iter(judged);
-        judged.sort_by(|a, b| a.margin.total_cmp(&b.margin));
+        let judged = Vec::from_iter(cases.iter().enumerate().map(|(case, (variant, _))| {
+            let short = self.bench(case, variant).judge(variant);
+            let longer = self.longer.get(point).and_then(|all| all[case].clone());
+            longer.filter(|_| short.holds()).unwrap_or(short)
+        }));
         let cut = cases
             .iter()
             .flat_map(|(it, _)| &it.runs)
             .find_map(|run| run.cut.clone());
-        let is_other = |it: &&Judged| {
-            let (objective, goal) = (&it.objective.objective, &problem.goals[0]);
+        let is_other = |it: &Judged| {
+            let (objective, goal) = (&it.one.objective, &problem.goals[0]);
             objective.metric() != goal.name || objective.is_least() != goal.maximize
         };
-        let all = Margins::of(judged.iter(), cut.is_none());
-        let relaxed = Margins::of(judged.iter().filter(is_other), cut.is_none());
-
+        let all = Judgement::of(
+            judged.iter().flat_map(|it| it.each.clone()).collect(),
+            cut.is_none(),
+        );
+        let relaxed = all.only(is_other);
         let count = cases[0].0.runs.len();
         let values = Vec::from_iter((0..problem.goals.len()).map(|goal| {
             let mean = |run: usize| {
@@ -209,8 +239,10 @@ impl<'a> Bench<'a> {
             .map(|(goal, it)| goal.loss(it.mean))
             .collect();
 
-        judged.retain(|it| !it.is_kept_guard);
-        let worst = judged.first().map_or(0, |it| it.case);
+        let margin = |case: &usize| judged[*case].only(Judged::is_shown).margin();
+        let worst = (0..cases.len())
+            .min_by(|a, b| margin(a).total_cmp(&margin(b)))
+            .unwrap_or(0);
         let labels = problem.space.choices.iter().zip(problem.values(point));
         let tested = Tested {
             settings: settings(&problem.stated(point)),
@@ -222,11 +254,7 @@ impl<'a> Bench<'a> {
             verdict: all.verdict,
             replications: count as u32,
             case: problem.cases[worst].name.clone(),
-            objectives: judged
-                .into_iter()
-                .filter(|it| it.case == worst)
-                .map(|it| it.objective)
-                .collect(),
+            objectives: judged[worst].shown(),
             cut,
         };
         Found {
@@ -239,12 +267,12 @@ impl<'a> Bench<'a> {
     }
 
     /// Of the objectives that count.
-    pub(super) fn margins(&self, point: &Point) -> Margins {
+    pub(super) fn judgement(&self, point: &Point) -> &Judgement {
         let found = &self.found[point];
         if self.is_relaxed {
-            found.relaxed
+            &found.relaxed
         } else {
-            found.all
+            &found.all
         }
     }
 
@@ -252,18 +280,18 @@ impl<'a> Bench<'a> {
     pub(super) fn ranked(&self) -> Vec<Point> {
         let mut all = Vec::from_iter(self.found.keys().filter(|it| !it.is_empty()).cloned());
         all.sort_by(|a, b| {
-            self.margins(a)
-                .shortfall
-                .total_cmp(&self.margins(b).shortfall)
+            self.judgement(a)
+                .shortfall()
+                .total_cmp(&self.judgement(b).shortfall())
                 .then_with(|| self.order(a, b))
         });
         all
     }
 
-    /// Those of them whose margins are wanted.
-    pub(super) fn select(&self, is_wanted: fn(&Margins) -> bool) -> Vec<Point> {
+    /// The ranked settings with such a judgement.
+    pub(super) fn select(&self, is_wanted: fn(&Judgement) -> bool) -> Vec<Point> {
         let all = self.ranked().into_iter();
-        all.filter(|point| is_wanted(&self.margins(point)))
+        all.filter(|point| is_wanted(self.judgement(point)))
             .collect()
     }
 
@@ -287,7 +315,7 @@ impl<'a> Bench<'a> {
                 .count();
             (
                 &self.found[point].losses,
-                -self.margins(point).least,
+                -self.judgement(point).margin(),
                 changes,
             )
         };

@@ -3,25 +3,21 @@
 
 use crate::StudyError;
 use crate::measure::objectives::{Objective, objectives_of};
-use crate::measure::wanted::Wanted;
-use crate::record::replication::violations;
 use crate::record::unit::Unit;
 use crate::search::advice::ModelFile;
-use crate::search::capacity::derived;
 use crate::search::catalogue::{DEPLOYMENTS, Level, Stage};
+use crate::search::saturation::derived_set;
 use crate::search::shell::run_command;
-use crate::search::size::{Survive, Trial, test};
+use crate::search::size::{Effort, Survive, Tester, Trial};
+use crate::trials::bench::Bench;
 use crate::trials::load::Load;
-use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::{significant, written};
-use crate::trials::run::Options;
 use crate::trials::variant::Variant;
 use clock::Duration;
-use model::{Dimension, Loaded, Model, ScaleMetric, Set, Slo, Source, Template};
-use std::borrow::Cow;
+use model::{Dimension, Loaded, Model, ScaleMetric, Set, Source, Template};
+
 use std::cell::Cell;
-use std::ops::Range;
 
 /// A run is measured for about this many events, within these seconds; longer only if the model's own run is.
 const EVENTS: f64 = 300_000.0;
@@ -52,9 +48,10 @@ pub(super) enum Part {
 /// The runs that the progress expects of each.
 const USUAL_RUNS: [u64; 11] = [150, 60, 40, 700, 15, 100, 50, 700, 60, 400, 0];
 
-/// Makes and runs the models of a review.
-pub(super) struct Bench<'a> {
-    pub(super) template: &'a Template,
+/// Makes the models of a review.
+pub(super) struct Setup<'a> {
+    /// With the model as it is written.
+    pub(super) bench: Bench<'a>,
     pub(super) file: ModelFile<'a>,
     /// What makes the model calm and steady.
     steady: Vec<Set>,
@@ -62,8 +59,8 @@ pub(super) struct Bench<'a> {
     pub(super) model: Model,
     /// The requests per second of the peak; `None` if no workload has a rate.
     pub(super) peak: Option<f64>,
-    /// The objectives of a model that has none.
-    derived: Option<Set>,
+    /// Whether the objectives are not the model's own.
+    pub(super) is_derived: bool,
     /// By service: the instances that its autoscaler wants at the peak, not rounded.
     wanted: Vec<f64>,
     /// In a simulated second at the peak.
@@ -73,13 +70,12 @@ pub(super) struct Bench<'a> {
     pub(super) stage: Stage,
     /// Multiplies the length of the runs.
     pub(super) effort: f64,
-    pub(super) progress: &'a Progress,
+
     /// The number of parts that have begun.
     parts: Cell<usize>,
-    pub(super) violations: Cell<u64>,
 }
 
-impl<'a> Bench<'a> {
+impl<'a> Setup<'a> {
     /// Runs the model once, to see how much work a run is.
     pub(super) fn new(
         template: &'a Template,
@@ -93,58 +89,46 @@ impl<'a> Bench<'a> {
         let mut steady = stage.calm.clone();
         // The objectives keep their period, and each run says which deployments it has.
         steady.retain(|set| set.path != "slo.period" && set.path != DEPLOYMENTS);
-        let mut bench = Self {
-            template,
+        let mut setup = Self {
+            bench: Bench::new(template, file.sets, None, progress),
             file,
             steady,
             model: own.clone(),
             peak: None,
-            derived: None,
+            is_derived: false,
             wanted: Vec::new(),
             events: f64::INFINITY,
             warmup_s: stage.onset.as_secs_f64(),
             stage,
             effort,
-            progress,
             parts: 0.into(),
-            violations: 0.into(),
         };
-        bench.model = bench.valid(&[])?;
-        bench.peak = Load::of(&bench.model, None).ok().map(|load| load.own());
-        let pilot = bench.valid(&[bench.timed(1.0), scaled_out(&bench.model)].concat())?;
-        let pilot = bench.run(pilot, 0..1)?;
-        bench.events = pilot.events() as f64 / pilot.model.run.duration.as_secs_f64();
-        bench.wanted = wanted(&pilot);
-        let timed = bench.valid(&bench.timed(1.0))?;
-        if let Some(slo) = derived(&timed, &Options::default(), progress)? {
-            bench.derived = Some(objectives(&timed, &slo));
-            bench.model = bench.valid(&[])?;
+        setup.model = setup.valid(&[])?;
+        setup.peak = Load::of(&setup.model, None).ok().map(|load| load.own());
+        let pilot = setup.valid(&[setup.timed(1.0), scaled_out(&setup.model)].concat())?;
+        let pilot = setup.bench.screen(pilot, 0..1)?;
+        setup.events = pilot.events() as f64 / pilot.model.run.duration.as_secs_f64();
+        setup.wanted = wanted(&pilot);
+        let timed = setup.valid(&setup.timed(1.0))?;
+        if let Some(objectives) = derived_set(&timed, &setup.bench)? {
+            setup.bench.sets.push(objectives);
+            (setup.model, setup.is_derived) = (setup.valid(&[])?, true);
         }
-        if objectives_of(&bench.model).is_empty() {
-            return Err(StudyError::NoObjective);
-        }
-        Ok(bench)
+        let calm = setup
+            .bench
+            .screen(setup.valid(&setup.at(1.0, &[]))?, 0..1)?;
+        setup.bench.guards = calm.guards();
+        Ok(setup)
     }
 
     /// All sets of a run with these changes.
     pub(super) fn sets(&self, changes: &[Set]) -> Vec<Set> {
-        self.as_written(&[&self.steady, changes].concat())
-    }
-
-    /// The same with the model's own faults, load and length.
-    pub(super) fn as_written(&self, changes: &[Set]) -> Vec<Set> {
-        [self.file.sets, self.derived.as_slice(), changes].concat()
-    }
-
-    /// Whether the objectives are not the model's own.
-    pub(super) fn is_derived(&self) -> bool {
-        self.derived.is_some()
+        [&self.bench.sets, &self.steady, changes].concat()
     }
 
     /// The steady model with these changes; `None` if it is not valid with them.
     pub(super) fn model(&self, changes: &[Set]) -> Option<Model> {
-        let model = self.template.assuming(&self.sets(changes));
-        model.filter(|model| check_memory(model).is_ok())
+        self.bench.model(&[&self.steady, changes].concat())
     }
 
     /// The same for changes that every model allows.
@@ -224,30 +208,12 @@ impl<'a> Bench<'a> {
         let time = |runs: &[u64]| once.saturating_mul(runs.iter().sum());
         let (done, next) = (self.parts.replace(part as usize + 1), part as usize + 1);
         if done == 0 {
-            self.progress.expect(time(&USUAL_RUNS));
+            self.bench.progress.expect(time(&USUAL_RUNS));
         }
         // With the parts that were left out.
-        self.progress.begin_part(time(&USUAL_RUNS[done..next]));
-    }
-
-    /// Runs these replications of a model.
-    pub(super) fn run(&self, model: Model, numbers: Range<u32>) -> Result<Variant<'a>, StudyError> {
-        let mut variant = self.variant(model, numbers.start)?;
-        variant.run_up_to(numbers.len() as u32)?;
-        self.count(violations(&variant.runs));
-        Ok(variant)
-    }
-
-    /// Prepares a model, whose replications begin with this one.
-    pub(super) fn variant(&self, model: Model, first: u32) -> Result<Variant<'a>, StudyError> {
-        let mut variant = Variant::of(
-            Cow::Owned(model),
-            Wanted::RESOURCES,
-            &Options::default(),
-            self.progress,
-        )?;
-        variant.first = first;
-        Ok(variant)
+        self.bench
+            .progress
+            .begin_part(time(&USUAL_RUNS[done..next]));
     }
 
     /// Tests the objectives as `size` does; with the smallest margin.
@@ -256,19 +222,20 @@ impl<'a> Bench<'a> {
         model: &Model,
         survive: Option<Survive>,
     ) -> Result<(Trial, f64), StudyError> {
-        let most = survive.map_or(MAX_REPLICATIONS, |_| MAX_WITH_LOSS);
-        let (trial, margin, violations) = test(model, survive, most, self.progress)?;
-        self.count(violations);
-        Ok((trial, margin))
-    }
-
-    pub(super) fn count(&self, violations: u64) {
-        self.violations.set(self.violations.get() + violations);
+        let tester = Tester {
+            bench: self.bench.clone(),
+            conditions: Default::default(),
+            survive,
+            max_replications: survive.map_or(MAX_REPLICATIONS, |_| MAX_WITH_LOSS),
+        };
+        let effort = survive.map_or(Effort::Long, |_| Effort::Thorough);
+        let tested = tester.test_model(model.clone(), effort, &[])?;
+        Ok((tested.trial, tested.margin))
     }
 
     /// For after a search that returns what it has when it is stopped.
     pub(super) fn goes_on(&self) -> Result<(), StudyError> {
-        if self.progress.is_stopped() {
+        if self.bench.progress.is_stopped() {
             return Err(StudyError::Stopped);
         }
         Ok(())
@@ -310,26 +277,4 @@ fn wanted(pilot: &Variant<'_>) -> Vec<f64> {
         Some(busy * f64::from(service.instances) / target.target)
     });
     wanted.map(Option::unwrap_or_default).collect()
-}
-
-/// The objectives that were derived for a model, as a set.
-fn objectives(model: &Model, slo: &Slo) -> Set {
-    let each = slo.workloads.iter().map(|(at, own)| {
-        let percent = written(
-            Dimension::Number,
-            100.0 * own.availability.unwrap_or(1.0),
-            4,
-        );
-        let limits = own.latency.iter();
-        let limits = limits.map(|(quantile, limit)| format!("{}: {limit}", quantile.name()));
-        format!(
-            "{}: {{availability: {percent}%, latency: {{{}}}}}",
-            model.workloads[*at].name,
-            Vec::from_iter(limits).join(", ")
-        )
-    });
-    Set::new(
-        "slo",
-        format!("{{workloads: {{{}}}}}", Vec::from_iter(each).join(", ")),
-    )
 }

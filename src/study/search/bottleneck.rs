@@ -5,11 +5,11 @@
 //! connections are also taken while they wait for others: if one of those is exhausted too, it is the cause.
 //! Partitions, `prefetch` and locks hold work back in the same way. Of instances that differ, the busiest one counts.
 
-use super::record::{Bottleneck, Resource};
 use crate::measure::drain::at_once;
 use crate::measure::figures::busiest::{is_hot_partition, stands_out};
 use crate::measure::metrics::Metric;
 use crate::measure::observed::per;
+use crate::record::bottleneck::{Bottleneck, Resource};
 use crate::record::edge;
 use crate::record::replication::{ReplicationResult, summary};
 use model::{MessageQueue, Model, Scheduling, Service, Sharing, Threading};

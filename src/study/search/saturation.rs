@@ -7,12 +7,13 @@ use crate::StudyError;
 use crate::measure::metrics::find_metric;
 use crate::measure::objectives::objectives_of;
 use crate::measure::wanted::Wanted;
+use crate::trials::bench::Bench;
 use crate::trials::progress::Progress;
-use crate::trials::quantity::significant;
+use crate::trials::quantity::{significant, written};
 use crate::trials::run::Options;
 use crate::trials::variant::Variant;
 use clock::Duration;
-use model::{LatencyQuantile, Model, Slo, WorkloadSlo};
+use model::{Dimension, LatencyQuantile, Model, Set, Slo, WorkloadSlo};
 use std::borrow::Cow;
 
 /// The low load is the model's own, divided by this; the run is as many times longer.
@@ -28,9 +29,13 @@ const MIN_SLOWER: f64 = 3.0;
 const RARE: f64 = 0.05;
 
 /// What the result says of these objectives.
-pub(super) const NOTE: &str = "the model has no objectives, so this is the load at which it saturates: requests fail 5 \
+pub(crate) const NOTE: &str = "the model has no objectives, so this is the load at which it saturates: requests fail 5 \
                                points more often than at a low load, or take up to 20 times as long; set your own with \
                                `slo`";
+
+/// The same of other questions than the capacity.
+pub(crate) const JUDGED: &str = "the model has no objectives, so it only has to keep up: requests may fail 5 points more \
+                                 often than at a low load, and take up to 20 times as long; set your own with `slo`";
 
 /// The objectives of the workloads that get answers at a low load; `None` if the model has its own.
 pub(crate) fn derived(
@@ -75,4 +80,36 @@ pub(crate) fn derived(
         workloads: figures.into_iter().map(own).collect(),
         ..Slo::default()
     }))
+}
+
+/// The same as a change of the model.
+///
+/// # Errors
+/// [`StudyError::NoObjective`] if the model has none and answers nothing.
+pub(crate) fn derived_set(model: &Model, bench: &Bench<'_>) -> Result<Option<Set>, StudyError> {
+    match derived(model, &bench.options, bench.progress)? {
+        Some(slo) if slo.workloads.is_empty() => Err(StudyError::NoObjective),
+        slo => Ok(slo.map(|slo| objectives(model, &slo))),
+    }
+}
+
+fn objectives(model: &Model, slo: &Slo) -> Set {
+    let each = slo.workloads.iter().map(|(at, own)| {
+        let percent = written(
+            Dimension::Number,
+            100.0 * own.availability.unwrap_or(1.0),
+            4,
+        );
+        let limits = own.latency.iter();
+        let limits = limits.map(|(quantile, limit)| format!("{}: {limit}", quantile.name()));
+        format!(
+            "{}: {{availability: {percent}%, latency: {{{}}}}}",
+            model.workloads[*at].name,
+            Vec::from_iter(limits).join(", ")
+        )
+    });
+    Set::new(
+        "slo",
+        format!("{{workloads: {{{}}}}}", Vec::from_iter(each).join(", ")),
+    )
 }

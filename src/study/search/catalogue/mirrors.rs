@@ -1,6 +1,6 @@
 //! Tells which sets of faults are mirror images: they do the same to instances that only differ in their numbers.
 
-use crate::search::catalogue::{Entry, Hit, Kind};
+use super::{Entry, Hit, Kind};
 use model::{Discovery, Model, ServiceId, Sharing};
 use policy::config::BalancerConfig;
 use std::collections::BTreeMap;
@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 const NEAR: f64 = 2e6;
 const RELIABLE: f64 = 0.001;
 
-/// The same for mirror images.
-pub(super) type Shape = u64;
+/// A key that is equal for sets of faults which are mirror images.
+pub(crate) type Shape = u64;
 
 /// The entries of a catalogue in numbers, from which shapes are quickly made.
-pub(super) struct Mirrors(Vec<Numbered>);
+pub(crate) struct Mirrors(Vec<Numbered>);
 
 struct Numbered {
     effect: u64,
@@ -23,7 +23,7 @@ struct Numbered {
 }
 
 impl Mirrors {
-    pub(super) fn of(model: &Model, entries: &[Entry]) -> Self {
+    pub(crate) fn of(model: &Model, entries: &[Entry]) -> Self {
         let (places, zones_differ) = (model.places(), zones_differ(model));
         let alike = Vec::from_iter((0..model.services.len()).map(|at| are_alike(model, at)));
         let mut effects = BTreeMap::new();
@@ -52,7 +52,7 @@ impl Mirrors {
     }
 
     /// A hash of what happens to each kind of instance, in which their order does not count.
-    pub(super) fn shape(&self, set: &[usize]) -> Shape {
+    pub(crate) fn shape(&self, set: &[usize]) -> Shape {
         let (mut shape, mut is_known, mut all) = (0u64, true, Vec::new());
         for entry in set.iter().map(|at| &self.0[*at]) {
             if entry.hits.is_empty() {

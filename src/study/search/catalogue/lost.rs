@@ -1,14 +1,16 @@
 //! The cases in which the objectives must hold: with everything up, and without each place that may be lost.
 //!
-//! A place is lost after the warm-up, under load. The run is measured from when callers have had time to notice.
+//! A place is lost after the warm-up, under load. The run is measured from when callers have had time to notice,
+//! and standbys to take over.
 //! Autoscalers do not help: their services stay at the number with which they start.
 
-use super::Survive;
-use super::conditions::warmup;
+use super::times::reaction_time;
 use crate::StudyError;
+use crate::record::keywords::keywords;
 use crate::trials::loss::Loss;
+use crate::trials::pilot::fixed_warmup;
 use clock::{Duration, Instant};
-use model::{Discovery, Model, Occurrence, Source, Warmup};
+use model::{Model, Occurrence, Source, Warmup};
 use std::collections::BTreeMap;
 
 /// A place is not lost earlier than this.
@@ -16,21 +18,43 @@ const RUNNING: Duration = Duration::from_secs(5);
 /// Seconds for queues to settle after a loss was noticed.
 const SETTLING: f64 = 10.0;
 
+keywords! {
+    /// The kind of place of which any one may be lost.
+    Survive {
+        /// An instance of any service.
+        Instance = "instance",
+        /// A node.
+        Node = "node",
+        /// A zone.
+        Zone = "zone",
+    }
+}
+
+impl std::str::FromStr for Survive {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let mut all = [Self::Instance, Self::Node, Self::Zone].into_iter();
+        all.find(|kind| kind.name() == text)
+            .ok_or_else(|| "expected `instance`, `node` or `zone`".to_owned())
+    }
+}
+
 /// The model, whole or with a loss.
-pub(super) struct Case {
-    pub(super) without: Option<Loss>,
-    pub(super) model: Model,
+pub(crate) struct LossCase {
+    pub(crate) without: Option<Loss>,
+    pub(crate) model: Model,
 }
 
 /// The zone of a place, and the number of instances that each service has there.
 type Content = (usize, BTreeMap<usize, u32>);
 
 /// All cases, the hardest first. `demand` is the number of instances that each service keeps busy, if that is known.
-pub(super) fn cases(
+pub(crate) fn loss_cases(
     model: Model,
     survive: Option<Survive>,
     demand: &[f64],
-) -> Result<Vec<Case>, StudyError> {
+) -> Result<Vec<LossCase>, StudyError> {
     let mut cases = Vec::new();
     if let Some(kind) = survive {
         let (frozen, at) = before_loss(&model);
@@ -45,14 +69,14 @@ pub(super) fn cases(
         places.sort_by(|a, b| load(&b.1).total_cmp(&load(&a.1)));
         for (name, _) in places {
             let loss = Loss::of(kind.name(), name);
-            cases.push(Case {
+            cases.push(LossCase {
                 model: loss.at(&frozen, at)?,
                 without: Some(loss),
             });
         }
     }
     let without = None;
-    cases.push(Case { without, model });
+    cases.push(LossCase { without, model });
     Ok(cases)
 }
 
@@ -96,16 +120,15 @@ fn distinct(model: &Model, places: BTreeMap<String, Content>) -> Vec<(String, Co
 /// changes of rates come later by as much.
 fn before_loss(model: &Model) -> (Model, Instant) {
     let mut model = model.clone();
-    let noticing = model.services.iter().map(|it| noticing(&it.discovery));
-    let noticing = Duration::from_secs_f64(noticing.fold(0.0, f64::max) + SETTLING);
-    let own = warmup(&model);
+    for service in &mut model.services {
+        service.autoscale = None;
+    }
+    let noticing = Duration::from_secs_f64(reaction_time(&model) + SETTLING);
+    let own = fixed_warmup(&model);
     let measured_from = own.max(RUNNING).saturating_add(noticing);
     let later = measured_from.saturating_sub(own);
     model.run.warmup = Warmup::Fixed(measured_from);
     model.run.duration = model.run.duration.saturating_add(later);
-    for service in &mut model.services {
-        service.autoscale = None;
-    }
     for fault in &mut model.faults {
         if let Occurrence::Once { at, .. } = &mut fault.when {
             *at += later;
@@ -122,23 +145,4 @@ fn before_loss(model: &Model) -> (Model, Instant) {
         }
     }
     (model, Instant::ZERO + own.max(RUNNING))
-}
-
-/// Seconds after which all callers know of an instance that refuses connections.
-pub(crate) fn noticing(discovery: &Discovery) -> f64 {
-    let seconds = Duration::as_secs_f64;
-    match discovery {
-        Discovery::Static => 0.0,
-        Discovery::Dns { ttl } => seconds(*ttl),
-        Discovery::HealthCheck(check) => seconds(check.interval) * f64::from(check.unhealthy + 1),
-        Discovery::Lease(lease) => {
-            let delays = [lease.eviction, lease.response_cache, lease.refresh];
-            2.0 * seconds(lease.expiry) + delays.map(seconds).iter().sum::<f64>()
-        }
-        // Enough rounds to suspect a member and to spread that, in a group of thousands.
-        Discovery::Gossip(gossip) => {
-            30.0 * seconds(gossip.probe_interval) + gossip.suspect_for.map_or(0.0, seconds)
-        }
-        Discovery::Kubernetes(endpoints) => 5.0 * endpoints.propagation.mean_ns() / 1e9,
-    }
 }

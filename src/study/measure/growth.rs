@@ -1,0 +1,94 @@
+//! Whether a backlog still grows at the end of a run: the requests of a workload in flight, or the messages of a queue.
+//!
+//! A stable backlog comes back to where it has been. One that grows ends above all its earlier levels.
+
+use crate::measure::schedule::Schedule;
+use clock::Instant;
+use std::ops::RangeInclusive;
+
+/// The measured time is cut into so many parts, and a backlog is read at their edges.
+const PARTS: usize = 32;
+/// The readings with which the last ones are compared. The later ones tell growth from a step to a new level.
+const EARLY: RangeInclusive<usize> = 0..=20;
+const LATER: RangeInclusive<usize> = 21..=25;
+const LAST: RangeInclusive<usize> = 30..=PARTS;
+/// A rise is noise below this many standard deviations of a Poisson count, or below the second number.
+const NOISE: f64 = 4.0;
+const MIN_RISE: f64 = 10.0;
+/// A backlog that ends below this share of its peak is draining.
+const OF_PEAK: f64 = 0.9;
+
+/// The readings of one backlog: its level, and all arrivals so far.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Growth(Vec<(u64, u64)>);
+
+impl Growth {
+    /// When the reading with this number is due.
+    pub(crate) fn due(schedule: &Schedule, number: usize) -> Instant {
+        let measured = schedule.end.since(schedule.warmup_end);
+        match number {
+            PARTS => schedule.end,
+            ..PARTS => schedule.warmup_end + measured.mul_f64(number as f64 / PARTS as f64),
+            _ => Instant::NEVER,
+        }
+    }
+
+    pub(crate) fn read(&mut self, level: u64, arrived: u64) {
+        self.0.push((level, arrived));
+    }
+
+    /// The share of the recent arrivals by which it has grown; 0 if it has not, or if the run ended early.
+    pub(crate) fn share(&self) -> f64 {
+        let Some(&(end, _)) = self.0.get(PARTS) else {
+            return 0.0;
+        };
+        let (mut last, mut highest) = (end, [0; 3]);
+        for (at, &(level, _)) in self.0.iter().enumerate() {
+            let group = usize::from(at > *EARLY.end()) + usize::from(at > *LATER.end());
+            highest[group] = highest[group].max(level);
+            if LAST.contains(&at) {
+                last = last.min(level);
+            }
+        }
+        let [early, later, peak] = highest.map(|level| level as f64);
+        if last as f64 <= later || (end as f64) < OF_PEAK * peak {
+            return 0.0;
+        }
+        let arrivals = |from: usize, to: usize| (self.0[to].1 - self.0[from].1).max(1) as f64;
+        let (from, to) = (*EARLY.end(), *LAST.start());
+        // More arrivals have more in flight (Little's law).
+        let faster = arrivals(from, to) / (to - from) as f64 / (arrivals(0, from) / from as f64);
+        let usual = early * faster.max(1.0);
+        let rise = last as f64 - usual;
+        if rise < MIN_RISE.max(NOISE * usual.sqrt()) {
+            return 0.0;
+        }
+        (rise / arrivals(from, to)).min(1.0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn share(level: fn(u64) -> u64, arrived: fn(u64) -> u64) -> f64 {
+        Growth(Vec::from_iter((0..=32).map(|at| (level(at), arrived(at))))).share()
+    }
+
+    #[test]
+    fn a_backlog_grows_by_the_share_of_arrivals_that_is_not_served() {
+        assert_eq!(share(|at| 100 * at, |at| 1000 * at), 0.1);
+    }
+
+    #[test]
+    fn a_step_a_spike_a_drain_and_a_rising_load_are_no_growth() {
+        let even = |at| 1000 * at;
+        assert_eq!(share(|at| if at > 22 { 900 } else { 5 }, even), 0.0);
+        assert_eq!(share(|at| if at == 32 { 900 } else { 5 }, even), 0.0);
+        assert_eq!(
+            share(|at| if at > 26 { 100 * (40 - at) } else { 5 }, even),
+            0.0
+        );
+        assert_eq!(share(|at| 100 * at, |at| 50 * at * at), 0.0);
+    }
+}

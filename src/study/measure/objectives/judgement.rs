@@ -1,0 +1,103 @@
+//! What the judge says of one setting of a search, and what searches read from that.
+
+use super::compliance::ObjectiveVerdict;
+use crate::record::{Harm, Verdict};
+
+/// The margin of an objective of which nothing was measured because no request was answered.
+pub(crate) const WORST: f64 = -1e6;
+
+/// All objectives of a setting, with the implied ones.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Judgement {
+    pub(crate) verdict: Verdict,
+    /// In the order of the objectives.
+    pub(crate) each: Vec<Judged>,
+    /// A setting that drives a replication into a limit of the simulator meets nothing.
+    is_finished: bool,
+}
+
+/// One objective.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Judged {
+    pub(crate) one: ObjectiveVerdict,
+    /// The share of what it allows that is left; below 0 if the estimate misses it.
+    pub(crate) margin: f64,
+    pub(crate) is_implied: bool,
+}
+
+impl Judged {
+    pub(crate) fn is_shown(&self) -> bool {
+        !self.is_implied || self.one.verdict != Verdict::Met
+    }
+
+    /// Whether it has had no traffic to be judged by.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.one.value.mean.is_none() && self.one.verdict == Verdict::Unclear
+    }
+}
+
+impl Judgement {
+    /// Of a setting that has not been run.
+    pub(crate) const NONE: Self = Self {
+        verdict: Verdict::Unclear,
+        each: Vec::new(),
+        is_finished: true,
+    };
+
+    pub(crate) fn of(each: Vec<Judged>, is_finished: bool) -> Self {
+        let cut = (!is_finished).then_some(Verdict::Missed);
+        let verdicts = each.iter().map(|it| it.one.verdict).chain(cut);
+        Self {
+            verdict: Verdict::weakest(verdicts).unwrap_or(Verdict::Met),
+            each,
+            is_finished,
+        }
+    }
+
+    /// The same of only some objectives.
+    pub(crate) fn only(&self, counts: impl Fn(&Judged) -> bool) -> Self {
+        Self::of(
+            self.each.iter().filter(|it| counts(it)).cloned().collect(),
+            self.is_finished,
+        )
+    }
+
+    fn margins(&self) -> impl Iterator<Item = f64> {
+        let cut = (!self.is_finished).then_some(WORST);
+        self.each.iter().map(|it| it.margin).chain(cut)
+    }
+
+    /// The smallest margin.
+    pub(crate) fn margin(&self) -> f64 {
+        self.margins().fold(1.0, f64::min)
+    }
+
+    /// By the means where the verdict is unclear.
+    pub(crate) fn holds(&self) -> bool {
+        self.verdict != Verdict::Missed && self.margin() >= 0.0
+    }
+
+    pub(crate) fn is_met(&self) -> bool {
+        self.verdict == Verdict::Met
+    }
+
+    /// How far all objectives together are from being met.
+    pub(crate) fn shortfall(&self) -> f64 {
+        self.margins()
+            .map(|it| libm::log1p(-it.min(0.0)))
+            .sum::<f64>()
+            .abs()
+    }
+
+    /// The objectives that readers see, the worst first. A backlog that grows comes after what it does to users.
+    pub(crate) fn shown(&self) -> Vec<ObjectiveVerdict> {
+        let mut shown = Vec::from_iter(self.each.iter().filter(|it| it.is_shown()));
+        let order = |it: &Judged| match it.one.objective.harm() {
+            Some(Harm::Growth) => -f64::MIN_POSITIVE,
+            _ if it.is_idle() => 0.0,
+            _ => it.margin,
+        };
+        shown.sort_by(|a, b| order(a).total_cmp(&order(b)));
+        shown.into_iter().map(|it| it.one.clone()).collect()
+    }
+}

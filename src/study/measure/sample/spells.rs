@@ -1,0 +1,100 @@
+//! Trouble that comes in rare, long spells. Many requests in a few such spells are little evidence.
+
+use crate::measure::figures::kind;
+use crate::measure::observed::Observed;
+use model::{Model, ServiceId, Source, Step};
+use std::collections::BTreeSet;
+
+/// Slots are near their limit if it is within so many standard deviations of their mean use, as a Poisson count.
+const NEAR: f64 = 5.0;
+/// A workload has not yet waited behind another if that one takes this many times as long as its own slowest request.
+const SLOWER: f64 = 10.0;
+/// Arrivals that switch between rates have shown their highest after so many rounds.
+const ENOUGH_ROUNDS: f64 = 10.0;
+
+/// The seconds for which a workload would be shut out if slower ones took all the slots that it shares with them; 0 if
+/// these did not come near their limit in this replication.
+pub(super) fn spell(model: &Model, observed: &Observed, workload: usize) -> f64 {
+    let own = observed.workloads[workload]
+        .latency
+        .map_or(0.0, |it| it.max);
+    let mut longest = 0.0;
+    for (other, seen) in observed.workloads.iter().enumerate() {
+        let mean = seen.latency.map_or(0.0, |it| it.mean);
+        if mean > (SLOWER * own).max(longest) && own > 0.0 {
+            let (mine, theirs) = (reached(model, workload), reached(model, other));
+            let mut shared = mine.intersection(&theirs).peekable();
+            if shared.peek().is_some() && is_near_a_limit(model, observed, shared) {
+                longest = mean;
+            }
+        }
+    }
+    longest / 1e3
+}
+
+/// The services that a workload calls, directly or not.
+fn reached(model: &Model, workload: usize) -> BTreeSet<ServiceId> {
+    let (mut open, mut reached) = (
+        vec![model.workloads[workload].target.service],
+        BTreeSet::new(),
+    );
+    while let Some(service) = open.pop() {
+        if reached.insert(service) {
+            for endpoint in &model.services[service].endpoints {
+                Step::walk(&endpoint.steps, &mut |step| {
+                    if let Step::Call { target, .. } = step {
+                        open.push(target.service);
+                    }
+                });
+            }
+        }
+    }
+    reached
+}
+
+/// Of the workers of these services, and of all bulkheads and pools.
+fn is_near_a_limit<'s>(
+    model: &Model,
+    observed: &Observed,
+    mut services: impl Iterator<Item = &'s ServiceId>,
+) -> bool {
+    let is_near = |used: f64, count: f64| used * (1.0 + NEAR / count.sqrt()) >= 1.0;
+    let bulkheads = observed
+        .calls
+        .iter()
+        .filter_map(|call| call.bulkhead.as_ref());
+    let mut slots = bulkheads
+        .chain(&observed.pools)
+        .filter_map(|it| it.utilization.zip(it.max));
+    slots.any(|(used, most)| is_near(used, most))
+        || services.any(|at| {
+            let (service, row) = (&model.services[*at], kind("services").row("workers_held"));
+            let used = row.value(observed, *at).unwrap_or(0.0);
+            is_near(
+                used,
+                used * f64::from(service.workers) * f64::from(service.instances),
+            )
+        })
+}
+
+/// For each workload that switches between rates: the seconds that it takes to show its highest often enough, and the
+/// share of its requests that come at that rate.
+pub(super) fn bursts(model: &Model) -> Vec<(f64, f64)> {
+    let burst = |source: &Source| {
+        let Source::Mmpp(states) = source else {
+            return None;
+        };
+        let highest = states.iter().max_by(|a, b| a.rate.total_cmp(&b.rate))?;
+        let round: f64 = states.iter().map(|it| it.hold.mean_ns()).sum();
+        let requests: f64 = states.iter().map(|it| it.rate * it.hold.mean_ns()).sum();
+        let share = highest.rate * highest.hold.mean_ns() / requests;
+        share
+            .is_finite()
+            .then_some((ENOUGH_ROUNDS * round / 1e9, share))
+    };
+    model
+        .workloads
+        .iter()
+        .filter_map(|it| burst(&it.source))
+        .collect()
+}

@@ -1,0 +1,75 @@
+//! What is closest to its limit.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The service that is at its limit.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct Bottleneck {
+    /// Its name.
+    pub service: String,
+    /// The resource that is exhausted.
+    pub resource: Resource,
+    /// The share of the workers, or cores, of running instances that computed, 0..=1; other workers may have waited for
+    /// an answer. Of other resources: the share in use; of locks, the share of transactions that met one.
+    pub busy: f64,
+    /// Requests that waited for a worker, over all instances.
+    pub waiting: f64,
+    /// Whether its queue was nearly always full.
+    pub is_full: bool,
+    /// For connections: the call whose bulkhead is full.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub call: Option<String>,
+    /// For connections: the pool of the service that is full.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pool: Option<String>,
+    /// If `busy` is that of one instance, which has clearly more load than the others: the share over all instances.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub busy_of_all: Option<f64>,
+    /// For a partition or `prefetch`: the queue, which the service consumes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
+    /// For a partition that gets clearly more messages than the others: its share of them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub share: Option<f64>,
+    /// For locks: the transaction, by the endpoint that runs it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub transaction: Option<String>,
+}
+
+impl Bottleneck {
+    /// A resource of a service, of which this share is in use.
+    pub fn new(service: &str, resource: Resource, busy: f64) -> Self {
+        Self {
+            service: service.to_owned(),
+            resource,
+            busy,
+            waiting: 0.0,
+            is_full: false,
+            call: None,
+            pool: None,
+            busy_of_all: None,
+            queue: None,
+            share: None,
+            transaction: None,
+        }
+    }
+}
+
+/// A resource that a service can exhaust.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Resource {
+    /// Each request needs one.
+    Workers,
+    /// The workers share them.
+    Cores,
+    /// Those of one of its `pools`, or the slots of a `bulkhead` around its calls.
+    Connections,
+    /// The busiest partition of a queue that it consumes, which delivers one message at a time.
+    Partition,
+    /// The messages of a queue that its instances may have at once.
+    Prefetch,
+    /// The keys that its transactions lock.
+    Locks,
+}

@@ -1,0 +1,84 @@
+//! What a comparison owes to assumed values.
+
+use super::{Comparison, Difference, Verdict};
+use crate::record::Verdict::Unclear;
+use crate::search::assumptions::{Asked, Assumed, Claim, Figure, Probe, Ranges};
+use crate::trials::progress::Progress;
+
+/// A difference no longer counts below this share of itself.
+const GONE: f64 = 0.1;
+
+/// What the differences and verdicts of a comparison owe to the assumptions of its settings; `None` if they have none.
+/// An assumption that several settings share has the same value in all of them.
+pub fn of_comparison(
+    settings: &[Assumed<'_>],
+    record: &Comparison,
+    progress: &Progress,
+) -> Option<Ranges> {
+    let warmups = record.settings.iter().map(|setting| setting.warmup_s);
+    let mut asked = Asked::new(settings, Some(record.seed), warmups.collect());
+    for (at, setting) in record.settings.iter().enumerate() {
+        let own = record
+            .differences
+            .iter()
+            .filter(|one| one.setting == setting.name);
+        own.for_each(|difference| asked.difference(at, difference));
+    }
+    for (at, setting) in record.settings.iter().enumerate() {
+        let all = setting.objectives.iter().flat_map(|all| &all.objectives);
+        for judged in all.filter(|it| it.objective.harm().is_none()) {
+            let (name, seconds) = (Some(&*setting.name), setting.simulated_s - setting.warmup_s);
+            asked.objective(at, name, &judged.objective, judged.value.mean, seconds);
+        }
+    }
+    let events = record.settings.iter().map(|setting| setting.events).sum();
+    asked.answer(events, record.replications, progress)
+}
+
+impl Asked<'_> {
+    fn difference(&mut self, setting: usize, of: &Difference) {
+        let mut figure = Figure::new(&of.metric, Some(&of.setting), of.unit, of.mean);
+        (figure.subject.is_difference, figure.reference) = (true, of.baseline);
+        let mean = of.mean.unwrap_or(0.0);
+        let tolerance = figure.tolerance(mean);
+        let figure = self.add(Probe::Difference(setting), figure);
+        let (verdict, edge) = (of.verdict.name(), (GONE * mean.abs()).min(tolerance));
+        let (bounds, otherwise) = match of.verdict {
+            Verdict::Unknown => return,
+            Verdict::Indistinguishable | Verdict::Same => {
+                let far = mean.abs() + tolerance;
+                ((-far, far), "different".to_owned())
+            }
+            _ if mean > 0.0 => ((edge, f64::INFINITY), format!("no longer {verdict}")),
+            _ => ((f64::NEG_INFINITY, -edge), format!("no longer {verdict}")),
+        };
+        self.claims.push(Claim {
+            figure,
+            bounds,
+            unmeasured: None,
+            words: (verdict.to_owned(), otherwise),
+        });
+    }
+}
+
+impl Comparison {
+    /// Adds the ranges; objectives that depend on assumptions become unclear.
+    pub fn set_assumptions(&mut self, ranges: Option<Ranges>) {
+        for setting in &mut self.settings {
+            let (Some(ranges), Some(compliance)) = (&ranges, &mut setting.objectives) else {
+                continue;
+            };
+            for one in &mut compliance.objectives {
+                if let Some(found) =
+                    ranges.of_objective(Some(&setting.name), &one.objective.metric())
+                {
+                    (one.verdict, one.doubt) = (Unclear, Some(found.doubt()));
+                }
+            }
+            let verdicts = compliance.objectives.iter().map(|one| one.verdict);
+            let weakest = verdicts.min_by_key(|verdict| verdict.strength());
+            compliance.verdict = weakest.unwrap_or(compliance.verdict);
+        }
+        self.assumptions = ranges;
+    }
+}

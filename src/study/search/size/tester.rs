@@ -1,0 +1,180 @@
+//! Tests whether the objectives hold with some numbers, in all cases, with as few replications as that takes.
+
+use super::conditions::Conditions;
+use super::{Survive, Trial};
+use crate::StudyError;
+use crate::measure::objectives::{Judged, Judgement, Verdict};
+use crate::search::bottleneck::bottleneck;
+use crate::search::catalogue::loss_cases;
+use crate::search::losses::{gone, unaware};
+use crate::trials::bench::{Bench, SEARCHING};
+use crate::trials::loss::Loss;
+use crate::trials::variant::Variant;
+use model::{Model, Set};
+use std::collections::BTreeMap;
+
+/// A quick test needs no certain verdict for an objective with a margin beyond these: half of what it allows is left, or
+/// twice as much is used.
+const WELL_MET: f64 = 0.5;
+const FAR_MISSED: f64 = -1.0;
+/// Fewer failures than these may be bad luck, however few requests there were.
+const MANY_FAILURES: f64 = 5.0;
+/// The runs that the progress expects after the current ones.
+const RUNS_AHEAD: u64 = 30;
+
+/// How hard a test looks.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) enum Effort {
+    /// With the replications of a search.
+    Quick,
+    /// With fresh ones.
+    Thorough,
+    /// Also with longer runs of the closest case.
+    Long,
+}
+
+/// Runs the tests of a search.
+pub(crate) struct Tester<'a> {
+    pub(crate) bench: Bench<'a>,
+    pub(crate) conditions: Conditions,
+    pub(crate) survive: Option<Survive>,
+    pub(crate) max_replications: u32,
+}
+
+/// The result of a test.
+#[derive(Clone, Debug)]
+pub(crate) struct Tested {
+    pub(crate) trial: Trial,
+    /// The smallest margin of an objective; below 0 if it is missed.
+    pub(crate) margin: f64,
+    /// The measured time in which that was seen.
+    pub(crate) seconds: f64,
+    /// How far all objectives together are from being met.
+    pub(crate) shortfall: f64,
+    /// By service: the number of instances that it keeps busy.
+    pub(crate) demand: Vec<f64>,
+}
+
+impl Tester<'_> {
+    /// `None` if the model is not valid with these changes. `demand` tells which case is likely to fail first.
+    pub(super) fn test(
+        &self,
+        sets: &[Set],
+        effort: Effort,
+        demand: &[f64],
+    ) -> Result<Option<Tested>, StudyError> {
+        let model = self.bench.model(sets);
+        model
+            .map(|model| self.test_model(model, effort, demand))
+            .transpose()
+    }
+
+    /// Decides case after case, until one fails. Returns the worst.
+    pub(crate) fn test_model(
+        &self,
+        model: Model,
+        effort: Effort,
+        demand: &[f64],
+    ) -> Result<Tested, StudyError> {
+        let (bench, few) = (&self.bench, (self.max_replications / 4).max(2));
+        let (model, first, most) = match effort {
+            Effort::Quick => (self.conditions.apply_quickly(model), SEARCHING, few),
+            _ => (self.conditions.apply(model), 0, self.max_replications),
+        };
+        (bench.progress).reserve_at_least(model.run.duration.saturating_mul(RUNS_AHEAD));
+        let mut cases = Vec::new();
+        for case in loss_cases(model, self.survive, demand)? {
+            cases.push((case.without, bench.variant(case.model, first)?.lasting()));
+        }
+        let mut decided = Vec::<Judgement>::new();
+        while decided.len() < cases.len() && decided.iter().all(Judgement::holds) {
+            let (at, is_quick) = (decided.len(), effort == Effort::Quick);
+            let count = if is_quick && at > 0 { 1 } else { 2 };
+            if at == 1 {
+                bench.run(cases[1..].iter_mut().map(|(_, it)| it), count, None)?;
+            }
+            // Once a case stays unclear, so does the whole test, and it is enough that the others hold on average.
+            let is_unclear = decided.iter().any(|it| !it.is_met());
+            let variant = &mut cases[at].1;
+            bench.run([&mut *variant], count, None)?;
+            let requests = requests(variant);
+            decided.push(bench.confirm(variant, (count, most), |judgement, done| {
+                is_unclear && done >= few && judgement.holds()
+                    || is_quick && is_far(judgement, &requests, done)
+            })?);
+        }
+        let order = |at: &usize| (decided[*at].holds(), decided[*at].margin());
+        let worst = (0..decided.len()).reduce(|worst, at| {
+            if order(&at) < order(&worst) {
+                at
+            } else {
+                worst
+            }
+        });
+        let worst = worst.expect("the whole system is a case");
+        let (without, mut variant) = cases.swap_remove(worst);
+        if effort == Effort::Long
+            && let Some(longer) = bench.prolong(&variant, &decided[worst])?
+        {
+            (variant, decided[worst]) = longer;
+        }
+        let mut tested = tested(&decided[worst], without.as_ref(), &variant)?;
+        let verdicts = decided.iter().map(|it| it.verdict);
+        tested.trial.verdict = Verdict::weakest(verdicts).unwrap_or(Verdict::Unclear);
+        Ok(tested)
+    }
+}
+
+/// The requests of each workload in a replication.
+fn requests(variant: &Variant<'_>) -> BTreeMap<String, f64> {
+    let issued = |name: &String| Some((name.clone(), variant.mean(&format!("{name}.issued"))?));
+    variant
+        .model
+        .workloads
+        .iter()
+        .filter_map(|it| issued(&it.name))
+        .collect()
+}
+
+/// Whether so many replications are far from the limits of all objectives, or far beyond one.
+fn is_far(judgement: &Judgement, requests: &BTreeMap<String, f64>, replications: u32) -> bool {
+    let is_far_missed = |Judged { one, margin, .. }: &Judged| {
+        let requests =
+            requests.get(&one.objective.workload).unwrap_or(&0.0) * f64::from(replications);
+        let failures = (1.0 - one.value.mean.unwrap_or(0.0)) * requests;
+        *margin <= FAR_MISSED && (!one.objective.is_least() || failures >= MANY_FAILURES)
+    };
+    let is_well_met = |it: &Judged| it.one.verdict == Verdict::Met || it.margin >= WELL_MET;
+    judgement.each.iter().any(is_far_missed) || judgement.each.iter().all(is_well_met)
+}
+
+fn tested(
+    judgement: &Judgement,
+    without: Option<&Loss>,
+    variant: &Variant<'_>,
+) -> Result<Tested, StudyError> {
+    let (model, metrics, runs) = (&*variant.model, variant.metrics(), &variant.runs);
+    let demand = model.services.iter().map(|service| {
+        let mean = |figure: &str| variant.mean(&format!("services.{}.{figure}", service.name));
+        let instances = mean("instances.mean").unwrap_or(service.instances.into());
+        mean("utilization").unwrap_or(0.0) * instances
+    });
+    let lost = without.map(|loss| gone(model, loss)).transpose()?;
+    Ok(Tested {
+        margin: judgement.margin(),
+        seconds: variant.measured_seconds() * runs.len() as f64,
+        shortfall: judgement.shortfall(),
+        demand: demand.collect(),
+        trial: Trial {
+            holds: judgement.holds(),
+            verdict: judgement.verdict,
+            without: without.map(Loss::to_string),
+            replications: runs.len() as u32,
+            objectives: judgement.shown(),
+            cut: runs.iter().find_map(|run| run.cut.clone()),
+            bottleneck: bottleneck(model, metrics, runs),
+            lost: lost.unwrap_or_default(),
+            unaware: unaware(runs, metrics),
+        },
+    })
+}

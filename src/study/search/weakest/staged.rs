@@ -1,0 +1,130 @@
+//! Tests whether the objectives hold under some faults, on a stage and within budgets of work.
+
+use crate::StudyError;
+use crate::measure::objectives::{Judgement, Verdict};
+use crate::record::bottleneck::Bottleneck;
+use crate::search::bottleneck::bottleneck;
+use crate::search::catalogue::{Entry, Stage};
+use crate::trials::bench::{Bench, OVERHEAD, SEARCHING};
+use crate::trials::evaluate::fill;
+use crate::trials::variant::Variant;
+use std::collections::BTreeMap;
+
+/// Confirming ends after about so many events, within these numbers of replications.
+const CONFIRMING: u64 = 1_000_000;
+const REPLICATIONS: (u64, u64) = (4, 16);
+/// With so much of each objective left after four replications, no further ones are run.
+const WELL_MET: f64 = 0.3;
+/// The work between two looks at the budget, in events.
+const BATCH: u64 = 2_000_000;
+
+/// Runs the tests of a search.
+#[derive(Clone)]
+pub(super) struct Staged<'a> {
+    pub(super) bench: Bench<'a>,
+    pub(super) stage: Stage,
+    /// Scales all budgets.
+    pub(super) effort: f64,
+    /// The events of a run without faults.
+    pub(super) usual_events: u64,
+}
+
+/// The result of a test.
+#[derive(Clone, Debug)]
+pub(super) struct Tested {
+    pub(super) judgement: Judgement,
+    pub(super) replications: u32,
+    pub(super) bottleneck: Option<Bottleneck>,
+}
+
+impl Tested {
+    pub(super) fn margin(&self) -> f64 {
+        self.judgement.margin()
+    }
+
+    fn of((variant, judgement): (Variant<'_>, Judgement)) -> Self {
+        let (model, runs) = (&variant.model, &variant.runs);
+        let is_missed = judgement.verdict == Verdict::Missed;
+        Self {
+            judgement,
+            replications: runs.len() as u32,
+            bottleneck: is_missed
+                .then(|| bottleneck(model, variant.metrics(), runs))
+                .flatten(),
+        }
+    }
+}
+
+impl<'a> Staged<'a> {
+    /// A test by so many replications of the search. `None` if these faults cannot happen together, as two deployments
+    /// of one service.
+    pub(super) fn screen(
+        &self,
+        entries: &[&Entry],
+        count: u32,
+    ) -> Result<Option<Tested>, StudyError> {
+        Ok(self
+            .test(entries, SEARCHING, (count, count))?
+            .map(Tested::of))
+    }
+
+    /// A test by fresh replications, which are doubled from `first` on until the verdict is clear.
+    pub(super) fn confirm(
+        &self,
+        entries: &[&Entry],
+        first: u32,
+    ) -> Result<Option<Tested>, StudyError> {
+        let affordable = (CONFIRMING / self.usual_events.max(1))
+            .max(1)
+            .next_power_of_two();
+        let most = affordable.clamp(REPLICATIONS.0, REPLICATIONS.1) as u32;
+        Ok(self.test(entries, 0, (first, most))?.map(Tested::of))
+    }
+
+    pub(super) fn test(
+        &self,
+        entries: &[&Entry],
+        first: u32,
+        counts: (u32, u32),
+    ) -> Result<Option<(Variant<'a>, Judgement)>, StudyError> {
+        let Some(model) = self.bench.model(&self.stage.fitted(entries).sets(entries)) else {
+            return Ok(None);
+        };
+        let mut variant = self.bench.variant(model, first)?.lasting();
+        let is_well_met =
+            |judgement: &Judgement, count| count >= 4 && judgement.margin() >= WELL_MET;
+        let judgement = self.bench.confirm(&mut variant, counts, is_well_met)?;
+        Ok(Some((variant, judgement)))
+    }
+
+    /// So many events at the usual effort, scaled to this one.
+    pub(super) fn budget(&self, events: f64) -> u64 {
+        (events * self.effort) as u64
+    }
+
+    /// Does the work for each key that the cache does not have, in their order, until it has taken a `budget` of events.
+    /// One piece of work takes about so many `runs`.
+    pub(super) fn within<K: Ord + Clone + Sync, V: Send>(
+        &self,
+        (budget, runs): (f64, u64),
+        cache: &mut BTreeMap<K, V>,
+        keys: &[K],
+        work: impl Fn(&K) -> Result<V, StudyError> + Sync,
+    ) -> Result<(), StudyError> {
+        let limit = self.bench.work().saturating_add(self.budget(budget));
+        let each = runs * (self.usual_events + OVERHEAD);
+        let size = (BATCH / each).clamp(4, 64) as usize;
+        for (done, batch) in keys.chunks(size).enumerate() {
+            let left = limit.saturating_sub(self.bench.work());
+            if left == 0 {
+                break;
+            }
+            let ahead = ((keys.len() - done * size) as u64).min(left / each + 1);
+            self.bench
+                .progress
+                .reserve_at_least(self.stage.end.saturating_mul(ahead * runs));
+            fill(cache, batch, self.bench.progress, &work)?;
+        }
+        Ok(())
+    }
+}

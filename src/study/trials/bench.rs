@@ -1,0 +1,268 @@
+//! The bench of all searches: it makes models with changes, runs them, asks the judge, and counts the work.
+
+use crate::StudyError;
+use crate::measure::metrics::Unit;
+use crate::measure::objectives::{Judgement, NOT_STEADY, Objective, Verdict};
+use crate::measure::wanted::Wanted;
+use crate::record::replication::violations;
+use crate::trials::memory_limit::check_memory;
+use crate::trials::progress::Progress;
+use crate::trials::run::Options;
+use crate::trials::variant::{Adjust, Variant, run_variants};
+use clock::Instant;
+use model::{Loaded, Model, Occurrence, Set, Source, Template, Warmup};
+use std::borrow::Cow;
+use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+/// The first replication of a search. Confirmations begin at 0, as `run` does, so that the luck which a search has picked
+/// does not lead them.
+pub(crate) const SEARCHING: u32 = 1 << 31;
+/// Reading a model and summing up a run take about as long as so many events.
+pub(crate) const OVERHEAD: u64 = 20_000;
+/// The replications of a longer run.
+const LONGER: Range<u32> = 1 << 30..(1 << 30) + 4;
+/// Their events, and how many times as long they are at most: after a clear verdict, and after a doubtful one.
+const IF_CLEAR: (f64, f64) = (2e6, 8.0);
+const IF_DOUBTFUL: (f64, f64) = (8e6, 256.0);
+/// A time has not settled if it rises with this power of the length of a run. In a queue at its limit that is a half.
+const UNSETTLED: f64 = 0.3;
+/// That does not matter while it is below this share of its limit.
+const NEGLIGIBLE: f64 = 0.05;
+/// From this share on, users are told that today's degraded answers are accepted.
+const MUCH_DEGRADED: f64 = 0.1;
+
+/// A model with the changes of a question. Its clones share their counts.
+#[derive(Clone)]
+pub(crate) struct Bench<'a> {
+    pub(crate) template: &'a Template,
+    pub(crate) sets: Vec<Set>,
+    /// Implied objectives beside the harms.
+    pub(crate) guards: Vec<Objective>,
+    /// The probability of a wrong verdict at one look.
+    pub(crate) error: f64,
+    pub(crate) options: Options,
+    pub(crate) progress: &'a Progress,
+    /// The replications that were finished before it was made.
+    before: u32,
+    work: Arc<AtomicU64>,
+    violations: Arc<AtomicU64>,
+}
+
+impl<'a> Bench<'a> {
+    pub(crate) fn new(
+        template: &'a Template,
+        sets: &[Set],
+        seed: Option<u64>,
+        progress: &'a Progress,
+    ) -> Self {
+        Self {
+            template,
+            sets: sets.to_vec(),
+            guards: Vec::new(),
+            error: 0.025,
+            options: Options::seeded(seed),
+            progress,
+            before: progress.finished(),
+            work: Arc::default(),
+            violations: Arc::default(),
+        }
+    }
+
+    /// The same with further changes.
+    pub(crate) fn with(&self, changes: &[Set]) -> Self {
+        self.of(self.template, &[&self.sets, changes].concat())
+    }
+
+    /// The same for another model.
+    pub(crate) fn of(&self, template: &'a Template, sets: &[Set]) -> Self {
+        Self {
+            template,
+            sets: sets.to_vec(),
+            ..self.clone()
+        }
+    }
+
+    /// `None` if the model is not valid with these changes, or too large.
+    pub(crate) fn model(&self, changes: &[Set]) -> Option<Model> {
+        let model = self.template.assuming(&[&self.sets, changes].concat());
+        model.filter(|model| check_memory(model).is_ok())
+    }
+
+    /// The same with its sources.
+    pub(crate) fn loaded(&self, changes: &[Set]) -> Option<Loaded> {
+        self.template.loaded(&[&self.sets, changes].concat()).ok()
+    }
+
+    /// Prepares a model, whose replications begin with this one.
+    pub(crate) fn variant(&self, model: Model, first: u32) -> Result<Variant<'a>, StudyError> {
+        self.variant_of(model, first, Wanted::RESOURCES)
+    }
+
+    /// The same with other metrics than those that find a bottleneck.
+    pub(crate) fn variant_of(
+        &self,
+        model: Model,
+        first: u32,
+        wanted: Wanted,
+    ) -> Result<Variant<'a>, StudyError> {
+        let mut variant = Variant::of(Cow::Owned(model), wanted, &self.options, self.progress)?;
+        variant.first = first;
+        Ok(variant)
+    }
+
+    /// Runs these replications of a model.
+    pub(crate) fn screen(
+        &self,
+        model: Model,
+        numbers: Range<u32>,
+    ) -> Result<Variant<'a>, StudyError> {
+        let mut variant = self.variant(model, numbers.start)?;
+        self.run([&mut variant], numbers.len() as u32, None)?;
+        Ok(variant)
+    }
+
+    /// Gives each variant at least so many replications, all at the same time.
+    pub(crate) fn run<'v, 'm: 'v>(
+        &self,
+        variants: impl IntoIterator<Item = &'v mut Variant<'m>>,
+        count: u32,
+        adjust: Option<&Adjust<'_>>,
+    ) -> Result<(), StudyError> {
+        let open = variants.into_iter().map(|it| (it.runs.len(), it));
+        let mut open = Vec::from_iter(open.filter(|(done, _)| *done < count as usize));
+        let result = run_variants(
+            open.iter_mut().map(|(_, it)| (&mut **it, count)).collect(),
+            adjust,
+        );
+        for run in open
+            .iter()
+            .flat_map(|(done, it)| it.runs[*done..].chunks(1))
+        {
+            self.count(run[0].events, violations(run));
+        }
+        result
+    }
+
+    pub(crate) fn judge(&self, variant: &Variant<'_>) -> Judgement {
+        variant.judge(&self.guards, self.error)
+    }
+
+    /// Doubles the replications within a range, until the verdict is clear or the search knows enough by so many.
+    pub(crate) fn confirm(
+        &self,
+        variant: &mut Variant<'_>,
+        (mut count, most): (u32, u32),
+        is_enough: impl Fn(&Judgement, u32) -> bool,
+    ) -> Result<Judgement, StudyError> {
+        loop {
+            self.run([&mut *variant], count, None)?;
+            let judgement = self.judge(variant);
+            if count >= most
+                || judgement.verdict != Verdict::Unclear
+                || is_enough(&judgement, count)
+            {
+                return Ok(judgement);
+            }
+            count = (2 * count).min(most);
+        }
+    }
+
+    /// Tests by longer runs what holds in short ones: these miss slow growth, rare spells and collapses. Returns the
+    /// longer ones if they tell more.
+    pub(crate) fn prolong(
+        &self,
+        short: &Variant<'_>,
+        found: &Judgement,
+    ) -> Result<Option<(Variant<'a>, Judgement)>, StudyError> {
+        if !found.holds() || !stays_as_it_is(&short.model, Instant::ZERO + short.warmup()) {
+            return Ok(None);
+        }
+        let is_clear = found.is_met() && !short.tally.is_near_a_limit;
+        let (events, most) = if is_clear { IF_CLEAR } else { IF_DOUBTFUL };
+        let once = (short.events() + 1) as f64 / short.runs.len() as f64;
+        let times = (events / once / LONGER.len() as f64)
+            .clamp(2.0, most)
+            .floor();
+        let mut model = short.model.clone().into_owned();
+        let measured = model
+            .run
+            .duration
+            .saturating_sub(short.warmup())
+            .mul_f64(times);
+        model.run.warmup = Warmup::Fixed(short.warmup());
+        model.run.duration = short.warmup().saturating_add(measured);
+        let mut long = self.variant(model, LONGER.start)?.lasting();
+        self.run([&mut long], LONGER.len() as u32, None)?;
+        let mut judgement = self.judge(&long);
+        for (now, before) in judgement.each.iter_mut().zip(&found.each) {
+            let least = (1.0 - before.margin) * libm::pow(times.max(8.0), UNSETTLED);
+            let is_time = now.one.objective.unit == Unit::Milliseconds;
+            if is_time
+                && (least.max(NEGLIGIBLE)..=1.0).contains(&(1.0 - now.margin))
+                && !before.is_idle()
+            {
+                (now.one.verdict, now.one.doubt) = (Verdict::Unclear, Some(NOT_STEADY.to_owned()));
+                now.margin = -NEGLIGIBLE;
+            }
+        }
+        let judgement = Judgement::of(judgement.each, long.is_finished());
+        let is_worse = !judgement.is_met() && judgement.margin() < found.margin() / 2.0;
+        Ok((is_worse || !found.is_met()).then_some((long, judgement)))
+    }
+
+    /// The warning if the guards accept many degraded answers.
+    pub(crate) fn lax_guard(&self) -> Option<String> {
+        let name = &self
+            .guards
+            .iter()
+            .find(|it| it.target > MUCH_DEGRADED)?
+            .workload;
+        Some(format!(
+            "many answers of `{name}` are degraded today, and may stay so; limit them with `slo.degraded`"
+        ))
+    }
+
+    /// Adds a replication that was run in another way.
+    pub(crate) fn count(&self, events: u64, violations: u64) {
+        self.work.fetch_add(events + OVERHEAD, Relaxed);
+        self.violations.fetch_add(violations, Relaxed);
+    }
+
+    /// In events, with the [`OVERHEAD`].
+    pub(crate) fn work(&self) -> u64 {
+        self.work.load(Relaxed)
+    }
+
+    pub(crate) fn runs(&self) -> u32 {
+        self.progress.finished() - self.before
+    }
+
+    pub(crate) fn violations(&self) -> u64 {
+        self.violations.load(Relaxed)
+    }
+}
+
+/// Whether nothing changes at a set time after this one, so that a longer run is more of the same.
+fn stays_as_it_is(model: &Model, from: Instant) -> bool {
+    let is_settled = |when: &Occurrence| match *when {
+        Occurrence::Once { at, lasts } => at + lasts.unwrap_or_default() <= from,
+        Occurrence::Renewal { .. } => true,
+    };
+    let goes_on = |source: &Source| match source {
+        Source::Poisson(profile) | Source::Deterministic(profile) => {
+            profile.0.iter().all(|part| part.at + part.ramp <= from)
+        }
+        Source::Batch { every, .. } => every.is_some(),
+        Source::Times(_) => false,
+        Source::Renewal(_) | Source::Mmpp(_) | Source::Closed { .. } => true,
+    };
+    model.faults.iter().all(|fault| is_settled(&fault.when))
+        && model
+            .workloads
+            .iter()
+            .all(|workload| goes_on(&workload.source))
+        && model.deployments.is_empty()
+        && model.config.iter().all(|centre| centre.pushes.is_empty())
+}
