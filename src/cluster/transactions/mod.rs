@@ -59,11 +59,12 @@ pub(crate) struct Transactions {
 }
 
 impl Transactions {
-    /// The step and the start of each transaction whose undo or confirmation keeps failing: more often than chance
-    /// explains, and than any that succeeded in the end.
+    /// The step and the start of each transaction whose undo or confirmation has failed more often than any that succeeded
+    /// in the end. None unless one of them has failed more often than chance explains.
     pub(crate) fn stuck(&self) -> impl Iterator<Item = (usize, clock::Instant)> {
-        let usual = (2 * self.most_failures).max(3);
-        let stuck = (self.ongoing.iter()).filter(move |it| it.progress.failures > usual);
+        let usual = self.most_failures;
+        let is_any = (self.ongoing.iter()).any(|it| it.progress.failures > (2 * usual).max(3));
+        let stuck = (self.ongoing.iter()).filter(move |it| is_any && it.progress.failures > usual);
         stuck.map(|it| (it.step as usize, it.started))
     }
 

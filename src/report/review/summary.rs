@@ -274,6 +274,7 @@ fn overload(record: &Review) -> Option<Tile> {
     let (value, tone) = match (first.comes_back(), last.comes_back()) {
         (false, _) => ("stays down", Tone::Bad),
         (true, false) => ("recovers today", Tone::Warning),
+        (true, true) if first.harm.is_some() => ("recovers, with losses", Tone::Warning),
         (true, true) => ("recovers", Tone::Good),
     };
     let each = record.overloads.iter();

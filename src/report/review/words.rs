@@ -106,8 +106,10 @@ pub(crate) fn amplified(it: &Overload) -> impl Iterator<Item = &Retries> {
 /// `back in 12 s`.
 pub(crate) fn comes_back(it: &Overload) -> String {
     let watched = seconds(it.watched_s);
-    match it.recovery_s {
-        Some(..=0.0) if it.comes_back() && it.lost < MIN_SHARE => "no harm".to_owned(),
+    let back = match it.recovery_s {
+        Some(..=0.0) if it.comes_back() && it.lost < MIN_SHARE && it.harm.is_none() => {
+            "no harm".to_owned()
+        }
         Some(..=0.0) if it.comes_back() => "back at once".to_owned(),
         Some(s) if it.comes_back() => format!("back in {}", seconds(s.ceil())),
         Some(_) => format!(
@@ -115,7 +117,9 @@ pub(crate) fn comes_back(it: &Overload) -> String {
             it.recovered, it.replications
         ),
         None => format!("still down after {watched}"),
-    }
+    };
+    let harm = it.harm.iter().map(crate::size::measured);
+    Vec::from_iter([back].into_iter().chain(harm)).join(", and ")
 }
 
 /// What a change does to the figure of a concern.

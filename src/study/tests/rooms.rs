@@ -1,9 +1,23 @@
-//! Reads the sources: each room uses only those below it, and threads, clock and disk stay where they belong.
+//! Reads the sources: each room uses only those below it, no question uses another, and threads, clock and disk stay where they belong.
 
 use std::fs;
 use std::path::Path;
 
 const ROOMS: [&str; 5] = ["record", "measure", "trials", "search", "store"];
+
+/// The folders of `search` that answer a question. Only `review` may use the others.
+const QUESTIONS: [&str; 10] = [
+    "capacity",
+    "change",
+    "compare",
+    "fit",
+    "review",
+    "size",
+    "stability",
+    "sweep",
+    "tune",
+    "weakest",
+];
 
 /// Words, and the only files that may have them.
 const CONFINED: [(&[&str], &[&str]); 2] = [
@@ -49,6 +63,22 @@ fn faults(path: &str, text: &str) -> Vec<String> {
     };
     let depth = path.trim_end_matches("/mod.rs").split('/').count();
     let to_root = "super::".repeat(depth);
+    let question = path
+        .strip_prefix("search/")
+        .and_then(|rest| rest.split('/').next());
+    let is_foreign = |line: &str| {
+        let mut others = QUESTIONS
+            .iter()
+            .filter(|it| question.is_some_and(|own| own != "review" && own != **it));
+        let to_search = "super::".repeat(depth - 1);
+        let is_used = |other| {
+            ["search::", &to_search]
+                .iter()
+                .any(|from| line.contains(&format!("{from}{other}::")))
+        };
+        // The list of all results is above them.
+        path != "search/saved.rs" && depth > 1 && others.any(is_used)
+    };
     let is_wrong = |line: &&str| {
         let is_misplaced = |(words, places): &(&[&str], &[&str])| {
             words.iter().any(|word| line.contains(word))
@@ -56,6 +86,7 @@ fn faults(path: &str, text: &str) -> Vec<String> {
         };
         !line.split("crate::").skip(1).all(is_below)
             || line.contains(&to_root)
+            || is_foreign(line)
             || CONFINED.iter().any(is_misplaced)
     };
     let code = text
@@ -79,6 +110,11 @@ fn each_rule_finds_its_fault() {
         ("measure/a.rs", "use crate::trials::run::run;"),
         ("trials/a.rs", "crate::to_json(&record)"),
         ("record/mod.rs", "use super::search;"),
+        (
+            "search/size/b.rs",
+            "use crate::search::capacity::Bottleneck;",
+        ),
+        ("search/catalogue/mod.rs", "use super::size::Trial;"),
         ("search/a/b.rs", "use rayon::prelude::*;"),
         ("search/a/b.rs", "let text = fs::read(path);"),
     ] {

@@ -3,6 +3,7 @@
 //! One binary, because each would be linked on its own. `cargo test --workspace --test cli folders` runs one
 //! module.
 
+mod agreement;
 mod assumptions;
 #[cfg(unix)]
 mod browser;
@@ -13,6 +14,7 @@ mod explain;
 mod fit;
 #[cfg(unix)]
 mod folders;
+mod harms;
 mod implementations;
 mod import;
 #[cfg(unix)]

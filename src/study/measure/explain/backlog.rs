@@ -58,23 +58,34 @@ fn turns(record: &RunRecord, name: &str, settings: &QueueSettings) -> Vec<Advice
 
 /// How the queue fails to keep up; `None` if it does not.
 fn state(record: &RunRecord, name: &str, queue: &Entry) -> Option<String> {
-    let [mean, max, end] = ["depth.mean", "depth.max", "depth.end"].map(|key| queue.mean(key));
-    let (mean, max, end) = (mean?, max?, end?);
+    let (max, end) = (queue.mean("depth.max")?, queue.mean("depth.end")?);
     let lost: u64 = ["refused", "dropped", "expired"]
         .map(|key| queue.count(key))
         .iter()
         .sum();
     let subject = format!("queues.{name}");
-    let is_missed = record
+    let mut missed = record
         .slo
         .iter()
-        .any(|it| it.workload == subject && !it.met);
-    let is_stuck = queue.count("drain.unfinished") > 0 && end >= MIN_BACKLOG && end >= 0.8 * max;
-    if is_stuck && end >= GROWS * mean {
+        .filter(|it| it.workload == subject && !it.met);
+    let (is_missed, dead) = (
+        missed.clone().next().is_some(),
+        queue.count("dead_lettered"),
+    );
+    // Older results have no figure for growth.
+    let grew = queue.get("growth").is_none()
+        && queue.count("drain.unfinished") > 0
+        && end >= GROWS * queue.mean("depth.mean")?;
+    if grew && end >= MIN_BACKLOG || missed.any(|it| it.objective == "growth") {
         Some(format!("the backlog of {name} grows to {}", count(end)))
     } else if lost > 0 {
         let lost = count(lost as f64);
         Some(format!("{name} refuses or drops {lost} messages"))
+    } else if dead > 0 && is_missed {
+        Some(format!(
+            "{} messages of {name} become dead letters",
+            count(dead as f64)
+        ))
     } else {
         let max = count(max);
         is_missed.then(|| format!("messages of {name} are late, with up to {max} in the queue"))
@@ -90,6 +101,30 @@ fn reason(
     let key = |key: &str| format!("queues.{name}.{key}");
     let other = |why: String, advice| (FindingKind::Backlog, why, advice);
     let repeated = queue.count("redelivered") as f64 / queue.count("delivered").max(1) as f64;
+    let refused = |service: &String| {
+        view.record
+            .services
+            .get(service)
+            .map_or(0, |it| it.count("refused"))
+    };
+    let failed = queue.count("redelivered") + queue.count("dead_lettered");
+    if let Some(service) = settings
+        .consumers
+        .iter()
+        .find(|it| failed > 0 && 2 * refused(it) >= failed)
+    {
+        let why = format!(
+            "{service} refuses {} deliveries, as `prefetch` is above its limit",
+            count(refused(service) as f64)
+        );
+        return other(
+            why,
+            vec![change(
+                key("prefetch"),
+                "lower it to what the consumer admits",
+            )],
+        );
+    }
     if repeated >= REPEATED {
         let advice = vec![
             change(

@@ -1,18 +1,19 @@
-//! Problems that the figures of a whole service hide: one instance that is overloaded, and instances that do not start.
+//! Problems that the figures of a whole service hide: one instance that is overloaded, instances that do not start, and
+//! undos that never end.
 
 use super::record::{Finding, FindingKind};
 use super::view::View;
 use super::wording::{count, ended, share};
 use super::{advice, backlog};
 use crate::measure::figures::busiest::stands_out;
-use crate::record::{Entry, Feature, RunRecord, edge};
+use crate::record::{Cause, Entry, Feature, RunRecord, edge};
 
 /// An instance that is out of workers for a smaller share of the time is not reported.
 const MIN_TIME: f64 = 0.01;
 /// An instance stands out, too, if it has this share of all waiting requests.
 const OF_QUEUE: f64 = 0.8;
 
-/// Those of queues, then those of services.
+/// Those of queues, of services, and of transactions.
 pub(super) fn all(record: &RunRecord) -> Vec<Finding> {
     let queues = record.queues.keys();
     let mut found: Vec<Finding> = queues
@@ -27,7 +28,41 @@ pub(super) fn all(record: &RunRecord) -> Vec<Finding> {
             found.extend(hot_instance(&view, name, service));
         }
     }
+    found.extend(record.transactions.iter().filter_map(endless_undo));
     found
+}
+
+fn endless_undo((name, transaction): (&String, &Entry)) -> Option<Finding> {
+    let stuck = Some(transaction.count("stuck")).filter(|stuck| *stuck > 0)?;
+    Some(Finding {
+        kind: FindingKind::Stuck,
+        at: name.clone(),
+        words: format!(
+            "the undo or confirmation of {} transactions of {name} is retried without end",
+            count(stuck as f64)
+        ),
+        advice: vec![advice::change(
+            format!("services.{}.endpoints", edge::service(name)),
+            "let what its participants undo or confirm succeed",
+        )],
+    })
+}
+
+/// How the label of a root begins that is such retries.
+pub(super) const ENDLESS: &str = "endless retries of an undo";
+
+/// Whether a service that fails a transaction gets far more requests than there are transactions, of which some are stuck.
+pub(super) fn is_kept_busy(record: &RunRecord, links: &[Cause], service: &str) -> bool {
+    let arrivals = record
+        .services
+        .get(service)
+        .map_or(0, |it| it.count("arrivals"));
+    record.transactions.iter().any(|(name, it)| {
+        let is_in_chain = links
+            .iter()
+            .any(|link| edge::service(&link.at) == edge::service(name));
+        is_in_chain && it.count("stuck") > 0 && arrivals > 2 * it.count("started")
+    })
 }
 
 /// Whether one instance of a service ran out of workers or cores, and had clearly more to do than the others.

@@ -55,6 +55,8 @@ pub enum FindingKind {
     HotPartition,
     /// A queue falls behind for another reason.
     Backlog,
+    /// The undo or the confirmation of transactions never succeeds.
+    Stuck,
 }
 
 /// Something in the model that can be changed against a problem. It follows from the causes, and has not been tried.

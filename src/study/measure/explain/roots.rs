@@ -175,6 +175,10 @@ fn of_overload(view: &View<'_>, links: &[Cause], link: &Cause) -> Key {
             RootKind::ColdCache,
             format!("the cache of {} is cold", link.at),
         ),
+        None if findings::is_kept_busy(view.record, links, service) => (
+            RootKind::Capacity,
+            format!("{} overload {service}", findings::ENDLESS),
+        ),
         None if is_hot => (
             RootKind::HotInstance,
             format!("one instance of {service} is overloaded"),

@@ -165,7 +165,7 @@ pub(super) fn kind() -> ComponentKind {
     })
     .help("Records forced to a log ÷ transactions started");
     t.share("stuck", Less, |tx| tx.counts.stuck, |tx| tx.counts.started)
-        .help("Transactions whose undo or confirmation still fails at the end, more than three times in a row and twice as often as any that succeeded");
+        .help("Transactions whose undo or confirmation still fails at the end, more often than any that succeeded; 0 unless one has failed twice as often as those, and four times");
     ComponentKind {
         key: "transactions",
         singular: "transaction",

@@ -5,6 +5,7 @@ use super::setup::Setup;
 use crate::StudyError;
 use crate::measure::causes::calls;
 use crate::measure::counters::succeeded;
+use crate::measure::objectives::ObjectiveVerdict;
 use crate::measure::schedule::Schedule;
 use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
 use crate::record::replication::ReplicationResult;
@@ -27,6 +28,7 @@ const MIN_ATTEMPTS: f64 = 1.01;
 pub(super) struct Episode {
     pub(super) courses: Vec<Course>,
     pub(super) window_s: f64,
+    pub(super) harm: Option<ObjectiveVerdict>,
     pub(super) bottleneck: Option<Bottleneck>,
     /// The requests per second that one of its instances has served.
     pub(super) served: f64,
@@ -75,7 +77,12 @@ pub(super) fn episode(
         let completed = variant.mean(&format!("services.{}.completed", it.name))?;
         Some(completed / variant.measured_seconds() / f64::from(it.instances))
     });
+    let harms = setup
+        .bench
+        .judge(&variant)
+        .only(|it| it.one.objective.harm().is_some() && it.margin < 0.0);
     Ok(Episode {
+        harm: harms.shown().into_iter().next(),
         served: served.unwrap_or(0.0),
         courses: courses.into_values().collect(),
         window_s: Schedule::of(&variant.model, variant.warmup())

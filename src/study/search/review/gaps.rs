@@ -88,7 +88,7 @@ pub(super) fn not_covered(own: &Loaded, untried: usize, repeats_own: bool) -> Ve
         ),
         (
             !model.queues.is_empty(),
-            "the backlogs of queues in the parts on overloads and dependencies, which count only the requests of workloads",
+            "the delay of messages in the parts on overloads and dependencies",
         ),
         (untried > 0, &dependencies),
         (

@@ -117,6 +117,7 @@ impl Surge {
             window_s,
             offered,
             answered,
+            harm: episode.harm,
             bottleneck: episode.bottleneck,
             retries: episode.retries,
             command: setup.command(&self.sets(setup, changes)),

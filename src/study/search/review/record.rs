@@ -1,6 +1,6 @@
 //! What a review has found. Loads are requests per second, and shares 0..=1.
 
-use crate::measure::objectives::Objective;
+use crate::measure::objectives::{Objective, ObjectiveVerdict};
 use crate::record::Estimate;
 use crate::record::keywords::keywords;
 use crate::record::unit::Unit;
@@ -339,6 +339,9 @@ pub struct Overload {
     pub goodput: f64,
     /// The share of the run's requests that fail or are late.
     pub lost: f64,
+    /// The worst harm that it does for good, such as wrong orders; null without any.
+    #[serde(default)]
+    pub harm: Option<ObjectiveVerdict>,
     /// The number of replications.
     pub replications: u32,
     /// Those in which the system came back.

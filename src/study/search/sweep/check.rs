@@ -273,7 +273,7 @@ faults: [{at: 1s, for: 1s, crash: {instance: a-2}}]
         let text = format!("model: m.yaml\nvary: {vary}");
         let experiment =
             model::read_experiment(&text, "e.yaml").unwrap_or_else(|e| panic!("{e:?}"));
-        let points = super::crate::search::points::points(&experiment, 1).unwrap();
+        let points = crate::search::points::points(&experiment, 1).unwrap();
         let checker = Checker::new(&experiment, &template, &points);
         let (mut read, mut invalid) = (0, Vec::new());
         for (cell, values) in points.iter().enumerate() {

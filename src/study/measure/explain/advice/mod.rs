@@ -39,7 +39,8 @@ pub(super) fn against<'a>(
     root: &Root,
     rows: impl Iterator<Item = &'a CauseCount>,
 ) -> Vec<Advice> {
-    if record.causes.settings.is_none() {
+    // The finding about them has the advice.
+    if record.causes.settings.is_none() || root.label.starts_with(super::findings::ENDLESS) {
         return Vec::new();
     }
     let mut chains: BTreeMap<(u32, &str, &str), Vec<&CauseCount>> = BTreeMap::new();
