@@ -2,9 +2,10 @@
 //!
 //! [`files`] and [`text`] read and decode a file, [`yaml`] makes a [`tree`] of it, and [`set`] edits that. A
 //! [`quantity`] and an [`assumption`] are forms that any value may have. A [`problem`] has a place and may
-//! [`suggest`] a word; [`sources`] turns problems into a [`report`].
+//! [`suggest`] a word; [`sources`] turns problems into a [`report`]. [`edit`] writes changes back into the text.
 
 pub(crate) mod assumption;
+pub(crate) mod edit;
 pub(crate) mod files;
 pub(crate) mod problem;
 pub(crate) mod quantity;

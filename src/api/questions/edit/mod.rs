@@ -1,11 +1,9 @@
 //! Changes of a model, written into its text.
 
-mod document;
 mod policy;
-mod tree;
 
-pub(super) use document::Document;
-pub(super) use policy::Setting;
+pub(super) use model::Document;
+pub(super) use policy::{Policies, Setting};
 
 use crate::question::request;
 use crate::{Answer, Destination, Error, Job, Project, Question, Render, Set, Style};
@@ -53,7 +51,7 @@ impl Change {
     fn is_one_value(&self, project: &Project) -> bool {
         let list = format!("[{}]", self.value.trim());
         let is_yaml = project.template_of(list.clone(), &project.file).is_ok();
-        let is_single = |list: Document| list.root.children().len() <= 1;
+        let is_single = |list: Document| list.root().children().len() <= 1;
         is_yaml && !list.contains(['\n', '\r']) && Document::new(list).is_some_and(is_single)
     }
 
@@ -101,7 +99,7 @@ impl Question for EditRequest {
                 });
                 return Err(as_set.flatten().map_or(error, Error::from));
             };
-            text = written.text;
+            text = written.into_text();
             template = project.template_of(text.clone(), file)?;
         }
         template.loaded(&project.sets)?;

@@ -1,7 +1,6 @@
 //! The timeout, the attempts and the breaker of a call: where they are in its policy, and where a missing one belongs.
 
-use super::document::Document;
-use super::tree::Node;
+use model::{Document, WrittenValue};
 use std::rc::Rc;
 
 /// A new breaker. It reacts sooner than the default, which needs 100 calls and then stays open for a minute.
@@ -41,19 +40,36 @@ impl Setting {
     }
 }
 
-impl Document {
+/// The policies in the text of a model.
+pub(crate) trait Policies: Sized {
     /// The keys of the layers of a policy, outermost first.
-    pub(super) fn layers(&self, policy: &str) -> Option<Vec<String>> {
-        let key = |(_, layer): (String, Rc<Node>)| match layer.children().into_iter().next() {
+    fn layers(&self, policy: &str) -> Option<Vec<String>>;
+
+    /// The path of the layer that has a setting; of several, the innermost.
+    fn layer_of(&self, policy: &str, setting: Setting) -> Option<String>;
+
+    /// Changes, adds or, with an empty value, removes a setting of a policy. A breaker may be just `on`.
+    fn with_setting(self, policy: &str, setting: Setting, value: &str) -> Option<Self>;
+
+    /// A retry goes inside of fallbacks, and a breaker around the timeouts that it is to count.
+    fn with_layer(self, policy: &str, setting: Setting, value: &str) -> Option<Self>;
+
+    /// Gives the calls `caller->service.endpoint` that have no policy a new, empty one; and returns its name.
+    fn with_policy_for(self, call: &str) -> Option<(Self, String)>;
+}
+
+impl Policies for Document {
+    fn layers(&self, policy: &str) -> Option<Vec<String>> {
+        let key = |(_, layer): (String, Rc<WrittenValue>)| match layer.children().into_iter().next()
+        {
             Some((key, _)) => key,
             None => layer.word().to_owned(),
         };
-        let layers = self.root.get("policies")?.get(policy)?.children();
+        let layers = self.root().get("policies")?.get(policy)?.children();
         Some(layers.into_iter().map(key).collect())
     }
 
-    /// The path of the layer that has a setting; of several, the innermost.
-    pub(crate) fn layer_of(&self, policy: &str, setting: Setting) -> Option<String> {
+    fn layer_of(&self, policy: &str, setting: Setting) -> Option<String> {
         let at = self
             .layers(policy)?
             .iter()
@@ -61,8 +77,7 @@ impl Document {
         Some(format!("policies.{policy}.{at}"))
     }
 
-    /// Changes, adds or, with an empty value, removes a setting of a policy. A breaker may be just `on`.
-    pub(super) fn with_setting(self, policy: &str, setting: Setting, value: &str) -> Option<Self> {
+    fn with_setting(self, policy: &str, setting: Setting, value: &str) -> Option<Self> {
         match (self.layer_of(policy, setting), setting, value) {
             (Some(layer), _, "") => self.remove(&layer),
             (None, _, "") | (None, Setting::Attempts, "1") | (Some(_), Setting::Breaker, "on") => {
@@ -76,7 +91,6 @@ impl Document {
         }
     }
 
-    /// A retry goes inside of fallbacks, and a breaker around the timeouts that it is to count.
     fn with_layer(self, policy: &str, setting: Setting, value: &str) -> Option<Self> {
         let layers = self.layers(policy)?;
         let (at, value) = match setting {
@@ -97,8 +111,7 @@ impl Document {
         self.insert(&format!("policies.{policy}"), at, &layer)
     }
 
-    /// Gives the calls `caller->service.endpoint` that have no policy a new, empty one; and returns its name.
-    pub(super) fn with_policy_for(self, call: &str) -> Option<(Self, String)> {
+    fn with_policy_for(self, call: &str) -> Option<(Self, String)> {
         let (caller, target) = call.split_once("->")?;
         let mut places = Vec::new();
         for (path, key) in [
@@ -121,7 +134,7 @@ impl Document {
 }
 
 /// Collects the paths of the maps that have this key and value, and no policy.
-fn bare_calls(node: &Node, path: &str, wanted: (&str, &str), found: &mut Vec<String>) {
+fn bare_calls(node: &WrittenValue, path: &str, wanted: (&str, &str), found: &mut Vec<String>) {
     if node.get(wanted.0).is_some_and(|it| it.word() == wanted.1) && node.get("policy").is_none() {
         found.push(path.to_owned());
     }

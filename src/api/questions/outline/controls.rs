@@ -1,6 +1,6 @@
 //! The values that a page offers to change: of services, calls and faults.
 
-use crate::questions::edit::{Document, NEW_FAULT, Setting};
+use crate::questions::edit::{Document, NEW_FAULT, Policies, Setting};
 use clock::Duration;
 use model::{Abandoned, Loaded, Policy, Service, Warmup};
 use policy::config::{LayerConfig, Role};

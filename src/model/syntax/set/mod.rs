@@ -1,14 +1,12 @@
 //! `--set PATH=VALUE`: changes of a model's tree before it is interpreted, so that they are checked like
 //! the file.
 
-mod edit;
 mod path;
 
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::tree::{Node, NodeKind, truncated};
 use crate::syntax::yaml::parse;
-pub use edit::edited;
-pub(crate) use path::{find, put, value_at};
+pub(crate) use path::{find, keys, put, value_at};
 use std::fmt;
 use std::str::FromStr;
 

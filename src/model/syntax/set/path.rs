@@ -34,8 +34,32 @@ fn walk<'n>(root: &'n Node, path: &str) -> Option<(&'n Node, Span)> {
     Some((node, at))
 }
 
+/// The keys and indexes, one for each level, that lead along a path as far as it exists; and its other segments.
+pub(crate) fn keys<'p>(root: &Node, path: &'p str) -> (Vec<String>, Vec<&'p str>) {
+    let mut segments = segments(root, path);
+    let (mut keys, mut node) = (Vec::new(), root);
+    for index in 0..segments.len() {
+        node = passed(node, segments[index]).unwrap_or(node);
+        let entry = match (&node.kind, locate(node, &segments, index, root.span)) {
+            (_, Ok(PathTarget::Entry(position))) => Some(position),
+            (NodeKind::List(items), Ok(PathTarget::Element(position, within))) => {
+                keys.push(position.to_string());
+                node = &items[position];
+                within
+            }
+            _ => return (keys, segments.split_off(index)),
+        };
+        if let Some(position) = entry {
+            let (key, value) = &node.entries()[position];
+            keys.push(key.text.clone());
+            node = value;
+        }
+    }
+    (keys, Vec::new())
+}
+
 /// Splits a path at its dots, except within keys that are paths themselves, as those of a deployment's changes.
-pub(super) fn segments<'p>(root: &Node, path: &'p str) -> Vec<&'p str> {
+fn segments<'p>(root: &Node, path: &'p str) -> Vec<&'p str> {
     let (mut segments, mut node, mut rest) = (Vec::new(), Some(root), path);
     loop {
         let keys = node.map_or(&[][..], Node::entries).iter();

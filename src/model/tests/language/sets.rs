@@ -161,5 +161,116 @@ fn sets_are_written_into_the_text() {
     ] {
         assert_eq!(edit(text, set).as_deref(), Some(expected));
     }
-    assert_eq!(edit("a: &a {n: 1}\nb: *a\n", "a.n=2"), None);
+    assert_eq!(edit("a: 1\n", "a.n=2"), None);
+}
+
+fn edit(text: &str, sets: &[&str]) -> String {
+    let sets = Vec::from_iter(sets.iter().map(|set| set.parse().expect("a set")));
+    let edited = stormglass_model::edited(text, &sets);
+    edited.unwrap_or_else(|| panic!("{sets:?} cannot be written into\n{text}"))
+}
+
+#[test]
+fn a_shared_value_is_written_out_where_it_changes() {
+    let alias = "a: &a  # first\n  n: 1  # one\n  m: [1]\nb: *a  # second\nc: *a\n";
+    let merge = "a: &a {n: 1, m: {x: 1, y: 1}}\nb:\n  <<: *a  # usual\n";
+    let cases: [(&str, &[&str], &str); 7] = [
+        (
+            alias,
+            &["a.n=2"],
+            "a:  # first\n  n: 2  # one\n  m: [1]\nb: &a {n: 1, m: [1]}  # second\nc: *a\n",
+        ),
+        (
+            alias,
+            &["b.n=2"],
+            "a: &a  # first\n  n: 1  # one\n  m: [1]\nb: {n: 2, m: [1]}  # second\nc: *a\n",
+        ),
+        (
+            alias,
+            &["c.k=2"],
+            "a: &a  # first\n  n: 1  # one\n  m: [1]\nb: *a  # second\nc: {k: 2, n: 1, m: [1]}\n",
+        ),
+        (
+            merge,
+            &["a.n=2"],
+            "a: {n: 2, m: {x: 1, y: 1}}\nb:\n  <<: &a {n: 1, m: {x: 1, y: 1}}  # usual\n",
+        ),
+        (
+            merge,
+            &["b.m.x=2"],
+            "a: &a {n: 1, m: {x: 1, y: 1}}\nb:\n  <<: *a  # usual\n  m: {x: 2, y: 1}\n",
+        ),
+        (
+            merge,
+            &["a.n=2", "b.n=3"],
+            "a: &a {n: 2, m: {x: 1, y: 1}}\nb:\n  n: 3\n  <<: *a  # usual\n",
+        ),
+        ("a: &n 1\nb: *n\n", &["a=2"], "a: 2\nb: &n 1\n"),
+    ];
+    for (text, sets, expected) in cases {
+        for end in ["\n", "\r\n"] {
+            assert_eq!(
+                edit(&text.replace('\n', end), sets),
+                expected.replace('\n', end)
+            );
+        }
+    }
+}
+
+#[test]
+fn every_form_of_a_place_can_be_written() {
+    let assumed = "a: {assumed: 1, between: [1, 9]}\n";
+    let cases: [(&str, &[&str], &str); 9] = [
+        ("a: 1  # é\n", &["b.c=2"], "a: 1  # é\nb: {c: 2}\n"),
+        ("a: 1\n", &["a=2", "a=3"], "a: 3\n"),
+        ("a: 1\n", &["a={n: 1}", "a.n=2"], "a: {n: 2}\n"),
+        (
+            "a:  # list\n- 1\n- 2\nb: 1\n",
+            &["a=[3]"],
+            "a: [3]  # list\nb: 1\n",
+        ),
+        ("a:\nb: 1\n", &["a=2"], "a: 2\nb: 1\n"),
+        ("a: [n: 1]\n", &["a.0.m=2"], "a: [{m: 2, n: 1}]\n"),
+        (
+            "policies: {p: [retry: {}]}\n",
+            &["policies.p.0.attempts=2"],
+            "policies: {p: [retry: {attempts: 2}]}\n",
+        ),
+        (assumed, &["a=2"], "a: 2\n"),
+        (
+            assumed,
+            &["a.assumed=2"],
+            "a: {assumed: 2, between: [1, 9]}\n",
+        ),
+    ];
+    for (text, sets, expected) in cases {
+        assert_eq!(edit(text, sets), expected);
+    }
+}
+
+/// `edited` checks the meaning, so it is enough that there is a text.
+#[test]
+fn any_two_places_among_nested_anchors_can_be_changed() {
+    let text = "
+x: &x {n: &n 1, l: &l [1, {k: *n}]}
+a: &a
+  <<: [*x, {q: 1}]
+  m: &m  # inner
+    n: *n
+    l:
+      - *l
+      - &i {k: 'é, #'}
+b: *a
+c: {<<: *a, i: *i, m: {<<: *m}}
+";
+    let inner = [
+        "", ".n", ".l", ".l.1.k", ".q", ".m", ".m.n", ".m.l.0.0", ".m.l.1.k", ".m.new.k",
+    ];
+    let paths = ["a", "b", "c"].map(|top| inner.map(|inner| format!("{top}{inner}=7")));
+    for first in paths.iter().flatten() {
+        for second in ["x.n=8", "x.l.1.k=8", "x=8"] {
+            edit(text, &[first, second]);
+            edit(text, &[second, first]);
+        }
+    }
 }

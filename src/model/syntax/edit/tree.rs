@@ -1,13 +1,15 @@
 //! A model's YAML as it is written: with the place of each value, and with aliases and merges not expanded.
 
+use crate::syntax::assumption::KEYS;
 use granit_parser::{Event, Parser, ScalarStyle, StructureStyle};
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// A value.
-pub(crate) struct Node {
+/// A value in the text of a [`Document`](super::Document).
+#[derive(Debug)]
+pub struct WrittenValue {
     /// From its first to its last byte, without its anchor and without comments after it.
     pub(super) range: Range<usize>,
     /// The place of `&name`.
@@ -17,19 +19,20 @@ pub(crate) struct Node {
     pub(super) value: Value,
 }
 
+#[derive(Debug)]
 pub(super) enum Value {
     /// Its text, and whether it has no quotes.
     Scalar(String, bool),
-    Alias(Rc<Node>),
-    List(Vec<Rc<Node>>),
-    Map(Vec<(Rc<Node>, Rc<Node>)>),
+    Alias(Rc<WrittenValue>),
+    List(Vec<Rc<WrittenValue>>),
+    Map(Vec<(Rc<WrittenValue>, Rc<WrittenValue>)>),
 }
 
 type Events<'a> = dyn Iterator<Item = (Event<'a>, Range<usize>)> + 'a;
 
-impl Node {
+impl WrittenValue {
     /// The text must have been read as a model's YAML, which limits its depth. `None` if it is not YAML.
-    pub(crate) fn parse(text: &str) -> Option<Rc<Self>> {
+    pub(super) fn parse(text: &str) -> Option<Rc<Self>> {
         let mut options = granit_parser::options! { emit_anchor_events: true };
         options.set_emit_comments(false);
         let events = Parser::new_from_str_with_options(text, options).map_while(|event| {
@@ -109,7 +112,7 @@ impl Node {
     }
 
     /// The text of a scalar; empty for other values.
-    pub(crate) fn word(&self) -> &str {
+    pub fn word(&self) -> &str {
         match &self.meant().value {
             Value::Scalar(word, _) => word,
             _ => "",
@@ -126,7 +129,7 @@ impl Node {
     }
 
     /// The entries of a map, merged ones included, or the elements of a list by their indexes.
-    pub(crate) fn children(&self) -> Vec<(String, Rc<Self>)> {
+    pub fn children(&self) -> Vec<(String, Rc<Self>)> {
         let mut children: Vec<(String, Rc<Self>)> = Vec::new();
         match &self.meant().value {
             Value::List(items) => children.extend(
@@ -160,9 +163,26 @@ impl Node {
     }
 
     /// The child with this key or index.
-    pub(crate) fn get(&self, key: &str) -> Option<Rc<Self>> {
+    pub fn get(&self, key: &str) -> Option<Rc<Self>> {
         let mut children = self.children().into_iter();
         children.find_map(|(known, value)| (known == key).then_some(value))
+    }
+
+    /// The child that a path names with this key: that may also be a key of an assumption.
+    pub(super) fn child(&self, key: &str) -> Option<Rc<Self>> {
+        match &self.value {
+            Value::Alias(target) => target.child(key),
+            _ if self.assumed().is_some() && KEYS.contains(&key) => self.own(key).cloned(),
+            _ => self.get(key),
+        }
+    }
+
+    /// The child with this key or index, if it is written within this value.
+    pub(super) fn written(&self, key: &str) -> Option<&Rc<Self>> {
+        match &self.value {
+            Value::List(items) => items.get(key.parse::<usize>().ok()?),
+            _ => self.own(key),
+        }
     }
 
     /// This value, and all that are written within it, in the order of the text.
@@ -173,6 +193,15 @@ impl Node {
             Value::Scalar(..) | Value::Alias(_) => Vec::new(),
         };
         std::iter::once(Rc::clone(self)).chain(inner).collect()
+    }
+
+    /// The key of a value that is written in this map.
+    pub(super) fn key_of(&self, value: &Rc<Self>) -> Option<&Rc<Self>> {
+        let Value::Map(entries) = &self.value else {
+            return None;
+        };
+        let entry = entries.iter().find(|(_, own)| Rc::ptr_eq(own, value));
+        entry.map(|(key, _)| key)
     }
 
     /// The same value on one line, without anchors; `text` is the one that it was read from.

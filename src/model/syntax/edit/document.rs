@@ -3,59 +3,123 @@
 //! A change concerns one place, as a [`Set`] does. Whatever that place shares with others by anchors and merges is first
 //! written out there.
 
-use super::tree::{Node, Value};
-use model::Set;
+use super::tree::{Value, WrittenValue as Node};
+use super::{is_same, with};
+use crate::syntax::assumption::KEYS;
+use crate::syntax::set::{Set, keys};
+use crate::syntax::{tree, yaml};
 use std::ops::Range;
 use std::rc::Rc;
 
 /// The most values that are written out for one change.
 const MAX_COPIES: usize = 1000;
 
-/// A text and its tree. Its methods return `None` if a change cannot be written.
-pub(crate) struct Document {
-    pub(crate) text: String,
-    pub(crate) root: Rc<Node>,
+/// The text of a model that is being changed. Its methods return `None` if a change cannot be written. Paths are those
+/// of a [`Set`].
+#[derive(Clone, Debug)]
+pub struct Document {
+    text: String,
+    root: Rc<Node>,
+    /// The values as a model reads them, with aliases and merges expanded.
+    pub(super) meaning: tree::Node,
 }
 
 impl Document {
-    pub(crate) fn new(text: String) -> Option<Self> {
+    /// `None` if the text is not YAML that a model may have.
+    pub fn new(text: String) -> Option<Self> {
+        let mut problems = Vec::new();
+        let meaning = yaml::parse(&text, 0, &mut problems).filter(|_| problems.is_empty())?;
         let root = Node::parse(&text)?;
-        Some(Self { text, root })
+        Some(Self {
+            text,
+            root,
+            meaning,
+        })
     }
 
-    /// The value at a path.
-    pub(crate) fn get(&self, path: &str) -> Option<Rc<Node>> {
-        let (keys, rest) = self.keys(path);
+    /// Its text.
+    pub fn into_text(self) -> String {
+        self.text
+    }
+
+    /// The value at its top.
+    pub fn root(&self) -> &Node {
+        &self.root
+    }
+
+    /// The value at a path. Places that share a value by an alias give the same one.
+    pub fn get(&self, path: &str) -> Option<Rc<Node>> {
+        let (keys, rest) = keys(&self.meaning, path);
         let node = keys
             .iter()
-            .try_fold(Rc::clone(&self.root), |node, key| node.get(key));
+            .try_fold(Rc::clone(&self.root), |node, key| node.child(key));
         node.filter(|_| rest.is_empty())
     }
 
-    /// Gives a path a value; missing maps on the way are added.
-    pub(super) fn set(self, path: &str, value: &str) -> Option<Self> {
-        let set = [Set::new(path, value)];
-        if let Some(text) = model::edited(&self.text, &set) {
-            return Self::new(text);
+    /// Gives a path a value, and changes no other. Missing maps on the way are added; unlike a [`Set`], also new names.
+    pub fn set(self, path: &str, value: &str) -> Option<Self> {
+        let (keys, rest) = keys(&self.meaning, path);
+        let wanted = with(self.meaning.clone(), &Set::new(path, value));
+        // A value in the style of a block may fit only on one line.
+        let one_line = Self::new(value.to_owned()).map(|it| it.root.copy(value))?;
+        let written = |document: &Self| {
+            let is_right = |new: &Self| wanted.as_ref().is_none_or(|it| is_same(&new.meaning, it));
+            let values = [value, &one_line].into_iter();
+            values
+                .filter_map(|value| document.written(&keys, &rest, value))
+                .find(is_right)
+        };
+        // Only the check can tell that no other place shares the value.
+        let in_place = wanted.as_ref().and_then(|_| written(&self));
+        in_place.or_else(|| written(&self.unshared(&keys, rest.is_empty())?.0))
+    }
+
+    /// With a value where these keys and then the new ones lead, whatever else that changes.
+    fn written(&self, keys: &[String], new: &[&str], value: &str) -> Option<Self> {
+        let (mut parent, mut node, mut keys) = (&self.root, &self.root, keys);
+        while let [key, rest @ ..] = keys
+            && let Some(child) = node.written(key)
+        {
+            (parent, node, keys) = (node, child, rest);
         }
-        let (keys, rest) = self.keys(path);
-        let (own, nodes) = self.unshared(&keys, rest.is_empty())?;
-        if let Some(text) = model::edited(&own.text, &set) {
-            return Self::new(text);
+        let mut missing = keys.iter().map(String::as_str).chain(new.iter().copied());
+        let Some(key) = missing.next() else {
+            // A list may be no deeper than its key, and an empty value has no place.
+            let is_list = !node.is_flow && matches!(node.value, Value::List(_));
+            return match parent
+                .key_of(node)
+                .filter(|_| is_list || node.range.is_empty())
+            {
+                Some(key) => self.after_key(key, node, value),
+                None => self.clone().replaced(node.range.clone(), value),
+            };
+        };
+        let value = missing.rfold(value.to_owned(), |value, key| format!("{{{key}: {value}}}"));
+        if Rc::ptr_eq(node, &self.root) {
+            self.clone().with_entry(node, key, &value)
+        } else {
+            self.clone().with_first_entry(node, key, &value)
         }
-        let node = nodes.last()?;
-        if rest.is_empty() {
-            return own.replaced(node.range.clone(), value);
+    }
+
+    /// With a new value in the place of `old`, on the line of its key. A comment on that line stays.
+    fn after_key(&self, key: &Node, old: &Node, value: &str) -> Option<Self> {
+        let colon = key.range.end + self.text[key.range.end..].find(':')? + 1;
+        let mut text = self.text.clone();
+        if !old.range.is_empty() {
+            text.replace_range(self.line_end(colon).min(old.range.start)..old.range.end, "");
         }
-        let (key, inner) = rest.split_once('.').unwrap_or((rest, ""));
-        let inner = inner.rsplit('.').filter(|key| !key.is_empty());
-        let value = inner.fold(value.to_owned(), |value, key| format!("{{{key}: {value}}}"));
-        own.with_entry(node, key, &value)
+        let end = old
+            .anchor
+            .as_ref()
+            .map_or(colon, |it| it.end.min(self.line_end(colon)));
+        text.replace_range(colon..end, &format!(" {value}"));
+        Self::new(text)
     }
 
     /// Puts an element at a position of a list, or at its end. A list at the top is added if it is missing.
-    pub(super) fn insert(self, list: &str, at: usize, element: &str) -> Option<Self> {
-        let (keys, rest) = self.keys(list);
+    pub fn insert(self, list: &str, at: usize, element: &str) -> Option<Self> {
+        let (keys, rest) = keys(&self.meaning, list);
         if !rest.is_empty() {
             let root = Rc::clone(&self.root);
             let value = if root.is_flow {
@@ -88,8 +152,8 @@ impl Document {
     }
 
     /// Removes an entry or an element, with the comment on its line; nothing if there is none.
-    pub(super) fn remove(self, path: &str) -> Option<Self> {
-        let (keys, rest) = self.keys(path);
+    pub fn remove(self, path: &str) -> Option<Self> {
+        let (keys, rest) = keys(&self.meaning, path);
         if !rest.is_empty() {
             return Some(self);
         }
@@ -143,44 +207,6 @@ impl Document {
             .filter(|new| !is_map || new.get(path).is_none())
     }
 
-    /// The keys and indexes of a path as far as it exists, and its rest.
-    fn keys<'p>(&self, path: &'p str) -> (Vec<String>, &'p str) {
-        let (mut keys, mut node, mut rest) = (Vec::new(), Rc::clone(&self.root), path);
-        // Keys may have dots.
-        let after = |rest: &'p str, key: &str| {
-            let after = rest.strip_prefix(key)?;
-            after
-                .strip_prefix('.')
-                .or(after.is_empty().then_some(after))
-        };
-        while !rest.is_empty() {
-            let children = node.children();
-            let named = children
-                .iter()
-                .filter_map(|child| Some((child, after(rest, &child.0)?)));
-            // An element of a list is also named by one of its keys.
-            let by_key = || {
-                let has_key = |item: &Node| {
-                    item.children()
-                        .iter()
-                        .any(|(key, _)| after(rest, key).is_some())
-                };
-                let mut items = children
-                    .iter()
-                    .filter(|(key, _)| key.parse::<u32>().is_ok());
-                Some((items.find(|(_, item)| has_key(item))?, rest))
-            };
-            let Some(((key, child), left)) =
-                named.min_by_key(|(_, left)| left.len()).or_else(by_key)
-            else {
-                break;
-            };
-            keys.push(key.clone());
-            (node, rest) = (Rc::clone(child), left);
-        }
-        (keys, rest)
-    }
-
     /// The same model, in which the values along these keys are written in their places and used nowhere else; with
     /// `wholly`, also all within the last one. Returns them, from the top.
     fn unshared(mut self, keys: &[String], wholly: bool) -> Option<(Self, Vec<Rc<Node>>)> {
@@ -202,6 +228,7 @@ impl Document {
                 }
                 let stands_for = match &node.value {
                     Value::Alias(target) => Some(target),
+                    _ if key.is_some_and(|key| KEYS.contains(&&**key)) => None,
                     _ => node.assumed(),
                 };
                 if let Some(value) = stands_for.filter(|_| !is_replaced) {
@@ -212,7 +239,7 @@ impl Document {
                 let Some(key) = key else {
                     return Some((self, nodes));
                 };
-                let child = node.get(key)?;
+                let child = node.child(key)?;
                 if matches!(node.value, Value::Map(_)) && node.own(key).is_none() {
                     let copy = child.copy(&self.text);
                     self = self.with_entry(&node, key, &copy)?;
@@ -241,6 +268,27 @@ impl Document {
         let space = usize::from(text[..anchor.start].ends_with(' '));
         text.replace_range(anchor.start - space..anchor.end, "");
         Self::new(text)
+    }
+
+    /// With a new first entry in a map.
+    fn with_first_entry(self, map: &Node, key: &str, value: &str) -> Option<Self> {
+        let Value::Map(entries) = &map.value else {
+            return None;
+        };
+        let Some((first, _)) = entries.first() else {
+            return self.with_entry(map, key, value);
+        };
+        let start = self.start(map, first)?;
+        if !map.is_flow {
+            let line = format!("{key}: {value}{}", self.new_line(start));
+            self.replaced(start..start, &line)
+        } else if self.text[map.range.start..].starts_with('{') {
+            self.replaced(start..start, &format!("{key}: {value}, "))
+        } else {
+            // A pair in a flow list may have no brackets.
+            let pair = format!("{{{key}: {value}, {}}}", &self.text[start..map.range.end]);
+            self.replaced(start..map.range.end, &pair)
+        }
     }
 
     /// With a new last entry in a map. A value may begin with a new line.

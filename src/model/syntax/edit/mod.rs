@@ -1,0 +1,48 @@
+//! Writes changes into the text of a model, and leaves its comments and its layout as they are.
+//!
+//! A [`Document`] makes the changes, in the [`tree`] of the values as they are written.
+
+mod document;
+mod tree;
+
+use crate::syntax::set::{Set, apply};
+use crate::syntax::tree::{Node, NodeKind};
+pub use document::Document;
+pub use tree::WrittenValue;
+
+/// The text of a model with these sets, which means what the text and the sets mean. What a changed place shares with
+/// others by an anchor or a merge is written out. `None` if a set is not valid, or cannot be written.
+pub fn edited(text: &str, sets: &[Set]) -> Option<String> {
+    let document = Document::new(text.to_owned())?;
+    let wanted = sets.iter().try_fold(document.meaning.clone(), with)?;
+    let written = |sets: Vec<&Set>| {
+        let set = |document: Document, set: &Set| document.set(&set.path, &set.value);
+        let new = sets.into_iter().try_fold(document.clone(), set)?;
+        is_same(&new.meaning, &wanted).then(|| new.into_text())
+    };
+    // Backwards, less is written out: a map that merges another gets its own value before the shared one changes.
+    written(sets.iter().rev().collect()).or_else(|| written(sets.iter().collect()))
+}
+
+/// A tree after a set; `None` if that is not valid.
+fn with(mut tree: Node, set: &Set) -> Option<Node> {
+    apply(&mut tree, set, 1, &mut Vec::new())?;
+    Some(tree)
+}
+
+/// Whether two trees have the same values, in any order of keys.
+fn is_same(a: &Node, b: &Node) -> bool {
+    match (&a.kind, &b.kind) {
+        (NodeKind::Null, NodeKind::Null) => true,
+        (NodeKind::Scalar(_), NodeKind::Scalar(_)) => a.scalar() == b.scalar(),
+        (NodeKind::List(a), NodeKind::List(b)) => {
+            a.len() == b.len() && a.iter().zip(b.iter()).all(|(a, b)| is_same(a, b))
+        }
+        (NodeKind::Map(own), NodeKind::Map(other)) => {
+            let mut entries = own.iter();
+            own.len() == other.len()
+                && entries.all(|(key, a)| b.get(&key.text).is_some_and(|b| is_same(a, b)))
+        }
+        _ => false,
+    }
+}
