@@ -67,7 +67,7 @@ use workload::Workload;
 pub(crate) use causes::Obstacle;
 pub(crate) use compact::Compact;
 pub(crate) use data::dirty_keys::DirtyWrite;
-pub(crate) use data::orders::Effect;
+pub(crate) use data::orders::{Effect, Write as EffectWrite};
 pub(crate) use data::store::Record;
 pub(crate) use event::{Event, SLOT_BITS};
 pub(crate) use fast::Exit;

@@ -284,7 +284,13 @@ impl Groups {
         if let Some((effect, once)) = group.log.first_effect(index, logged)
             && !(once && core.data.orders.exists(effect))
         {
-            core.data.orders.add(effect, false);
+            let (is_corrupt, part) = (false, None);
+            core.data.orders.add(crate::core::EffectWrite {
+                effect,
+                is_corrupt,
+                once,
+                part,
+            });
         }
         let mut waiting = None;
         let mut lost: Vec<StepId> = Vec::new();

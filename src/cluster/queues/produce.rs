@@ -33,7 +33,9 @@ pub(super) struct ProducerState {
 impl Queues {
     /// A task waits at a `publish` step.
     pub(crate) fn step(&mut self, core: &mut Core, step: StepId, queue: u32) {
-        let (instance, key, origin) = core.step_context(step);
+        let (instance, key, mut origin) = core.step_context(step);
+        // No abort takes a message back.
+        origin.order = core.data.orders.order_of(origin.order);
         let hosted = &self.queues[queue as usize];
         let message = self.ledger.insert(key, origin, hosted.is_poison(key));
         let partition = hosted.partition_of(key, origin);

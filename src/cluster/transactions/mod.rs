@@ -94,7 +94,7 @@ impl Transactions {
     /// A task waits at the `transaction` step of this number.
     pub(crate) fn step(&mut self, core: &mut Core, waiting: StepId, step: u32) {
         let now = core.now;
-        let (handler, key, origin) = core.step_context(waiting);
+        let (handler, key, mut origin) = core.step_context(waiting);
         if core.reporter.details {
             let what = span::Activity::Transaction { step };
             core.reporter.activity(waiting.task, what);
@@ -123,6 +123,7 @@ impl Transactions {
         let mut sites = Few::from_iter(sites);
         sites.sort_unstable_by_key(|(site, _)| *site);
         sites.dedup_by_key(|(site, _)| *site);
+        origin.order = core.data.orders.begin_transaction(origin.order);
         let txn = self.ongoing.insert(|txn| Transaction {
             txn,
             step,
@@ -316,7 +317,9 @@ impl Transactions {
         }
         self.checkers.forget(txn);
         let committed = transaction.progress.outcome == Some(Decision::Commit);
-        core.data.orders.end_transaction(txn, committed);
+        core.data
+            .orders
+            .end_transaction(transaction.origin.order, committed);
         self.ongoing.remove(txn);
     }
 }

@@ -105,7 +105,7 @@ impl Core {
         }
         let is_corrupt = self.data.stores.is_logged() && self.log_write(id, pc, record, effect);
         if let Some(effect) = effect {
-            self.effect_done(id, effect, is_corrupt);
+            self.effect_done(id, effect, is_corrupt, once);
         }
         true
     }

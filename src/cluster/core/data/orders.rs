@@ -3,13 +3,15 @@
 //! An order has effects: the tables that must be written exactly once for it to be complete. Its state depends
 //! on three things: how often each effect is there, what its client was told, and whether anything is still in
 //! progress for it.
+//!
+//! Work for a transaction carries a number of its own in the place of the order's, and passes it on to its branches
+//! and calls. So each write finds its transaction, however deep or late it is.
 
 use crate::core::handler::task::TaskState;
 use crate::core::{Core, OrderId, Program, Table, TaskId, Writes};
 use model::Model;
 use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
-use protocol::transaction::Txn;
 use std::collections::BTreeSet;
 
 /// The state of an order. Every order is in exactly one of them.
@@ -69,9 +71,13 @@ impl OrderState {
 /// One effect of one order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Effect {
-    pub(crate) order: OrderId,
+    /// The order, or the transaction for it.
+    order: OrderId,
     number: u8,
 }
+
+/// The numbers from here on stand for transactions. No run has so many orders.
+const FIRST_TRANSACTION: u32 = 1 << 31;
 
 /// All orders of a run.
 #[derive(Debug)]
@@ -84,8 +90,18 @@ pub(crate) struct Orders {
     orders: Table<OrderId, Order>,
     /// By order and effect.
     counts: Vec<EffectCount>,
-    /// The effects of transactions in progress, with the participant that has them.
-    provisional: OrderedMap<Txn, Vec<Provisional>>,
+    /// From [`FIRST_TRANSACTION`] on.
+    transactions: Vec<Transaction>,
+    /// By order: the writes of transactions in progress. They count when these commit.
+    provisional: OrderedMap<OrderId, Vec<Write>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Transaction {
+    /// The order, or the transaction in whose work it runs.
+    within: OrderId,
+    /// `None` while it is in progress.
+    committed: Option<bool>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -109,11 +125,15 @@ struct EffectCount {
     corrupt: u32,
 }
 
+/// The write of an effect.
 #[derive(Clone, Copy, Debug)]
-struct Provisional {
-    part: u32,
-    effect: Effect,
-    is_corrupt: bool,
+pub(crate) struct Write {
+    pub(crate) effect: Effect,
+    pub(crate) is_corrupt: bool,
+    /// Whether it is left out if the effect is there.
+    pub(crate) once: bool,
+    /// The participant whose own handler makes it.
+    pub(crate) part: Option<u32>,
 }
 
 impl Orders {
@@ -131,6 +151,7 @@ impl Orders {
             effects: effects.len(),
             orders: Table::new(),
             counts: Vec::new(),
+            transactions: Vec::new(),
             provisional: OrderedMap::new(),
         }
     }
@@ -172,58 +193,124 @@ impl Orders {
         })
     }
 
+    fn transaction(&self, id: OrderId) -> Option<Transaction> {
+        let number = u32::from(id).checked_sub(FIRST_TRANSACTION)?;
+        self.transactions.get(number as usize).copied()
+    }
+
+    /// A number, and those that it is within; the order is the last.
+    fn outwards(&self, id: OrderId) -> impl Iterator<Item = OrderId> {
+        std::iter::successors(Some(id), |id| Some(self.transaction(*id)?.within))
+    }
+
+    /// The order that a number stands for, outside of all transactions.
+    #[inline]
+    pub(crate) fn order_of(&self, mut id: OrderId) -> OrderId {
+        while let Some(transaction) = self.transaction(id) {
+            id = transaction.within;
+        }
+        id
+    }
+
     fn count(&mut self, effect: Effect) -> &mut EffectCount {
-        &mut self.counts[effect.order.index() * self.effects + usize::from(effect.number)]
+        let order = self.order_of(effect.order);
+        &mut self.counts[order.index() * self.effects + usize::from(effect.number)]
     }
 
-    /// Whether an effect is there.
+    /// Whether an effect is there for its writer, who cannot rely on other transactions.
     pub(crate) fn exists(&mut self, effect: Effect) -> bool {
-        *self.count(effect) != EffectCount::default()
+        let is_own = |write: &Write| {
+            let mut own = self.outwards(effect.order);
+            write.effect.number == effect.number && own.any(|id| id == write.effect.order)
+        };
+        let provisional = self.provisional.get(&self.order_of(effect.order));
+        provisional.is_some_and(|writes| writes.iter().any(is_own))
+            || *self.count(effect) != EffectCount::default()
     }
 
-    /// Adds a final effect.
-    pub(crate) fn add(&mut self, effect: Effect, wrong: bool) {
-        let count = self.count(effect);
-        if wrong {
+    /// Adds an effect. In a transaction it is provisional, or undone at once if that has aborted.
+    pub(crate) fn add(&mut self, mut write: Write) {
+        let order = self.order_of(write.effect.order);
+        while let Some(transaction) = self.transaction(write.effect.order) {
+            match transaction.committed {
+                Some(true) => (write.effect.order, write.part) = (transaction.within, None),
+                Some(false) => return self.orders[order].undone = true,
+                None => {
+                    let writes = self.provisional.get_or_default(order);
+                    // Work that is repeated after a crash has the same effect.
+                    let is_same = |it: &Write| (it.effect, it.part) == (write.effect, write.part);
+                    if write.part.is_none() || !writes.iter().any(is_same) {
+                        writes.push(write);
+                    }
+                    return;
+                }
+            }
+        }
+        let count = self.count(write.effect);
+        if write.once && *count != EffectCount::default() {
+            return;
+        }
+        if write.is_corrupt {
             count.corrupt += 1;
         } else {
             count.correct += 1;
         }
     }
 
-    /// Removes an effect.
+    /// Removes an effect, as its store is restored.
     pub(crate) fn undo(&mut self, effect: Effect, wrong: bool) {
-        let count = self.count(effect);
-        let standing = if wrong {
-            &mut count.corrupt
-        } else {
-            &mut count.correct
+        let order = self.order_of(effect.order);
+        self.orders[order].undone = true;
+        let is_it = |write: &Write| {
+            let mut own = self.outwards(effect.order);
+            (write.effect.number, write.is_corrupt) == (effect.number, wrong)
+                && own.any(|id| id == write.effect.order)
         };
-        *standing = standing.saturating_sub(1);
-        self.orders[effect.order].undone = true;
+        let provisional = self.provisional.get(&order);
+        let at = provisional.and_then(|writes| writes.iter().position(is_it));
+        let mut around = self
+            .outwards(effect.order)
+            .filter_map(|id| self.transaction(id));
+        let has_counted = around.all(|transaction| transaction.committed == Some(true));
+        drop(around);
+        if let Some(at) = at {
+            self.provisional.get_or_default(order).remove(at);
+        } else if has_counted {
+            let count = self.count(effect);
+            let standing = if wrong {
+                &mut count.corrupt
+            } else {
+                &mut count.correct
+            };
+            *standing = standing.saturating_sub(1);
+        }
     }
 
-    /// Adds the effect of a participant, which is provisional until the transaction is over. Work that is
-    /// repeated after a crash has the same effect.
-    pub(crate) fn add_provisional(&mut self, (txn, part): (Txn, u32), effect: Effect, wrong: bool) {
-        let had = self.provisional.get_or_default(txn);
-        if had.iter().any(|p| p.part == part && p.effect == effect) {
+    /// A transaction begins for an order, or within another one. Returns the number that its work carries.
+    #[inline]
+    pub(crate) fn begin_transaction(&mut self, within: OrderId) -> OrderId {
+        if within == OrderId::NONE {
+            return within;
+        }
+        let id = OrderId::new(FIRST_TRANSACTION) + self.transactions.len() as u32;
+        let committed = None;
+        self.transactions.push(Transaction { within, committed });
+        id
+    }
+
+    /// The transaction with this number is over.
+    pub(crate) fn end_transaction(&mut self, id: OrderId, committed: bool) {
+        if id == OrderId::NONE {
             return;
         }
-        had.push(Provisional {
-            part,
-            effect,
-            is_corrupt: wrong,
-        });
-        self.add(effect, wrong);
-    }
-
-    /// A transaction is over.
-    pub(crate) fn end_transaction(&mut self, txn: Txn, committed: bool) {
-        for had in self.provisional.remove(&txn).into_iter().flatten() {
-            if !committed {
-                self.undo(had.effect, had.is_corrupt);
-            }
+        self.transactions[id.index() - FIRST_TRANSACTION as usize].committed = Some(committed);
+        for write in self
+            .provisional
+            .remove(&self.order_of(id))
+            .into_iter()
+            .flatten()
+        {
+            self.add(write);
         }
     }
 
@@ -320,21 +407,28 @@ impl Core {
         let working = tasks.filter(|task| !idle.contains(&task.state));
         let working = working.map(|task| task.origin);
         let here = calls.chain(working).map(|origin| origin.order);
-        let mut in_progress: BTreeSet<OrderId> = here.chain(elsewhere).collect();
+        let all = here
+            .chain(elsewhere)
+            .map(|id| self.data.orders.order_of(id));
+        let mut in_progress: BTreeSet<OrderId> = all.collect();
         in_progress.remove(&OrderId::NONE);
         in_progress
     }
 
     /// A task has written a table.
     #[cold]
-    pub(super) fn effect_done(&mut self, id: TaskId, effect: Effect, wrong: bool) {
-        match self.writes_of(self.tasks[id].root) {
-            Writes::Final => self.data.orders.add(effect, wrong),
-            Writes::Provisional(txn, part) => {
-                self.data.orders.add_provisional((txn, part), effect, wrong)
-            }
-            Writes::Undo(_) => {}
-        }
+    pub(super) fn effect_done(&mut self, id: TaskId, effect: Effect, is_corrupt: bool, once: bool) {
+        let part = match self.writes_of(self.tasks[id].root) {
+            Writes::Final => None,
+            Writes::Provisional(_, part) => Some(part),
+            Writes::Undo(_) => return,
+        };
+        self.data.orders.add(Write {
+            effect,
+            is_corrupt,
+            once,
+            part,
+        });
     }
 }
 
@@ -344,6 +438,16 @@ mod tests {
 
     const FIRST: OrderId = OrderId::new(0);
 
+    fn write(effect: Effect, is_corrupt: bool) -> Write {
+        let (once, part) = (false, Some(0));
+        Write {
+            effect,
+            is_corrupt,
+            once,
+            part,
+        }
+    }
+
     fn orders() -> Orders {
         let mut orders = Orders {
             workload: 0,
@@ -351,6 +455,7 @@ mod tests {
             effects: 2,
             orders: Table::new(),
             counts: Vec::new(),
+            transactions: Vec::new(),
             provisional: OrderedMap::new(),
         };
         orders.begin();
@@ -372,56 +477,58 @@ mod tests {
         use OrderState::*;
         let (well, badly) = (Outcome::Success, Outcome::Timeout);
         let whole = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(a, false);
-            orders.add(b, false);
+            orders.add(write(a, false));
+            orders.add(write(b, false));
         };
         assert_eq!(state(whole, well), Confirmed);
         assert_eq!(state(whole, badly), Unacknowledged);
-        let half = |orders: &mut Orders, [a, _]: [Effect; 2]| orders.add(a, false);
+        let half = |orders: &mut Orders, [a, _]: [Effect; 2]| orders.add(write(a, false));
         assert_eq!(state(half, well), Lost);
         assert_eq!(state(half, badly), Stuck);
         let none = |_: &mut Orders, _: [Effect; 2]| {};
         assert_eq!(state(none, well), Lost);
         assert_eq!(state(none, badly), Refused);
         let undone = |orders: &mut Orders, [a, _]: [Effect; 2]| {
-            orders.add(a, false);
+            orders.add(write(a, false));
             orders.undo(a, false);
         };
         assert_eq!(state(undone, badly), Compensated);
         assert_eq!(state(undone, well), Lost);
         let twice = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(a, false);
-            orders.add(a, true);
-            orders.add(b, false);
+            orders.add(write(a, false));
+            orders.add(write(a, true));
+            orders.add(write(b, false));
         };
         assert_eq!(state(twice, well), Duplicated);
         let wrong = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(a, true);
-            orders.add(b, false);
+            orders.add(write(a, true));
+            orders.add(write(b, false));
         };
         assert_eq!(state(wrong, well), Corrupt);
         let mended = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(a, true);
-            orders.add(b, false);
+            orders.add(write(a, true));
+            orders.add(write(b, false));
             orders.undo(a, true);
-            orders.add(a, false);
+            orders.add(write(a, false));
         };
         assert_eq!(state(mended, well), Confirmed);
     }
 
     #[test]
     fn a_transaction_that_does_not_commit_leaves_nothing() {
-        let txn = Txn(9);
         for (committed, expected) in [
             (true, OrderState::Unacknowledged),
             (false, OrderState::Compensated),
         ] {
             let done = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-                orders.add_provisional((txn, 0), a, false);
+                let order = orders.begin_transaction(FIRST);
+                let [a, b] = [a, b].map(|effect| write(Effect { order, ..effect }, false));
+                orders.add(a);
                 // After a crash it does its work again.
-                orders.add_provisional((txn, 0), a, false);
-                orders.add_provisional((txn, 1), b, false);
-                orders.end_transaction(txn, committed);
+                orders.add(a);
+                orders.end_transaction(order, committed);
+                // A write may come late.
+                orders.add(b);
             };
             assert_eq!(state(done, Outcome::Aborted), expected);
         }

@@ -3,6 +3,7 @@
 
 mod abandoned;
 mod admission;
+mod atomicity;
 mod autoscale;
 mod balance;
 mod batches;

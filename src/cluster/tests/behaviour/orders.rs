@@ -2,7 +2,7 @@
 
 use crate::log::{Log, run};
 use stormglass_cluster::OrderState::{
-    self, Confirmed, Corrupt, Duplicated, Lost, Open, Refused, Stuck, Unacknowledged,
+    self, Compensated, Confirmed, Corrupt, Duplicated, Lost, Open, Refused, Stuck, Unacknowledged,
 };
 
 /// Requests at these times; `pay` is the handler of the second service, `rest` further sections. The first
@@ -22,7 +22,7 @@ workloads: {{w: {{target: order.create, AT({at})}}}}
     ))
 }
 
-fn states(log: &Log) -> Vec<(OrderState, u64)> {
+pub(crate) fn states(log: &Log) -> Vec<(OrderState, u64)> {
     let states = log.orders.expect("orders are followed");
     let states = OrderState::ALL.into_iter().zip(states);
     states.filter(|(_, n)| *n > 0).collect()
@@ -178,7 +178,7 @@ workloads: {{w: {{target: order.create, AT(0 10 20)}}}}
             states(&log)
         };
         assert_eq!(shop("0"), [(Confirmed, 3)], "{protocol}");
-        assert_eq!(shop("100%"), [(OrderState::Compensated, 3)], "{protocol}");
+        assert_eq!(shop("100%"), [(Compensated, 3)], "{protocol}");
     }
 }
 
@@ -202,4 +202,42 @@ deployments: [{{service: ship, at: 1s, change: {{errors: 1, corrupt: 1}}, rollba
         later.join(" ")
     ));
     assert_eq!(states(&log), [(Confirmed, 21)]);
+}
+
+/// One order whose transaction has `seat.hold` and `pay.charge`, with these steps.
+fn booking(protocol: &str, hold: &str, charge: &str) -> Vec<(OrderState, u64)> {
+    states(&run(&format!(
+        "
+services:
+  shop: {{workers: 9, endpoints: {{book: [transaction: {{protocol: {protocol}, prepare_timeout: 100ms, participants: [seat.hold, pay.charge]}}]}}}}
+  seat: {{workers: 9, endpoints: {{hold: [{hold}], inner: [wait: 50ms, write: seats.held]}}}}
+  pay: {{workers: 9, endpoints: {{charge: [{charge}, write: money.charged]}}}}
+stores: {{seats: {{owner: seat}}, money: {{owner: pay}}}}
+orders: {{workload: w, effects: [seats.held, money.charged]}}
+workloads: {{w: {{target: shop.book, AT(0)}}}}
+"
+    )))
+}
+
+#[test]
+fn a_write_in_a_transaction_is_undone_however_late_or_deep_it_is() {
+    for protocol in ["two_phase_commit", "saga", "tcc"] {
+        for hold in [
+            "wait: 50ms, write: seats.held",
+            "parallel: [[wait: 50ms, write: seats.held], [wait: 1ms]]",
+            "{parallel: [[wait: 50ms, write: seats.held], [wait: 1ms]], require: 1}",
+            "call: seat.inner",
+            "transaction: {protocol: saga, participants: [seat.inner]}",
+        ] {
+            let book = |charge| booking(protocol, hold, charge);
+            assert_eq!(book("wait: 5ms"), [(Confirmed, 1)], "{protocol}: {hold}");
+            for charge in ["wait: 5ms, fail: 1", "wait: 1s"] {
+                assert_eq!(
+                    book(charge),
+                    [(Compensated, 1)],
+                    "{protocol}: {hold}; {charge}"
+                );
+            }
+        }
+    }
 }
