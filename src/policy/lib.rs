@@ -41,6 +41,7 @@ mod driver;
 mod fair;
 mod fallback;
 mod frame;
+mod handover;
 mod hedge;
 mod hedged_call;
 mod layer;

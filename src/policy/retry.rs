@@ -5,7 +5,7 @@
 
 use crate::adaptive::AdaptiveRateLimiter;
 use crate::backoff;
-use crate::config::{Heed, LayerOptions, RetryConfig};
+use crate::config::{self, Heed, LayerOptions, RetryConfig};
 use crate::driver::{Action, Attempt, Env, Pushback, Sink, TimerId};
 use crate::frame::{Frame, Root};
 use crate::layer::{Ascend, Descend, Fired};
@@ -49,6 +49,19 @@ impl RetryLayer {
             histories: RetryHistories::default(),
             config: config.clone(),
             options,
+        }
+    }
+
+    /// Continues with the budget and the rate of another layer, where their settings are the same.
+    pub(crate) fn take_over(&mut self, old: &Self) {
+        // Envoy's budget is only a count of the calls in flight.
+        let has_history = !matches!(self.config.budget, Some(config::RetryBudget::Envoy { .. }));
+        let budget = |layer: &Self| (layer.config.budget, layer.options.deposit_on_success);
+        if has_history && budget(self) == budget(old) {
+            self.budget.clone_from(&old.budget);
+        }
+        if self.config.adaptive == old.config.adaptive {
+            self.limiter.clone_from(&old.limiter);
         }
     }
 

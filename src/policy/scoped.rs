@@ -44,4 +44,8 @@ impl<T: Clone> Scoped<T> {
     pub(crate) fn iter(&self) -> impl Iterator<Item = &T> {
         self.states.iter()
     }
+
+    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.states.iter_mut()
+    }
 }

@@ -71,6 +71,20 @@ impl Admission {
         }
     }
 
+    /// Changes from the settings `old`, which it must have, to `new`. Layers that are in both keep their state. The
+    /// tokens of admitted requests stay valid; `admitted` is their number, which new concurrency limits count, too.
+    pub fn reconfigure(&mut self, old: &AdmissionConfig, new: &AdmissionConfig, admitted: u32) {
+        let mut unused = Vec::from_iter(old.layers.iter().zip(core::mem::take(&mut self.layers)));
+        let layers = new.layers.iter().map(|config| {
+            let same = unused.iter().position(|(other, _)| *other == config);
+            match same.map_or_else(|| Layer::new(config), |at| unused.remove(at).1) {
+                Layer::ConcurrencyLimit(limit) => Layer::ConcurrencyLimit(limit.holding(admitted)),
+                other => other,
+            }
+        });
+        self.layers = layers.collect();
+    }
+
     /// Whether it admits everything: a host can then skip it.
     #[inline]
     pub fn is_empty(&self) -> bool {

@@ -1,7 +1,7 @@
 //! The breakers of a pipeline's layer, one for all or one for each target instance, and how many of
 //! them are open.
 
-use super::{BreakerState, CircuitBreaker, Permit};
+use super::{BreakerState, CircuitBreaker, Permit, State};
 use crate::config::{BreakerConfig, Extended, LayerOptions};
 use crate::driver::Env;
 use crate::frame::{Frame, Root};
@@ -28,6 +28,28 @@ impl BreakerLayer {
             open: 0,
             half_open: 0,
         }
+    }
+
+    /// Continues from the state of breakers with the same settings.
+    pub(crate) fn take_over(&mut self, old: &Self) {
+        for (new, old) in self.breakers.iter_mut().zip(old.breakers.iter()) {
+            let mut state = old.state;
+            if let State::HalfOpen { admitted, ended } = &mut state {
+                // The probes in flight report to the old breaker.
+                *admitted = ended.total.min(*admitted);
+            }
+            (new.window, new.evaluate_at) = (old.window.clone(), old.evaluate_at);
+            new.transition_to(state);
+        }
+        (self.open, self.half_open) = old.counts();
+    }
+
+    /// Closes all breakers.
+    pub(crate) fn close(&mut self, now: Instant) {
+        for breaker in self.breakers.iter_mut() {
+            breaker.close(now);
+        }
+        (self.open, self.half_open) = (0, 0);
     }
 
     /// How many are open, and half-open.

@@ -26,6 +26,13 @@ impl ConcurrencyLayer {
         }
     }
 
+    /// Continues from what limits with the same settings have learned.
+    pub(crate) fn take_over(&mut self, old: &Self) {
+        for (new, old) in self.limits.iter_mut().zip(old.limits.iter()) {
+            *new = old.clone().holding(new.in_flight());
+        }
+    }
+
     /// The current limit; the mean, if there is one for each target instance.
     pub(crate) fn limit(&self) -> f64 {
         let limits = self.limits.iter().map(|limit| f64::from(limit.limit()));

@@ -224,6 +224,11 @@ impl ConcurrencyLimit {
         self.in_flight
     }
 
+    /// The same limit with so many places taken.
+    pub(crate) fn holding(self, in_flight: u32) -> Self {
+        Self { in_flight, ..self }
+    }
+
     #[inline]
     fn sample(&mut self, now: Instant, held: &Held, dropped: bool) {
         let sample = Sample {

@@ -1,8 +1,9 @@
 //! The call graph: for each call site the caller's policies and its view of the service that it calls.
 
+use super::decision::report_breakers;
 use super::state::{CallMode, Channel, Site};
 use crate::core::balancing::{BalancingConfig, Peers};
-use crate::core::id::ChannelId;
+use crate::core::id::{ChannelId, RevisionId};
 use crate::core::network::PathId;
 use crate::core::network::location::Location;
 use crate::core::{Core, Edge, InstanceId, NONE, PeersId, Program};
@@ -282,6 +283,36 @@ impl Core {
             .peers_between
             .get(&(caller.service, service));
         *first.expect("every pair of caller and service has peers") + caller.local
+    }
+
+    /// An instance changes its revision: the policies that differ take over the state of the layers that do not.
+    pub(in crate::core) fn hand_over_policies(
+        &mut self,
+        id: InstanceId,
+        from: RevisionId,
+        to: RevisionId,
+    ) {
+        let (instance, graph) = (&self.instances[id], &self.call_graph);
+        let own = graph.callers[instance.service as usize].channels.iter();
+        let own = Vec::from_iter(own.map(|&first| first + instance.local));
+        for (before, after) in self.program.changed_policies(from, to) {
+            for &old in &own {
+                let is = |id: ChannelId, policy| self.channels[id].policy == Some(policy as u32);
+                let peers = self.channels[old].peers;
+                let follows =
+                    |new: &&ChannelId| is(**new, after) && self.channels[**new].peers == peers;
+                let Some(&new) = own.iter().filter(|_| is(old, before)).find(follows) else {
+                    continue;
+                };
+                let pair = self.channels.get_disjoint_mut([old.index(), new.index()]);
+                let [old, new] = pair.expect("channels of two policies");
+                let (config, old_config) = (&graph.policies[after], &graph.policies[before]);
+                new.pipeline
+                    .take_over(self.now, config, &mut old.pipeline, old_config);
+                report_breakers(&mut self.reporter, old);
+                report_breakers(&mut self.reporter, new);
+            }
+        }
     }
 
     /// An instance has lost its memory: resets its policies and balancers.

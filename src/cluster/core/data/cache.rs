@@ -1,9 +1,10 @@
 //! The caches of instances.
 //!
-//! Each `cache` step has its own cache at each instance, and a crash empties it. A lookup takes no time; the
-//! model says what a miss costs. With `grace`, an expired entry is still a hit while a job refreshes it.
+//! Each `cache` step has its own cache at each instance, which a crash empties and a push of configuration does not. A
+//! lookup takes no time; the model says what a miss costs. With `grace`, an expired entry is still a hit while a job
+//! refreshes it.
 
-use crate::core::{InstanceId, Keys, Origin};
+use crate::core::{InstanceId, Keys, Origin, Program};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 use model::{CacheContent, Model};
@@ -25,6 +26,8 @@ pub(crate) struct Caches {
 /// What a step's caches have in common.
 #[derive(Debug)]
 struct CacheConfig {
+    /// The step whose entries it uses.
+    home: u32,
     content: Content,
     ttl: Duration,
     grace: Duration,
@@ -66,16 +69,18 @@ struct Contents {
 struct CacheEntry {
     /// The number of its last use.
     used: u64,
-    /// When it expires.
-    until: Instant,
+    /// When it was stored. A push may change how long it stays.
+    stored: Instant,
     is_refreshing: bool,
 }
 
 impl Caches {
-    pub(crate) fn new(caches: &[model::Cache], model: &Model) -> Self {
+    pub(crate) fn new(program: &Program, model: &Model) -> Self {
         let instances: u32 = (0..model.services.len()).map(|s| model.slots(s)).sum();
         let instances = instances as usize;
-        let steps = caches.iter().map(|cache| CacheConfig {
+        let steps = program.caches.iter().zip(&program.cache_homes);
+        let steps = steps.map(|(cache, &home)| CacheConfig {
+            home,
             content: match cache.content {
                 CacheContent::HitRatio { ratio, warm_after } => {
                     Content::HitRatio { ratio, warm_after }
@@ -99,7 +104,8 @@ impl Caches {
     }
 
     fn contents(&mut self, step: u32, instance: InstanceId) -> &mut Contents {
-        &mut self.contents[step as usize * self.instances + instance.index()]
+        let home = self.steps[step as usize].home;
+        &mut self.contents[home as usize * self.instances + instance.index()]
     }
 
     /// What is looked up; `bits` belong to the lookup.
@@ -123,31 +129,32 @@ impl Caches {
     ) -> Lookup {
         let key = self.key(step, bits, origin);
         let config = &self.steps[step as usize];
-        let grace = config.grace;
-        if let Content::HitRatio { ratio, warm_after } = config.content {
-            let contents = self.contents(step, instance);
-            contents.lookups = contents.lookups.saturating_add(1);
-            let warm = match warm_after {
-                0 => 1.0,
-                after => (f64::from(contents.lookups - 1) / f64::from(after)).min(1.0),
-            };
-            let is_hit = Keyed::new(bits).unit() < ratio * warm;
-            return if is_hit { Lookup::Hit } else { Lookup::Miss };
+        let (ttl, grace) = (config.ttl, config.grace);
+        match config.content {
+            Content::HitRatio { ratio, warm_after } => {
+                let contents = self.contents(step, instance);
+                contents.lookups = contents.lookups.saturating_add(1);
+                let warm = match warm_after {
+                    0 => 1.0,
+                    after => (f64::from(contents.lookups - 1) / f64::from(after)).min(1.0),
+                };
+                let is_hit = Keyed::new(bits).unit() < ratio * warm;
+                if is_hit { Lookup::Hit } else { Lookup::Miss }
+            }
+            Content::Keys { capacity, .. } => {
+                let contents = self.contents(step, instance);
+                // A push may have lowered the capacity.
+                contents.evict(capacity);
+                contents.find(now, key, ttl, grace)
+            }
         }
-        self.contents(step, instance).find(now, key, grace)
     }
 
     /// A key is there from now on.
     pub(super) fn put(&mut self, now: Instant, step: u32, instance: InstanceId, key: u32) {
-        let CacheConfig {
-            content: Content::Keys { capacity, .. },
-            ttl,
-            ..
-        } = self.steps[step as usize]
-        else {
-            return;
-        };
-        self.contents(step, instance).put(key, now + ttl, capacity);
+        if let Content::Keys { capacity, .. } = self.steps[step as usize].content {
+            self.contents(step, instance).put(key, now, capacity);
+        }
     }
 
     /// The job that was to refresh an entry has ended. If it has failed, the next lookup begins another.
@@ -167,16 +174,17 @@ impl Caches {
 }
 
 impl Contents {
-    fn find(&mut self, now: Instant, key: u32, grace: Duration) -> Lookup {
+    fn find(&mut self, now: Instant, key: u32, ttl: Duration, grace: Duration) -> Lookup {
         let Some(entry) = self.entries.get_mut(&key) else {
             return Lookup::Miss;
         };
-        if now >= entry.until + grace {
+        let until = entry.stored + ttl;
+        if now >= until + grace {
             self.entries.remove(&key);
             return Lookup::Miss;
         }
         entry.used = self.uses;
-        let is_expired = now >= entry.until && !std::mem::replace(&mut entry.is_refreshing, true);
+        let is_expired = now >= until && !std::mem::replace(&mut entry.is_refreshing, true);
         self.record_use(key);
         if is_expired {
             Lookup::Expired
@@ -185,14 +193,20 @@ impl Contents {
         }
     }
 
-    fn put(&mut self, key: u32, until: Instant, capacity: usize) {
+    fn put(&mut self, key: u32, stored: Instant, capacity: usize) {
         let entry = CacheEntry {
             used: self.uses,
-            until,
+            stored,
             is_refreshing: false,
         };
         self.entries.insert(key, entry);
         self.record_use(key);
+        self.evict(capacity);
+    }
+
+    /// Removes the least recently used entries beyond a capacity.
+    #[inline]
+    fn evict(&mut self, capacity: usize) {
         while self.entries.len() > capacity
             && let Some((used, oldest)) = self.used.pop_front()
         {
@@ -228,7 +242,7 @@ mod tests {
 
     impl Contents {
         fn has(&mut self, now: Instant, key: u32) -> bool {
-            self.find(now, key, Duration::ZERO) != Lookup::Miss
+            self.find(now, key, Duration::from_secs(10), Duration::ZERO) != Lookup::Miss
         }
     }
 
@@ -236,10 +250,10 @@ mod tests {
     fn the_least_recently_used_leaves_first() {
         let mut contents = Contents::default();
         for key in [1, 2] {
-            contents.put(key, Instant::NEVER, 2);
+            contents.put(key, at(0), 2);
         }
         assert!(contents.has(at(0), 1));
-        contents.put(3, Instant::NEVER, 2);
+        contents.put(3, at(0), 2);
         let found = [1, 2, 3].map(|key| contents.has(at(0), key));
         assert_eq!(found, [true, false, true]);
     }
@@ -247,13 +261,13 @@ mod tests {
     #[test]
     fn an_entry_lives_for_its_time_and_is_there_once() {
         let mut contents = Contents::default();
-        contents.put(1, at(10), 2);
+        contents.put(1, at(0), 2);
         assert!(contents.has(at(9), 1));
         assert!(!contents.has(at(10), 1));
         assert!(!contents.has(at(9), 1));
+        contents.put(1, at(10), 2);
         contents.put(1, at(20), 2);
-        contents.put(1, at(30), 2);
-        contents.put(2, at(30), 2);
+        contents.put(2, at(20), 2);
         assert!(contents.has(at(25), 1) && contents.has(at(25), 2));
     }
 
@@ -266,7 +280,7 @@ mod tests {
             let key = bits.below(24);
             assert_eq!(contents.has(at(0), key), list.contains(&key));
             if !list.contains(&key) {
-                contents.put(key, Instant::NEVER, 20);
+                contents.put(key, at(0), 20);
             }
             list.retain(|&other| other != key);
             list.insert(0, key);
@@ -278,7 +292,7 @@ mod tests {
     #[test]
     fn a_cache_of_capacity_zero_keeps_nothing() {
         let mut contents = Contents::default();
-        contents.put(1, Instant::NEVER, 0);
+        contents.put(1, at(0), 0);
         assert!(!contents.has(at(0), 1));
     }
 }

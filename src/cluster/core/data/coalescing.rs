@@ -46,7 +46,7 @@ impl Core {
         };
         let bits = step_key(task.key, lookup);
         let key = self.data.caches.key(cache, bits, task.origin);
-        (task.instance, cache, key)
+        (task.instance, self.program.cache_homes[cache as usize], key)
     }
 
     /// A task has missed a key: it runs the steps, or waits for the one that does.
@@ -104,8 +104,10 @@ impl Core {
     /// The steps of a miss have ended, run by `below` for `first`: all others get the same answer.
     pub(in crate::core) fn miss_ended(&mut self, first: TaskId, below: TaskId, outcome: Outcome) {
         let key = self.missed_key(first);
-        let (instance, cache, looked_up) = key;
-        if outcome.is_success() {
+        let (instance, _, looked_up) = key;
+        if outcome.is_success()
+            && let Op::CoalescedMiss { cache, .. } = self.program.ops[self.tasks[first].pc as usize]
+        {
             self.data.caches.put(self.now, cache, instance, looked_up);
         }
         let Some(mut miss) = self.data.misses.in_progress.remove(&key) else {

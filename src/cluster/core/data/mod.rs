@@ -34,7 +34,7 @@ impl Data {
         Self {
             stores: Stores::new(model),
             read_replicas: ReadReplicas::new(model, seed, replication),
-            caches: Caches::new(&program.caches, model),
+            caches: Caches::new(program, model),
             misses: Misses::default(),
             orders: Orders::new(model, program),
             dirty_keys: DirtyKeys::new(model.services.len()),

@@ -42,6 +42,18 @@ impl Guard {
         }))
     }
 
+    /// The instance gets new settings while it holds so many admitted requests. What does not change keeps its state.
+    pub(super) fn reconfigure(&mut self, service: &Service, admitted: u32) {
+        let new = (service.admission.clone(), service.degrade);
+        let (admission, degrade) = std::mem::replace(&mut self.config, new);
+        self.admission
+            .reconfigure(&admission, &service.admission, admitted);
+        if degrade != service.degrade {
+            self.degrader = service.degrade.as_ref().map(Degrader::new);
+        }
+        self.pacing = service.pacing.as_slice().into();
+    }
+
     /// The instance has lost its memory and its requests.
     pub(crate) fn reset(&mut self) {
         self.admission = Admission::new(&self.config.0);

@@ -1,6 +1,7 @@
 //! Revisions: the program and the settings that an instance runs, while versions and configurations change.
 //!
-//! Requests in progress keep their revision; those that arrive later are served by the new one.
+//! Requests in progress keep their revision; those that arrive later are served by the new one. The instance keeps
+//! the state of all that does not change.
 
 use super::admission::Guard;
 use crate::core::handler::step_key;
@@ -227,23 +228,28 @@ impl Core {
             revision => &self.revisions.list[revision].service,
         };
         let instance = &mut self.instances[id];
-        let before = settings(std::mem::replace(&mut instance.revision, revision));
-        let settings = settings(revision);
+        let old = std::mem::replace(&mut instance.revision, revision);
+        let (before, settings) = (settings(old), settings(revision));
         instance.workers = settings.workers;
         instance.queue_capacity = settings.queue_capacity.unwrap_or(u32::MAX);
         instance.abandoned = settings.abandoned;
         if (&before.admission, &before.pacing, &before.degrade)
             != (&settings.admission, &settings.pacing, &settings.degrade)
         {
-            instance.guard = Guard::new(settings);
-            // The new admission control has not admitted any request yet.
-            for root in self.tasks.ids() {
-                if self.tasks[root].instance == id && self.tasks[root].root == root {
-                    self.permits.remove(root);
+            let admitted = self.tasks.ids();
+            let admitted =
+                admitted.filter(|&it| self.permits.has(it) && self.tasks[it].instance == id);
+            let admitted = Vec::from_iter(admitted);
+            match (&mut instance.guard, Guard::new(settings)) {
+                (Some(guard), Some(_)) => guard.reconfigure(settings, admitted.len() as u32),
+                (guard, new) => {
+                    *guard = new;
+                    admitted.into_iter().for_each(|it| self.permits.remove(it));
                 }
             }
         }
         instance.update_flags();
+        self.hand_over_policies(id, old, revision);
         self.update_conditions(&[id]);
         self.assign_free_workers(id);
         self.reporter

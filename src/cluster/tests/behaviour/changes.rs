@@ -1,6 +1,6 @@
 //! Changes of the configuration under load.
 
-use crate::log::{Log, run};
+use crate::log::{Log, measure, run};
 use policy::Outcome::{self, Success, Timeout};
 
 /// One service whose endpoint takes 10 ms, asked at these times, with these sections.
@@ -122,4 +122,102 @@ fn a_config_fault_is_reverted_when_it_ends() {
     let times: Vec<f64> = took(&log, "w->db.get").iter().map(|t| t.0).collect();
     assert_eq!(times, [10.0, 50.0, 10.0]);
     assert_eq!(log.faults, [(1000.0, 0, true), (2000.0, 0, false)]);
+}
+
+/// `web` has these keys and steps. `db.get` takes 10 ms, and `db.bad` fails.
+fn pushed(policy: &str, (keys, steps): (&str, &str), at: &str, set: &str) -> Log {
+    run(&format!(
+        "
+policies: {{p: [{policy}]}}
+services:
+  db: {{workers: 9, endpoints: {{get: [compute: 10ms], bad: [fail: 1]}}}}
+  web: {{workers: 9, {keys} endpoints: {{get: [{steps}]}}}}
+workloads: {{w: {{target: web.get, AT({at})}}}}
+{}
+",
+        push(set)
+    ))
+}
+
+#[test]
+fn a_push_keeps_the_entries_of_a_cache() {
+    let cache = "{cache: {keys: {count: 1}, coalesce: true, miss: [call: db.get]}}";
+    let step = "services.web.endpoints.get";
+    let other = "{cache: {hit_ratio: 100%}}";
+    let misses = |at, set: &str| pushed("timeout: 1s", ("", cache), at, set).started("web->db.get");
+    for set in [
+        "services.web.workers: 9".to_owned(),
+        "services.web.workers: 2".to_owned(),
+        "policies.p.timeout: 999ms".to_owned(),
+        format!("{step}.0.cache.ttl: 1h"),
+        format!("{step}: [{other}, {cache}]"),
+    ] {
+        assert_eq!(misses("0 2000", &set), [0.0], "{set}");
+        // A miss in progress is still shared.
+        assert_eq!(misses("995 1001", &set), [995.0], "{set}");
+    }
+    // New limits hold for old entries.
+    for set in ["ttl: 1s", "capacity: 0"] {
+        assert_eq!(
+            misses("0 2000", &format!("{step}.0.cache.{set}")),
+            [0.0, 2000.0],
+            "{set}"
+        );
+    }
+}
+
+#[test]
+fn a_push_keeps_the_state_of_the_layers_that_it_does_not_change() {
+    let attempts = |layer: &str, set| {
+        let (policy, call) = (format!("{layer}, timeout: 1s"), "{call: db.bad, policy: p}");
+        pushed(&policy, ("", call), "0 2000", set).attempts("web->db.bad")
+    };
+    let timeout = "policies.p.timeout: 999ms";
+    let breaker = "circuit_breaker: {window: {consecutive: 1}, open_for: 1h}";
+    assert_eq!(attempts(breaker, timeout), [0.0]);
+    assert_eq!(
+        attempts(breaker, "policies.p.circuit_breaker.open_for: 2h"),
+        [0.0, 2000.0]
+    );
+    assert_eq!(
+        attempts(
+            "rate_limit: {token_bucket: {rate: 1/min, burst: 1}}",
+            timeout
+        ),
+        [0.0]
+    );
+    // The first call uses up the budget.
+    let retry = "retry: {attempts: 2, budget: {tokens: {capacity: 5, cost: 5, refund: 5}}}";
+    for set in [timeout, "policies.p.retry.attempts: 3"] {
+        assert_eq!(attempts(retry, set), [0.0, 0.0, 2000.0], "{set}");
+    }
+}
+
+#[test]
+fn a_push_keeps_what_admission_has_counted() {
+    let refused = |layers: &str, at| {
+        let keys = format!("admission: [{layers}],");
+        let set = "services.web.admission.concurrency_limit.fixed: 2";
+        pushed("", (&keys, "wait: 5s"), at, set).refused("web")
+    };
+    let limit = "concurrency_limit: {fixed: 1}";
+    // The request from before has one of the two places.
+    assert_eq!(refused(limit, "0 2000 2001"), [2001.0]);
+    let rate = format!("rate_limit: {{token_bucket: {{rate: 1/min, burst: 1}}}}, {limit}");
+    assert_eq!(refused(&rate, "0 2000"), [2000.0]);
+}
+
+#[test]
+fn a_transaction_has_the_same_figures_after_a_push() {
+    let figure = measure(
+        "
+run: {duration: 2s, warmup: 0s}
+services:
+  a: {endpoints: {e: [transaction: {protocol: saga, participants: [b.e]}]}}
+  b: {endpoints: {e: [compute: 1ms]}}
+workloads: {w: {target: a.e, batch: {size: 1, at: 1500ms}}}
+config: {pushes: [{at: 1s, set: {services.a.workers: 2}}]}
+",
+    );
+    assert_eq!(figure("transactions.a.e.committed")[1], 1.0);
 }

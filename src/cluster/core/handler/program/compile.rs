@@ -3,6 +3,18 @@
 use super::{Op, Pc, Program, REFRESH, ServedBy, StepSite};
 use crate::core::sampler;
 use model::{Cache, Endpoint, Model, Reads, Revision, Service, ServiceId, Step, Target};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// By service, version and endpoint: its steps with state in the configurations so far.
+type Known = BTreeMap<(ServiceId, u32, usize), KnownSteps>;
+
+#[derive(Default)]
+struct KnownSteps {
+    /// By configuration.
+    caches: Vec<Range<usize>>,
+    transactions: Vec<usize>,
+}
 
 impl Program {
     pub(crate) fn compile(model: &Model) -> Self {
@@ -23,13 +35,16 @@ impl Program {
             .iter()
             .map(|it| it.batching.is_some())
             .collect();
+        let mut known = Known::new();
         for (caller, service) in model.services.iter().enumerate() {
-            let entries = program.endpoints(caller, service);
+            let entries = program.endpoints((caller, 0), service, &mut known);
             program.entries.push(entries);
         }
         for revision in &model.revisions {
             program.number_policies(model, revision);
-            let entries = program.endpoints(revision.service, &revision.settings);
+            let of = (revision.service, revision.version);
+            let entries = program.endpoints(of, &revision.settings, &mut known);
+            program.policy_numbers.push(program.policies.clone());
             program.revisions.push(entries);
         }
         program.policies.clear();
@@ -47,8 +62,13 @@ impl Program {
         program
     }
 
-    /// The first operations of the endpoints of a service.
-    fn endpoints(&mut self, service: usize, settings: &Service) -> Vec<Pc> {
+    /// The first operations of the endpoints of a version of a service.
+    fn endpoints(
+        &mut self,
+        (service, version): (ServiceId, u32),
+        settings: &Service,
+        known: &mut Known,
+    ) -> Vec<Pc> {
         let entries = settings
             .endpoints
             .iter()
@@ -62,10 +82,39 @@ impl Program {
                 if !settings.pacing.is_empty() {
                     self.ops.push(Op::Pace);
                 }
+                let known = known.entry((service, version, endpoint)).or_default();
+                let (caches, transactions) = (self.caches.len(), self.transactions.len());
+                self.known_transactions.clone_from(&known.transactions);
                 self.body(Target { service, endpoint }, &what.steps);
+                let caches = caches..self.caches.len();
+                self.share_caches(caches.clone(), &known.caches);
+                known.caches.push(caches);
+                known
+                    .transactions
+                    .extend(transactions..self.transactions.len());
                 entry
             });
         entries.collect()
+    }
+
+    /// The `cache` steps of an endpoint keep the entries that they have in other configurations. They are told apart by
+    /// their order, or by what they hold if steps were added or removed.
+    fn share_caches(&mut self, own: Range<usize>, earlier: &[Range<usize>]) {
+        let alike = earlier.iter().find(|steps| steps.len() == own.len());
+        for step in own.clone() {
+            let holds_the_same = |other: &usize| {
+                let is_taken =
+                    self.cache_homes[own.start..step].contains(&self.cache_homes[*other]);
+                !is_taken && self.caches[*other].content == self.caches[step].content
+            };
+            let same = match alike {
+                Some(steps) => Some(steps.start + (step - own.start)),
+                None => earlier.iter().cloned().flatten().find(holds_the_same),
+            };
+            if let Some(same) = same {
+                self.cache_homes[step] = self.cache_homes[same];
+            }
+        }
     }
 
     /// A policy that a revision does not change keeps its number, and so its state.
@@ -171,8 +220,15 @@ impl Program {
             }
             Step::Fail(ratio) => self.ops.push(Op::Fail { ratio: *ratio }),
             Step::Transaction(transaction) => {
-                let number = self.transactions.len() as u32;
-                self.transactions.push((caller, (**transaction).clone()));
+                // A step that a push does not change keeps its number, and so its figures.
+                let mut known = self.known_transactions.iter();
+                let number = match known.position(|&it| self.transactions[it].1 == **transaction) {
+                    Some(at) => self.known_transactions.remove(at) as u32,
+                    None => {
+                        self.transactions.push((caller, (**transaction).clone()));
+                        self.transactions.len() as u32 - 1
+                    }
+                };
                 self.ops.push(Op::Transaction { number });
             }
             Step::Publish(queue) => self.ops.push(Op::Publish {
@@ -213,6 +269,7 @@ impl Program {
     fn cache(&mut self, caller: Target, step: &Cache) {
         let cache = self.caches.len() as u32;
         self.caches.push(step.clone());
+        self.cache_homes.push(cache);
         let lookup = self.here();
         self.ops.push(Op::CacheLookup { cache, hit: 0 });
         if step.coalesce {

@@ -5,6 +5,7 @@
 
 mod compile;
 
+use crate::core::id::RevisionId;
 use engine::Sampler;
 use model::{Cache, PolicyId, Reads, ServiceId, Target, Transaction};
 use policy::config::ExtendedPolicy;
@@ -107,6 +108,8 @@ pub(crate) struct Program {
     pub(crate) sites: Vec<StepSite>,
     /// The `cache` steps.
     pub(crate) caches: Vec<Cache>,
+    /// By `cache` step: the step whose entries it uses. That is itself, or the same step in an earlier configuration.
+    pub(crate) cache_homes: Vec<u32>,
     /// Those of all handlers, with the endpoint whose handler runs them.
     pub(crate) transactions: Vec<(Target, Transaction)>,
     /// By queue: the service that hosts its brokers.
@@ -119,8 +122,12 @@ pub(crate) struct Program {
     pub(crate) revisions: Vec<Vec<Pc>>,
     /// Policies that differ in a revision; they are numbered after those of the model.
     pub(crate) revision_policies: Vec<ExtendedPolicy>,
+    /// By revision: the number of each policy there.
+    policy_numbers: Vec<Vec<PolicyId>>,
     /// While a revision is compiled: the number of each policy there.
     policies: Vec<PolicyId>,
+    /// While an endpoint is compiled: its `transaction` steps in earlier configurations that it has not used again.
+    known_transactions: Vec<usize>,
     /// By store: the number of its first table, and its owner.
     stores: Vec<(u32, ServiceId)>,
     /// By store: whether services other than its owner read at replicas.
@@ -150,6 +157,24 @@ impl Program {
             Op::EnterGroup { served_by } => served_by != ServedBy::AnyReplica,
             _ => false,
         }
+    }
+
+    /// The numbers of the policies that differ between two revisions, in the first and in the second.
+    pub(crate) fn changed_policies(
+        &self,
+        from: RevisionId,
+        to: RevisionId,
+    ) -> Vec<(PolicyId, PolicyId)> {
+        let number = |revision: RevisionId, policy: PolicyId| {
+            let numbers = self.policy_numbers.get(revision.index());
+            numbers.map_or(policy, |numbers| numbers[policy])
+        };
+        let all = 0..self.policy_numbers.first().map_or(0, Vec::len);
+        let pairs = all.map(|policy| (number(from, policy), number(to, policy)));
+        let mut pairs = Vec::from_iter(pairs.filter(|(from, to)| from != to));
+        pairs.sort_unstable();
+        pairs.dedup();
+        pairs
     }
 
     pub(crate) fn table(&self, table: model::Table) -> u32 {
