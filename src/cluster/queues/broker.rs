@@ -151,6 +151,7 @@ impl Queues {
                     receipt,
                     deliveries,
                     published,
+                    sent: core.now,
                 };
                 self.ledger.retain(message);
                 let hosted = &self.queues[number];

@@ -1,8 +1,8 @@
 //! Consumers: an instance gets a message, runs the handler, and answers.
 
 use super::events::{Job, Poller};
-use super::{Body, Delivery, Queues};
-use crate::core::{Core, InstanceId, NewJob, Writes};
+use super::{Body, Delivery, Queues, Timer};
+use crate::core::{Address, Core, InstanceId, NewJob, Writes};
 use crate::facts::MessageFact;
 use crate::span::JobTrigger;
 use engine::Keyed;
@@ -92,8 +92,34 @@ impl Queues {
             }
             let plan = &mut self.queues[queue as usize].groups[group as usize];
             plan.deduplicator.consumed(core.now, message);
+        } else if let at = delivery.sent + self.queues[queue as usize].min_failure
+            && at > core.now
+        {
+            // It keeps its place in `prefetch`, so that the work of a run does not grow with the backlog.
+            self.failures = self.failures.wrapping_add(1);
+            self.early_failures.insert(self.failures, job);
+            let timer = crate::events::Timer::Queue(Timer::Failure(self.failures));
+            core.set_timer(at, Address::Instance(job.instance), timer);
+            return;
         }
         self.consumed(core, job, done);
+    }
+
+    /// The consumer answers for a handler that has failed early, unless it has crashed since.
+    pub(super) fn answer_early_failure(&mut self, core: &mut Core, number: u32) {
+        if let Some(job) = self.early_failures.remove(&number) {
+            self.consumed(core, job, false);
+        }
+    }
+
+    /// An instance has crashed before it could answer for its early failures.
+    pub(super) fn drop_early_failures(&mut self, instance: InstanceId) {
+        let all = self.early_failures.iter();
+        let own = all.filter(|(_, job)| job.instance == instance);
+        for (number, job) in Vec::from_iter(own.map(|(&number, &job)| (number, job))) {
+            self.early_failures.remove(&number);
+            self.job_lost(job);
+        }
     }
 
     /// A consumer has finished a message, and answers its broker.

@@ -37,6 +37,8 @@ pub(super) struct Delivery {
     /// The number of deliveries, including this one.
     pub(super) deliveries: u32,
     pub(super) published: Instant,
+    /// When the broker sent it.
+    pub(super) sent: Instant,
 }
 
 /// A polling consumer: an instance, for one group, at one broker of a queue.
@@ -74,6 +76,8 @@ pub(crate) enum Timer {
     Forced { queue: u32, broker: u32 },
     /// A producer has waited for the confirmation of its message for the maximum time.
     Confirmation(StepId),
+    /// A consumer answers for the early failure with this number.
+    Failure(u32),
 }
 
 /// A message that a consumer is processing.

@@ -18,7 +18,7 @@ mod weights;
 
 use crate::core::{Address, Core, InstanceId, OrderId, StepId};
 use clock::Instant;
-use events::{Body, Delivery, Packet, Poller, Timer};
+use events::{Body, Delivery, Job, Packet, Poller, Timer};
 use ledger::Ledger;
 use model::Model;
 use poll::Poll;
@@ -43,6 +43,9 @@ pub(crate) struct Queues {
     producers: OrderedMap<(InstanceId, u32), ProducerState>,
     /// Dead letters whose broker is down: the queue to which they go, and the message.
     dead_letters: Vec<(u32, Message)>,
+    /// Handlers that have failed sooner than their consumers may answer, by number; and the last number.
+    early_failures: OrderedMap<u32, Job>,
+    failures: u32,
     /// The polls whose messages are being processed.
     polls: OrderedMap<Poller, Poll>,
     /// Messages for consumers that poll, which are about to be sent; empty between events.
@@ -75,6 +78,8 @@ impl Queues {
             unconfirmed: OrderedMap::new(),
             producers: OrderedMap::new(),
             dead_letters: Vec::new(),
+            early_failures: OrderedMap::new(),
+            failures: 0,
             polls: OrderedMap::new(),
             polled: BTreeMap::new(),
             is_sending_polled: false,
@@ -167,6 +172,7 @@ impl Queues {
                 });
             }
             Timer::Confirmation(step) => self.confirmation_timed_out(core, step),
+            Timer::Failure(number) => self.answer_early_failure(core, number),
         }
     }
 

@@ -19,6 +19,7 @@ impl Station for Queues {
 
     fn crashed(&mut self, core: &mut Core, id: InstanceId) {
         self.drop_polls(id);
+        self.drop_early_failures(id);
         for (queue, broker) in self.brokers() {
             if self.host(queue, broker).instance == Some(id) {
                 self.broker_down(core, queue, broker);

@@ -16,6 +16,10 @@ const POISON: u64 = 0x706f_6973_6f6e_0000;
 /// The most keys that a fair queue tells apart; further ones share their turns.
 const MAX_FAIR_KEYS: u32 = 1_000;
 
+/// The shortest time between two deliveries of a message that its handler fails: about a round trip within a data
+/// centre. Without it, a refused message could come back for ever at one instant.
+const MIN_REDELIVERY: Duration = Duration::from_millis(1);
+
 /// A queue.
 #[derive(Debug)]
 pub(super) struct HostedQueue {
@@ -32,6 +36,8 @@ pub(super) struct HostedQueue {
     pub(super) dead_letter: Option<u32>,
     pub(super) expire_after: Duration,
     pub(super) polls: bool,
+    /// The shortest time from a delivery to the answer that it has failed.
+    pub(super) min_failure: Duration,
     poison: f64,
     force: Sampler,
     /// The number of forced writes so far, each of which has its own draws.
@@ -138,6 +144,7 @@ impl HostedQueue {
             groups: groups.collect(),
             dead_letter: queue.dead_letter.map(|q| q as u32),
             expire_after: queue.expire_after,
+            min_failure: min_failure(queue),
             polls: queue.polls,
             poison: queue.poison,
             force: sampler::lower(&queue.force),
@@ -205,6 +212,18 @@ impl BrokerHost {
     pub(super) fn address(&self) -> Address {
         self.instance.map_or(Address::Nowhere, Address::Instance)
     }
+}
+
+/// What the settings of a queue lack of [`MIN_REDELIVERY`].
+fn min_failure(queue: &MessageQueue) -> Duration {
+    let delay = if queue.count_rejected && queue.max_deliveries == Some(1) {
+        Duration::MAX
+    } else if queue.redeliver_at_timeout {
+        queue.ack_timeout
+    } else {
+        queue.redelivery.initial.min(queue.redelivery.max)
+    };
+    MIN_REDELIVERY.saturating_sub(delay)
 }
 
 /// The configuration of a broker with this many of the partitions.

@@ -293,3 +293,41 @@ fn only_a_crashed_consumer_holds_its_partitions_for_its_session() {
     let leave = standstill(keys, leave);
     assert!((200.0..220.0).contains(&leave), "{leave}");
 }
+
+/// A failure that takes no time is delivered again after 1 ms.
+#[test]
+fn a_redelivery_takes_time() {
+    let kafka = "sharing: exclusive, polls: true";
+    for (keys, steps) in [
+        ("prefetch: 1", "fail: 1"),
+        (kafka, "fail: 1"),
+        ("poison: 1", ""),
+    ] {
+        let log = run(&format!(
+            "
+services: {{a: {{endpoints: {{e: [publish: q]}}}}, b: {{endpoints: {{e: [{steps}]}}}}}}
+queues: {{q: {{consumer: b.e, max_deliveries: 4, {keys}}}}}
+workloads: {{w: {{target: a.e, AT(10)}}}}
+"
+        ));
+        assert_eq!(log.messages("q", AGAIN), [11.0, 12.0, 13.0], "{keys}");
+    }
+}
+
+/// The first message is handled until 10.5 ms. One of the other three has the second place in `prefetch` meanwhile.
+#[test]
+fn refused_messages_come_back_at_a_rate_that_does_not_grow_with_the_backlog() {
+    let log = run("
+services:
+  a: {endpoints: {e: [publish: q]}}
+  b: {workers: 2, admission: [concurrency_limit: {fixed: 1}], endpoints: {e: [wait: 10500us]}}
+queues: {q: {consumer: b.e}}
+workloads: {w: {target: a.e, AT(0 0 0 0)}}
+");
+    assert_eq!(
+        log.refused("b")[..11],
+        Vec::from_iter((0..=10).map(f64::from))
+    );
+    // The last one is refused at 31 ms, and comes back at 32.
+    assert_eq!(log.messages("q", Acknowledged), [10.5, 21.0, 31.5, 42.5]);
+}
