@@ -284,6 +284,9 @@ facts! {
     fn discovery(service: usize, fact: DiscoveryFact);
     /// An instance of a service runs this version with this configuration from now on (0: the model's own).
     fn revision_changed(service: usize, version: u32, config: u32);
+    /// As [`Self::instance_up`], with the number of the instance in its service; only for those in
+    /// [`crate::ServiceCounters::by_instance`]. At the start of a run, the first ones are ready.
+    fn metered_instance_up(service: usize, instance: u32, up: bool);
     /// A handler has looked up a key in a cache.
     fn looked_up(service: usize, hit: bool);
     /// A configuration is the newest from now on.

@@ -17,7 +17,7 @@ impl Core {
                 instance.refuses_since = Instant::NEVER;
                 self.reporter.starting(instance.service as usize, false);
             } else {
-                self.reporter.instance_up(instance.service as usize, false);
+                instance.report_up(&mut self.reporter, false);
             }
         }
         instance.crashes += 1;
@@ -156,8 +156,7 @@ impl Core {
     }
 
     fn mark_started(&mut self, id: InstanceId) {
-        let service = self.instances[id].service as usize;
-        self.reporter.instance_up(service, true);
+        self.instances[id].report_up(&mut self.reporter, true);
         self.record_downtime_cause(id);
         self.healthy_since = self.now;
         self.notify(Notice::Started(id));

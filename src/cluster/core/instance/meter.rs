@@ -1,6 +1,7 @@
 //! The load meters of instances, for autoscalers and for the figures of the busiest instance.
 
 use super::Instance;
+use crate::observer::Reporter;
 use crate::readings::InstanceLoad;
 use clock::Instant;
 use model::{Each, FaultKind, Model, Occurrence, Place, Sharing};
@@ -87,6 +88,14 @@ impl Instance {
         if let Some(meter) = &mut self.meter {
             meter.busy.set(now.as_nanos(), busy);
             meter.waiting.set(now.as_nanos(), waiting);
+        }
+    }
+
+    /// Reports that it is ready from now on, or no longer.
+    pub(crate) fn report_up(&self, reporter: &mut Reporter, up: bool) {
+        reporter.instance_up(self.service as usize, up);
+        if self.meter.is_some() {
+            reporter.metered_instance_up(self.service as usize, self.local, up);
         }
     }
 

@@ -9,8 +9,13 @@ use crate::record::Value;
 use clock::Instant;
 use cluster::{Counters, InstanceLoad, PartitionLoad, ServiceCounters};
 use model::{Model, Sharing};
+use stats::Gauge;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+
+/// An instance that was up for less than this share of the time is full or idle by chance. It is that of
+/// `utilization_peak`.
+const MIN_LIFE: f64 = 1.0 / 24.0;
 
 /// The busiest ones of one replication.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -60,6 +65,9 @@ struct ServiceMarks {
 struct InstanceMarks {
     /// At the end of the warm-up: busy workers and waiting requests × nanoseconds.
     warmup: [u128; 2],
+    /// 1 while it is up, and the nanoseconds of that in the warm-up.
+    up: Gauge,
+    up_in_warmup: u128,
     /// Busy workers × nanoseconds at the start of the window.
     window: u128,
     /// The consecutive windows up to now in which nearly all workers were busy.
@@ -99,10 +107,14 @@ impl BusiestRecorder {
         let services = model.services.iter().zip(&counters.services).enumerate();
         let services = services.filter(|(_, (_, counted))| is_followed(counted));
         let services = services.map(|(s, (service, counted))| {
-            let marks = ServiceMarks {
+            let mut marks = ServiceMarks {
                 capacity: service.cores() * f64::from(service.core_parts()),
                 instances: vec![InstanceMarks::default(); counted.by_instance.len()],
             };
+            let initial = service.initial_instances() as usize;
+            for instance in marks.instances.iter_mut().take(initial) {
+                instance.up.set(0, 1);
+            }
             (s, marks)
         });
         let partitions = counters.partitions.iter();
@@ -114,12 +126,21 @@ impl BusiestRecorder {
         }
     }
 
+    /// An instance is ready from now on, or no longer.
+    pub(crate) fn set_up(&mut self, now: Instant, service: usize, instance: u32, up: bool) {
+        if let Some(service) = self.services.get_mut(&service) {
+            let marks = &mut service.instances[instance as usize];
+            marks.up.set(now.as_nanos(), up.into());
+        }
+    }
+
     pub(crate) fn end_warmup(&mut self, now: Instant, counters: &Counters) {
         self.windows = 0;
         for (s, service) in &mut self.services {
             let loads = &counters.services[*s].by_instance;
             for (marks, load) in service.instances.iter_mut().zip(loads) {
                 (marks.warmup, marks.streak, marks.exhausted) = (totals(load, now), 0, 0);
+                marks.up_in_warmup = marks.up.integral(now.as_nanos());
             }
         }
         let loads = counters.partitions.iter().flatten();
@@ -158,13 +179,25 @@ impl BusiestRecorder {
             let all = service.instances.iter().zip(loads).map(|(marks, load)| {
                 let [busy, waiting] = totals(load, end);
                 let [busy, waiting] = [busy - marks.warmup[0], waiting - marks.warmup[1]];
-                (busy, waiting, marks.exhausted)
+                let up = marks.up.integral(end.as_nanos()) - marks.up_in_warmup;
+                (busy as f64, up as f64, waiting, marks.exhausted)
             });
-            let (number, (busy, waiting, exhausted)) =
-                all.enumerate().min_by_key(|(_, load)| Reverse(*load))?;
+            let mean = per(
+                all.clone().map(|it| it.0).sum(),
+                all.clone().map(|it| it.1).sum(),
+            )?;
+            let ranked = all
+                .enumerate()
+                .filter_map(|(number, (busy, up, waiting, exhausted))| {
+                    let busy = per(busy, up)?;
+                    let is_telling = busy >= mean && up >= MIN_LIFE * time;
+                    Some((number, (is_telling, busy, waiting, exhausted)))
+                });
+            let (number, (_, busy, waiting, exhausted)) =
+                ranked.reduce(|best, next| if next.1 > best.1 { next } else { best })?;
             let instance = Instance {
                 number,
-                utilization: busy as f64 / time / service.capacity,
+                utilization: busy / service.capacity,
                 queue_length: waiting as f64 / time,
                 exhausted: f64::from(exhausted) / f64::from(self.windows.max(1)),
             };
@@ -217,19 +250,20 @@ pub(super) fn of_services() -> Vec<Row> {
         let name = format!("{}-{number}", parts.model.services[s].name);
         Some(Value::Word(name.into()))
     })
-    .help("The instance with the most busy time, in the first replication");
+    .help("The instance with the highest utilization while it was up, in the first replication. One that was up for \
+         less than a twenty-fourth of the run counts only if all others are below the mean");
     t.mean("busiest_instance.utilization", Ratio, Neither, |it| {
         Some(it.utilization)
     })
-    .help("Its utilization");
+    .help("Its utilization while it was up");
     t.mean("busiest_instance.queue_length", Count, Less, |it| {
         Some(it.queue_length)
     })
-    .help("Mean number of requests that waited at it");
+    .help("Mean number of requests that waited at it, over the whole run");
     t.mean("busiest_instance.exhausted", Ratio, Less, |it| {
         Some(it.exhausted)
     })
-    .help("Share of the time in which it ran out of workers, or of cores");
+    .help("Share of the run in which it ran out of workers, or of cores");
     t.from(0).only(MAY_DIFFER, has_instance);
     t.finish()
 }
@@ -253,4 +287,37 @@ pub(super) fn of_queues() -> Vec<Row> {
         parts.model.queues[q].sharing != Sharing::Competing
     });
     t.finish()
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Options, Progress, run, testing};
+
+    /// Each instance is busy for half of the time in which it is up, give or take one request of 10 ms.
+    #[test]
+    fn an_instance_is_measured_over_the_time_in_which_it_was_up() {
+        for (warmup, event) in [
+            (
+                "0s",
+                "deployments: [{service: s, at: 50s, strategy: {rolling: {max_surge: 1, max_unavailable: 0}}}]",
+            ),
+            ("0s", "faults: [{at: 20s, for: 60s, crash: {service: s}}]"),
+            ("30s", "faults: [{at: 20s, for: 60s, crash: {service: s}}]"),
+        ] {
+            let model = testing::model(&format!(
+                "
+run: {{duration: 100s, warmup: {warmup}}}
+services: {{s: {{autoscale: {{min: 1, max: 2, utilization: 80%}}, endpoints: {{e: [compute: 10ms]}}}}}}
+workloads: {{w: {{target: s.e, arrivals: {{deterministic: {{rate: 50/s}}}}}}}}
+{event}
+"
+            ));
+            let record = run(&model, &Options::default(), &Progress::new()).unwrap();
+            let busiest = record.services["s"].mean("busiest_instance.utilization");
+            assert!(
+                (busiest.unwrap() - 0.5).abs() < 0.001,
+                "{event}: {busiest:?}"
+            );
+        }
+    }
 }

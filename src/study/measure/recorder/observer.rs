@@ -112,6 +112,10 @@ impl Observer for Recorder<'_> {
         }
     }
 
+    fn metered_instance_up(&mut self, now: Instant, service: usize, instance: u32, up: bool) {
+        self.busiest.set_up(now, service, instance, up);
+    }
+
     fn queue_depth(&mut self, now: Instant, queue: usize, depth: u64) {
         self.queues[queue].set_depth(now, depth);
     }
