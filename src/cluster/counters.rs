@@ -146,7 +146,7 @@ pub struct ServiceCounters {
     pub up: Gauge,
     /// Instances that an autoscaler requests; 0 without one.
     pub instances: Gauge,
-    /// Nanoseconds of work for callers that had given up, in the measured time.
+    /// Nanoseconds of work for requests that were given up or dropped at their instance, in the measured time.
     pub wasted: u128,
     /// Instances that run their start-up steps, or wait to run them again.
     pub starting: Gauge,
@@ -350,8 +350,12 @@ impl Counters {
     }
 
     pub fn wasted(&mut self, now: Instant, service: usize, time: Duration) {
-        // For work that began in the warm-up, only the part after it.
-        let time = time.min(now.since(self.from));
+        // For work that began in the warm-up, at most the time since. That of several branches may be more.
+        let time = if self.from == Instant::ZERO {
+            time
+        } else {
+            time.min(now.since(self.from))
+        };
         self.services[service].wasted += u128::from(time.as_nanos());
     }
 

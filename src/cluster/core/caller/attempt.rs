@@ -247,7 +247,7 @@ impl Core {
         }
         self.detach(root, Outcome::Timeout, why == GiveUpReason::TooSlow);
         let task = &mut self.tasks[root];
-        task.gave_up = self.now;
+        task.gave_up = true;
         match task.state {
             // When the message arrives, no caller waits for it.
             TaskState::RequestInTransit | TaskState::AnswerInTransit => {}
@@ -256,9 +256,7 @@ impl Core {
                 let instance = &self.instances[task.instance];
                 self.reporter.abandoned(instance.service as usize);
                 let cancels = instance.abandoned == Abandoned::Cancel;
-                if instance.sharing.is_some() {
-                    self.abandon_shared_work(root);
-                }
+                self.waste_work(root);
                 if cancels {
                     self.stop_request(root);
                 }

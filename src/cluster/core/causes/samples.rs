@@ -11,7 +11,6 @@ use crate::cause::{ChainId, Link};
 use crate::core::handler::task::TaskState;
 use crate::core::id::ChannelId;
 use crate::core::{CallId, Core, InstanceId, TaskId};
-use clock::Instant;
 use engine::{Bits, Keyed};
 
 /// How many workers of an instance, and calls of a channel, are kept from one inspection.
@@ -104,7 +103,7 @@ impl CauseTracker {
     fn cause_of_sampled(&mut self, core: &Core, id: TaskId, queues: u32) -> ChainId {
         let chain = self.wait_cause(core, id, queues);
         let task = &core.tasks[id];
-        if core.tasks[task.root].gave_up == Instant::NEVER {
+        if !core.tasks[task.root].gave_up {
             return chain;
         }
         let service = core.instances[task.instance].service;

@@ -13,12 +13,13 @@ mod events;
 
 use crate::core::caller::NewCall;
 use crate::core::caller::state::{Call, CallMode, SINGLE_INSTANCE, Site};
+use crate::core::handler::step_key;
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::{ShareId, SiteId};
 use crate::core::instance::Instance;
-use crate::core::{CallId, Core, InstanceId, Op, Origin, Pc, PeersId, TaskId};
-use clock::Instant;
-use engine::{Sampler, Stamp, TimerClass};
+use crate::core::{CallId, Core, InstanceId, Op, Origin, Pc, PeersId, Program, TaskId};
+use clock::{Duration, Instant};
+use engine::{Bits, Keyed, Sampler, Stamp, TimerClass};
 
 /// The requests and the instances of a world.
 pub(crate) struct Compact {
@@ -150,6 +151,26 @@ impl Compact {
         (task.stamp, task.admitted) = (request.stamp, request.admitted);
         task.due = Instant::from_nanos(request.demand_or_due);
         task.state = TaskState::Computing(ShareId::NONE);
+        if !task.has_worker {
+            task.worked = self.worked(request, &core.program);
+        }
+    }
+
+    /// The work of a request before its current step. The loop does not keep it, so it is drawn again.
+    fn worked(&self, request: &Request, program: &Program) -> Duration {
+        let (mut pc, mut sum) = (self.routes[request.site.index()].entry, Duration::ZERO);
+        while pc != request.pc {
+            let mut bits = Keyed::new(step_key(request.key, pc));
+            pc = match program.ops[pc as usize] {
+                Op::Choose { table } => program.alternative(table, bits.unit()),
+                Op::Jump { to } => to,
+                _ => {
+                    sum = sum.saturating_add(self.demands[pc as usize].draw(bits));
+                    pc + 1
+                }
+            };
+        }
+        sum
     }
 
     fn expand_call(&self, id: TaskId, core: &mut Core) {

@@ -7,7 +7,7 @@ use crate::core::id::ShareId;
 use crate::core::instance::Instance;
 use crate::core::instance::workers::slowed;
 use crate::core::{CallId, Core, Event, InstanceId, Op, Slab, TaskId};
-use clock::{Duration, Instant};
+use clock::Duration;
 use engine::{Engine, Stamp};
 use model::Abandoned;
 use policy::{Outcome, Queue};
@@ -24,10 +24,8 @@ impl Core {
         let now = self.now;
         let task = &mut self.tasks[root];
         let instance = &mut self.instances[task.instance];
-        let is_usual = instance.plain
-            && (!NETWORK
-                || task.gave_up == Instant::NEVER
-                || instance.abandoned == Abandoned::Serve);
+        let is_usual =
+            instance.plain && (!NETWORK || !task.gave_up || instance.abandoned == Abandoned::Serve);
         let service = instance.service as usize;
         let counters = &mut self.reporter.counters.services[service];
         match self.program.ops[task.pc as usize] {
@@ -70,9 +68,9 @@ impl Core {
             return self.slow_path(|core| core.finish_step(id, stamp));
         }
         let task = &self.tasks[id];
-        if task.gave_up != Instant::NEVER && !task.has_worker {
-            std::hint::cold_path();
-            self.account_waste(task.instance, task.since, task.gave_up);
+        if !task.has_worker {
+            let time = self.now.as_nanos() - task.since.as_nanos();
+            self.account_work(id, Duration::from_nanos(time));
         }
         let task = &mut self.tasks[id];
         task.stamp = Stamp::NONE;
@@ -101,7 +99,7 @@ impl Core {
             && let Some(&(since, next)) = queue.front()
             && let task = &mut self.tasks[next.into()]
             && task.root == next.into()
-            && (task.gave_up == Instant::NEVER || instance.abandoned == Abandoned::Serve)
+            && (!task.gave_up || instance.abandoned == Abandoned::Serve)
             && let Op::Compute { sampler } = self.program.ops[task.pc as usize]
         {
             queue.pop_front();
@@ -142,9 +140,8 @@ impl Core {
         let had_worker = std::mem::replace(&mut task.has_worker, false);
         if task.call == CallId::NONE {
             std::hint::cold_path();
-            if had_worker {
-                let (instance, since, gave_up) = (task.instance, task.since, task.gave_up);
-                self.account_waste(instance, since, gave_up);
+            if had_worker && task.gave_up {
+                self.account_worker(id, id);
             }
             self.release_root(id);
             return Next::Wait;

@@ -227,7 +227,7 @@ impl Core {
         let task = &mut self.tasks[id];
         task.stamp = Stamp::NONE;
         task.pc += 1;
-        let (root, instance, since) = (task.root, task.instance, task.since);
+        let (root, instance) = (task.root, task.instance);
         if self.instances[instance].blocking {
             let task = if root == id {
                 task
@@ -240,8 +240,7 @@ impl Core {
             }
         } else {
             task.state = TaskState::Runnable;
-            let gave_up = self.tasks[root].gave_up;
-            self.account_waste(instance, since, gave_up);
+            self.account_worker(root, id);
             self.release_worker(instance);
             // The worker may have gone to another task of this request, or a task may have been dropped for
             // having waited too long: either can end the request.

@@ -24,8 +24,9 @@ pub(crate) struct Task {
     pub(crate) due: Instant,
     /// Of a root: when the request was sent.
     pub(crate) sent: Instant,
-    /// Of a root: when its caller gave up.
-    pub(crate) gave_up: Instant,
+    /// Of a root: the busy time of its steps that are over, which is wasted if it gets no answer to its caller. The
+    /// hold of a blocking request's worker is not in it.
+    pub(crate) worked: Duration,
     /// Of a root: the call that it is an attempt of; none if its caller has given up.
     pub(crate) call: CallId,
     /// Of a branch: the task that forked it; none if that no longer waits for it.
@@ -42,6 +43,8 @@ pub(crate) struct Task {
     pub(crate) state: TaskState,
     pub(crate) attempt: u8,
     pub(crate) outcome: Outcome,
+    /// Of a root: its caller has given up.
+    pub(crate) gave_up: bool,
     /// Of a root: a worker is held.
     pub(crate) has_worker: bool,
     /// For a root: it has been served before, so that a full queue cannot refuse it any more.
@@ -63,13 +66,15 @@ pub(crate) struct Task {
     pub(crate) origin: Origin,
 }
 
+const _: () = assert!(size_of::<Task>() == 128);
+
 impl Task {
     /// Initialises a task in a slot that may have been used before. The caller sets the fields that are written
     /// before they are read (`root`, `call` or `parent`, `origin`, `sent`, `since`, `due`).
     #[inline]
     pub(crate) fn init(&mut self, key: u64, instance: InstanceId, pc: u32) {
         (self.key, self.instance, self.pc) = (key, instance, pc);
-        (self.stamp, self.gave_up) = (Stamp::NONE, Instant::NEVER);
+        (self.stamp, self.worked, self.gave_up) = (Stamp::NONE, Duration::ZERO, false);
         (self.next, self.prev, self.descendants) = (TaskId::NONE, TaskId::NONE, 0);
         (self.state, self.outcome) = (TaskState::Runnable, Outcome::Success);
         (self.has_worker, self.admitted) = (false, false);
@@ -87,7 +92,8 @@ impl Task {
             since: Instant::ZERO,
             due: Instant::ZERO,
             sent: Instant::ZERO,
-            gave_up: Instant::NEVER,
+            worked: Duration::ZERO,
+            gave_up: false,
             call: CallId::NONE,
             parent: TaskId::NONE,
             root: TaskId::NONE,
@@ -117,6 +123,12 @@ impl Task {
     pub(crate) fn take_worker(&mut self, now: Instant, blocking: bool) {
         self.since = now;
         (self.has_worker, self.computing) = (blocking, blocking);
+    }
+
+    /// A step of the request is over, for which it was busy so long.
+    #[inline(always)]
+    pub(crate) fn add_work(&mut self, time: Duration) {
+        self.worked = Duration::from_nanos(self.worked.as_nanos().wrapping_add(time.as_nanos()));
     }
 
     /// The fork whose branches it waits for.

@@ -2,7 +2,6 @@
 
 use crate::core::{CallId, Core, Notice, Pc, ReplicaId, TaskId};
 use crate::span::SpanFact;
-use clock::Instant;
 use model::{Abandoned, CrashMode};
 use policy::Outcome;
 
@@ -16,7 +15,7 @@ impl Core {
             self.deliver_general(root);
             return;
         }
-        if task.gave_up != Instant::NEVER && instance.abandoned != Abandoned::Serve {
+        if task.gave_up && instance.abandoned != Abandoned::Serve {
             self.release_root(root);
             return;
         }
@@ -54,7 +53,7 @@ impl Core {
             self.refuse_while_stopping(root);
             return;
         }
-        if task.gave_up != Instant::NEVER && instance.abandoned != Abandoned::Serve {
+        if task.gave_up && instance.abandoned != Abandoned::Serve {
             self.release_root(root);
             return;
         }

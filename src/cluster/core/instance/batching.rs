@@ -187,22 +187,22 @@ impl Core {
             let batch = running.swap_remove(at);
             let instance = &mut self.instances[id];
             hold_worker(&mut self.reporter, instance, -1);
+            let service = instance.service as usize;
+            let time = self.now.since(batch.began).as_nanos();
+            let part = Duration::from_nanos(time / batch.tasks.len() as u64);
             // The agenda returns the last entry first.
             for &member in batch.tasks.iter().rev() {
                 let task = &mut self.tasks[member];
                 if task.instance != id || task.state != TaskState::InBatch(batch.number) {
+                    // It was stopped.
+                    self.reporter.wasted(service, part);
                     continue;
                 }
                 (task.state, task.outcome, task.pc) =
                     (TaskState::Runnable, Outcome::Success, task.pc + 1);
                 self.agenda.push(AgendaItem::Resume(member));
                 let root = task.root;
-                let gave_up = self.tasks[root].gave_up;
-                if gave_up != Instant::NEVER {
-                    let time = self.now.since(gave_up.max(batch.began)).as_nanos();
-                    let part = Duration::from_nanos(time / batch.tasks.len() as u64);
-                    self.reporter.wasted(instance.service as usize, part);
-                }
+                self.account_work(root, part);
             }
         }
         self.start_batches(id);

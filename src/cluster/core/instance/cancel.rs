@@ -68,7 +68,7 @@ impl Core {
         match state {
             TaskState::Computing(job) => {
                 task.stamp = Stamp::NONE;
-                let (root, since) = (task.root, task.since);
+                let root = task.root;
                 self.tasks[root].computing = false;
                 let instance = &mut self.instances[instance_id];
                 instance.frozen.remove(&id);
@@ -76,12 +76,11 @@ impl Core {
                     let ended = sharing.remove(self.now, id, job);
                     self.shared_work_changed(instance_id);
                     if let Some(ended) = ended {
-                        self.account_shared_waste(ended);
+                        self.account_shared_work(ended);
                     }
                 }
                 if !self.instances[instance_id].blocking {
-                    let gave_up = self.tasks[root].gave_up;
-                    self.account_waste(instance_id, since, gave_up);
+                    self.account_worker(root, id);
                     return true;
                 }
             }

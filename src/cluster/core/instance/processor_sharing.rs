@@ -54,7 +54,7 @@ pub(crate) struct CoreUsage {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct EndedWork {
     pub(crate) task: TaskId,
-    /// Core time since its start, or since its caller gave up.
+    /// Core time since its start.
     pub(crate) used: Duration,
 }
 
@@ -62,7 +62,7 @@ pub(crate) struct EndedWork {
 struct Work {
     end: VirtualEnd,
     task: TaskId,
-    /// The core time used at its start, or when its caller gave up.
+    /// The core time used at its start.
     since: f64,
 }
 
@@ -290,20 +290,6 @@ impl ProcessorSharing {
         EndedWork { task, used }
     }
 
-    /// The caller of these tasks, each with its job, has given up.
-    pub(crate) fn abandon(
-        &mut self,
-        now: Instant,
-        jobs: impl IntoIterator<Item = (TaskId, ShareId)>,
-    ) {
-        self.advance(now);
-        for (task, job) in jobs {
-            if self.contains(task, job) {
-                self.jobs[job].since = self.used;
-            }
-        }
-    }
-
     /// Whether a task has an unfinished job with this number.
     pub(crate) fn contains(&self, task: TaskId, job: ShareId) -> bool {
         job.index() < self.jobs.slots()
@@ -344,14 +330,14 @@ mod tests {
     }
 
     #[test]
-    fn the_time_of_cores_counts_from_when_the_caller_gave_up() {
+    fn the_time_of_cores_counts_whatever_their_speed() {
         let mut sharing = ProcessorSharing::new(1.0);
-        let jobs = [1, 2].map(|task| add(&mut sharing, 0, task));
-        sharing.abandon(at(120), [(TaskId::new(1), jobs[0])]);
+        add(&mut sharing, 0, 1);
+        add(&mut sharing, 0, 2);
         sharing.set_speed(at(160), 0.5);
         // 80 each by 160; 20 each at a quarter of the speed: 80 more. Half a core all the time.
         assert_eq!(sharing.due(), Some(at(240)));
-        assert_eq!(finish(&mut sharing, 240), Some((1, 60)));
+        assert_eq!(finish(&mut sharing, 240), Some((1, 120)));
         assert_eq!(finish(&mut sharing, 240), Some((2, 120)));
     }
 
@@ -402,7 +388,7 @@ mod tests {
         assert_eq!(finish(&mut sharing, 220), Some((3, 100)));
     }
 
-    /// In an overload whose callers give up, nearly every job leaves early, or its caller does.
+    /// In an overload whose callers give up, nearly every job leaves early.
     #[test]
     fn the_effort_for_a_job_does_not_grow_with_their_number() {
         let effort = |count: u64| {
@@ -415,7 +401,6 @@ mod tests {
                 (task, sharing.add(now, task, hour))
             });
             for (task, job) in jobs.collect::<Vec<_>>() {
-                sharing.abandon(at(count), [(task, job)]);
                 sharing.remove(at(count), task, job);
             }
             assert_eq!(sharing.len(), 0);

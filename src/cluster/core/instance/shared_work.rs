@@ -4,7 +4,7 @@ use super::processor_sharing::EndedWork;
 use crate::core::handler::task::TaskState;
 use crate::core::{Core, Event, InstanceId, TaskId};
 use crate::facts::QuotaFact;
-use clock::{Duration, Instant};
+use clock::Duration;
 use engine::Stamp;
 
 impl Core {
@@ -36,7 +36,7 @@ impl Core {
         let ended = sharing.finish(self.now);
         self.shared_work_changed(id);
         if let Some(ended) = ended {
-            self.account_shared_waste(ended);
+            self.account_shared_work(ended);
             self.computed(ended.task);
         }
     }
@@ -70,27 +70,11 @@ impl Core {
             .add_busy(instance.service, now.busy.wrapping_sub(before.busy) as i32);
     }
 
-    /// The caller of `root` gives up: the time that its work uses on shared cores is wasted from now on.
-    pub(in crate::core) fn abandon_shared_work(&mut self, root: TaskId) {
-        let mut own = self.descendants(root);
-        own.push(root);
-        let tasks = &self.tasks;
-        let instance = &mut self.instances[tasks[root].instance];
-        if let Some(sharing) = &mut instance.sharing {
-            let job = |id: TaskId| match tasks[id].state {
-                TaskState::Computing(job) => Some((id, job)),
-                _ => None,
-            };
-            sharing.abandon(self.now, own.into_iter().filter_map(job));
-        }
-    }
-
-    /// Work on shared cores has ended: it was wasted from the moment at which its caller gave up.
-    pub(super) fn account_shared_waste(&mut self, ended: EndedWork) {
+    /// Work on shared cores has ended.
+    pub(super) fn account_shared_work(&mut self, ended: EndedWork) {
         let task = &self.tasks[ended.task];
-        let instance = &self.instances[task.instance];
-        if self.tasks[task.root].gave_up != Instant::NEVER && instance.cores().is_some() {
-            self.reporter.wasted(instance.service as usize, ended.used);
+        if self.instances[task.instance].cores().is_some() {
+            self.account_work(task.root, ended.used);
         }
     }
 }

@@ -145,6 +145,7 @@ impl Core {
                     .retain(|todo| !matches!(todo, AgendaItem::Resume(named) if *named == root));
             }
         }
+        self.waste_work(root);
         self.detect(root, Outcome::Rejected);
         self.release_permit(root, Some(Outcome::Rejected));
         self.send_answer(root, Outcome::Rejected);
@@ -220,7 +221,7 @@ impl Core {
             self.reporter.add_queued(instance.service, -1);
             let next = TaskId::from(popped.item);
             let task = &self.tasks[next];
-            let waits_itself = task.root == next && task.gave_up == Instant::NEVER;
+            let waits_itself = task.root == next && !task.gave_up;
             if waits_itself && popped.verdict == Verdict::Serve || !self.drop_if_unwanted(popped) {
                 return Some(popped);
             }
@@ -234,8 +235,7 @@ impl Core {
         let next = TaskId::from(popped.item);
         let root = self.tasks[next].root;
         let instance = &self.instances[self.tasks[next].instance];
-        let gave_up = self.tasks[root].gave_up != Instant::NEVER;
-        if gave_up && instance.abandoned != Abandoned::Serve {
+        if self.tasks[root].gave_up && instance.abandoned != Abandoned::Serve {
             self.tasks[next].state = TaskState::Stopped;
             self.stop_request(root);
             return true;
@@ -257,27 +257,41 @@ impl Core {
     pub(in crate::core) fn release_request_worker(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
         task.has_worker = false;
-        let (id, since, gave_up) = (task.instance, task.since, task.gave_up);
-        self.account_waste(id, since, gave_up);
+        let id = task.instance;
+        if task.gave_up {
+            self.account_worker(root, root);
+        }
         self.release_worker(id);
     }
 
-    /// The work since `since` was wasted from the moment at which the caller of the request gave up.
+    /// A task of the request `root` has held a worker until now.
     #[inline(always)]
-    pub(in crate::core) fn account_waste(
-        &mut self,
-        id: InstanceId,
-        since: Instant,
-        gave_up: Instant,
-    ) {
-        if gave_up == Instant::NEVER {
-            return;
-        }
-        let instance = &self.instances[id];
+    pub(in crate::core) fn account_worker(&mut self, root: TaskId, id: TaskId) {
+        let task = &self.tasks[id];
         // A task that shares cores uses less than a worker, and is accounted for apart.
-        if instance.cores().is_none() {
-            let time = self.now.since(gave_up.max(since));
-            self.reporter.wasted(instance.service as usize, time);
+        if self.instances[task.instance].cores().is_none() {
+            self.account_work(root, self.now.since(task.since));
+        }
+    }
+
+    /// A request has kept a worker or a core busy for a time. That is wasted if its caller has given up, or does later.
+    #[inline(always)]
+    pub(in crate::core) fn account_work(&mut self, root: TaskId, time: Duration) {
+        let task = &mut self.tasks[root];
+        task.add_work(time);
+        if task.gave_up {
+            self.waste_work(root);
+        }
+    }
+
+    /// The work of a request so far leads to no answer.
+    #[cold]
+    pub(in crate::core) fn waste_work(&mut self, root: TaskId) {
+        let task = &mut self.tasks[root];
+        let time = std::mem::replace(&mut task.worked, Duration::ZERO);
+        if !time.is_zero() {
+            let service = self.instances[task.instance].service;
+            self.reporter.wasted(service as usize, time);
         }
     }
 

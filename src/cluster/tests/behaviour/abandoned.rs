@@ -1,6 +1,6 @@
 //! Work whose caller has given up.
 
-use crate::log::{Log, run};
+use crate::log::{Log, measure, run};
 use policy::Outcome::{Error, Success, Timeout};
 
 /// One worker, 10 ms of work, and callers that wait for 5 ms.
@@ -25,8 +25,7 @@ fn serve_finishes_abandoned_work() {
     assert_eq!(log.calls("w->s.e"), timeouts);
     assert_eq!(log.served("s"), [(0.0, 0.0), (1.0, 10.0), (30.0, 30.0)]);
     assert_eq!(log.busy("s"), [(0.0, 1), (20.0, 0), (30.0, 1), (40.0, 0)]);
-    // Wasted: 5..10, all of 10..20, and 35..40.
-    assert_eq!(log.wasted("s"), 20.0);
+    assert_eq!(log.wasted("s"), 30.0);
 }
 
 #[test]
@@ -35,7 +34,7 @@ fn drop_queued_drops_at_the_head_of_the_queue() {
     assert_eq!(log.served("s"), [(0.0, 0.0), (30.0, 30.0)]);
     assert_eq!(log.queue("s"), [(1.0, 1), (10.0, 0)]);
     assert_eq!(log.busy("s"), [(0.0, 1), (10.0, 0), (30.0, 1), (40.0, 0)]);
-    assert_eq!(log.wasted("s"), 10.0);
+    assert_eq!(log.wasted("s"), 20.0);
 }
 
 #[test]
@@ -44,7 +43,7 @@ fn cancel_frees_the_worker_at_once() {
     // The second gets the worker at 5 ms, when the first caller gives up; its own caller gives up at 6 ms.
     assert_eq!(log.served("s"), [(0.0, 0.0), (1.0, 5.0), (30.0, 30.0)]);
     assert_eq!(log.busy("s"), [(0.0, 1), (6.0, 0), (30.0, 1), (35.0, 0)]);
-    assert_eq!(log.wasted("s"), 0.0);
+    assert_eq!(log.wasted("s"), 6.0 + 5.0);
     assert!(log.completed("s").is_empty());
 }
 
@@ -84,7 +83,7 @@ fn a_cancelled_handler_gives_up_the_calls_that_it_made() {
     // If the callee does not stop, its work is wasted.
     let log = chain("serve");
     assert_eq!(log.busy("b"), [(0.0, 1), (10.0, 0)]);
-    assert_eq!(log.wasted("b"), 5.0);
+    assert_eq!(log.wasted("b"), 10.0);
 }
 
 #[test]
@@ -99,7 +98,7 @@ workloads: {w: {target: a.e, policy: short, AT(0)}}
     assert_eq!(log.calls("w->a.e"), [(0.0, 5.0, Timeout)]);
     assert_eq!(log.calls("a->b.e"), [(0.0, 10.0, Success)]);
     // Only the work of `a` is wasted, as its caller has given up; `a` itself waits for `b`.
-    assert_eq!((log.wasted("a"), log.wasted("b")), (6.0, 0.0));
+    assert_eq!((log.wasted("a"), log.wasted("b")), (11.0, 0.0));
 }
 
 #[test]
@@ -124,14 +123,14 @@ workloads: {{w: {{target: s.e, policy: short, AT(0)}}}}
 }
 
 #[test]
-fn an_asynchronous_handler_wastes_what_it_computes_after_its_caller_gave_up() {
+fn an_asynchronous_handler_wastes_what_it_computes_before_and_after_its_caller_gave_up() {
     let log = run("
 policies: {short: [timeout: 5ms]}
 services: {s: {threading: async, endpoints: {e: [compute: 2ms, wait: 10ms, compute: 3ms]}}}
 workloads: {w: {target: s.e, policy: short, AT(0)}}
 ");
     assert_eq!(log.busy("s"), [(0.0, 1), (2.0, 0), (12.0, 1), (15.0, 0)]);
-    assert_eq!(log.wasted("s"), 3.0);
+    assert_eq!(log.wasted("s"), 2.0 + 3.0);
 }
 
 /// With shared cores, only the part that is used can be wasted.
@@ -156,8 +155,11 @@ workloads:
     };
     for threading in ["blocking", "async"] {
         // Both are at work from 0 to 20 ms, each on half a core; the waits use none.
-        assert_eq!(log(threading, "compute: 10ms").wasted("s"), 7.5);
-        assert_eq!(log(threading, "compute: 10ms, wait: 10ms").wasted("s"), 7.5);
+        assert_eq!(log(threading, "compute: 10ms").wasted("s"), 10.0);
+        assert_eq!(
+            log(threading, "compute: 10ms, wait: 10ms").wasted("s"),
+            10.0
+        );
         assert_eq!(
             log(threading, "wait: 10ms, compute: 10ms").wasted("s"),
             10.0
@@ -179,4 +181,58 @@ workloads: {w: {target: a.e, policy: outer, AT(0)}}
     assert_eq!(log.calls("b->c.e"), [(0.0, 5.0, Timeout)]);
     assert_eq!(log.calls("a->b.e"), [(0.0, 5.0, Error)]);
     assert_eq!(log.calls("w->a.e"), [(0.0, 5.0, Error)]);
+}
+
+/// The caller gives up at 20 ms.
+#[test]
+fn all_work_of_a_cancelled_request_is_wasted() {
+    let sharing = "threading: async, scheduling: processor_sharing, cores: 1";
+    let two = "compute: 3ms, wait: 10ms, compute: 1s";
+    let branches = "parallel: [[compute: 15ms], [compute: 16ms], [compute: 1s]]";
+    for (keys, steps, wasted) in [
+        ("threading: blocking", two, 20.0),
+        ("threading: async", two, 3.0 + 7.0),
+        (sharing, two, 3.0 + 7.0),
+        ("threading: async", "compute: 3ms, wait: 1s", 3.0),
+        ("threading: async", branches, 15.0 + 16.0 + 20.0),
+        ("threading: async", "compute: 3ms, wait: 10ms", 0.0),
+    ] {
+        let log = run(&format!(
+            "
+policies: {{short: [timeout: 20ms]}}
+services: {{s: {{abandoned: cancel, workers: 3, {keys}, endpoints: {{e: [{steps}]}}}}}}
+workloads: {{w: {{target: s.e, policy: short, AT(0)}}}}
+"
+        ));
+        assert_eq!(log.wasted("s"), wasted, "{keys}: {steps}");
+    }
+}
+
+/// The first request computes until 2 ms, and queues again at 3 ms behind one that takes 100 ms.
+#[test]
+fn the_earlier_work_of_a_dropped_request_is_wasted() {
+    let log = run("
+policies: {short: [timeout: 20ms]}
+services:
+  s: {threading: async, abandoned: drop_queued, endpoints: {e: [compute: 2ms, wait: 1ms, compute: 5ms], long: [compute: 100ms]}}
+workloads: {w: {target: s.e, policy: short, AT(0)}, v: {target: s.long, AT(1)}}
+");
+    assert_eq!(log.busy("s"), [(0.0, 1), (102.0, 0)]);
+    assert_eq!(log.wasted("s"), 2.0);
+}
+
+/// A model that begins in the compact form. Each request computes for 3 + 4 ms around a call, and is given up in the next.
+#[test]
+fn work_before_the_first_timeout_of_a_run_is_wasted_too() {
+    let figure = measure(
+        "
+run: {duration: 10500ms, warmup: 0s}
+policies: {short: [timeout: 20ms]}
+services:
+  s: {threading: async, abandoned: cancel, endpoints: {e: [compute: 3ms, call: t.quick, compute: 4ms, call: t.slow]}}
+  t: {endpoints: {quick: [compute: 1ms], slow: [compute: 100ms]}}
+workloads: {w: {target: s.e, policy: short, arrivals: {deterministic: {rate: 1/s}}}}
+",
+    );
+    assert_eq!(figure("services.s.wasted")[1], 1.0);
 }

@@ -73,9 +73,11 @@ fn a_batch_keeps_its_worker_when_its_requests_are_cancelled() {
     let log = gpu("abandoned: cancel,", "policy: short, AT(0 0 0)", "");
     assert_eq!(log.count(CALLS, Timeout), 3);
     assert_eq!(log.busy("gpu"), [(0.0, 1), (13.0, 0)]);
-    // Served, they waste the 5 ms from 8 to 13 together.
-    let wasted = gpu("", "policy: short, AT(0 0 0)", "").wasted("gpu");
-    assert!((wasted - 5.0).abs() < 1e-5, "{wasted}");
+    // Cancelled or served, they waste all of it.
+    for log in [log, gpu("", "policy: short, AT(0 0 0)", "")] {
+        let wasted = log.wasted("gpu");
+        assert!((wasted - 13.0).abs() < 1e-5, "{wasted}");
+    }
 }
 
 /// One server takes up to b requests for an exponential time. While it is busy, the number that wait is geometric with

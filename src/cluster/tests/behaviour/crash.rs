@@ -80,9 +80,9 @@ faults: [{at: 4ms, for: 1ms, crash: {service: a}}]
     assert_eq!(log.calls("w->a.e"), [(0.0, 4.0, Unavailable)]);
     assert_eq!(log.lost("a->b.e"), [(0.0, 4.0)]);
     assert!(log.calls("a->b.e").is_empty());
-    // `b` does not know that its caller has crashed; the rest of its work is wasted.
+    // `b` does not know that its caller has crashed; its work is wasted.
     assert_eq!(log.busy("b"), [(0.0, 1), (10.0, 0)]);
-    assert_eq!(log.wasted("b"), 6.0);
+    assert_eq!(log.wasted("b"), 10.0);
 }
 
 #[test]

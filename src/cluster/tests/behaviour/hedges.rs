@@ -28,7 +28,7 @@ fn a_copy_at_the_other_instance_answers_for_a_slow_one() {
     assert_eq!(log.attempts("w->s.e"), [0.0, 20.0]);
     // The slow instance works until 100, though its caller has an answer at 30.
     assert_eq!(log.completed("s"), [30.0, 100.0]);
-    assert_eq!(log.wasted("s"), 70.0);
+    assert_eq!(log.wasted("s"), 100.0);
 }
 
 #[test]
@@ -37,7 +37,7 @@ fn a_copy_that_lost_is_stopped_where_the_callee_allows_it() {
     assert_eq!(log.calls("w->s.e"), [(0.0, 30.0, Success)]);
     assert_eq!(log.completed("s"), [30.0]);
     assert_eq!(log.busy("s"), [(0.0, 1), (20.0, 2), (30.0, 0)]);
-    assert_eq!(log.wasted("s"), 0.0);
+    assert_eq!(log.wasted("s"), 30.0);
 }
 
 #[test]
@@ -45,7 +45,7 @@ fn a_copy_that_comes_too_late_changes_nothing() {
     let log = hedged("delay: 95ms", "serve");
     assert_eq!(log.calls("w->s.e"), [(0.0, 100.0, Success)]);
     assert_eq!(log.attempts("w->s.e"), [0.0, 95.0]);
-    assert_eq!(log.wasted("s"), 5.0);
+    assert_eq!(log.wasted("s"), 10.0);
     assert_eq!(hedged("delay: 101ms", "serve").attempts("w->s.e"), [0.0]);
 }
 
@@ -148,8 +148,8 @@ workloads: {{w: {{target: s.e, policy: p, AT(0)}}}}
     assert_eq!(log.calls("w->s.e"), [(0.0, 30.0, Timeout)]);
     let log = slow("timeout: 20ms, hedge: {delay: 10ms}");
     assert_eq!(log.calls("w->s.e"), [(0.0, 20.0, Timeout)]);
-    // Both instances work on, for 30 and 40 ms.
-    assert_eq!(log.wasted("s"), 70.0);
+    // Both copies work to their end.
+    assert_eq!(log.wasted("s"), 2.0 * 50.0);
 }
 
 #[test]

@@ -265,9 +265,9 @@ faults: [{at: 4ms, for: 100ms, pause: {service: s}}]
 ");
     assert_eq!(log.calls("w->s.e"), [(0.0, 30.0, Timeout)]);
     // The work is done in any case, for 6 ms after the pause. All of it is wasted, as is the time of the paused
-    // worker after the client gave up.
+    // worker.
     assert_eq!(log.busy("s"), [(0.0, 1), (110.0, 0)]);
-    assert_eq!(log.wasted("s"), 80.0);
+    assert_eq!(log.wasted("s"), 110.0);
 }
 
 #[test]

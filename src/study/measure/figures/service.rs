@@ -31,7 +31,7 @@ counters! {
         busy: u128,
         /// The same without the work of start-up steps.
         serving: u128,
-        /// Busy workers whose caller had given up × nanoseconds, after warm-up.
+        /// Workers busy with requests that were given up or dropped × nanoseconds, after warm-up.
         wasted: u128,
         /// Workers that hold a request × nanoseconds; 0 unless work shares cores.
         held: u128,
@@ -266,9 +266,16 @@ pub(super) fn kind() -> ComponentKind {
          with the time until then");
     t.mean("wasted", Ratio, Less, |s| {
         s.extremes?;
-        per(s.totals.wasted as f64, s.totals.busy as f64)
+        // It counts when it turns out to be wasted, so a little of it may be from the warm-up.
+        per(
+            s.totals.wasted.min(s.totals.busy) as f64,
+            s.totals.busy as f64,
+        )
     })
-    .help("Share of busy time spent on requests whose caller had given up");
+    .help(
+        "Share of busy time spent on requests whose caller gave up before the answer, or that were \
+         dropped half done. All their work at the service counts",
+    );
     exhausted(&mut t);
     t.mean("utilization_up", Ratio, Neither, |s| {
         s.capacity.share_of_up(&s.totals)
