@@ -6,7 +6,7 @@
 use super::tree::{Value, WrittenValue as Node};
 use super::{is_same, with};
 use crate::syntax::assumption::KEYS;
-use crate::syntax::set::{Set, keys};
+use crate::syntax::set::{Set, holds_names, keys};
 use crate::syntax::{tree, yaml};
 use std::ops::Range;
 use std::rc::Rc;
@@ -76,6 +76,7 @@ impl Document {
 
     /// With a value where these keys and then the new ones lead, whatever else that changes.
     fn written(&self, keys: &[String], new: &[&str], value: &str) -> Option<Self> {
+        let known = Vec::from_iter(keys.iter().map(String::as_str));
         let (mut parent, mut node, mut keys) = (&self.root, &self.root, keys);
         while let [key, rest @ ..] = keys
             && let Some(child) = node.written(key)
@@ -95,7 +96,8 @@ impl Document {
             };
         };
         let value = missing.rfold(value.to_owned(), |value, key| format!("{{{key}: {value}}}"));
-        if Rc::ptr_eq(node, &self.root) {
+        // A section or a name comes last, a setting first.
+        if Rc::ptr_eq(node, &self.root) || holds_names(&known) {
             self.clone().with_entry(node, key, &value)
         } else {
             self.clone().with_first_entry(node, key, &value)
@@ -154,7 +156,7 @@ impl Document {
     /// Removes an entry or an element, with the comment on its line; nothing if there is none.
     pub fn remove(self, path: &str) -> Option<Self> {
         let (keys, rest) = keys(&self.meaning, path);
-        if !rest.is_empty() {
+        if !rest.is_empty() && !path.is_empty() {
             return Some(self);
         }
         let (own, nodes) = self.unshared(&keys, true)?;

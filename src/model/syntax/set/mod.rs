@@ -6,7 +6,7 @@ mod path;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::tree::{Node, NodeKind, truncated};
 use crate::syntax::yaml::parse;
-pub(crate) use path::{find, keys, put, value_at};
+pub(crate) use path::{find, holds_names, keys, put, value_at};
 use std::fmt;
 use std::str::FromStr;
 

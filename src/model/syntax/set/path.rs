@@ -120,7 +120,7 @@ fn element(items: &[Node], segment: &str) -> Result<usize, NoElement> {
 }
 
 /// Whether the keys below this path are names of the user's choice, so that a new one is a mistake.
-fn holds_names(path: &[&str]) -> bool {
+pub(crate) fn holds_names(path: &[&str]) -> bool {
     matches!(
         path,
         ["zones" | "policies" | "services" | "stores" | "workloads"] | ["services", _, "endpoints"]
