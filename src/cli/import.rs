@@ -5,7 +5,7 @@ use crate::exit::Exit;
 use crate::{terminal, work};
 use api::{ImportRequest, Project, Rate, Render, Written, limits};
 use std::fs;
-use std::io::{self, IsTerminal};
+use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use study::shell_line;
 
@@ -60,12 +60,13 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     request.workers = args.workers;
     request.namespaces = args.namespace;
     let job = work::prepare(&project, request)?;
-    let model = job.destination.model.as_deref().unwrap_or_default();
+    let model = job.destination.model.clone().unwrap_or_default();
     match out {
-        None => terminal::print_data(model),
-        Some(out) if existing.is_none() => crate::files::write_new(out, model)
-            .map_err(|error| Exit::Failed(format!("cannot write `{}`: {error}", out.display())))?,
-        Some(out) if fs::read(out).is_ok_and(|text| text == model.as_bytes()) => {}
+        None => terminal::print_data(&model),
+        Some(out) if existing.is_none() => {
+            crate::files::write_new(out, &model).map_err(|error| unwritable(out, &error))?;
+        }
+        Some(out) if fs::read(out).is_ok_and(|text| text.starts_with(model.as_bytes())) => {}
         Some(out) => return Err(exists(out)),
     }
     let mut style = terminal::style();
@@ -73,6 +74,16 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
         (style.width, style.color) = terminal::error_style();
     }
     let answer = work::answer(job, None)?;
+    let checked = &answer.result.model;
+    let doubt = checked.strip_prefix(&model).unwrap_or_default();
+    match out {
+        None => terminal::print_data(doubt),
+        Some(out) if existing.is_none() => {
+            append(out, doubt).map_err(|error| unwritable(out, &error))?;
+        }
+        Some(out) if answer.stopped || fs::read(out).is_ok_and(|it| it == checked.as_bytes()) => {}
+        Some(out) => return Err(exists(out)),
+    }
     if answer.stopped {
         return Ok(Exit::Interrupted(None));
     }
@@ -96,6 +107,20 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
         terminal::eprint(&format!("note: {}: {}\n", note.about, note.text));
     }
     Ok(Exit::Done)
+}
+
+fn append(out: &Path, text: &str) -> io::Result<()> {
+    if text.is_empty() {
+        return Ok(());
+    }
+    fs::File::options()
+        .append(true)
+        .open(out)?
+        .write_all(text.as_bytes())
+}
+
+fn unwritable(out: &Path, error: &io::Error) -> Exit {
+    Exit::Failed(format!("cannot write `{}`: {error}", out.display()))
 }
 
 fn exists(out: &Path) -> Exit {

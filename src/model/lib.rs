@@ -18,6 +18,7 @@ mod series;
 mod syntax;
 mod types;
 
+pub use language::doubts::{DOUBT, GUESSED_RATE, doubts};
 pub use language::experiment::{
     Axis, Comparison, Constraint, Experiment, Replications, Sampling, Until, experiment_schema,
     load_experiment, read_experiment,

@@ -75,6 +75,7 @@ impl Question for CapacityRequest {
                 record.warnings.push(OWN_FAULTS.to_owned());
             }
             let is_precise = record.precise || !needs_precision;
+            record.warnings.splice(..0, model::doubts([&loaded]));
             Ok(Answer::new(record.violations, is_precise, record))
         }))
     }

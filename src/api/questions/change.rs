@@ -67,7 +67,8 @@ impl Question for ChangeRequest {
                 let template = &inputs[input].template;
                 Version::new(&one.name, &files[input], template, &one.sets, &loaded[side])
             });
-            let record = study::change::change(versions, &scenarios, &plan, progress)?;
+            let mut record = study::change::change(versions, &scenarios, &plan, progress)?;
+            record.warnings.splice(..0, model::doubts(&loaded));
             Ok(Answer::new(record.violations, true, record))
         }))
     }

@@ -86,7 +86,7 @@ impl CompareRequest {
             metrics: self.metrics,
             correction: self.correction,
         };
-        let destination = destination(&inputs, &wanted);
+        let (destination, doubts) = (destination(&inputs, &wanted), model::doubts(&loaded));
         let warnings = inputs.iter().flat_map(Input::warnings).collect();
         Ok(Job::new(warnings, destination, move |progress| {
             let (mut settings, mut assumed) = (Vec::new(), Vec::new());
@@ -105,6 +105,7 @@ impl CompareRequest {
             let ranges = ranges(&assumed, self.as_assumed, progress, search);
             record.set_assumptions(ranges);
             let is_precise = record.precise != Some(false);
+            record.warnings.splice(..0, doubts);
             Ok(Answer::new(record.violations, is_precise, record))
         }))
     }

@@ -61,6 +61,7 @@ impl Question for ReviewRequest {
             let mut record = study::review::review(&input.template, &loaded, file, &plan, progress)
                 .map_err(located)?;
             record.measurements = agreement.map(|it| Measurements::new(&it.figures, it.undecided));
+            record.warnings.splice(..0, model::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         }))
     }

@@ -9,7 +9,7 @@ use crate::{Answer, Destination, Error, File, Job, Project, Question, Render, St
 use model::{Loaded, Model, Set};
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
-use study::explain::Explanation;
+use study::explain::{Explanation, Finding, FindingKind};
 use study::folder::{RunFolder, RunManifest, SavedResult};
 use study::record::RunRecord;
 use study::{Options, Replay};
@@ -83,9 +83,19 @@ impl RunResult {
         &self.0.model
     }
 
-    /// Why requests failed.
+    /// Why requests failed, and the doubts about the model.
     pub fn explain(&self) -> Explanation {
-        study::explain::explain(self.record())
+        let mut explanation = study::explain::explain(self.record());
+        let warnings = self.record().warnings.iter();
+        for doubt in warnings.filter(|it| it.starts_with(model::DOUBT)) {
+            explanation.findings.push(Finding {
+                kind: FindingKind::Doubt,
+                at: explanation.model.clone(),
+                words: doubt.clone(),
+                advice: Vec::new(),
+            });
+        }
+        explanation
     }
 }
 
@@ -160,6 +170,7 @@ impl Question for RunRequest {
             whole,
         } = self.choose(project)?;
         let warnings = [input.warnings(), diagnostics(&model::lint_effects(&loaded))].concat();
+        let doubts = model::doubts([&loaded]);
         let Loaded { mut model, sources } = loaded;
         let text = sources.text().to_owned();
         let (file, program) = (project.file.clone(), project.program.clone());
@@ -195,6 +206,7 @@ impl Question for RunRequest {
                 let ranges = ranges(std::slice::from_ref(&assumed), as_assumed, progress, search);
                 record.set_assumptions(ranges);
             }
+            record.warnings.splice(..0, doubts);
             let violations = record.violations.len() as u64;
             let run = RunFolder {
                 record,

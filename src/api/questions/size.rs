@@ -65,6 +65,7 @@ impl Question for SizeRequest {
             if !loaded.model.faults.is_empty() {
                 record.warnings.push(super::capacity::OWN_FAULTS.to_owned());
             }
+            record.warnings.splice(..0, model::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         }))
     }

@@ -64,8 +64,9 @@ impl Question for StabilityRequest {
                 healthy: self.healthy.0,
                 within: self.within.0,
             };
-            let record =
+            let mut record =
                 study::stability::stability(&settings, &plan, progress).map_err(located)?;
+            record.warnings.splice(..0, model::doubts([&first]));
             Ok(Answer::new(record.violations, true, record))
         }))
     }

@@ -40,6 +40,7 @@ pub struct PlannedSweep {
     /// What is probably unintended in the model.
     pub warnings: Vec<Diagnostic>,
     plan: SweepPlan,
+    doubts: Vec<String>,
     /// The model file, then the files that the models of the cells name.
     pub(super) files: Vec<PathBuf>,
 }
@@ -74,7 +75,7 @@ impl PlannedSweep {
         let model = project.source(&experiment.model);
         let plan = SweepPlan::of(
             &experiment,
-            template,
+            template.clone(),
             source,
             model,
             &project.program,
@@ -86,12 +87,22 @@ impl PlannedSweep {
             }
             PlanError::Points(_) => Error::input(error).in_file(&project.file),
         })?;
+        // Reading the model of every cell again would take too long.
+        let (outline, template) = (&plan.outline, template?);
+        let ends = outline
+            .cells
+            .first()
+            .into_iter()
+            .chain(outline.cells.last());
+        let ends = ends.flat_map(|cell| template.loaded(&outline.sets(cell)));
+        let doubts = model::doubts(&Vec::from_iter(ends));
         let warnings = diagnostics(&unscaled);
         let mut files = vec![experiment.model];
         files.append(&mut named.lock().unwrap_or_else(PoisonError::into_inner));
         Ok(Self {
             warnings,
             plan,
+            doubts,
             files,
         })
     }
@@ -135,12 +146,24 @@ impl PlannedSweep {
     ) -> Result<Answer<SweepResult>, Error> {
         let swept =
             study::sweep::sweep(&self.plan, wanted, finished, &Options::default(), progress);
-        let swept = swept.map_err(|error| match error {
+        let mut swept = swept.map_err(|error| match error {
             StudyError::NoMetric { .. } => {
                 Error::from(error).in_file(Path::new(&self.outline().experiment.file))
             }
             error => error.into(),
         })?;
+        // `merge` and `report` read only cells, and a cell may be from before the doubts were edited.
+        for cell in &mut swept.finished {
+            let own = cell
+                .warnings
+                .iter()
+                .filter(|it| !it.starts_with(model::DOUBT));
+            let warnings = Vec::from_iter(self.doubts.iter().chain(own).cloned());
+            if warnings != cell.warnings {
+                cell.warnings = warnings;
+                finished.put(cell)?;
+            }
+        }
         Ok(Answer {
             warnings: self.warnings.clone(),
             ..SweepResult::answer(swept.outline, swept.finished)

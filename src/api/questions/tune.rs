@@ -61,11 +61,12 @@ impl Question for TuneRequest {
             };
             let record =
                 study::tune::tune(&input.template, &loaded, file, &experiment, &plan, progress);
-            let record = record.map_err(|error| match error {
+            let mut record = record.map_err(|error| match error {
                 StudyError::InvalidModel(report) => report.into(),
                 StudyError::Stopped => error.into(),
                 error => Error::from(error).in_file(&main),
             })?;
+            record.warnings.splice(..0, model::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         }))
     }

@@ -60,6 +60,7 @@ impl Question for ViewRequest {
                 for warning in &mut record.warnings {
                     *warning = warning.replace("use `--replications`", "add replications");
                 }
+                record.warnings.splice(..0, model::doubts([&loaded]));
                 let (view, violations) = (View::new(&record, &before), record.violations.len());
                 Ok(Answer::new(
                     violations as u64,

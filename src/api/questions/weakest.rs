@@ -55,8 +55,10 @@ impl Question for WeakestRequest {
                 text: loaded.sources.text(),
                 sets: &sets,
             };
-            let record = study::weakest::weakest(&input.template, &loaded, file, &plan, progress)
-                .map_err(|error| Error::located(error, &input.file, &loaded))?;
+            let mut record =
+                study::weakest::weakest(&input.template, &loaded, file, &plan, progress)
+                    .map_err(|error| Error::located(error, &input.file, &loaded))?;
+            record.warnings.splice(..0, model::doubts([&loaded]));
             Ok(Answer::new(record.violations, true, record))
         }))
     }

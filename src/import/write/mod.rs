@@ -12,7 +12,12 @@ const ADVICE: &str = "# Comments say whether a value is measured, declared in a 
                       # Where you know an assumed value, write it in place of its braces.";
 
 /// Writes the model of a complete system. `made_of` is a short description of the files.
-pub(crate) fn write(name: &str, made_of: &[String], system: &System) -> String {
+pub(crate) fn write(
+    name: &str,
+    made_of: &[String],
+    system: &System,
+    is_rate_guessed: bool,
+) -> String {
     let policies = Policies::new(system);
     let mut out = Writer {
         text: String::new(),
@@ -36,6 +41,12 @@ pub(crate) fn write(name: &str, made_of: &[String], system: &System) -> String {
     }
     for fault in &system.faults {
         out.known(1, format!("- {}", fault.value), &fault.origin);
+    }
+    if is_rate_guessed {
+        // Last, so that the check of the model can add its own doubt.
+        out.section("doubts:");
+        let advice = "Write the real rates into `workloads`, then remove this line of `doubts`";
+        out.line(1, format!("- {}. {advice}", model::GUESSED_RATE));
     }
     out.text
 }

@@ -13,6 +13,7 @@ mod changes;
 mod config;
 mod deployments;
 mod distribution;
+pub(crate) mod doubts;
 mod endless_calls;
 mod failure_rates;
 mod faults;

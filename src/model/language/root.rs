@@ -4,6 +4,7 @@ use crate::language::changes::{self, Changeable};
 use crate::language::config::{self, ConfigShape};
 use crate::language::defs::Defs;
 use crate::language::deployments::{self, DeploymentShape};
+use crate::language::doubts::Doubts;
 use crate::language::endless_calls;
 use crate::language::failure_rates::{self, FailureRatesShape};
 use crate::language::faults::{self, FaultShape};
@@ -65,6 +66,8 @@ record! {
         optional failure_rates: FailureRatesShape,
         /// Named variants of this model, selected with `--scenario`.
         optional scenarios: Scenarios,
+        /// Reasons to distrust the model, one sentence each; every answer repeats them.
+        optional doubts: Doubts,
     }
 }
 
@@ -91,6 +94,8 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     }
     let root = Root::read(tree, cx)?;
     let names = all_names(&root, tree, cx);
+    // Questions read them from the model's sources.
+    let _ = root.doubts;
     let run = resolve_run(&root.run, cx);
     let slo = root.slo.map_or_else(Slo::default, |slo| {
         objectives::resolve(slo.value, tree.get("orders").is_some(), &names, cx)

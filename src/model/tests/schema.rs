@@ -199,6 +199,7 @@ fn it_names_every_section_and_describes_every_key() {
     let all = [
         "config",
         "deployments",
+        "doubts",
         "failure_rates",
         "faults",
         "name",

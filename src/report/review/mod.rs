@@ -20,6 +20,7 @@ pub fn review_page(record: &Review, style: &Style) -> String {
         for line in summary::concerns(record) {
             page.item(Tone::Plain, 4, &line);
         }
+        page.warnings(&record.warnings);
         page.blank();
         for tile in summary::tiles(record) {
             let line = format!("{}: {}; {}", tile.name, tile.value, tile.notes.join("; "));

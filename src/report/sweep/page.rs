@@ -83,6 +83,9 @@ pub(crate) fn warnings(outline: &Outline, record: &SweepRecord, most: usize) -> 
         all.push(format!("in {wide} of {cells} cells the interval is still wider than requested after `max` replications"));
     }
     let of_cells = BTreeSet::from_iter(record.results.iter().flat_map(|r| &r.warnings));
+    let mut of_cells = Vec::from_iter(of_cells);
+    // Those of all cells come first: doubts about the model must not be cut off.
+    of_cells.sort_by_cached_key(|it| !record.results.iter().all(|r| r.warnings.contains(it)));
     all.extend(of_cells.iter().take(most).copied().cloned());
     if let Some(more @ 1..) = of_cells.len().checked_sub(most) {
         all.push(format!("… and {more} more warnings in the manifest"));

@@ -5,7 +5,8 @@ use crate::page::Page;
 use crate::style::{Style, Tone};
 use crate::units::{clock, count, percent, seconds};
 use std::collections::BTreeSet;
-use study::explain::{Advice, Burst, DegradedAnswers, Explanation, Finding, PathStep, Peak, Root};
+use study::explain::{Advice, Burst, DegradedAnswers, Explanation, Finding, FindingKind};
+use study::explain::{PathStep, Peak, Root};
 use unicode_width::UnicodeWidthStr;
 
 /// The column in which texts begin.
@@ -30,8 +31,11 @@ pub fn explanation(it: &Explanation, style: &Style) -> String {
     };
     Page::write(style, |page| {
         page.line(Tone::Heading, 0, &format!("{}: {bursts}", it.model));
+        let is_doubt = |one: &&Finding| one.kind == FindingKind::Doubt;
+        let (doubts, findings): (Vec<_>, Vec<_>) = it.findings.iter().partition(is_doubt);
+        doubts.iter().for_each(|one| page.warning(&one.words));
         it.bursts.iter().for_each(|one| burst(one, page));
-        it.findings.iter().for_each(|one| finding(it, one, page));
+        findings.iter().for_each(|one| finding(it, one, page));
         page.blank();
         for (tone, text) in remarks(it) {
             page.paragraph(tone, 2, &text);

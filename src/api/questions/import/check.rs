@@ -67,6 +67,20 @@ impl SelfCheck {
         check
     }
 
+    /// Why the model is not to be trusted, and what to do.
+    pub(super) fn doubt(&self, is_stopped: bool) -> Option<String> {
+        if is_stopped && self.has_traces {
+            return Some(
+                "its check was interrupted. Run `validate --against` with its traces".into(),
+            );
+        }
+        let agreement = self.agreement.as_ref()?;
+        let (off, all) = (agreement.disagreeing(), agreement.figures.len());
+        let advice = "Fit or correct the model";
+        (off > 0)
+            .then(|| format!("it disagrees with its traces in {off} of {all} figures. {advice}"))
+    }
+
     pub(super) fn page(&self, style: &Style) -> String {
         let count = self.assumed;
         if !self.has_traces {

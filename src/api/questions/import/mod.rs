@@ -34,7 +34,7 @@ request! {
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct ImportResult {
-    /// Its text.
+    /// Its text, with its `doubts`.
     pub model: String,
     /// What was left out or guessed.
     pub notes: Vec<Note>,
@@ -61,7 +61,8 @@ impl Render for ImportResult {
 impl Question for ImportRequest {
     type Result = ImportResult;
 
-    /// The text of the model is in the job's `destination`: it can be saved before it is checked.
+    /// The text of the model is in the job's `destination`: it can be saved before it is checked. The check only
+    /// adds lines at its end.
     fn prepare(self, project: &Project) -> Result<Job<ImportResult>, Error> {
         limits::check("workers", self.workers, limits::WORKERS)?;
         let options = Options {
@@ -70,7 +71,7 @@ impl Question for ImportRequest {
             workers: self.workers,
         };
         let Imported {
-            model,
+            mut model,
             notes,
             measured,
         } = read(project, &self.files, &options, &self.namespaces)?;
@@ -90,6 +91,12 @@ impl Question for ImportRequest {
         let notes = notes.into_iter().map(note).collect();
         Ok(Job::new(Vec::new(), destination, move |progress| {
             let check = SelfCheck::of(&template, &loaded, &measured, progress);
+            if let Some(doubt) = check.doubt(progress.is_stopped()) {
+                if loaded.sources.value("doubts").is_none() {
+                    model += "\ndoubts:\n";
+                }
+                model += &format!("  - {doubt}, then remove this line of `doubts`\n");
+            }
             Ok(Answer::plain(ImportResult {
                 model,
                 notes,

@@ -60,7 +60,7 @@ fn first_screen(record: &Review) -> Markup {
             strong { (capital(&headline)) }
             ul { @for line in summary::concerns(record) { li { (prose(&line)) } } }
         }
-        (notes(record.violations, []))
+        (notes(record.violations, &record.warnings))
         div.tiles { @for tile in summary::tiles(record) {
             div.tile {
                 span { (tile.name) }

@@ -34,7 +34,7 @@ pub struct Explanation {
 pub struct Finding {
     /// The kind of problem.
     pub kind: FindingKind,
-    /// The service or the queue.
+    /// The service or the queue; for a doubt, the model.
     pub at: String,
     /// A description.
     pub words: String,
@@ -57,6 +57,8 @@ pub enum FindingKind {
     Backlog,
     /// The undo or the confirmation of transactions never succeeds.
     Stuck,
+    /// One of the `doubts` of the model.
+    Doubt,
 }
 
 /// Something in the model that can be changed against a problem. It follows from the causes, and has not been tried.

@@ -82,6 +82,7 @@ pub fn review(
         workloads: workloads(&setup)?,
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
         measurements: None,
+        warnings: Vec::new(),
         loads: Vec::new(),
         own_faults: None,
         headroom: None,

@@ -140,6 +140,9 @@ pub struct Review {
     pub together: Option<Together>,
     /// What the model or the question lacks, and how to add it.
     pub lacks: Vec<String>,
+    /// The `doubts` of the model.
+    #[serde(default)]
+    pub warnings: Vec<String>,
     /// What the review says nothing about.
     pub not_covered: Vec<String>,
     /// The command that repeats the review, and those that look closer.
