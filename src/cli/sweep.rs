@@ -1,7 +1,7 @@
 //! `stormglass sweep`: runs every combination of an experiment, keeps each as soon as it is finished, and writes the
 //! tables.
 
-use crate::args::{Format, Threads, Values, input_file};
+use crate::args::{Changes, Format, Threads, input_file};
 use crate::exit::Exit;
 use crate::files::{open, save};
 use crate::host::Dask;
@@ -10,7 +10,9 @@ use crate::program::program;
 use crate::progress::{rough_duration, with_progress};
 use crate::shard::Shard;
 use crate::{terminal, work};
-use api::{Answer, ErrorKind, PlannedSweep, Progress, Project, Remaining, Render, SweepResult};
+use api::{
+    Answer, ErrorKind, PlannedSweep, Progress, Project, Remaining, Render, Set, SweepResult,
+};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use study::OutDir;
@@ -28,7 +30,7 @@ pub(crate) struct SweepArgs {
     file: PathBuf,
 
     #[command(flatten)]
-    values: Values,
+    changes: Changes,
 
     /// Only print the number of runs and an estimate of their time.
     #[arg(long)]
@@ -60,11 +62,21 @@ pub(crate) struct SweepArgs {
 }
 
 /// Reads the experiment, runs what is missing, prints and saves the tables.
-pub(crate) fn sweep(args: SweepArgs) -> Result<Exit, Exit> {
+pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
+    // As a change of the model, it is in the keys of cells, in shards, and in the commands of a plan.
+    let seed = args
+        .changes
+        .seed
+        .map(|seed| Set::new("run.seed", seed.to_string()));
+    args.changes.values.sets.extend(seed);
     let shard = args.shard.map(|shard| shard.resolve()).transpose();
     let shard = shard.map_err(Exit::bad_input)?;
     let dask = args.dask.as_deref().map(Dask::at).transpose()?;
-    let project = args.values.experiment(&args.file).with_program(program());
+    let project = args
+        .changes
+        .values
+        .experiment(&args.file)
+        .with_program(program());
     let planned = plan(&args, &project)?;
     let (destination, out) = (planned.destination(), args.out.as_deref());
     if args.dry_run {
@@ -155,7 +167,7 @@ pub(crate) fn finish(answer: &Answer<SweepResult>, out_dir: &OutDir) -> Result<E
 
 fn dry_run(args: &SweepArgs, planned: &PlannedSweep, folder: &Path) -> Result<Exit, Exit> {
     if args.format == Format::Json {
-        terminal::print_json(&planned.tasks(folder, args.shards, &args.values.sets()));
+        terminal::print_json(&planned.tasks(folder, args.shards, &args.changes.values.sets()));
         return Ok(Exit::Done);
     }
     let threads = work::pool(args.threads.threads)?.current_num_threads();

@@ -4,7 +4,7 @@ use crate::error::diagnostics;
 use crate::question::request;
 use crate::render::html;
 use crate::{Answer, Destination, Diagnostic, Error, ErrorKind, File, Job};
-use crate::{Progress, Project, Question, Render, Style};
+use crate::{Progress, Project, Question, Render, Set, Style};
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -20,14 +20,18 @@ use study::{Options, StudyError};
 request! {
     /// Runs all cells of the experiment that is the project's main file, in memory. [`PlannedSweep`] can keep cells
     /// elsewhere, and run a part of them.
-    SweepRequest {}
+    SweepRequest {
+        /// The random seed of all cells; by default the model's.
+        seed: Option<u64>,
+    }
 }
 
 impl Question for SweepRequest {
     type Result = SweepResult;
 
     fn prepare(self, project: &Project) -> Result<Job<SweepResult>, Error> {
-        let planned = PlannedSweep::new(project, &Progress::new())?;
+        let seed = self.seed.map(|seed| Set::new("run.seed", seed.to_string()));
+        let planned = PlannedSweep::new(&project.clone().with_sets(seed), &Progress::new())?;
         let (warnings, destination) = (planned.warnings.clone(), planned.destination());
         let work = move |progress: &_| planned.run(|_| true, &MemoryCells::default(), progress);
         Ok(Job::new(warnings, destination, work))

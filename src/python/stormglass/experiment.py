@@ -87,6 +87,7 @@ class Experiment:
 def sweep(
     experiment: Experiment | AnyPath,
     *,
+    seed: int | None = None,
     client: Client | None = None,
     out: AnyPath | None = None,
     threads: int | None = None,
@@ -96,6 +97,7 @@ def sweep(
 
     Args:
         experiment: An experiment, or the path of its file.
+        seed: The random seed of all cells; by default the model's.
         client: Runs the cells on this Dask cluster. Its workers need the same build of this
             package, but no files. The result is the same, byte for byte.
         out: A folder that gets each cell as soon as it is finished, and then the tables. The same
@@ -107,6 +109,8 @@ def sweep(
         ClusterError: A worker has another build, or the cluster has failed.
     """
     project = _project_of(experiment)
+    if seed is not None:
+        project = project.changed({"run.seed": seed})
     count, revision = project.threads(threads), _revision(project.policies)
     is_kept = out is not None or client is not None
     # A function hears only of the cells, so that its share never goes back.

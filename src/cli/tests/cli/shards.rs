@@ -205,3 +205,26 @@ fn without_python_dask_is_refused_before_anything_is_written() {
     assert!(printed.contains("python3 -m stormglass"), "{printed}");
     assert!(!dir.path().join("output").exists());
 }
+
+#[test]
+fn cells_and_shards_of_different_seeds_are_not_mixed() {
+    let dir = place();
+    let run = |line: &str, codes: &[i32]| {
+        stormglass(dir.path(), &Vec::from_iter(line.split(' ')), &[], codes)
+    };
+    let read = |file: &str| fs::read_to_string(dir.path().join(file)).unwrap();
+    run("sweep e.yaml --out resumed", &[0, 4]);
+    let of_model = read("resumed/sweep.csv");
+    run("sweep e.yaml --seed 5 --out resumed", &[0, 4]);
+    run("sweep e.yaml --set run.seed=5 --out fresh", &[0, 4]);
+    assert_eq!(read("resumed/sweep.csv"), read("fresh/sweep.csv"));
+    assert_ne!(read("resumed/sweep.csv"), of_model);
+    let manifest: Value = serde_json::from_str(&read("resumed/manifest.json")).unwrap();
+    assert_eq!(manifest["seed"], 5);
+    assert_eq!(manifest["command"], "stormglass sweep e.yaml --seed 5");
+    assert!(run("sweep e.yaml --seed 5 --dry-run --format json", &[0]).contains("run.seed=5"));
+    run("sweep e.yaml --seed 5 --shard 1/2 --out a", &[0]);
+    assert!(run("merge a --out all", &[2]).contains("e.yaml --seed 5 --shard 2/2"));
+    run("sweep e.yaml --seed 6 --shard 2/2 --out b", &[0]);
+    assert!(run("merge a b --out all", &[2]).contains("another `--seed`"));
+}

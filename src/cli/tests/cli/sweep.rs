@@ -197,7 +197,7 @@ fn the_manifest_has_a_command_for_each_row() {
     let manifest: Value = serde_json::from_slice(&manifest).unwrap();
     assert_eq!(
         manifest["command"],
-        "stormglass sweep 'some experiments/e.yaml'"
+        "stormglass sweep 'some experiments/e.yaml' --seed 5"
     );
     assert_eq!(
         (&manifest["seed"], &manifest["manifest_format"]),

@@ -189,7 +189,14 @@ impl Outline {
 
     /// The command that repeats the whole sweep.
     pub fn command(&self) -> String {
-        shell_line(["stormglass", "sweep", &*self.experiment.file])
+        format!("stormglass sweep {}", self.arguments())
+    }
+
+    /// The experiment file, and the seed if one is set, quoted for a shell.
+    pub(crate) fn arguments(&self) -> String {
+        let seed = self.set.iter().rfind(|(path, _)| path == "run.seed");
+        let seed = seed.into_iter().flat_map(|(_, seed)| ["--seed", seed]);
+        shell_line([&*self.experiment.file].into_iter().chain(seed))
     }
 
     /// The command that repeats one cell, with this many replications.

@@ -1,7 +1,6 @@
 //! Merges the shards of several machines into the same result that one machine would give.
 
 use super::cells::{CellStore, ShardRecord};
-use crate::search::shell::shell_line;
 use crate::search::sweep::{CellResult, Outline};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -44,7 +43,7 @@ pub enum MergeError {
         shards: Vec<u32>,
         /// The number of shards.
         of: u32,
-        /// The experiment file, quoted for a shell.
+        /// The experiment file and its seed, quoted for a shell.
         experiment: String,
     },
     /// A shard without the result of one of its cells.
@@ -106,7 +105,7 @@ pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeErr
         return Err(MergeError::Missing {
             shards: missing,
             of,
-            experiment: shell_line([&*outline.experiment.file]),
+            experiment: outline.arguments(),
         });
     }
     let mut results: Vec<Option<CellResult>> = vec![None; outline.cells.len()];
@@ -141,6 +140,8 @@ fn same_study(
         "the model file differs".to_owned()
     } else if other.experiment.sha256 != sweep.experiment.sha256 {
         "the experiment file differs".to_owned()
+    } else if other.set != sweep.set {
+        "it was run with another `--seed`, `--set` or `--load`".to_owned()
     } else if other.plan != sweep.plan {
         "a file that the model reads differs".to_owned()
     } else if record.of != of {
