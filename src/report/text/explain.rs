@@ -17,6 +17,8 @@ const MAX_LINES: usize = 4;
 const MAX_CHAINS: usize = 6;
 /// The share of a burst from which on the page of a run names a root beside the first one.
 const MIN_SHARE: f64 = 0.05;
+/// The share of requests from which on the page of a run has a line for failures outside of bursts.
+const MIN_STEADY: f64 = 0.01;
 /// The share of a burst from which on a root beside the first one gets advice.
 const ADVISED: f64 = 0.2;
 /// If there are more roots than this, the others are only in the JSON.
@@ -53,9 +55,7 @@ pub(crate) fn remarks(it: &Explanation) -> Vec<(Tone, String)> {
         let text = format!("None of {} requests failed{when}.", count(all));
         remarks.push((Tone::Faint, text));
     } else if all > 0 {
-        let (share, causes) = (percent(ratio(failed, all)), causes(&it.background.roots));
-        let text = format!("{}{when} ({share}): {causes}", failures(failed, all));
-        remarks.push((Tone::Plain, text));
+        remarks.push((Tone::Plain, background(it)));
     }
     remarks.extend(it.degraded.iter().map(|it| (Tone::Plain, degraded(it))));
     if it.warmup_s > 0.0 && all > 0 {
@@ -67,6 +67,14 @@ pub(crate) fn remarks(it: &Explanation) -> Vec<(Tone, String)> {
         remarks.push((Tone::Faint, text));
     }
     remarks
+}
+
+/// `612 of 29,977 requests failed (2.04 %): 612 s fails by itself`.
+fn background(it: &Explanation) -> String {
+    let when = it.bursts.first().map_or("", |_| " at other times");
+    let (failed, all) = (it.background.failed, it.background.requests);
+    let (share, causes) = (percent(ratio(failed, all)), causes(&it.background.roots));
+    format!("{}{when} ({share}): {causes}", failures(failed, all))
 }
 
 /// The advice for the roots of a burst that have a considerable share of its failures, each key once.
@@ -125,7 +133,9 @@ pub(crate) fn title(burst: &Burst) -> String {
 
 /// One line for each burst and for each finding, in the page of a run.
 pub(super) fn write(it: &Explanation, folder: Option<&str>, page: &mut Page) {
-    match (it.bursts.is_empty(), &it.degraded) {
+    let (failed, all) = (it.background.failed, it.background.requests);
+    let is_steady = ratio(failed, all) >= MIN_STEADY;
+    match (it.bursts.is_empty() && !is_steady, &it.degraded) {
         (false, _) => page.heading("Why requests failed"),
         (true, Some(_)) => page.heading("Why answers were degraded"),
         (true, None) if it.findings.is_empty() => return,
@@ -146,6 +156,9 @@ pub(super) fn write(it: &Explanation, folder: Option<&str>, page: &mut Page) {
             &format!("{time} {causes}: {failures}{warmup}"),
         );
     }
+    if is_steady {
+        page.paragraph(Tone::Plain, 2, &background(it));
+    }
     if let Some(answers) = &it.degraded {
         page.paragraph(Tone::Plain, 2, &degraded(answers));
     }
@@ -158,7 +171,7 @@ pub(super) fn write(it: &Explanation, folder: Option<&str>, page: &mut Page) {
         .iter()
         .sum::<usize>()
     {
-        _ if counts == [0, 0] => return,
+        _ if counts == [0, 0] && !is_steady => return,
         0 => String::new(),
         more => format!("… and {more} more; "),
     };

@@ -6,9 +6,13 @@
 //! root, so that chance alone seldom makes a burst of few requests. Windows with at most three quiet ones
 //! between them are one burst, and so are simultaneous ones of several workloads.
 //!
+//! Failures that come at a steady rate throughout the run, without an event, are left out first: their ups and downs are
+//! chance. If they are over 20 % of the requests, the whole run is one burst.
+//!
 //! Only answers end a burst: it goes on through windows without any, and to the end of the run if most of its requests
 //! are still waiting then.
 
+use super::roots::deepest_due;
 use crate::record::{Cause, CauseCount, CauseKind, RunRecord, UNANSWERED, edge};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -17,6 +21,8 @@ use std::ops::Range;
 const PAUSE: usize = 3;
 /// Failures are not chance if they exceed the expected number by this many of its standard deviations.
 const CLEAR: f64 = 3.0;
+/// Steady failures of a larger share of the requests are more than a background.
+const MAX_STEADY: f64 = 0.2;
 
 /// Windows of bursts, in order and apart.
 pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
@@ -24,9 +30,20 @@ pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
     let mut in_burst = vec![false; record.causes.windows()];
     let first = (record.series.warmup_s / record.series.window_s).ceil() as usize;
     for (workload, ended) in &record.causes.ended {
-        let none = Vec::new();
-        let failed = failed.get(workload.as_str()).unwrap_or(&none);
-        let failed_in = |w: usize| failed.get(w).copied().unwrap_or(0);
+        let Some(chains) = failed.get(workload.as_str()) else {
+            continue;
+        };
+        let total = sum(chains.values(), ended.len());
+        let steady = chains
+            .iter()
+            .filter(|(chain, own)| chain.is_some() && is_steady(own, &total, ended));
+        let steady = sum(steady.map(|(_, own)| own), ended.len());
+        if steady.iter().sum::<u64>() as f64 > MAX_STEADY * ended.iter().sum::<u64>() as f64 {
+            let from = ended.iter().position(|n| *n > 0).unwrap_or(0);
+            let to = ended.iter().rposition(|n| *n > 0).unwrap_or(0);
+            in_burst[from..=to].fill(true);
+        }
+        let failed_in = |w: usize| total[w] - steady[w];
         let share = |w: usize| match ended[w] {
             0 => 0.0,
             n => failed_in(w) as f64 / n as f64,
@@ -39,7 +56,7 @@ pub(super) fn find(record: &RunRecord) -> Vec<Range<usize>> {
         let mut last = None;
         for w in 0..ended.len() {
             let is_waiting = last.is_some() && waiting.get(w).is_some_and(|n| *n > 0.0);
-            let has_answers = ended[w] > failed_in(w);
+            let has_answers = ended[w] > total[w];
             if is_burst(failed_in(w), ended[w], most) || is_waiting && !has_answers {
                 in_burst[last.unwrap_or(w)..=w].fill(true);
                 last = Some(w);
@@ -102,18 +119,49 @@ pub(super) fn is_answered_from<'a>(
     later.any(|answers| *answers > 0.0)
 }
 
-/// By workload: failures of each window.
-fn failed(record: &RunRecord) -> BTreeMap<&str, Vec<u64>> {
-    let mut all: BTreeMap<&str, Vec<u64>> = BTreeMap::new();
-    for count in &record.causes.counts {
-        let of = all.entry(&count.workload).or_default();
-        let w = count.window as usize;
-        if of.len() <= w {
-            of.resize(w + 1, 0);
-        }
-        of[w] += count.count;
+/// By workload and chain: failures of each window. Those of events and those without an answer have no chain here.
+fn failed(record: &RunRecord) -> BTreeMap<&str, BTreeMap<Option<u32>, Vec<u64>>> {
+    let mut all: BTreeMap<&str, BTreeMap<_, Vec<u64>>> = BTreeMap::new();
+    for row in &record.causes.counts {
+        let has_event = deepest_due(&record.causes.chains[row.chain as usize]).is_some();
+        let chain = (!has_event && row.outcome != UNANSWERED).then_some(row.chain);
+        let of = all
+            .entry(&row.workload)
+            .or_default()
+            .entry(chain)
+            .or_default();
+        let w = row.window as usize;
+        of.resize(of.len().max(w + 1).max(record.causes.windows()), 0);
+        of[w] += row.count;
     }
     all
+}
+
+fn sum<'a>(series: impl Iterator<Item = &'a Vec<u64>> + Clone, windows: usize) -> Vec<u64> {
+    Vec::from_iter((0..windows).map(|w| series.clone().map(|one| one[w]).sum()))
+}
+
+/// Whether `own` failures are, but for chance, the same share in every window of the requests that did not fail otherwise.
+/// Pearson's χ² finds spikes, here from five of its standard deviations on; Kuiper's statistic finds longer stretches,
+/// and exceeds 2.3 by chance once in a thousand runs (Stephens 1970).
+fn is_steady(own: &[u64], failed: &[u64], ended: &[u64]) -> bool {
+    let windows = (0..ended.len()).map(|w| (own[w], own[w] + ended[w].saturating_sub(failed[w])));
+    let windows = windows
+        .filter(|(_, n)| *n > 0)
+        .map(|(own, n)| (own as f64, n as f64));
+    let (count, all) = windows
+        .clone()
+        .fold((0.0, 0.0), |sum, (own, n)| (sum.0 + own, sum.1 + n));
+    let share = count / all;
+    let (mut squares, mut ahead, mut least, mut most, mut freedom) = (0.0, 0.0, 0.0, 0.0, -1.0);
+    for (own, n) in windows {
+        squares += (own - share * n).powi(2) / n;
+        ahead += own - share * n;
+        (least, most, freedom) = (f64::min(least, ahead), f64::max(most, ahead), freedom + 1.0);
+    }
+    let variance = share * (1.0 - share);
+    squares <= variance * (freedom + 5.0 * f64::sqrt(2.0 * freedom))
+        && most - least <= 2.3 * (variance * all).sqrt()
 }
 
 fn is_burst(failed: u64, ended: u64, most: f64) -> bool {

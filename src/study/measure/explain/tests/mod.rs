@@ -455,3 +455,39 @@ deployments: [{{service: web, at: 20s{change}}}]
         );
     }
 }
+
+fn failing(share: u32, rate: u32, more: &str) -> Explanation {
+    let model = format!(
+        "services: {{s: {{workers: 9, endpoints: {{e: [{{compute: 1ms}}, {{fail: {share}%}}]}}}}}}
+workloads: {{w: {{target: s.e, arrivals: {{poisson: {{rate: {rate}/s}}}}}}}}
+{more}"
+    );
+    explained_with(&model, &["run.duration=10m"]).1
+}
+
+#[test]
+fn a_steady_rate_of_failures_is_not_cut_into_bursts() {
+    for rate in [1, 5, 50] {
+        for share in [2, 7, 12] {
+            let it = failing(share, rate, "");
+            assert_eq!(it.bursts, [], "{share} % of {rate}/s");
+            let expected = it.background.requests as f64 * f64::from(share) / 100.0;
+            assert!((it.background.failed as f64 - expected).abs() < 4.0 * expected.sqrt());
+        }
+        let spans = Vec::from_iter(
+            failing(30, rate, "")
+                .bursts
+                .iter()
+                .map(|it| (it.from_s, it.to_s)),
+        );
+        assert_eq!(spans, [(0.0, 600.0)], "{rate}/s");
+    }
+}
+
+#[test]
+fn a_crash_stands_out_from_a_steady_rate() {
+    let it = failing(10, 5, "faults: [{at: 200s, for: 30s, crash: {service: s}}]");
+    let spans = Vec::from_iter(it.bursts.iter().map(|it| (it.from_s, it.to_s)));
+    assert_eq!(spans, [(200.0, 230.0)]);
+    assert_eq!(it.background.roots[0].kind, RootKind::Handler);
+}
