@@ -6,8 +6,8 @@ use crate::page::Page;
 use crate::shorten::shorten;
 use crate::sparkline::{Fold, fold, line, mark};
 use crate::style::{Style, Tone};
-use crate::units::{amount, availability, milliseconds, rate, seconds};
-use study::record::{RunRecord, WorkloadSeries};
+use crate::units::{amount, availability, clock, milliseconds, rate, seconds};
+use study::record::{FaultSpan, MAX_FAULT_SPANS, RunRecord, WorkloadSeries};
 use unicode_width::UnicodeWidthStr;
 
 /// If there are more workloads than this, only the worst are shown; the files have all.
@@ -172,17 +172,59 @@ fn faults(record: &RunRecord, total: f64, layout: Layout, page: &mut Page) {
         );
         layout.row("", &style.paint(Tone::Faint, &marks), "warm-up", page);
     }
-    for fault in series.faults.iter().take(MAX_FAULTS) {
-        let marks = mark(fault.from_s, fault.to_s, total, layout.columns, style);
-        let label = style.printable(&fault.label);
-        if layout.narrow {
+    let mut faults: Vec<Vec<&FaultSpan>> = Vec::new();
+    for span in &series.faults {
+        match faults.iter_mut().find(|spans| spans[0].label == span.label) {
+            Some(spans) => spans.push(span),
+            None => faults.push(vec![span]),
+        }
+    }
+    for spans in faults.iter().take(MAX_FAULTS) {
+        let marks = spans
+            .iter()
+            .map(|it| mark(it.from_s, it.to_s, total, layout.columns, style));
+        let marks = marks.reduce(overlaid).unwrap_or_default();
+        let label = style.printable(&spans[0].label);
+        if spans.len() > 1 {
+            // Its marks leave no room for so many words.
+            let left = layout.left;
+            page.line(
+                Tone::Plain,
+                left,
+                &style.paint(Tone::Warning, marks.trim_end()),
+            );
+            page.paragraph(Tone::Plain, left, &recurring(spans, &series.faults));
+        } else if layout.narrow {
             layout.row("", &style.paint(Tone::Warning, &marks), &label, page);
         } else {
             let line = beside(&marks, &label, style.columns() - layout.left, style);
             page.line(Tone::Plain, layout.left, &line);
         }
     }
-    page.more(series.faults.len(), MAX_FAULTS, "faults");
+    page.more(faults.len(), MAX_FAULTS, "faults");
+}
+
+fn overlaid(marks: String, more: String) -> String {
+    let columns = marks.chars().zip(more.chars());
+    columns.map(|(a, b)| if a == ' ' { b } else { a }).collect()
+}
+
+/// `db crash: 3 times, 45 s in all`. Time in which spans overlap counts once.
+fn recurring(spans: &[&FaultSpan], all: &[FaultSpan]) -> String {
+    let mut spans = spans.to_vec();
+    spans.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
+    let (mut active, mut end) = (0.0, 0.0);
+    for span in &spans {
+        active += (span.to_s - span.from_s.max(end)).max(0.0);
+        end = span.to_s.max(end);
+    }
+    let until = if all.len() >= MAX_FAULT_SPANS {
+        format!(" until {}; later ones are not recorded", clock(end.ceil()))
+    } else {
+        String::new()
+    };
+    let (label, times) = (&spans[0].label, spans.len());
+    format!("{label}: {times} times, {} in all{until}", seconds(active))
 }
 
 /// A mark with its label. The label is at the end of the line if there is room, otherwise directly after or

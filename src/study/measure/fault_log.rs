@@ -1,9 +1,7 @@
 //! When faults began and ended, in bounded memory.
 
+use crate::record::MAX_FAULT_SPANS;
 use clock::Instant;
-
-/// The most spans that are kept: a chart cannot show more, and a fault may recur without end.
-const MAX_FAULT_SPANS: usize = 500;
 
 /// When faults were active.
 #[derive(Default)]

@@ -164,6 +164,9 @@ pub struct QueueSeries {
     pub oldest_s: Vec<f64>,
 }
 
+/// The most spans of faults that are kept: a chart cannot show more, and a fault may recur without end.
+pub const MAX_FAULT_SPANS: usize = 500;
+
 /// A fault, as marked in charts.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FaultSpan {

@@ -126,3 +126,27 @@ faults: [{at: 5s, slow: {service: api, factor: 10}}]
     let limits = Vec::from_iter(limits.filter_map(|line| line.rsplit(',').next()));
     assert_eq!((limits[0], limits[limits.len() - 1]), ("40", "10"));
 }
+
+#[test]
+fn a_fault_that_recurs_is_named_once_over_time() {
+    let model = "
+run: {duration: 100s}
+services: {s: {endpoints: {e: [{compute: 1ms}]}}}
+workloads: {w: {target: s.e, arrivals: {poisson: {rate: 10/s}}}}
+faults: [{mtbf: 7s, mttr: 2s, crash: {service: s}}]
+";
+    let dir = folder(&[("m.yaml", model)]);
+    // Every 9 s from the seventh second on.
+    let (page, _) = stormglass(dir.path(), "run m.yaml", 0);
+    let (_, over_time) = page.split_once("Over time").unwrap();
+    assert_eq!(over_time.matches("s crash").count(), 1, "{page}");
+    assert!(
+        over_time.contains("s crash: 11 times, 22 s in all\n"),
+        "{page}"
+    );
+    let (page, _) = stormglass(dir.path(), "run m.yaml --duration 80m", 0);
+    assert!(
+        page.contains("500 times, 16.7 min in all until 1:15:00;"),
+        "{page}"
+    );
+}
