@@ -18,6 +18,9 @@ pub(crate) fn words(it: &Bottleneck) -> String {
     match (it.resource, it.share) {
         (Resource::Workers, _) => of_service(it, "workers"),
         (Resource::Cores, _) => of_service(it, "cores"),
+        (Resource::Connections, _) if it.queue.is_some() => format!(
+            "the `concurrency_limit` of `{service}` is the bottleneck: it refuses {busy} of the deliveries of `{queue}`"
+        ),
         (Resource::Connections, _) => {
             let pool = format!("{service}.{}", it.pool.as_deref().unwrap_or_default());
             let name = it.call.as_ref().unwrap_or(&pool);

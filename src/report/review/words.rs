@@ -73,6 +73,9 @@ pub(crate) fn resource(it: &Bottleneck) -> String {
         (Resource::Connections, Some(pool), _) => {
             return format!("the pool `{pool}` of `{}`", it.service);
         }
+        (Resource::Connections, _, None) if it.queue.is_some() => {
+            ("concurrency limit", &it.service)
+        }
         (Resource::Connections, _, call) => ("bulkhead", call.as_ref().unwrap_or(&it.service)),
         (Resource::Partition, ..) => ("partitions", queue),
         (Resource::Prefetch, ..) => ("prefetch", queue),

@@ -26,7 +26,7 @@ pub struct Bottleneck {
     /// If `busy` is that of one instance, which has clearly more load than the others: the share over all instances.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub busy_of_all: Option<f64>,
-    /// For a partition or `prefetch`: the queue, which the service consumes.
+    /// For a partition, `prefetch` or a concurrency limit: the queue, which the service consumes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
     /// For a partition that gets clearly more messages than the others: its share of them.
@@ -64,7 +64,8 @@ pub enum Resource {
     Workers,
     /// The workers share them.
     Cores,
-    /// Those of one of its `pools`, or the slots of a `bulkhead` around its calls.
+    /// Those of one of its `pools`, or the slots of a `bulkhead` around its calls. With a `queue`: the slots of its
+    /// concurrency limit, and `busy` is the share of deliveries that it refused.
     Connections,
     /// The busiest partition of a queue that it consumes, which delivers one message at a time.
     Partition,

@@ -13,6 +13,7 @@ use crate::record::bottleneck::{Bottleneck, Resource};
 use crate::record::edge;
 use crate::record::replication::{ReplicationResult, summary};
 use model::{MessageQueue, Model, Scheduling, Service, Sharing, Threading};
+use policy::config::AdmissionLayer;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// From this share on, all cores count as in use.
@@ -71,14 +72,16 @@ fn candidates(
 ) -> [Vec<Candidate>; 2] {
     let positions = BTreeMap::from_iter(metrics.iter().map(|metric| &*metric.name).zip(0..));
     let mean = |name: &str| summary(runs, *positions.get(name)?).mean();
-    let services = Vec::from_iter(
+    let mut services = Vec::from_iter(
         model
             .services
             .iter()
             .map(|service| of_service(service, mean)),
     );
     let queues = model.queues.iter().zip(at_once(model));
-    let queues = queues.filter_map(|(queue, at_once)| of_queue(model, queue, at_once, mean));
+    let queues =
+        queues.filter_map(|(queue, at_once)| of_queue(model, queue, at_once, &mut services, mean));
+    let queues = Vec::from_iter(queues);
     let pools = metrics.iter();
     let pools = pools.filter_map(|metric| of_pool(metric, mean).or_else(|| of_locks(metric, mean)));
     [services, pools.chain(queues).collect()]
@@ -203,38 +206,68 @@ fn of_locks(metric: &Metric, mean: impl Fn(&str) -> Option<f64>) -> Option<Candi
     }))
 }
 
-/// The busiest partition of a queue, or its `prefetch` if that leaves workers idle. Its consumers can handle `at_once`
-/// messages at a time.
+/// The busiest partition of a queue, or a consumer's `prefetch` or concurrency limit if that leaves workers idle. Its
+/// consumers can handle `at_once` messages at a time. If their workers are all held, the backlog waits for those.
 fn of_queue(
     model: &Model,
     queue: &MessageQueue,
     at_once: u64,
+    services: &mut [Candidate],
     mean: impl Fn(&str) -> Option<f64>,
 ) -> Option<Candidate> {
-    let mean = |what: &str| mean(&format!("queues.{}.{what}", queue.name));
-    let mut consumers = queue.consumers.iter().map(|it| &model.services[it.service]);
-    let waiting = mean("depth.mean")?;
-    let (consumer, resource, busy) = if queue.sharing == Sharing::Competing {
-        let consumer = consumers.find(|it| queue.prefetch < it.workers)?;
-        (
-            consumer,
-            Resource::Prefetch,
-            per(waiting, at_once as f64)?.min(1.0),
-        )
-    } else {
-        (
-            consumers.next()?,
-            Resource::Partition,
-            mean("busiest_partition.utilization")?,
-        )
+    // The share of deliveries that a consumer with a concurrency limit has refused, if any.
+    let refused = |consumer: &Service| {
+        let mean = |what| mean(&format!("services.{}.{what}", consumer.name));
+        let is_limit = |it: &AdmissionLayer| matches!(it, AdmissionLayer::ConcurrencyLimit(_));
+        let has_limit = consumer.admission.layers.iter().any(is_limit);
+        per(mean("refused")?, mean("arrivals")?).filter(|share| has_limit && *share > 0.0)
     };
-    let share = mean("busiest_partition.share");
-    Some(Candidate::of_slots(Bottleneck {
+    let mean = |what: &str| mean(&format!("queues.{}.{what}", queue.name));
+    let waiting = mean("depth.mean")?;
+    let found = |consumer: &Service, resource, busy| Bottleneck {
         waiting,
         queue: Some(queue.name.clone()),
-        share: share.filter(|share| is_hot_partition(*share, queue.partitions)),
         ..Bottleneck::new(&consumer.name, resource, busy)
-    }))
+    };
+    let partition = mean("busiest_partition.utilization");
+    let mut consumers = queue.consumers.iter().map(|it| &model.services[it.service]);
+    let is_narrow = at_once < queue.partitions.into() || consumers.any(|it| refused(it).is_some());
+    let has_idle_partitions = is_narrow && partition < Some(HIGH_SHARE);
+    if queue.sharing != Sharing::Competing && !has_idle_partitions {
+        let consumer = &model.services[queue.consumers.first()?.service];
+        let share = mean("busiest_partition.share");
+        return Some(Candidate::of_slots(Bottleneck {
+            share: share.filter(|share| is_hot_partition(*share, queue.partitions)),
+            ..found(consumer, Resource::Partition, partition?)
+        }));
+    }
+    for at in queue.consumers.iter().map(|it| it.service) {
+        let (consumer, own) = (&model.services[at], &mut services[at]);
+        if let Some(refused) = refused(consumer).filter(|_| own.found.waiting < QUEUED) {
+            let limit = Candidate::of_slots(found(consumer, Resource::Connections, refused));
+            return Some(Candidate {
+                taken: HIGH_SHARE.max(refused),
+                ..limit
+            });
+        }
+        let slots = u64::from(queue.prefetch) * u64::from(consumer.max_instances());
+        let is_low = queue.prefetch < consumer.workers;
+        let depth = per(waiting, if is_low { at_once } else { slots } as f64)?;
+        // Twice the depth of one server that is as busy as the workers: messages keep their slots without a worker.
+        let is_held = depth * (1.0 - own.taken) > 2.0 * own.taken;
+        if is_low || is_held && own.taken < HIGH_SHARE {
+            return Some(Candidate::of_slots(found(
+                consumer,
+                Resource::Prefetch,
+                depth.min(1.0),
+            )));
+        } else if own.waits && own.taken >= HIGH_SHARE && own.found.busy < own.taken {
+            let backlog = (waiting - slots as f64).max(0.0);
+            own.found.waiting += backlog;
+            own.weight += backlog / at_once as f64;
+        }
+    }
+    None
 }
 
 /// Who calls which services.

@@ -131,3 +131,51 @@ fn a_missed_precision_has_its_own_exit_code() {
     let found: Value = serde_json::from_str(&json).unwrap();
     assert_eq!(found["precise"], false);
 }
+
+/// Four slots that each message keeps for 100 ms pass 40 a second.
+#[test]
+fn the_slots_of_a_consumer_are_named_as_its_limit() {
+    let prefetch = "the `prefetch` of `q` is the bottleneck";
+    for (consumer, queue, expected) in [
+        ("workers: 4, threading: async", "", prefetch),
+        ("workers: 2, threading: async", "prefetch: 4", prefetch),
+        (
+            "workers: 4, threading: async",
+            "sharing: exclusive, partitions: 32",
+            prefetch,
+        ),
+        (
+            "workers: 4, scheduling: processor_sharing, cores: 2",
+            "",
+            "`back` runs out of workers",
+        ),
+        (
+            "workers: 16, admission: {concurrency_limit: {fixed: 4}}",
+            "redelivery: 200ms",
+            "the `concurrency_limit` of `back` is the bottleneck",
+        ),
+        (
+            "workers: 16, admission: {concurrency_limit: {fixed: 4}}",
+            "redelivery: 200ms, sharing: exclusive, partitions: 12",
+            "the `concurrency_limit` of `back` is the bottleneck",
+        ),
+    ] {
+        let model = format!(
+            "run: {{duration: 30s, warmup: 5s}}
+slo: {{queues: {{q: {{delay: {{p99: 1s}}}}}}}}
+services:
+  api: {{workers: 8, endpoints: {{e: [{{compute: 1ms}}, {{publish: q}}]}}}}
+  back: {{{consumer}, endpoints: {{do: [{{compute: 1ms}}, {{call: db.get}}]}}}}
+  db: {{workers: 100, endpoints: {{get: [{{wait: 99ms}}]}}}}
+queues: {{q: {{consumer: back.do, {queue}}}}}
+workloads: {{u: {{target: api.e, arrivals: {{poisson: {{rate: 20/s}}}}}}}}"
+        );
+        let dir = folder(&[("m.yaml", &model)]);
+        let (page, _) = stormglass(
+            dir.path(),
+            "capacity m.yaml --max-replications 4 --replications 4",
+            0,
+        );
+        assert!(page.contains(expected), "{model}\n{page}");
+    }
+}
