@@ -267,6 +267,8 @@ facts! {
     /// A fact about a transaction of a `transaction` step, by the number of the step (see
     /// [`crate::World::transactions`]). `started` is when the step was reached.
     fn transaction(step: usize, started: Instant, fact: TransactionFact);
+    /// Nothing is left to undo of a transaction of this step that has aborted.
+    fn abort_finished(step: usize);
     /// A fact about the group of a replicated service.
     fn group(service: usize, fact: GroupFact);
     /// A fact about a message of a queue, which was published at `published` (when the broker had appended it).

@@ -152,6 +152,9 @@ pub(crate) const fn tone(outcome: ChangeOutcome) -> Tone {
 pub(crate) fn name_of(one: &ChangedFigure) -> String {
     match one.metric.strip_suffix(".full_answers") {
         Some(workload) => format!("full answers of {workload}"),
+        None if one.metric == "orders.lost" => {
+            "incomplete orders that are reported as done".to_owned()
+        }
         None => metric(&one.metric, true),
     }
 }

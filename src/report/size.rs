@@ -222,6 +222,9 @@ pub(crate) fn fewer(value: &SizedValue) -> Option<String> {
 /// The objective with the smallest margin, in which case, and the cause if it is missed.
 pub(crate) fn what(trial: &Trial) -> String {
     let mut text = trial.objectives.first().map(measured).unwrap_or_default();
+    if let Some(length) = trial.longer_s {
+        text += &format!(" in runs of {}", seconds(length));
+    }
     if let Some(place) = &trial.without {
         text += &format!(" without {}", place.replacen(':', " ", 1));
     }

@@ -317,6 +317,9 @@ impl Transactions {
         }
         self.checkers.forget(txn);
         let committed = transaction.progress.outcome == Some(Decision::Commit);
+        if !committed {
+            core.reporter.abort_finished(transaction.step as usize);
+        }
         core.data
             .orders
             .end_transaction(transaction.origin.order, committed);

@@ -81,7 +81,8 @@ pub(crate) fn harms(record: &RunRecord) -> impl Iterator<Item = (&ObjectiveRecor
     record.slo.iter().filter_map(|one| {
         let name = one.workload.split_once('.').map_or(&*one.workload, |(_, name)| name);
         let (share, of) = (percent(one.value?), |all: &BTreeMap<String, Entry>, key| Some(count(all.get(name)?.count(key))));
-        let text = match one.implied()? {
+        let undos = if one.workload.starts_with("transactions.") { "undos of " } else { "" };
+let text = match one.implied()? {
             Harm::Wrong => orders::wrong(record.orders.as_ref()?)?,
             Harm::Lost => format!("{} messages of {name} are lost ({share})", of(&record.queues, "lost")?),
             Harm::Stuck => format!(
@@ -89,8 +90,8 @@ pub(crate) fn harms(record: &RunRecord) -> impl Iterator<Item = (&ObjectiveRecor
                 of(&record.transactions, "stuck")?
             ),
             Harm::Hanging => format!("{share} of the users of {name} hang"),
-            _ if one.verdict() == Verdict::Unclear => format!("the backlog of {name} still grows at the end of some replications"),
-            _ => format!("the backlog of {name} still grows at the end, by {share} of what arrives"),
+            _ if one.verdict() == Verdict::Unclear => format!("the backlog of {undos}{name} still grows at the end of some replications"),
+            _ => format!("the backlog of {undos}{name} still grows at the end, by {share} of what arrives"),
         };
         Some((one, text))
     })

@@ -183,7 +183,7 @@ pub(crate) fn headline(record: &Weakest) -> (Tone, String) {
         WeakestOutcome::Unfinished => (Tone::Warning, format!("so far, {text}")),
         _ if let Some(loss) = loss(record) => (Tone::Bad, format!("{text}; {loss}")),
         _ if is_over(minutes) => (Tone::Bad, text),
-        WeakestOutcome::NoneFound => (Tone::Good, text),
+        WeakestOutcome::NoneFound if record.degrading.is_empty() => (Tone::Good, text),
         _ => (Tone::Warning, text),
     }
 }
@@ -266,6 +266,10 @@ fn others(record: &Weakest) -> Vec<String> {
                 "break no objective once callers have reacted, but cost {minutes} bad minutes a year"
             ),
             listed(tolerated, 3, ", "),
+        ),
+        (
+            "break no objective, but degrade answers".to_owned(),
+            listed(record.degrading.iter().cloned(), 3, ", "),
         ),
         (
             "too close to call".to_owned(),

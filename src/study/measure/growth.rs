@@ -1,4 +1,5 @@
-//! Whether a backlog still grows at the end of a run: the requests of a workload in flight, or the messages of a queue.
+//! Whether a backlog still grows at the end of a run: the requests of a workload in flight, the messages of a queue, or
+//! the transactions that wait for their undo.
 //!
 //! A stable backlog comes back to where it has been. One that grows ends above all its earlier levels.
 
@@ -15,8 +16,8 @@ const LAST: RangeInclusive<usize> = 30..=PARTS;
 /// A rise is noise below this many standard deviations of a Poisson count, or below the second number.
 const NOISE: f64 = 4.0;
 const MIN_RISE: f64 = 10.0;
-/// A backlog that ends below this share of its peak is draining.
-const OF_PEAK: f64 = 0.9;
+/// A backlog that ends below this share of its peak is draining. One whose consumers commit now and then swings less.
+const OF_PEAK: f64 = 0.75;
 
 /// The readings of one backlog: its level, and all arrivals so far.
 #[derive(Clone, PartialEq, Debug, Default)]

@@ -48,7 +48,7 @@ keywords! {
         Stuck = "stuck",
         /// Users wait for ever.
         Hanging = "hanging",
-        /// A backlog of requests or messages still grows at the end.
+        /// A backlog of requests, messages or undos still grows at the end.
         Growth = "growth",
     }
 }
@@ -72,7 +72,8 @@ impl Harm {
             Self::Wrong => kind == "orders",
             Self::Lost => kind == "queues",
             Self::Stuck => kind == "transactions",
-            Self::Hanging | Self::Growth => kind == "workloads" || kind == "queues",
+            Self::Hanging => kind == "workloads",
+            Self::Growth => ["workloads", "queues", "transactions"].contains(&kind),
         })
     }
 }

@@ -176,10 +176,16 @@ impl<'a> Bench<'a> {
         short: &Variant<'_>,
         found: &Judgement,
     ) -> Result<Option<(Variant<'a>, Judgement)>, StudyError> {
-        if !found.holds() || !stays_as_it_is(&short.model, Instant::ZERO + short.warmup()) {
+        let last = last_change(&short.model).filter(|_| found.holds());
+        // What begins after the end of its run is not part of the question.
+        let Some((_, ended)) =
+            last.filter(|(begun, _)| begun.since(Instant::ZERO) < short.model.run.duration)
+        else {
             return Ok(None);
-        }
-        let is_clear = found.is_met() && !short.tally.is_near_a_limit;
+        };
+        // Otherwise a longer run dilutes what happens once: it can only find fault.
+        let is_steady = ended <= Instant::ZERO + short.warmup();
+        let is_clear = !is_steady || found.is_met() && !short.tally.is_near_a_limit;
         let (events, most) = if is_clear { IF_CLEAR } else { IF_DOUBTFUL };
         let once = (short.events() + 1) as f64 / short.runs.len() as f64;
         let times = (events / once / LONGER.len() as f64)
@@ -199,7 +205,8 @@ impl<'a> Bench<'a> {
         for (now, before) in judgement.each.iter_mut().zip(&found.each) {
             let least = (1.0 - before.margin) * libm::pow(times.max(8.0), UNSETTLED);
             let is_time = now.one.objective.unit == Unit::Milliseconds;
-            if is_time
+            if is_steady
+                && is_time
                 && (least.max(NEGLIGIBLE)..=1.0).contains(&(1.0 - now.margin))
                 && !before.is_idle()
             {
@@ -209,7 +216,8 @@ impl<'a> Bench<'a> {
         }
         let judgement = Judgement::of(judgement.each, long.is_finished());
         let is_worse = !judgement.is_met() && judgement.margin() < found.margin() / 2.0;
-        Ok((is_worse || !found.is_met()).then_some((long, judgement)))
+        let tells_more = !judgement.holds() || is_steady && (is_worse || !found.is_met());
+        Ok(tells_more.then_some((long, judgement)))
     }
 
     /// The warning if the guards accept many degraded answers.
@@ -244,25 +252,31 @@ impl<'a> Bench<'a> {
     }
 }
 
-/// Whether nothing changes at a set time after this one, so that a longer run is more of the same.
-fn stays_as_it_is(model: &Model, from: Instant) -> bool {
-    let is_settled = |when: &Occurrence| match *when {
-        Occurrence::Once { at, lasts } => at + lasts.unwrap_or_default() <= from,
-        Occurrence::Renewal { .. } => true,
-    };
-    let goes_on = |source: &Source| match source {
-        Source::Poisson(profile) | Source::Deterministic(profile) => {
-            profile.0.iter().all(|part| part.at + part.ramp <= from)
+/// When the last of the changes at set times begins, and when all are over. `None` if the load does not go on for ever.
+fn last_change(model: &Model) -> Option<(Instant, Instant)> {
+    let mut changes = vec![(Instant::ZERO, Instant::ZERO)];
+    for fault in &model.faults {
+        if let Occurrence::Once { at, lasts } = fault.when {
+            changes.push((at, at + lasts.unwrap_or_default()));
         }
-        Source::Batch { every, .. } => every.is_some(),
-        Source::Times(_) => false,
-        Source::Renewal(_) | Source::Mmpp(_) | Source::Closed { .. } => true,
-    };
-    model.faults.iter().all(|fault| is_settled(&fault.when))
-        && model
-            .workloads
-            .iter()
-            .all(|workload| goes_on(&workload.source))
-        && model.deployments.is_empty()
-        && model.config.iter().all(|centre| centre.pushes.is_empty())
+    }
+    for workload in &model.workloads {
+        match &workload.source {
+            Source::Poisson(profile) | Source::Deterministic(profile) => {
+                changes.extend(profile.0.iter().map(|part| (part.at, part.at + part.ramp)));
+            }
+            Source::Times(_) | Source::Batch { every: None, .. } => return None,
+            _ => {}
+        }
+    }
+    let pushes = model
+        .config
+        .iter()
+        .flat_map(|centre| &centre.pushes)
+        .map(|push| push.at);
+    let rollouts = model.deployments.iter().map(|it| it.at).chain(pushes);
+    changes.extend(rollouts.map(|at| (at, Instant::NEVER)));
+    changes
+        .into_iter()
+        .reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
 }

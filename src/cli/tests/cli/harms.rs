@@ -178,7 +178,12 @@ fn a_backlog_that_grows_is_not_met() {
         ask(model!("mail"), "size", "--load  20/s", 0)["settings"]["services.mailer.instances"],
         6
     );
-    let capacity = ask(model!("mail"), "capacity", "--within  10%  --points  0", 0);
+    let capacity = ask(
+        model!("mail"),
+        "capacity",
+        "--max-replications  16  --points  0",
+        0,
+    );
     assert_near(&capacity["cases"][0]["capacity"], 32.0, 0.06);
 }
 
@@ -386,10 +391,54 @@ fn a_change_is_judged_without_a_zone_and_in_a_restart() {
 
 #[test]
 fn instances_that_only_trade_places_are_no_change() {
-    let args =
-        "--set  services.pricing.zones=[a]  --with  services.pricing.zones=[b]  --under-faults";
-    assert_ne!(
-        ask(model!("fallback"), "compare", args, 0)["outcome"],
-        "better"
+    let args = "--set  services.pricing.zones=[a]  --set  services.web.zones=[a, b]  --under-faults  \
+                --with  services.pricing.zones=[b]; services.web.zones=[b, a]";
+    let change = ask(model!("fallback"), "compare", args, 0);
+    assert!(
+        change["outcome"] == "same" || change["outcome"] == "unclear",
+        "{}",
+        change["cases"][0]
     );
+    assert!(
+        change["warnings"]
+            .to_string()
+            .contains("instances have moved")
+    );
+}
+
+#[test]
+fn a_wrong_order_is_worse_if_it_is_reported_as_done() {
+    // While `pay` is down, orders are half done either way.
+    let steps = |optional| {
+        format!("book=[{{call: seat.hold}}, {{call: pay.charge, optional: {optional}}}]")
+    };
+    let args = format!(
+        "--set  services.booking.endpoints.{}  --with  services.booking.endpoints.{}  --under-faults  --max-replications  8",
+        steps(false),
+        steps(true)
+    );
+    assert_eq!(
+        ask(model!("booking"), "compare", &args, 3)["cases"][0]["figures"][0]["metric"],
+        "orders.lost"
+    );
+}
+
+#[test]
+fn undos_that_pile_up_and_a_load_that_still_rises_need_room() {
+    // 5/s x 50 % x 1 s keep 2.5 workers busy.
+    let slow = "--set  services.money.endpoints.return=[{call: old.free}]  --set  services.money.threading=async  \
+                --set  services.seats.endpoints.hold.1.fail=50%  --vary  services.old.workers";
+    let model = model!("undo").replace(
+        "  seats:",
+        "  old: {endpoints: {free: [{compute: 1s}]}}\n  seats:",
+    );
+    let model = model + "slo: {availability: 40%}\n";
+    assert_eq!(
+        ask(&model, "size", slow, 0)["settings"]["services.old.workers"],
+        3
+    );
+    // The run ends at 25/s, and the ramp at 42/s, which keep 21 workers busy.
+    let ramp = "workloads.signups.arrivals.poisson.rate=[{at: 0s, rate: 8/s}, {at: 1s, rate: 42/s, ramp: 10m}]";
+    let size = ask(model!("mail"), "size", &format!("--set  {ramp}"), 0);
+    assert_eq!(size["settings"]["services.mailer.instances"], 11);
 }

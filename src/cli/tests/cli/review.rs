@@ -10,7 +10,7 @@ use std::fs;
 const SHOP: &str = "\
 name: shop
 run: {duration: 1m}
-slo: {availability: 99%, latency: {p99: 1s}}
+slo: {availability: 99%, latency: {p99: 1s}, degraded: 100%}
 failure_rates: {bad_push: none}
 policies: {patient: [{timeout: 2s}], optional: [{fallback: {}}, {timeout: 50ms}]}
 services:

@@ -172,7 +172,6 @@ fn the_folder_has_a_patch_and_a_report() {
 fn what_cannot_be_sized_is_refused() {
     let dir = folder(&[("m.yaml", EVEN)]);
     for (options, part) in [
-        ("--set slo={}", "no objectives"),
         ("--vary services.api.wrokers", "workers"),
         ("--vary services.api.balancer", "not a number"),
         ("--survive rack", "`node`"),

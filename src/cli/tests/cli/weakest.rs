@@ -60,6 +60,7 @@ fn a_breaker_makes_a_partial_loss_total() {
     ];
     assert_eq!(found["outcome"], "found");
     assert_eq!(sets(&found), expected);
+    assert_eq!(found["degrading"], json!(["ads-1 refusing"]));
     // Once a year for 4 h, and 30 min more because the breaker stays open.
     let worst = &found["weaknesses"][0];
     assert_near(&worst["bad_minutes_per_year"], 270.0, 0.01);

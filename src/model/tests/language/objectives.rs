@@ -62,7 +62,8 @@ fn invalid_objectives() {
     for (slo, message) in [
         ("{workloads: {robot: {availability: 9%}}}", "robot"),
         ("{queues: {job: {delay: {p99: 1s}}}}", "job"),
-        ("{queues: {jobs: {}}}", "`delay` is missing"),
+        ("{queues: {jobs: {}}}", "needs `delay` or `lost`"),
+        ("{orders: {wrong: 1%}}", "follows no orders"),
         ("{availability: 9%, period: 0d}", "above 0"),
         (
             "{latency: {p99: 1s}, period: 30d}",

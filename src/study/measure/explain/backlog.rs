@@ -72,8 +72,8 @@ fn state(record: &RunRecord, name: &str, queue: &Entry) -> Option<String> {
         missed.clone().next().is_some(),
         queue.count("dead_lettered"),
     );
-    // Older results have no figure for growth.
-    let grew = queue.get("growth").is_none()
+
+    let grew = end >= 0.8 * max
         && queue.count("drain.unfinished") > 0
         && end >= GROWS * queue.mean("depth.mean")?;
     if grew && end >= MIN_BACKLOG || missed.any(|it| it.objective == "growth") {

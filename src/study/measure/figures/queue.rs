@@ -380,13 +380,17 @@ mod tests {
 
     /// Otherwise a queue whose messages all expire would have no delay.
     #[test]
-    fn an_expired_message_counts_with_its_age() {
-        let mut queue = QueueRecorder::default();
+    fn an_expired_message_is_late_for_ever() {
+        let for_ever = Duration::from_millis(700);
+        let mut queue = QueueRecorder {
+            for_ever,
+            ..QueueRecorder::default()
+        };
         queue.count(at(0), at(0), at(0), MessageFact::Published);
         queue.count(at(50), at(0), at(0), MessageFact::Expired);
         let value = values(queue.finish(at(100), 0.1));
         assert_eq!(value("expired"), Some(1.0));
-        assert_eq!(value("delay_ms.max"), Some(50.0));
+        assert_eq!(value("delay_ms.max"), Some(700.0));
         assert_eq!(value("time_ms.max"), None);
     }
 }

@@ -4,6 +4,7 @@
 
 use super::times::{Statistic, Times};
 use super::{ComponentKind, Table, named};
+use crate::measure::growth::Growth;
 use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
@@ -16,6 +17,9 @@ use stats::Histogram;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct TransactionRecorder {
     pub(crate) counts: TransactionCounts,
+    /// From the start of the run: those that have aborted, and those of them that have nothing left to undo.
+    pub(crate) aborts: (u64, u64),
+    growth: Growth,
     /// Participants that have voted and not learned the outcome.
     in_doubt: u64,
     /// The latencies of committed transactions, until the step knew the outcome.
@@ -76,8 +80,14 @@ impl TransactionRecorder {
         }
     }
 
+    pub(crate) fn read_backlog(&mut self) {
+        let (aborted, finished) = self.aborts;
+        self.growth.read(aborted.saturating_sub(finished), aborted);
+    }
+
     pub(crate) fn finish(&self) -> Transaction {
         Transaction {
+            growth: self.growth.share(),
             counts: self.counts,
             in_doubt: self.in_doubt,
             latency: Times::of(&self.latency),
@@ -91,6 +101,7 @@ impl TransactionRecorder {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct Transaction {
     counts: TransactionCounts,
+    growth: f64,
     in_doubt: u64,
     latency: Option<Times>,
     doubt: Option<Times>,
@@ -166,6 +177,9 @@ pub(super) fn kind() -> ComponentKind {
     .help("Records forced to a log ÷ transactions started");
     t.share("stuck", Less, |tx| tx.counts.stuck, |tx| tx.counts.started)
         .help("Transactions whose undo or confirmation still fails at the end, more often than any that succeeded; 0 unless one has failed twice as often as those, and four times");
+    t.mean("growth", Ratio, Less, |tx| (tx.counts.started > 0).then_some(tx.growth))
+        .help("The share of the last aborts by which those that wait for their undo still grow at the end; 0 if they do not")
+        .total();
     ComponentKind {
         key: "transactions",
         singular: "transaction",

@@ -106,6 +106,7 @@ mod tests {
                 of("u.availability", Verdict::Met),
                 of("u.degraded", Verdict::Missed),
                 of("queues.jobs.delay.p99", Verdict::Missed),
+                of("queues.jobs.growth", Verdict::Missed),
             ]
         );
         assert_eq!(compliance.verdict, Verdict::Missed);

@@ -86,6 +86,10 @@ impl Objective {
         }
     }
 
+    pub(crate) fn can_be_stated(&self) -> bool {
+        matches!(self.harm(), None | Some(Harm::Wrong | Harm::Lost))
+    }
+
     /// Where a model states it.
     pub(crate) fn path(&self) -> String {
         let is_named = self.workload == "orders" || self.workload.starts_with("queues.");
@@ -160,13 +164,11 @@ pub(crate) fn records(
         let requests = sample.tally.trials(criterion.at) as f64;
         let requests = requests / f64::from(sample.tally.replications);
         let is_good = |value| criterion.is_met(value);
-        let implied = criterion.is_implied.then(|| match objective.harm() {
-            Some(Harm::Wrong | Harm::Lost) => format!(
-                "{}; `{}` can allow a share",
-                ObjectiveRecord::IMPLIED,
-                objective.path()
-            ),
-            _ => ObjectiveRecord::IMPLIED.to_owned(),
+        let implied = criterion.is_implied.then(|| {
+            let key = objective
+                .can_be_stated()
+                .then(|| format!("; `{}` can allow a share", objective.path()));
+            format!("{}{}", ObjectiveRecord::IMPLIED, key.unwrap_or_default())
         });
         ObjectiveRecord {
             target: objective.target,
@@ -264,7 +266,8 @@ faults: [{at: 61s, crash: {service: db, mode: blackhole}}]
         );
         let record = run(&model, &Options::default(), &Progress::new()).unwrap();
         let met: Vec<bool> = record.slo.iter().map(|o| o.met).collect();
-        assert_eq!(met, [false, true, false]);
+        assert_eq!(met, [false, true, false, false]);
+        assert_eq!(record.slo[3].implied(), Some(Harm::Growth));
         let value = record.slo[0].value.unwrap();
         assert!((value - 61.0 / 120.0).abs() < 0.001, "{value}");
         // The slowest tenth of 120 s began in the first 12 s after the crash.
@@ -305,7 +308,7 @@ workloads:
     }
 
     #[test]
-    fn messages_that_never_came_were_not_late() {
+    fn a_queue_without_messages_is_not_met() {
         let model = testing::model(
             "
 run: {duration: 10s}
@@ -317,10 +320,10 @@ workloads: {users: {target: shop.buy, arrivals: {poisson: {rate: 10/s}}}}
         );
         let (options, progress) = (Options::default(), Progress::new());
         let record = run(&model, &options, &progress).unwrap();
-        assert_eq!((record.slo[0].value, record.slo[0].met), (None, true));
+        assert_eq!((record.slo[0].value, record.slo[0].met), (None, false));
         let mut variant = Variant::new(&model, &options, &progress).unwrap();
         variant.run_up_to(2).unwrap();
         let compliance = variant.compliance().unwrap();
-        assert_eq!(compliance.verdict, Verdict::Met);
+        assert_eq!(compliance.verdict, Verdict::Unclear);
     }
 }

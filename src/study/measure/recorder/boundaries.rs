@@ -33,6 +33,9 @@ impl Recorder<'_> {
             for queue in &mut self.queues {
                 queue.read_backlog();
             }
+            for step in &mut self.transactions {
+                step.read_backlog();
+            }
             let number = self.next_reading.0 + 1;
             self.next_reading = (number, Growth::due(&self.schedule, number));
         }

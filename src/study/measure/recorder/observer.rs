@@ -66,9 +66,16 @@ impl Observer for Recorder<'_> {
     }
 
     fn transaction(&mut self, now: Instant, step: usize, started: Instant, fact: TransactionFact) {
+        if let TransactionFact::Ended { committed: false } | TransactionFact::Lost = fact {
+            self.transactions[step].aborts.0 += 1;
+        }
         if started.as_nanos() >= self.schedule.warmup_end.as_nanos() {
             self.transactions[step].count(now, started, fact);
         }
+    }
+
+    fn abort_finished(&mut self, _now: Instant, step: usize) {
+        self.transactions[step].aborts.1 += 1;
     }
 
     fn group(&mut self, now: Instant, service: usize, fact: GroupFact) {

@@ -131,15 +131,25 @@ fn faults(versions: &[Version<'_>; 2], before: &[Option<ServiceId>]) -> Vec<Faul
             .into_iter()
             .filter(|it| it.kind != Kind::Surge || it.hits.len() < new.workloads.len()),
     );
+    // A node or a zone that the change has emptied no longer hurts.
+    let machines = of_old
+        .iter()
+        .filter(|it| matches!(it.scope, Some(Scope::Node | Scope::Zone)));
+    let emptied =
+        machines
+            .filter_map(|it| Some((it, it.place?)))
+            .filter_map(|(it, (place, way))| {
+                let same = Entry::at(new, counterpart([new, old], place, None)?, way);
+                (same.name == it.name && same.hits.is_empty()).then_some(same)
+            });
+    entries.extend(emptied);
     let pair = |entry: Entry| {
         let service = entry.service.map(|service| before[service]);
         let mut same = match (entry.place, service) {
             (_, Some(None)) => return Some([None, Some(entry)]),
-            (Some((place, way)), _) => Entry::at(
-                old,
-                place_before([old, new], place, service.flatten())?,
-                way,
-            ),
+            (Some((place, way)), _) => {
+                Entry::at(old, counterpart([old, new], place, service.flatten())?, way)
+            }
             (None, Some(service)) => {
                 let mut same = of_old
                     .iter()
@@ -156,12 +166,8 @@ fn faults(versions: &[Version<'_>; 2], before: &[Option<ServiceId>]) -> Vec<Faul
     entries.into_iter().filter_map(pair).collect()
 }
 
-/// The place of the old model with the same name, or else one of its kind; `None` if it has no zones.
-fn place_before(
-    [old, new]: [&Model; 2],
-    place: Place,
-    service: Option<ServiceId>,
-) -> Option<Place> {
+/// The place of the first model that has the name of this one in the second, or else one of its kind; `None` if it has no zones.
+fn counterpart([old, new]: [&Model; 2], place: Place, service: Option<ServiceId>) -> Option<Place> {
     let zone = |zone: usize| {
         let named = old
             .zones

@@ -4,6 +4,7 @@ use super::cases::counterparts;
 use super::record::{ChangeOutcome, ChangedFigure};
 use crate::measure::metrics::{Metric, Unit, find_metric};
 use crate::measure::objectives::{Harm, Objective, objectives_of};
+use crate::measure::observed::per;
 use crate::trials::variant::Variant;
 use model::{LatencyQuantile, MessageQueue, Model};
 use stats::Paired;
@@ -17,6 +18,9 @@ const MIN_MILLISECONDS: f64 = 1.0;
 const MIN_ANSWERS: (f64, f64) = (20.0, 3.0);
 /// Times are not judged if a smaller share of the requests is answered.
 const MOST: f64 = 0.5;
+
+/// The metrics that are read beside those of the judge.
+pub(super) const LOST_ORDERS: [&str; 2] = ["orders.lost", "orders.placed"];
 
 /// How strict a verdict is.
 #[derive(Clone, Copy)]
@@ -54,8 +58,22 @@ pub(super) fn figures(both: &[Variant<'_>; 2], rules: Rules) -> (Vec<ChangedFigu
     let follow_orders = both.iter().all(|it| it.model.orders.is_some());
     for (of, harm) in both[1].metrics().iter().filter_map(Metric::harm) {
         if harm != Harm::Wrong || follow_orders {
-            judge.harm([renamed.get(of).unwrap_or(&of), of], harm);
+            judge.harm(
+                of,
+                harm,
+                judge.values([renamed.get(of).unwrap_or(&of), of], harm.name()),
+            );
         }
+    }
+    // It is worse to be told that a wrong order is done.
+    let [lost, placed] =
+        LOST_ORDERS.map(|name| judge.values(["orders"; 2], &name["orders.".len()..]));
+    let shares = lost
+        .iter()
+        .zip(placed)
+        .map(|(lost, all)| [0, 1].map(|side| per(lost[side]?, all[side]?)));
+    if follow_orders {
+        judge.harm("orders", Harm::Lost, shares.collect());
     }
     judge.figures.sort_by(ChangedFigure::order);
     (judge.figures, judge.left_out)
@@ -132,6 +150,7 @@ impl Judge<'_> {
         let Some(availability) = self.share(names[1], "availability", &answered) else {
             return self.left_out.push(format!("{}.availability", names[1]));
         };
+        self.figures.push(availability.clone());
         let degraded = self.values(names, "degraded");
         if degraded.iter().flatten().flatten().any(|it| *it > 0.0) {
             let full = answered.iter().zip(degraded);
@@ -149,7 +168,6 @@ impl Judge<'_> {
         } else if !is_alike || least > 0.0 {
             self.left_out.push(format!("{}.latency", names[1]));
         }
-        self.figures.push(availability);
     }
 
     /// With a fault, a share that meets its objective may not fall below it.
@@ -203,8 +221,8 @@ impl Judge<'_> {
     }
 
     /// What a model does not have does no harm. Where there was none, even a fault may bring hardly any.
-    fn harm(&mut self, names: [&str; 2], harm: Harm) {
-        let values = self.values(names, harm.name()).into_iter();
+    fn harm(&mut self, of: &str, harm: Harm, values: Vec<[Option<f64>; 2]>) {
+        let values = values.into_iter();
         let pairs: Paired = values
             .map(|[old, new]| (old.unwrap_or(0.0), new.unwrap_or(0.0)))
             .collect();
@@ -215,7 +233,7 @@ impl Judge<'_> {
             OF_A_SHARE.0
         };
         let tolerance = self.rules.tolerance * least.max(OF_A_TIME.0 * old);
-        let metric = format!("{}.{}", names[1], harm.name());
+        let metric = format!("{of}.{}", harm.name());
         let figure = self.figure(metric, Unit::Ratio, &pairs, tolerance);
         self.figures.extend(figure.filter(|_| old + new > 0.0));
     }

@@ -19,7 +19,7 @@ use crate::trials::progress::Progress;
 use crate::trials::variant::Variant;
 use cases::{Case, OVERLOAD, cases};
 use clock::Duration;
-use judge::{Rules, figures, not_judged, unknown};
+use judge::{LOST_ORDERS, Rules, figures, not_judged, unknown};
 use model::{Loaded, Scenario, Set, Template, Warmup};
 use std::collections::BTreeMap;
 
@@ -244,7 +244,7 @@ impl<'a> Study<'a> {
         old.run.warmup = new.run.warmup;
         let runs = u64::from(2 * pairs) * (1 + ahead as u64);
         (self.benches[1].progress).reserve_at_least(new.run.duration.saturating_mul(runs));
-        let variant = |model| self.benches[1].variant_of(model, 0, Wanted::USERS);
+        let variant = |model| self.benches[1].variant_of(model, 0, Wanted::USERS.and(LOST_ORDERS));
         let mut tried = Tried {
             case: case.clone(),
             both: [variant(old)?, variant(new)?],

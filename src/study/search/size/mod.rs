@@ -157,7 +157,9 @@ impl Sizing<'_> {
             record.outcome = SizeOutcome::Found;
             record.advice = self.advice(&sets(self.dials, &best));
         } else {
-            let remedy = tested.map(|tested| self.remedy(&best, tested));
+            let remedy = search
+                .closest()
+                .map(|(point, tested)| self.remedy(point, tested));
             record.remedy = remedy.transpose()?.flatten();
             record.outcome = SizeOutcome::NoNumberIsEnough;
         }

@@ -112,6 +112,9 @@ pub struct Trial {
     pub without: Option<String>,
     /// The replications of this case.
     pub replications: u32,
+    /// Their simulated seconds, if they were made longer than the model's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub longer_s: Option<f64>,
     /// The objectives, the one with the smallest margin first.
     pub objectives: Vec<ObjectiveVerdict>,
     /// The limit of the simulator that ended a replication, which then meets no objective.

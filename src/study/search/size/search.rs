@@ -98,6 +98,12 @@ impl<'a> Search<'a> {
         cheapest.map(|(point, _)| point.clone())
     }
 
+    /// The point that comes closest to the objectives; of several, the highest.
+    pub(super) fn closest(&self) -> Option<(&Point, &Tested)> {
+        self.valid_points()
+            .max_by(|a, b| b.1.shortfall.total_cmp(&a.1.shortfall))
+    }
+
     pub(super) fn highest(&self, at: usize) -> Option<u32> {
         self.valid_points().map(|(point, _)| point[at]).max()
     }

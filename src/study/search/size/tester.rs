@@ -113,12 +113,15 @@ impl Tester<'_> {
         });
         let worst = worst.expect("the whole system is a case");
         let (without, mut variant) = cases.swap_remove(worst);
+        let mut longer_s = None;
         if effort == Effort::Long
             && let Some(longer) = bench.prolong(&variant, &decided[worst])?
         {
             (variant, decided[worst]) = longer;
+            longer_s = Some(variant.model.run.duration.as_secs_f64());
         }
         let mut tested = tested(&decided[worst], without.as_ref(), &variant)?;
+        tested.trial.longer_s = longer_s;
         let verdicts = decided.iter().map(|it| it.verdict);
         tested.trial.verdict = Verdict::weakest(verdicts).unwrap_or(Verdict::Unclear);
         Ok(tested)
@@ -170,6 +173,7 @@ fn tested(
             verdict: judgement.verdict,
             without: without.map(Loss::to_string),
             replications: runs.len() as u32,
+            longer_s: None,
             objectives: judgement.shown(),
             cut: runs.iter().find_map(|run| run.cut.clone()),
             bottleneck: bottleneck(model, metrics, runs),

@@ -3,7 +3,7 @@
 use super::course::Scale;
 use super::staged::Staged;
 use crate::StudyError;
-use crate::measure::objectives::{Harm, Judged, Objective, Verdict};
+use crate::measure::objectives::{Judged, Objective, Verdict};
 use crate::search::catalogue::{Level, Stage, without_faults};
 use crate::trials::quantity::significant;
 use model::{Loaded, Set, Source};
@@ -51,8 +51,7 @@ pub(super) fn settle(
         return Err(StudyError::NoFaults { why });
     }
     staged.usual_events = calm.events() / calm.runs.len() as u64;
-    staged.bench.guards = calm.guards();
-    warnings.extend(staged.bench.lax_guard());
+    staged.guards = calm.guards();
     let idle = judgement.each.iter().filter(|it| it.is_idle());
     warnings.extend(idle.map(|it| {
         format!(
@@ -65,7 +64,7 @@ pub(super) fn settle(
         let (Some((target, text)), of) = (lowered(missed), &missed.one.objective) else {
             return Ok(None);
         };
-        if matches!(of.harm(), None | Some(Harm::Wrong | Harm::Lost)) {
+        if of.can_be_stated() {
             staged.stage.calm.push(Set::new(of.path(), &text));
             lower.push(format!("`{}={text}`", of.path()));
         } else {

@@ -23,6 +23,7 @@ pub(crate) fn costs(
     let staged = Staged {
         bench,
         stage,
+        guards: Vec::new(),
         effort: 1.0,
         usual_events: 0,
     };

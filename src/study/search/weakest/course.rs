@@ -80,6 +80,8 @@ pub(super) struct Subject {
     pub(super) limit: Option<(Duration, f64)>,
     /// The share of bad requests that its objectives allow.
     pub(super) allowed: Option<f64>,
+    /// The share that may be slow beside that.
+    may_be_slow: f64,
     /// The share on the stage without faults.
     pub(super) usual: f64,
     /// The share that counts against its budget with everything up.
@@ -114,6 +116,7 @@ impl Scale {
                 at,
                 limit,
                 allowed,
+                may_be_slow: availability.and(limit).map_or(0.0, |it| it.1),
                 usual: 0.0,
                 calm: 0.0,
             }
@@ -155,12 +158,7 @@ impl Scale {
         let usual = scale.watch(staged, &[], None, replications)?;
         for (at, subject) in scale.0.iter_mut().enumerate() {
             subject.usual = Course::mean(&usual.of(at)).loss;
-            // Beside an availability, a latency has a budget of its own.
-            let tail = subject
-                .limit
-                .map(|it| it.1)
-                .filter(|tail| subject.allowed != Some(*tail));
-            subject.calm = (subject.usual - tail.unwrap_or(0.0)).max(0.0);
+            subject.calm = (subject.usual - subject.may_be_slow).max(0.0);
         }
         Ok(scale)
     }

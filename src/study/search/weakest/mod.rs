@@ -133,6 +133,7 @@ pub fn weakest(
     let mut staged = Staged {
         bench: bench.clone(),
         stage: Stage::of(loaded, Level::Peak),
+        guards: Vec::new(),
         effort: plan.effort,
         usual_events: 0,
     };
@@ -223,6 +224,7 @@ fn blank(
         budget_minutes_per_year: None,
         uncertainty: Uncertainty::default(),
         tolerated: Vec::new(),
+        degrading: Vec::new(),
         unclear: Vec::new(),
         thresholds: Vec::new(),
         coverage: Vec::new(),

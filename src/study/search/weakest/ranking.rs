@@ -10,8 +10,9 @@ use crate::measure::explain::explain;
 use crate::measure::objectives::Verdict;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::{DEPLOYMENTS, FAULTS, Kind, PUSHES, Size, YEAR};
+use crate::trials::quantity::significant;
 use crate::trials::run::{Options, run};
-use model::Loaded;
+use model::{Loaded, Set};
 use std::collections::BTreeMap;
 
 /// The events for explanations, for shrinking, and for thresholds.
@@ -107,6 +108,17 @@ impl<'a> Ranking<'a> {
             .collect();
         (record.tolerated)
             .sort_by(|a, b| b.bad_minutes_per_year.total_cmp(&a.bad_minutes_per_year));
+        let degrades = |at: &usize| {
+            search
+                .finding(&[*at])
+                .and_then(|it| it.judged.as_ref())
+                .is_some_and(|it| it.degrades)
+        };
+        record.degrading = search
+            .tolerated()
+            .filter(degrades)
+            .map(|at| name(&[at]))
+            .collect();
         record.unclear = search
             .minimal(Effect::Unclear)
             .iter()
@@ -157,10 +169,23 @@ impl<'a> Ranking<'a> {
                 .map(|at| self.loaded.model.services[at].name.clone()),
         });
         let name = name(entries.iter().copied());
-        let scenario = like.is_none().then(|| {
-            let shown = shown(staged, &entries, is_stuck);
-            scenario(staged, self.file, (&name, rank), shown, judged.replications)
-        });
+        let scenario =
+            like.is_none().then(|| {
+                let mut shown = shown(staged, &entries, is_stuck);
+                // So that the scenario fails a build, it states the objectives that were only implied.
+                let implied = judged
+                    .judgement
+                    .each
+                    .iter()
+                    .filter(|it| it.is_implied && it.margin < 0.0);
+                let implied = implied
+                    .map(|it| &it.one.objective)
+                    .filter(|it| it.can_be_stated());
+                shown.extend(implied.map(|it| {
+                    Set::new(it.path(), format!("{}%", significant(100.0 * it.target, 6)))
+                }));
+                scenario(staged, self.file, (&name, rank), shown, judged.replications)
+            });
         let stage = staged.stage.fitted(&entries);
         let length = missed.is_empty().then(|| stage.length());
         let elements = |list| stage.elements(&entries, list, length);

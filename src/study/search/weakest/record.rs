@@ -49,6 +49,9 @@ pub struct Weakest {
     pub uncertainty: Uncertainty,
     /// Single faults that cost requests, as until callers notice them, but after that break no objective.
     pub tolerated: Vec<Tolerated>,
+    /// Single faults that break no objective, but make degraded answers more frequent by over one point.
+    #[serde(default)]
+    pub degrading: Vec<String>,
     /// Sets that miss an objective on average, but not with 95 % confidence.
     pub unclear: Vec<String>,
     /// The sizes from which surges and slow services hurt that are harmless in the catalogue.

@@ -1,7 +1,7 @@
 //! Tests whether the objectives hold under some faults, on a stage and within budgets of work.
 
 use crate::StudyError;
-use crate::measure::objectives::{Judgement, Verdict};
+use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
 use crate::record::bottleneck::Bottleneck;
 use crate::search::bottleneck::bottleneck;
 use crate::search::catalogue::{Entry, Stage};
@@ -23,6 +23,8 @@ const BATCH: u64 = 2_000_000;
 pub(super) struct Staged<'a> {
     pub(super) bench: Bench<'a>,
     pub(super) stage: Stage,
+    /// The usual shares of degraded answers. More of them are no weakness, but are told.
+    pub(super) guards: Vec<Objective>,
     /// Scales all budgets.
     pub(super) effort: f64,
     /// The events of a run without faults.
@@ -33,6 +35,7 @@ pub(super) struct Staged<'a> {
 #[derive(Clone, Debug)]
 pub(super) struct Tested {
     pub(super) judgement: Judgement,
+    pub(super) degrades: bool,
     pub(super) replications: u32,
     pub(super) bottleneck: Option<Bottleneck>,
 }
@@ -41,11 +44,18 @@ impl Tested {
     pub(super) fn margin(&self) -> f64 {
         self.judgement.margin()
     }
+}
 
-    fn of((variant, judgement): (Variant<'_>, Judgement)) -> Self {
+impl<'a> Staged<'a> {
+    fn tested(&self, (variant, judgement): (Variant<'_>, Judgement)) -> Tested {
         let (model, runs) = (&variant.model, &variant.runs);
         let is_missed = judgement.verdict == Verdict::Missed;
-        Self {
+        let is_guard = |it: &Judged| self.guards.contains(&it.one.objective);
+        Tested {
+            degrades: !variant
+                .judge(&self.guards, self.bench.error)
+                .only(is_guard)
+                .holds(),
             judgement,
             replications: runs.len() as u32,
             bottleneck: is_missed
@@ -53,9 +63,7 @@ impl Tested {
                 .flatten(),
         }
     }
-}
 
-impl<'a> Staged<'a> {
     /// A test by so many replications of the search. `None` if these faults cannot happen together, as two deployments
     /// of one service.
     pub(super) fn screen(
@@ -65,7 +73,7 @@ impl<'a> Staged<'a> {
     ) -> Result<Option<Tested>, StudyError> {
         Ok(self
             .test(entries, SEARCHING, (count, count))?
-            .map(Tested::of))
+            .map(|it| self.tested(it)))
     }
 
     /// A test by fresh replications, which are doubled from `first` on until the verdict is clear.
@@ -78,7 +86,9 @@ impl<'a> Staged<'a> {
             .max(1)
             .next_power_of_two();
         let most = affordable.clamp(REPLICATIONS.0, REPLICATIONS.1) as u32;
-        Ok(self.test(entries, 0, (first, most))?.map(Tested::of))
+        Ok(self
+            .test(entries, 0, (first, most))?
+            .map(|it| self.tested(it)))
     }
 
     pub(super) fn test(
