@@ -17,7 +17,9 @@
 #   stormglass run models/poison_message.yaml --set queues.shipments.poison=0
 name: poison-message
 run: {duration: 5m, warmup: 10s, seed: 1}
-slo: {availability: 99.9%}
+slo:
+  availability: 99.9%
+  queues: {shipments: {lost: 0.1%}, unshippable: {lost: 100%}}   # poison may become a dead letter, and fails there, too
 
 network: {within_zone: {latency: {lognormal: {p50: 200us, p99: 1ms}}}}
 

@@ -145,7 +145,12 @@ impl Transactions {
                 self.cancel_timer(core, txn, site, TimerKind::WorkTimeout);
                 let reserved = std::mem::take(&mut self.tcc_site(txn, site).prepared);
                 if reserved && release != Release::Confirmed {
-                    self.ongoing[txn].report(core, TransactionFact::Compensated);
+                    let transaction = &self.ongoing[txn];
+                    transaction.report(core, TransactionFact::Compensated);
+                    // The others may still commit, if this reservation has only expired.
+                    for part in transaction.parts_at(site) {
+                        core.data.orders.cancel_part(transaction.origin.order, part);
+                    }
                 }
                 self.close_site(core, txn, site);
             }

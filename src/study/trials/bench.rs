@@ -23,9 +23,10 @@ pub(crate) const SEARCHING: u32 = 1 << 31;
 pub(crate) const OVERHEAD: u64 = 20_000;
 /// The replications of a longer run.
 const LONGER: Range<u32> = 1 << 30..(1 << 30) + 4;
-/// Their events, and how many times as long they are at most: after a clear verdict, and after a doubtful one.
-const IF_CLEAR: (f64, f64) = (2e6, 8.0);
-const IF_DOUBTFUL: (f64, f64) = (8e6, 256.0);
+/// Their events, after a clear verdict and after a doubtful one.
+const EVENTS: (f64, f64) = (3e6, 8e6);
+/// How many times as long they are; the last number if something happens only once.
+const TIMES: (f64, f64, f64) = (2.0, 256.0, 32.0);
 /// A time has not settled if it rises with this power of the length of a run. In a queue at its limit that is a half.
 const UNSETTLED: f64 = 0.3;
 /// That does not matter while it is below this share of its limit.
@@ -186,10 +187,11 @@ impl<'a> Bench<'a> {
         // Otherwise a longer run dilutes what happens once: it can only find fault.
         let is_steady = ended <= Instant::ZERO + short.warmup();
         let is_clear = !is_steady || found.is_met() && !short.tally.is_near_a_limit;
-        let (events, most) = if is_clear { IF_CLEAR } else { IF_DOUBTFUL };
+        let events = if is_clear { EVENTS.0 } else { EVENTS.1 };
+        let most = if is_steady { TIMES.1 } else { TIMES.2 };
         let once = (short.events() + 1) as f64 / short.runs.len() as f64;
         let times = (events / once / LONGER.len() as f64)
-            .clamp(2.0, most)
+            .clamp(TIMES.0, most)
             .floor();
         let mut model = short.model.clone().into_owned();
         let measured = model

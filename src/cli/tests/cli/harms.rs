@@ -442,3 +442,21 @@ fn undos_that_pile_up_and_a_load_that_still_rises_need_room() {
     let size = ask(model!("mail"), "size", &format!("--set  {ramp}"), 0);
     assert_eq!(size["settings"]["services.mailer.instances"], 11);
 }
+
+#[test]
+fn a_reservation_that_expires_before_the_commit_loses_its_order() {
+    let model =
+        model!("booking").replace("two_phase_commit", "tcc\n            reserved_for: 200ms");
+    let run = ask(
+        &model,
+        "run",
+        "--set  services.pay.endpoints.charge.0.compute=300ms  --load  2/s",
+        0,
+    );
+    let count = |key: &str| run["orders"][key].as_u64().unwrap();
+    assert!(
+        count("lost") > 50 && count("confirmed") == 0,
+        "{}",
+        run["orders"]
+    );
+}

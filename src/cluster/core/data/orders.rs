@@ -298,6 +298,22 @@ impl Orders {
         id
     }
 
+    /// A participant of the transaction with this number has given up the writes of its handler.
+    pub(crate) fn cancel_part(&mut self, id: OrderId, part: u32) {
+        let order = self.order_of(id);
+        let is_own = |write: &Write| (write.effect.order, write.part) == (id, Some(part));
+        if self
+            .provisional
+            .get(&order)
+            .is_some_and(|writes| writes.iter().any(is_own))
+        {
+            self.provisional
+                .get_or_default(order)
+                .retain(|write| !is_own(write));
+            self.orders[order].undone = true;
+        }
+    }
+
     /// The transaction with this number is over.
     pub(crate) fn end_transaction(&mut self, id: OrderId, committed: bool) {
         if id == OrderId::NONE {

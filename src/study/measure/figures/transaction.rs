@@ -177,7 +177,7 @@ pub(super) fn kind() -> ComponentKind {
     .help("Records forced to a log ÷ transactions started");
     t.share("stuck", Less, |tx| tx.counts.stuck, |tx| tx.counts.started)
         .help("Transactions whose undo or confirmation still fails at the end, more often than any that succeeded; 0 unless one has failed twice as often as those, and four times");
-    t.mean("growth", Ratio, Less, |tx| (tx.counts.started > 0).then_some(tx.growth))
+    t.mean("growth", Ratio, Less, |tx| (tx.counts.aborted + tx.counts.lost > 0).then_some(tx.growth))
         .help("The share of the last aborts by which those that wait for their undo still grow at the end; 0 if they do not")
         .total();
     ComponentKind {
