@@ -18,11 +18,12 @@ use crate::record::replication::ReplicationResult;
 use crate::record::{Estimate, Harm, Verdict};
 use model::Model;
 
-/// A stable backlog seems to grow now and then, by less than this share on average.
+/// A stable backlog seems to grow now and then: by less than this share on average, or in fewer of the replications.
 const BY_CHANCE: f64 = 0.001;
+const RARELY: f64 = 0.15;
 /// Where no harm is allowed, each such share of it lowers the margin by 1.
 const STEP: f64 = 0.01;
-/// A queue without messages is starved if a workload has less availability.
+/// Growth is certain in more of the replications. A queue without messages is starved by less availability.
 const MOST: f64 = 0.5;
 
 /// The objectives of a model, then the implied ones.
@@ -178,13 +179,16 @@ impl Criterion {
 
     /// A wrong *met*, and a wrong *missed*, have at most these probabilities.
     fn judge(&self, sample: &Sample<'_>, if_met: f64, if_missed: f64) -> Judged {
+        let is_chance =
+            self.objective.harm() == Some(Harm::Growth) && sample.frequency(self.at) < RARELY;
         let shown = sample.bounds(self.at, ERROR);
-        let (verdict, doubt) = match shown {
-            Some(shown) => self.verdict(sample, shown.value, [if_met, if_missed]),
+        let value = shown.map(|shown| if is_chance { 0.0 } else { shown.value });
+        let (verdict, doubt) = match value {
+            Some(value) => self.verdict(sample, value, [if_met, if_missed]),
             None => self.unmeasured(sample),
         };
-        let margin = match shown {
-            Some(shown) => self.margin(shown.value).max(WORST),
+        let margin = match value {
+            Some(value) => self.margin(value).max(WORST),
             None if verdict == Verdict::Missed => WORST,
             None => 1.0,
         };
@@ -212,7 +216,7 @@ impl Criterion {
         if is_good && (self.is_implied || allows_none) {
             return (Verdict::Met, None);
         }
-        if allows_none || harm == Some(Harm::Growth) && sample.is_mostly_above_zero(self.at) {
+        if allows_none || harm == Some(Harm::Growth) && sample.frequency(self.at) > MOST {
             return (Verdict::Missed, None);
         }
         let error = if is_good { if_met } else { if_missed };

@@ -102,10 +102,12 @@ impl<'a> Sample<'a> {
         (self.values)(find_metric(self.metrics, &format!("{of}.{figure}"))?).mean()
     }
 
-    /// Whether a metric that is often 0 is above that in most replications.
-    pub(crate) fn is_mostly_above_zero(&self, at: usize) -> bool {
+    /// About which share of the replications has a metric that is otherwise 0: mean² ÷ mean square.
+    pub(crate) fn frequency(&self, at: usize) -> f64 {
         let values = (self.values)(at);
-        values.mean() > Some(values.variance().unwrap_or(0.0).sqrt())
+        let (square, count) = (values.mean().unwrap_or(0.0).powi(2), values.count() as f64);
+        let variance = values.variance().unwrap_or(0.0) * (count - 1.0) / count;
+        square / (square + variance).max(f64::MIN_POSITIVE)
     }
 
     /// Each end is wrong with at most this probability. `None` if nothing was measured.
