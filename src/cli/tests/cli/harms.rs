@@ -460,3 +460,20 @@ fn a_reservation_that_expires_before_the_commit_loses_its_order() {
         run["orders"]
     );
 }
+
+#[test]
+fn one_more_than_what_fails_in_rare_spells_gets_no_tick() {
+    let size = ask(
+        model!("long_queries"),
+        "size",
+        "--vary  services.engine.workers",
+        0,
+    );
+    let workers = size["settings"]["services.engine.workers"]
+        .as_u64()
+        .unwrap();
+    assert!(
+        workers >= 5 || workers == 4 && size["best"]["verdict"] == "unclear",
+        "{size:#}"
+    );
+}

@@ -53,7 +53,7 @@ fn advice(advice: &Advice) -> Markup {
         summary { "To try it" }
         @if let Some(line) = &advice.command { (command(line)) }
         @if let Some(patch) = &advice.patch { (source::file(PATCH, patch)) }
-        @else { p.about { "There is no patch: the file cannot be edited in place, as where an alias shares a value." } }
+        @else { p.about { "There is no patch: the change cannot be written into the file." } }
     } }
 }
 

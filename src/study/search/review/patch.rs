@@ -5,7 +5,7 @@ use super::choice::Chosen;
 use crate::search::advice::{Advice, ModelFile, diff};
 use crate::search::catalogue::DEPLOYMENTS;
 use crate::trials::quantity::number;
-use model::{Set, edited};
+use model::{Document, Set, edited};
 
 /// The sets of all changes. Of two values for one path the higher counts, or else the more urgent one. What replaces a
 /// map or a list comes before what changes it.
@@ -38,31 +38,13 @@ pub(super) fn advice(file: ModelFile<'_>, sets: &[Set]) -> Advice {
     advice
 }
 
-/// Adds the new policy of a set of all `policies` as a line, so that the others keep their comments. `None` for another
-/// set, and if the policies are not a block.
+/// Of a set of all `policies`, adds only the new one, so that the others keep their comments. `None` for another set.
 fn with_policy(text: &str, set: &Set) -> Option<String> {
     let (_, layers) = set
         .value
-        .rsplit_once(NEW_POLICY)
+        .rsplit_once(&format!("{NEW_POLICY}: "))
         .filter(|_| set.path == "policies")?;
-    let entry = format!("{NEW_POLICY}{}", layers.strip_suffix('}')?);
-    let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
-    let mut lines = Vec::from_iter(text.split_inclusive('\n').map(str::to_owned));
-    let key = |key: &str| lines.iter().position(|line| line.starts_with(key));
-    let content = |line: &str| line.split('#').next().unwrap_or_default().trim().to_owned();
-    match key("policies:") {
-        Some(at) if content(&lines[at]) == "policies:" => {
-            let next = lines[at + 1..]
-                .iter()
-                .find(|line| !content(line).is_empty())?;
-            let indent = &next[..next.len() - next.trim_start().len()];
-            lines.insert(at + 1, format!("{indent}{entry}{newline}"));
-        }
-        Some(_) => return None,
-        None => lines.insert(
-            key("services:")?,
-            format!("policies:{newline}  {entry}{newline}"),
-        ),
-    }
-    Some(lines.concat())
+    let new = Document::new(text.to_owned())?
+        .set(&format!("policies.{NEW_POLICY}"), layers.strip_suffix('}')?)?;
+    Some(new.into_text())
 }

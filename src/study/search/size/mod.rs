@@ -18,13 +18,13 @@ pub use record::{Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Tu
 pub(crate) use tester::{Effort, Tester};
 
 use crate::StudyError;
+use crate::measure::objectives::{Objective, Verdict};
+use crate::record::Harm;
 use crate::search::advice::{Advice, ModelFile};
 use crate::search::saturation;
 use crate::trials::bench::Bench;
 use crate::trials::load::Load;
-
 use crate::trials::progress::Progress;
-
 use clock::Duration;
 use conditions::Conditions;
 use dials::{Dial, Kind, Point, sets};
@@ -34,6 +34,8 @@ use tester::Tested;
 
 /// The runs that the progress expects of a search for each of its numbers.
 const USUAL_RUNS: u64 = 15;
+/// Losses below this share come in spells, not from steady overload.
+const FEW_LOSSES: f64 = 0.02;
 
 /// The settings of a search for the fewest instances.
 #[derive(Clone, Debug, Default)]
@@ -130,6 +132,23 @@ pub fn size(
     Ok(record)
 }
 
+/// The objective that a trial misses only now and then: in longer runs alone, or by a few losses. Runs of the same length
+/// cannot show that one more is free of that. A backlog that grows is no such case: it ends at a certain number.
+fn rare_failure(trial: &Trial) -> Option<&Objective> {
+    let worst = trial.objectives.first().filter(|_| !trial.holds)?;
+    let is_rare = match worst.objective.harm() {
+        Some(Harm::Wrong | Harm::Lost) => {
+            worst.objective.target == 0.0 && worst.value.mean? < FEW_LOSSES
+        }
+        _ => trial.longer_s.is_some() && worst.objective.is_least(),
+    };
+    let grows = trial
+        .objectives
+        .iter()
+        .any(|it| it.objective.harm() == Some(Harm::Growth));
+    (is_rare && !grows).then_some(&worst.objective)
+}
+
 fn too_large() -> StudyError {
     let why = "there is not enough memory for the model".to_owned();
     StudyError::NoSize { why }
@@ -197,6 +216,16 @@ impl Sizing<'_> {
             }
         };
         record.values = self.dials.iter().enumerate().map(value).collect();
+        let mut fewer = record.values.iter().filter_map(|it| it.fewer.as_ref());
+        if let Some(rare) = fewer.find_map(|it| rare_failure(&it.trial))
+            && let Some(best) = record.best.as_mut().filter(|it| it.verdict == Verdict::Met)
+        {
+            best.verdict = Verdict::Unclear;
+            record.warnings.push(format!(
+                "with one fewer, `{}` is missed in rare spells; still rarer ones may strike these numbers, so take one more",
+                rare.metric()
+            ));
+        }
         if let Some(best) = best.filter(|_| holds) {
             record.instances = self.totals(best, |_| Some(1.0));
             record.cost = self.totals(best, |dial| dial.price);
