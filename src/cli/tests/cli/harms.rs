@@ -477,3 +477,11 @@ fn one_more_than_what_fails_in_rare_spells_gets_no_tick() {
         "{size:#}"
     );
 }
+
+#[test]
+fn a_search_that_short_runs_mislead_everywhere_ends() {
+    let size = ask(model!("hot_partition"), "size", "", 0);
+    assert_eq!(size["outcome"], "no_number_is_enough");
+    // Trying every pair of counts up to 8 would take 64 tests of at least 8 runs.
+    assert!(size["runs"].as_u64().unwrap() < 512, "{size:#}");
+}

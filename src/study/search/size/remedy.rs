@@ -46,9 +46,11 @@ pub(super) fn remedies(
             continue;
         }
         let all = [&sets, &change, numbers].concat();
-        let Some(next) = tester.test(&all, Effort::Quick, &now.demand)? else {
-            continue;
-        };
+        let mut next = tester.test(&all, Effort::Quick, &now.demand)?;
+        if next.as_ref().is_some_and(|it| it.trial.holds) {
+            next = tester.test(&all, Effort::Long, &now.demand)?;
+        }
+        let Some(next) = next else { continue };
         if next.shortfall < SMALLER * now.shortfall || next.trial.lost.len() < now.trial.lost.len()
         {
             sets.extend(change.clone());

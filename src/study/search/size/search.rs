@@ -27,6 +27,8 @@ const WIDER: f64 = 0.01;
 const HOPELESS: f64 = -20.0;
 /// The number of dials that give in trades, and of those that take.
 const TRADERS: usize = 4;
+/// After so many surprises, no quick test that holds is believed.
+const MISLED: usize = 3;
 
 type Found<T> = Result<T, StudyError>;
 
@@ -93,7 +95,9 @@ impl<'a> Search<'a> {
 
     /// The cheapest point that has held so far.
     pub(super) fn cheapest(&self) -> Option<Point> {
-        let held = self.valid_points().filter(|(_, tested)| tested.trial.holds);
+        let held = self
+            .valid_points()
+            .filter(|(point, it)| it.trial.holds && !self.misleads(point));
         let cheapest = held.min_by(|a, b| self.cost(a.0).total_cmp(&self.cost(b.0)));
         cheapest.map(|(point, _)| point.clone())
     }
@@ -101,6 +105,7 @@ impl<'a> Search<'a> {
     /// The point that comes closest to the objectives; of several, the highest.
     pub(super) fn closest(&self) -> Option<(&Point, &Tested)> {
         self.valid_points()
+            .filter(|(point, it)| !(it.trial.holds && self.misleads(point)))
             .max_by(|a, b| b.1.shortfall.total_cmp(&a.1.shortfall))
     }
 
@@ -310,11 +315,22 @@ impl<'a> Search<'a> {
         if !self.tried.contains_key(point) {
             self.test(point, Effort::Quick)?;
         }
-        let is_above = |other: &Point| other.iter().zip(point).all(|(other, own)| other >= own);
-        if !self.confirmed.contains(point) && self.surprises.iter().any(is_above) {
+        let holds = !self.misleads(point) && self.result(point).is_some_and(|it| it.trial.holds);
+        if holds
+            && self.surprises.len() >= MISLED
+            && !self.confirmed.contains(point)
+            && !self.confirm(point)?
+        {
+            self.surprises.push(point.clone());
             return Ok(false);
         }
-        Ok(self.result(point).is_some_and(|tested| tested.trial.holds))
+        Ok(holds)
+    }
+
+    /// Whether a point has only had a quick test, and is at or below a surprise.
+    fn misleads(&self, point: &Point) -> bool {
+        let is_above = |other: &Point| other.iter().zip(point).all(|(other, own)| other >= own);
+        !self.confirmed.contains(point) && self.surprises.iter().any(is_above)
     }
 
     fn shortfall(&mut self, point: &Point) -> Found<f64> {
