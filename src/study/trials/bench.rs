@@ -29,7 +29,9 @@ const EVENTS: (f64, f64) = (3e6, 8e6);
 const TIMES: (f64, f64, f64) = (2.0, 256.0, 32.0);
 /// A time has not settled if it rises with this power of the length of a run. In a queue at its limit that is a half.
 const UNSETTLED: f64 = 0.3;
-/// That does not matter while it is below this share of its limit.
+/// No backlog makes it rise so many times faster than the length: that is a step, as when a cache first expires.
+const STEP: f64 = 4.0;
+/// A rise does not matter while it is below this share of its limit.
 const NEGLIGIBLE: f64 = 0.05;
 /// From this share on, users are told that today's degraded answers are accepted.
 const MUCH_DEGRADED: f64 = 0.1;
@@ -206,10 +208,11 @@ impl<'a> Bench<'a> {
         let mut judgement = self.judge(&long);
         for (now, before) in judgement.each.iter_mut().zip(&found.each) {
             let least = (1.0 - before.margin) * libm::pow(times.max(8.0), UNSETTLED);
+            let most = ((1.0 - before.margin) * times * STEP).min(1.0);
             let is_time = now.one.objective.unit == Unit::Milliseconds;
             if is_steady
                 && is_time
-                && (least.max(NEGLIGIBLE)..=1.0).contains(&(1.0 - now.margin))
+                && (least.max(NEGLIGIBLE)..=most).contains(&(1.0 - now.margin))
                 && !before.is_idle()
             {
                 (now.one.verdict, now.one.doubt) = (Verdict::Unclear, Some(NOT_STEADY.to_owned()));

@@ -485,3 +485,14 @@ fn a_search_that_short_runs_mislead_everywhere_ends() {
     // Trying every pair of counts up to 8 would take 64 tests of at least 8 runs.
     assert!(size["runs"].as_u64().unwrap() < 512, "{size:#}");
 }
+
+#[test]
+fn a_latency_that_steps_up_within_its_limit_holds() {
+    let size = ask(
+        model!("late_expiry"),
+        "size",
+        "--vary  services.db.workers",
+        0,
+    );
+    assert_eq!(size["outcome"], "found", "{size:#}");
+}
