@@ -70,7 +70,7 @@ rules! {
         "The hottest key alone has more messages than its `exclusive` partition can deliver",
         "make the handler faster, split the key, or use `sharing: competing`; more partitions or consumers do not help";
     EXPIRES_BEFORE_OBJECTIVE:
-        "Messages of a queue expire before its objective for delay can be missed",
+        "Messages of a queue expire sooner than its objective for delay allows",
         "lower the objective, or raise `expire_after`";
     SCALED_BY_FOREIGN_QUEUE:
         "An autoscaler follows the backlog of a queue that its service does not consume",

@@ -391,8 +391,9 @@ fn a_change_is_judged_without_a_zone_and_in_a_restart() {
 
 #[test]
 fn instances_that_only_trade_places_are_no_change() {
-    let args = "--set  services.pricing.zones=[a]  --set  services.web.zones=[a, b]  --under-faults  \
-                --with  services.pricing.zones=[b]; services.web.zones=[b, a]";
+    // Each zone is one node with one instance of `web`, so the two models are mirror images.
+    let args = "--set  zones={a: {nodes: 1}, b: {nodes: 1}}  --set  services.pricing.zones=[a]  --under-faults  \
+                --with  services.pricing.zones=[b]";
     let change = ask(model!("fallback"), "compare", args, 0);
     assert!(
         change["outcome"] == "same" || change["outcome"] == "unclear",
