@@ -249,8 +249,8 @@ facts! {
     fn out_of_memory(service: usize);
     /// An attempt waits for an instance of a service that scales to zero.
     fn awaits_instance(service: usize);
-    /// Work has turned out to be in vain, as the caller has given up or the instance has dropped the request: the worker
-    /// time, or the core time if cores are shared.
+    /// Work was wasted, because the caller gave up or the instance dropped the request. It is measured in worker
+    /// time, or in core time if cores are shared.
     fn wasted(service: usize, time: Duration);
     /// An autoscaler has changed the number of instances of a service. Those that are starting count; those
     /// that finish their requests and stop do not.

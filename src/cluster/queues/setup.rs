@@ -17,7 +17,7 @@ const POISON: u64 = 0x706f_6973_6f6e_0000;
 const MAX_FAIR_KEYS: u32 = 1_000;
 
 /// The shortest time between two deliveries of a message that its handler fails: about a round trip within a data
-/// centre. Without it, a refused message could come back for ever at one instant.
+/// centre. Without it, a refused message could be redelivered in a loop while the clock stands still.
 const MIN_REDELIVERY: Duration = Duration::from_millis(1);
 
 /// A queue.

@@ -67,7 +67,7 @@ record! {
     /// The objectives of one message queue.
     QueueSloShape {
         /// The maximum time from publishing a message to its acknowledgement. Messages that still wait
-        /// at the end of the run count with their age, and lost ones are late for ever.
+        /// at the end of the run count with their age, and lost ones count as over the limit.
         optional delay: LatencyShape,
         /// The maximum share of messages that are dropped, expire or become dead letters.
         optional lost: Ratio,

@@ -85,7 +85,7 @@ pub struct Slo {
     pub workloads: Vec<(usize, WorkloadSlo)>,
     /// By queue: the maximum time from publishing a message to its acknowledgement at each quantile.
     pub queues: Vec<(QueueId, QuantileLimits)>,
-    /// What may be lost for good.
+    /// The shares of wrong orders and lost messages that are allowed.
     pub losses: AllowedLosses,
 }
 

@@ -46,7 +46,7 @@ keywords! {
         Lost = "lost",
         /// The undo or the confirmation of transactions never succeeds.
         Stuck = "stuck",
-        /// Users wait for ever.
+        /// Users never get an answer.
         Hanging = "hanging",
         /// A backlog of requests, messages or undos still grows at the end.
         Growth = "growth",

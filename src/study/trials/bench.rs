@@ -257,7 +257,8 @@ impl<'a> Bench<'a> {
     }
 }
 
-/// When the last of the changes at set times begins, and when all are over. `None` if the load does not go on for ever.
+/// When the last scheduled change (a fault, load step or rollout) begins, and when all are over. `None` if a workload
+/// runs out of arrivals.
 fn last_change(model: &Model) -> Option<(Instant, Instant)> {
     let mut changes = vec![(Instant::ZERO, Instant::ZERO)];
     for fault in &model.faults {

@@ -111,7 +111,7 @@ workloads: {{w: {{target: s.e, policy: p, AT(0)}}}}
     let log = slow("timeout: 12ms, {retry: {attempts: 3}}, timeout: 5ms");
     assert_eq!(log.attempts("w->s.e"), [0.0, 5.0, 10.0]);
     assert_eq!(log.calls("w->s.e"), [(0.0, 12.0, Timeout)]);
-    // All three are served, in vain.
+    // All three are served, and that work is wasted.
     assert_eq!(log.busy("s").last(), Some(&(30.0, 0)));
     assert_eq!(log.wasted("s"), 3.0 * 20.0);
 }
