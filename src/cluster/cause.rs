@@ -36,6 +36,10 @@ pub enum RootCause {
     Unhealthy,
     /// The instance restarted, as it had run out of memory.
     Memory,
+    /// The node had too few cores. This service took the most of them, apart from the one that waited, if any other did.
+    Neighbour(u32),
+    /// The instance fitted on no node.
+    NoRoom,
 }
 
 /// One cause. Those above the line lead to another link; those below it end a chain.
@@ -397,6 +401,8 @@ impl Link {
             RootCause::Cold => (6, 0),
             RootCause::Unhealthy => (7, 0),
             RootCause::Memory => (8, 0),
+            RootCause::Neighbour(service) => (9, service),
+            RootCause::NoRoom => (10, 0),
         };
         let of = |service: u32| u64::from(service);
         let (kind, id, more) = match self {

@@ -5,7 +5,7 @@
 //! difference between its ends.
 
 use crate::facts::{BulkheadFact, EdgeId, QuotaFact};
-use crate::readings::{InstanceLoad, LimitOwner, PartitionLoad};
+use crate::readings::{InstanceLoad, LimitOwner, NodeLoad, PartitionLoad};
 use crate::slot_counters::SlotCounters;
 use clock::{Duration, Instant};
 use policy::Outcome;
@@ -34,6 +34,8 @@ pub struct Counters {
     pub partitions: Vec<Vec<PartitionLoad>>,
     /// Concurrency limits as [last read](crate::Observer::wants_readings): the mean over the instances that are up.
     pub limits: BTreeMap<LimitOwner, Option<f64>>,
+    /// In the order of [`model::Model::limited_nodes`].
+    pub nodes: Vec<NodeLoad>,
 }
 
 /// The calls of an edge.
@@ -160,6 +162,14 @@ pub struct ServiceCounters {
     pub awaited_instance: u64,
     /// As [last read](crate::Observer::wants_readings); empty if nothing but chance sets the instances apart.
     pub by_instance: Vec<InstanceLoad>,
+    /// On nodes with `cores`, as last read: the nanoseconds of a core that it has used.
+    pub core_time: u128,
+    /// The same that it could have used, but did not get.
+    pub core_wait: u128,
+    /// Instances that wait for room on a node.
+    pub unplaced: Gauge,
+    /// How often the cluster has added a node for one of its instances.
+    pub nodes_added: u64,
 }
 
 impl Counters {
@@ -174,6 +184,7 @@ impl Counters {
             pools: Vec::new(),
             partitions: Vec::new(),
             limits: BTreeMap::new(),
+            nodes: Vec::new(),
         }
     }
 

@@ -45,7 +45,7 @@ pub use facts::{
 };
 pub use limits::{EndReason, Ended, Limits, Violation};
 pub use observer::{Observer, Tick};
-pub use readings::{InstanceLoad, LimitOwner, PartitionLoad};
+pub use readings::{InstanceLoad, LimitOwner, NodeLoad, PartitionLoad};
 pub use slot_counters::SlotCounters;
 pub use span::{Activity, BranchKind, InstanceRef, JobTrigger, Note, Refusal, SpanFact};
 pub use transactions::TransactionStep;

@@ -1,8 +1,9 @@
-//! Totals of single instances and partitions, and the values of concurrency limits.
+//! Totals of single instances, nodes and partitions, and the values of concurrency limits.
 
 use crate::facts::EdgeId;
 use clock::Instant;
 use stats::Gauge;
+use std::collections::BTreeMap;
 
 /// The load of one instance, without the work of its start-up steps.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -11,6 +12,35 @@ pub struct InstanceLoad {
     pub busy: Gauge,
     /// Waiting requests.
     pub waiting: Gauge,
+}
+
+/// The load of one node that has `cores` or `memory`.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[non_exhaustive]
+pub struct NodeLoad {
+    /// The cores at work, in [`Self::PARTS`].
+    pub busy: Gauge,
+    /// The cores that its instances could use; the part above `busy` is work that waits for a core.
+    pub wanted: Gauge,
+    /// 1 while they want more than it has, else 0.
+    pub full: Gauge,
+    /// What its instances request, in thousandths of a core.
+    pub requested_cpu: Gauge,
+    /// The same in bytes.
+    pub requested_memory: Gauge,
+    /// By service: the nanoseconds of a core that it has used here, as [last read](crate::Observer::wants_readings).
+    pub by_service: BTreeMap<usize, u128>,
+}
+
+impl NodeLoad {
+    /// The number of parts in which a core is counted.
+    pub const PARTS: f64 = crate::core::PARTS;
+
+    pub(crate) fn set(&mut self, now: Instant, wanted: u64, busy: u64) {
+        self.wanted.set(now.as_nanos(), wanted);
+        self.busy.set(now.as_nanos(), busy);
+        self.full.set(now.as_nanos(), u64::from(wanted > busy));
+    }
 }
 
 /// The load of one partition of a queue.

@@ -17,7 +17,7 @@ impl World {
         self.core.reporter.details = observer.wants_details();
         std::mem::swap(&mut self.counters, &mut self.core.reporter.counters);
         let ended = self.run_with(observer, until, limits);
-        self.core.take_readings();
+        self.core.take_readings(ended.at);
         self.counters = self.core.reporter.take_counters();
         ended
     }
@@ -155,7 +155,7 @@ impl World {
     fn call_observer(&mut self, observer: &mut dyn Observer, now: Instant) -> Tick {
         self.core.reporter.flush(observer);
         if observer.wants_readings(now) {
-            self.core.take_readings();
+            self.core.take_readings(now);
         }
         observer.tick(now, &mut self.core.reporter.counters)
     }
@@ -192,6 +192,8 @@ impl World {
             Event::Message(message) => self.message(message, stamp),
             Event::StationTimer(timer) => self.timer(timer, stamp),
             Event::Batch(instance) => self.core.batch_due(instance, stamp),
+            Event::Cores(node) => self.core.cores_due(node, stamp),
+            Event::Eviction(node) => self.core.evict(node, stamp),
             Event::PoolTimeout(task) => self.core.pool_timeout(task, stamp),
         }
     }

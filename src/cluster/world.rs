@@ -75,6 +75,10 @@ impl World {
         };
         world.each_station(|station, core| station.start(core));
         world.core.schedule_all(model);
+        if model.has_limited_nodes() {
+            // Callers know from the start which instances have no node.
+            world.dispatch_notices();
+        }
         world.counters = world.core.reporter.take_counters();
         world
     }
@@ -155,6 +159,7 @@ impl World {
             }
             Notice::Unhealthy(id) => self.deployments.restart(core, id),
             Notice::OutOfMemory(id) => self.deployments.out_of_memory(core, id),
+            Notice::Unplaced(id) => self.deployments.unplaced(core, id),
             Notice::Promoted { service } => self.discovery.name_changed(core, service),
             Notice::Wanted { service } => self.scaling.wanted(core, service),
             Notice::Step(step) => self.step(step),

@@ -231,6 +231,7 @@ pub(crate) fn checkout() -> RunRecord {
         deployments: Vec::new(),
         discovery: BTreeMap::new(),
         stores: BTreeMap::new(),
+        nodes: BTreeMap::new(),
         pools: BTreeMap::new(),
         orders: None,
         queues: BTreeMap::new(),

@@ -32,6 +32,10 @@ pub(crate) enum Event {
     PoolTimeout(TaskId),
     /// A batch of an instance is done, or has had the time to fill.
     Batch(InstanceId),
+    /// An instance that gets too few cores of this node has finished a job, or used up its quota.
+    Cores(u32),
+    /// The instances of a lost node start elsewhere.
+    Eviction(u32),
 }
 
 /// The number of bits in the number of a slot.
@@ -54,6 +58,8 @@ impl Payload for Event {
             Self::StationTimer(s) => (10, s.into()),
             Self::PoolTimeout(s) => (11, s.into()),
             Self::Batch(s) => (12, s.into()),
+            Self::Cores(s) => (13, s),
+            Self::Eviction(s) => (14, s),
         };
         debug_assert!(slot < 1 << SLOT_BITS);
         kind << SLOT_BITS | slot
@@ -75,7 +81,9 @@ impl Payload for Event {
             9 => Self::Message(slot.into()),
             10 => Self::StationTimer(slot.into()),
             11 => Self::PoolTimeout(slot.into()),
-            _ => Self::Batch(slot.into()),
+            12 => Self::Batch(slot.into()),
+            13 => Self::Cores(slot),
+            _ => Self::Eviction(slot),
         }
     }
 }
@@ -101,6 +109,8 @@ mod tests {
             Event::StationTimer(10.into()),
             Event::PoolTimeout(11.into()),
             Event::Batch(12.into()),
+            Event::Cores(13),
+            Event::Eviction(14),
         ] {
             assert_eq!(Event::unpack(event.pack()), event);
         }

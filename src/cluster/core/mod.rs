@@ -2,6 +2,7 @@
 //!
 //! A request starts in a [`workload`]. Its [`caller`] asks a policy and picks an instance ([`balancing`]). The
 //! [`network`] takes it to that [`instance`], whose [`handler`] computes, uses [`data`] and makes further calls.
+//! Instances may share [`nodes`].
 //! [`faults`] disturb all of this, [`causes`] explains failed requests, and [`audit`] checks the state. [`fast`] and
 //! [`compact`] are faster event loops with the same results; [`paths`] decides when they are used.
 //!
@@ -23,6 +24,7 @@ mod in_flight;
 mod instance;
 mod interface;
 mod network;
+mod nodes;
 mod paths;
 mod readings;
 pub(crate) mod sampler;
@@ -56,6 +58,7 @@ use interface::jobs::RunningJob;
 use interface::messages::Messages;
 use model::Model;
 use network::Network;
+use nodes::Nodes;
 use paths::Paths;
 use policy::{Action, Frame, Pushback};
 use protocol::ordered_map::OrderedMap;
@@ -82,6 +85,7 @@ pub(crate) use interface::detectors::WatchTarget;
 pub(crate) use interface::jobs::{NewJob, Writes};
 pub(crate) use interface::messages::{Address, TimerHandle};
 pub(crate) use interface::notice::{Notice, QueueControl};
+pub(crate) use nodes::{PARTS, UNNEEDED_TIME};
 pub(crate) use slab::{NONE, Slab};
 pub(crate) use table::Table;
 pub(crate) use workload::keys::Keys;
@@ -154,6 +158,7 @@ pub(crate) struct Core {
     pub(crate) first_instances: Vec<InstanceId>,
     pub(crate) revisions: Revisions,
     pools: Pools,
+    nodes: Nodes,
     /// Only of instances that compute in batches.
     batches: BTreeMap<InstanceId, Batches>,
     /// What guarded instances store with requests.
@@ -217,7 +222,8 @@ impl Core {
     /// The initial core of `model`, for one replication (counted from 0), on no faster path than `limit`.
     pub(crate) fn new(model: &Model, seed: u64, replication: u32, limit: Path) -> Self {
         let program = Program::compile(model);
-        let instances = instance::instances(model);
+        let placed = model.placed();
+        let instances = instance::instances(model, &placed);
         let workloads: Vec<_> = (0..model.workloads.len())
             .map(|number| Workload::new(model, number, seed, replication))
             .collect();
@@ -249,6 +255,7 @@ impl Core {
             revisions: Revisions::new(model, &program, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
+            nodes: Nodes::new(model, placed, &instances),
             held: Held::new(model, instances.len()),
             batches: Batches::all(model, &instances),
             instances,
@@ -292,6 +299,7 @@ impl Core {
 
     /// Schedules the first events of faults and workloads, after those of the stations.
     pub(crate) fn schedule_all(&mut self, model: &Model) {
+        self.start_nodes();
         self.schedule_faults();
         self.start_workloads(model);
     }

@@ -137,8 +137,8 @@ impl Instance {
 }
 
 /// Whether the fast path may serve requests at the instances of a service.
-pub(super) fn is_plain_service(model: &Model, service: &Service) -> bool {
-    of_service(model, service) != Path::General
+pub(super) fn is_plain_service(model: &Model, number: usize) -> bool {
+    !model.shares_cores(number) && of_service(model, &model.services[number]) != Path::General
 }
 
 /// Whether the fast path may issue the requests of the workload with this number.
@@ -158,6 +158,8 @@ fn of_model(model: &Model) -> Path {
         run: _,
         slo: _,
         zones: _,
+        // Services that share cores are not plain.
+        machines: _,
         network,
         // Those that are used count at their calls.
         policies: _,
@@ -176,6 +178,7 @@ fn of_model(model: &Model) -> Path {
     } = model;
     compact_if(
         is_instant(network)
+            && !model.has_limited_nodes()
             && stores.is_empty()
             && queues.is_empty()
             && config.is_none()

@@ -4,6 +4,7 @@
 use crate::core::{Core, InstanceId};
 use crate::counters::Counters;
 use crate::readings::LimitOwner;
+use clock::Instant;
 use model::{Model, Sharing};
 use std::collections::BTreeMap;
 
@@ -20,11 +21,13 @@ impl Core {
         });
         counters.partitions = partitions.collect();
         counters.limits = self.mean_limits();
+        counters.nodes = model.limited_nodes().map(|_| Default::default()).collect();
     }
 
     /// Brings the readings in the counters up to date.
     #[cold]
-    pub(crate) fn take_readings(&mut self) {
+    pub(crate) fn take_readings(&mut self, now: Instant) {
+        self.read_nodes(now);
         let services = self.reporter.counters.services.iter_mut();
         for (service, &first) in services.zip(&self.first_instances) {
             for (load, local) in service.by_instance.iter_mut().zip(0..) {

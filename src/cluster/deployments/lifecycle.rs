@@ -138,7 +138,10 @@ impl Deployments {
         self.stop_instance(core, id);
         match version {
             Some(version) => self.start_instance(core, id, version),
-            None => self.set_lifecycle(core, id, Lifecycle::Standby),
+            None => {
+                self.set_lifecycle(core, id, Lifecycle::Standby);
+                core.give_up_node(id);
+            }
         }
     }
 
@@ -166,6 +169,14 @@ impl Deployments {
         self.set_lifecycle(core, id, Lifecycle::Starting);
         let delay = self.back_off(core, id).max(self.node_wait(core, id));
         core.restart_after(id, delay);
+    }
+
+    /// An instance has no node: callers leave it out until it is ready on another one.
+    pub(crate) fn unplaced(&mut self, core: &mut Core, id: InstanceId) {
+        self.set_serving(core, id, false);
+        if self.lifecycle(core, id).is_none() {
+            self.set_lifecycle(core, id, Lifecycle::Starting);
+        }
     }
 
     /// Sets whether callers may choose an instance.

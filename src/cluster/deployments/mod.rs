@@ -99,7 +99,7 @@ impl Deployments {
                 || service.liveness.is_some()
                 || service.max_held().is_some()
         });
-        if list.is_empty() && !scales {
+        if list.is_empty() && !scales && !model.has_limited_nodes() {
             return Self::default();
         }
         let serving = model.services.iter().enumerate().map(|(s, service)| {

@@ -1,14 +1,11 @@
-//! The nodes on which an autoscaler's instances run. Beyond the spare room, each instance waits for a node of its own.
+//! The nodes on which an autoscaler's instances run, if nodes have no size. Beyond the spare room, each instance waits for a node of its own.
 
 use super::Deployments;
-use crate::core::{Core, InstanceId, sampler};
+use crate::core::{Core, InstanceId, UNNEEDED_TIME, sampler};
 use clock::{Duration, Instant};
 use engine::{Keyed, Sampler};
 use model::Model;
 use std::collections::BTreeMap;
-
-/// How long a node stays without an instance: `--scale-down-unneeded-time` of Kubernetes' cluster autoscaler.
-const UNNEEDED_TIME: Duration = Duration::from_secs(600);
 
 /// The nodes of one service.
 #[derive(Debug)]
@@ -31,7 +28,8 @@ impl Nodes {
     /// By service.
     pub(super) fn of(model: &Model) -> BTreeMap<u32, Self> {
         let all = (0..).zip(&model.services).filter_map(|(number, service)| {
-            let settings = service.autoscale.as_ref()?.nodes.as_ref()?;
+            let settings = service.autoscale.as_ref()?.nodes.as_ref();
+            let settings = settings.filter(|_| !model.needs_room(number as usize))?;
             let nodes = Self {
                 room: settings.room,
                 startup: sampler::lower(&settings.startup),

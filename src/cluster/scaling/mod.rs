@@ -178,9 +178,8 @@ impl Autoscaler {
     fn evaluate(&mut self, core: &mut Core, backlog: Backlog<'_>) {
         let service = self.service;
         let (mut utilization, mut queue_length) = (Load::default(), Load::default());
-        let instances = core.instances.iter_mut();
-        for instance in instances.filter(|instance| instance.service == service) {
-            let load = instance.take_load(core.now);
+        for id in core.instances_of(service) {
+            let (load, instance) = (core.take_load(id), &core.instances[id]);
             match load.filter(|_| instance.has_started()) {
                 _ if !instance.is_current => {}
                 Some(load) => {
@@ -264,6 +263,6 @@ impl Station for Scaling {
 
     /// The load from before the start of the instance does not count.
     fn started(&mut self, core: &mut Core, instance: InstanceId) {
-        core.instances[instance].take_load(core.now);
+        core.take_load(instance);
     }
 }

@@ -18,6 +18,7 @@ mod endless_calls;
 mod failure_rates;
 mod faults;
 pub(crate) mod load_level;
+mod machines;
 mod names;
 mod network;
 mod objectives;

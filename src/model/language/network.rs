@@ -1,19 +1,11 @@
-//! Zones, and the network within and between them.
+//! The network within zones and between them.
 
 use crate::language::names::{Names, PlaceKind};
-use crate::language::quantity::{Count, Ratio};
+use crate::language::quantity::Ratio;
 use crate::language::reader::{List, Reader, Spanned};
 use crate::language::shape::record;
 use crate::types::{Distribution, Link, LinkRule, Network};
 use clock::Duration;
-
-record! {
-    /// A zone; its nodes are named ZONE-1, ZONE-2, …
-    ZoneShape {
-        /// The number of nodes.
-        default nodes: Count<1, 10_000> = "1",
-    }
-}
 
 record! {
     /// Latency and loss of messages.

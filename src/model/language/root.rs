@@ -9,8 +9,9 @@ use crate::language::endless_calls;
 use crate::language::failure_rates::{self, FailureRatesShape};
 use crate::language::faults::{self, FaultShape};
 use crate::language::load_level;
+use crate::language::machines::{self, ZoneShape};
 use crate::language::names::{Names, Section, ServiceNames};
-use crate::language::network::{self, NetworkShape, ZoneShape};
+use crate::language::network::{self, NetworkShape};
 use crate::language::objectives::{self, SloShape};
 use crate::language::orders::{self, OrdersShape};
 use crate::language::policies::{self, Layers};
@@ -101,6 +102,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         objectives::resolve(slo.value, tree.get("orders").is_some(), &names, cx)
     });
     let network = network::resolve(root.network, &names, cx);
+    let machines = machines::resolve(root.zones.as_deref(), root.services.as_deref(), cx);
     let policies = policies::resolve(entries(root.policies), cx);
     let services = services::resolve(entries(root.services), &names, cx);
     let mut workloads = workloads::resolve(entries(root.workloads), &names, cx);
@@ -136,6 +138,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         run,
         slo,
         zones: zones.map(|(name, nodes)| Zone { name, nodes }).collect(),
+        machines,
         network,
         policies,
         policy_spans: Vec::new(),

@@ -20,6 +20,7 @@ mod layers;
 mod lifecycle;
 mod load;
 mod no_effect;
+mod nodes;
 mod placement;
 mod pools;
 mod queues;
@@ -57,6 +58,8 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
     load::check(&graph, &answers, &flow, &hot_key, &mut warnings);
     load::beyond_quota(&graph, &answers, &flow, &mut warnings);
     load::past_the_peak(&graph, &answers, &mut warnings);
+    nodes::overloaded(&graph, &answers, &flow, &mut warnings);
+    nodes::unused_requests(&graph, &mut warnings);
     pools::check(&graph, &answers, &flow, &mut warnings);
     queues::check(&graph, &answers, &flow, &hot_key, &mut warnings);
     queues::scaled_by_backlog(&graph, &mut warnings);
@@ -78,7 +81,7 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
 }
 
 /// Those of the warnings that a run has to repeat, because its figures would answer another question than the one
-/// that was asked: faults, deployments, recordings and priorities without effect.
+/// that was asked: faults, deployments, recordings and priorities without effect, and instances without a node.
 pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
     without_effect(&Graph::new(&loaded.model), &mut warnings);
@@ -88,6 +91,7 @@ pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
 fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     no_effect::recordings(graph, out);
     no_effect::places(graph, out);
+    nodes::no_room(graph, out);
     no_effect::priorities(graph, out);
     no_effect::slow_disks(graph, out);
     no_effect::slow_services(graph, out);

@@ -39,6 +39,15 @@ rules! {
     OVERLOADED:
         "A service has more load than capacity: its utilization would be above 1, and its queue grows",
         "add instances or workers, use `threading: async` if requests mostly wait, reduce the work, or limit the load";
+    NODE_OVERLOADED:
+        "The instances on a node need more cores than it has",
+        "add nodes and instances to spread the work, use larger nodes, or reduce the work; more instances alone do not help";
+    NO_ROOM:
+        "The `requests` of an instance fit on no node, so it does not start",
+        "add `nodes` to a zone, give them more `cores` or `memory`, or request less";
+    UNUSED_REQUESTS:
+        "A service has `requests`, but its nodes have no size, so each instance has cores of its own",
+        "give the zones `cores` or `memory`, such as `zones: {a: {nodes: 3, cores: 4}}`";
     HOT_INSTANCE:
         "The hottest key alone overloads the instance that a hashing balancer sends it to",
         "use a balancer that does not hash, make the instances larger, or limit each key in `admission`";

@@ -87,7 +87,26 @@ impl Fault {
             seen.insert((part.service, part.zone, part.node))
                 .then(|| part.place())
         });
-        places.map(|place| self.kind.clone().at(place)).collect()
+        let mut places = Vec::from_iter(places);
+        // Instances may move to a node that is empty at the start.
+        let is_of_machines = whole.service.is_none()
+            && whole.node.is_none()
+            && matches!(each, Each::Node | Each::Zone);
+        let nodes = model
+            .limited_nodes()
+            .filter(|it| is_of_machines && whole.zone.is_none_or(|zone| zone == it.0));
+        for (zone, node) in nodes {
+            let (zone, node) = (Some(zone), (*each == Each::Node).then_some(node));
+            places.extend(seen.insert((None, zone, node)).then(|| {
+                Part {
+                    zone,
+                    node,
+                    ..whole
+                }
+                .place()
+            }));
+        }
+        Vec::from_iter(places.into_iter().map(|place| self.kind.clone().at(place)))
     }
 }
 

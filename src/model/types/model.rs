@@ -1,8 +1,9 @@
 //! The whole model.
 
 use super::{
-    ConfigCentre, Deployment, Distribution, Fault, MessageQueue, Network, Orders, Policy, PolicyId,
-    Pool, Revision, Run, Service, ServiceId, Slo, Store, Strategy, Target, Workload, Zone,
+    ConfigCentre, Deployment, Distribution, Fault, Machines, MessageQueue, Network, Orders, Policy,
+    PolicyId, Pool, Revision, Run, Service, ServiceId, Slo, Store, Strategy, Target, Workload,
+    Zone,
 };
 use crate::syntax::sources::Sources;
 use policy::config::{Extended, LayerConfig};
@@ -18,6 +19,8 @@ pub struct Model {
     pub slo: Slo,
     /// At least one.
     pub zones: Vec<Zone>,
+    /// The size of nodes, and what instances request of them.
+    pub machines: Machines,
     /// Latency and loss of messages.
     pub network: Network,
     /// In the order of the file.

@@ -1,6 +1,6 @@
 //! The zones and nodes of instances.
 
-use super::{Model, Place, Service, ServiceId, ZoneId};
+use super::{Model, Place, Scheduler, Service, ServiceId, ZoneId};
 
 /// The zones of the instances of a service.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -17,18 +17,51 @@ pub enum Placement {
 /// The zone and the node of an instance, the node counted from 0; `None`: it is outside.
 pub type InstancePlace = Option<(ZoneId, u32)>;
 
+/// Where the instances are when a run begins.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Placed {
+    /// See [`Model::places`].
+    pub places: Vec<Vec<InstancePlace>>,
+    /// The instances that fit on no node, by service and number, in order.
+    pub waiting: Vec<(ServiceId, u32)>,
+    /// The room that the others take.
+    pub scheduler: Scheduler,
+}
+
 impl Model {
     /// Whether a service runs outside of all zones.
     pub fn is_external(&self, service: ServiceId) -> bool {
         self.services[service].placement == Placement::External
     }
 
-    /// By service: the places of its instances, including those that an autoscaler may add.
+    /// By service: the places of its instances, including those that an autoscaler may add. On nodes with limited room,
+    /// an instance that does not run at the start gets its node only then, and may get another one than this.
+    pub fn places(&self) -> Vec<Vec<InstancePlace>> {
+        self.placed().places
+    }
+
+    /// The same, with the instances that find no room.
+    pub fn placed(&self) -> Placed {
+        let mut places = self.usual_places();
+        let (scheduler, waiting) = if self.has_limited_nodes() {
+            Scheduler::at_start(self, &mut places)
+        } else {
+            Default::default()
+        };
+        Placed {
+            places,
+            waiting,
+            scheduler,
+        }
+    }
+
+    /// The places if room is no concern.
     ///
     /// The first instance of the n-th service is in the n-th zone, or in the first of the service's own zones; the others
     /// follow in turn. The same holds for the nodes of a zone. So the place of an instance depends only on the position
     /// of its service in the model and on its own number, and another instance does not move it.
-    pub fn places(&self) -> Vec<Vec<InstancePlace>> {
+    fn usual_places(&self) -> Vec<Vec<InstancePlace>> {
         let own_nodes = self.own_nodes();
         let services = self.services.iter().enumerate();
         let places = services.map(|(number, service)| {

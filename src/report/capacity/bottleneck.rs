@@ -17,6 +17,16 @@ pub(crate) fn words(it: &Bottleneck) -> String {
     };
     match (it.resource, it.share) {
         (Resource::Workers, _) => of_service(it, "workers"),
+        (Resource::Cores, _) if let Some(node) = &it.node => {
+            let text = format!(
+                "node `{node}` is {role}: {busy} of its cores are busy, most of all with `{service}`"
+            );
+            if it.busy >= FULL {
+                format!("{text}; more instances on it do not help")
+            } else {
+                text
+            }
+        }
         (Resource::Cores, _) => of_service(it, "cores"),
         (Resource::Connections, _) if it.queue.is_some() => format!(
             "the `concurrency_limit` of `{service}` is the bottleneck: it refuses {busy} of the deliveries of `{queue}`"

@@ -15,6 +15,7 @@ pub(crate) mod failures;
 mod graph;
 pub(crate) mod latency;
 mod limits;
+mod nodes;
 pub(crate) mod over_time;
 pub(crate) mod picture;
 pub(crate) mod plot;
@@ -47,11 +48,12 @@ use study::tune::Tune;
 use study::weakest::Weakest;
 
 /// The charts of a run, in the order in which people look for them. A chart without data is left out.
-const OF_A_RUN: [fn(&RunRecord) -> Option<Picture>; 9] = [
+const OF_A_RUN: [fn(&RunRecord) -> Option<Picture>; 10] = [
     latency::picture,
     availability::picture,
     failures::picture,
     queues::picture,
+    nodes::picture,
     limits::picture,
     anatomy::picture,
     cascade::picture,

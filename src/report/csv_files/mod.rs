@@ -22,6 +22,7 @@ const BY_FIGURE: [(&str, &[&str]); 3] = [
             "orders",
             "workloads",
             "services",
+            "nodes",
             "pools",
             "calls",
             "stores",

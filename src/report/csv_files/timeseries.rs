@@ -4,8 +4,8 @@
 //! utilization,breakers_open`, `instances` where a service is autoscaled, and `concurrency_limit` where there is one.
 //! `time_s` is the start of the window,
 //! and rates are per second. For a service, `rate` counts arrivals, `goodput` answers, and `failed_rejected`
-//! refusals; for a queue, messages taken in, acknowledged and refused, and `queue_length` those in it; for a call,
-//! only `breakers_open` and `concurrency_limit` are filled.
+//! refusals; for a queue, messages taken in, acknowledged and refused, and `queue_length` those in it; for a node,
+//! `queue_length` is the cores that work waits for; for a call, only `breakers_open` and `concurrency_limit` are filled.
 
 use super::number;
 use crate::Error;
@@ -114,6 +114,14 @@ fn components<'a>(
             ..Columns::default()
         };
         components.push(("service", name, columns));
+    }
+    for (name, node) in &series.nodes {
+        let columns = Columns {
+            queue_length: &node.waiting,
+            utilization: &node.utilization,
+            ..Columns::default()
+        };
+        components.push(("node", name, columns));
     }
     for (name, q) in &series.queues {
         let columns = Columns {

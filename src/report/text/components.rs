@@ -15,6 +15,9 @@ const MAX_CALLS: usize = 12;
 /// The same for services; those with the highest peak of utilization are shown.
 const MAX_SERVICES: usize = 50;
 
+/// A smaller share of waiting for a core is not mentioned.
+const MIN_WAIT: f64 = 0.05;
+
 pub(super) fn services(all: &Entries, page: &mut Page) {
     let columns = [
         ("utilization", "utilization"),
@@ -51,6 +54,7 @@ pub(super) fn services(all: &Entries, page: &mut Page) {
         ("killed for lack of memory", "memory.kills"),
         ("waited for an instance", "instances.awaited"),
         ("failed starts", "failed_starts"),
+        ("nodes added", "nodes_added"),
     ];
     let notes = |row: Named<'_>| {
         let own = [
@@ -58,6 +62,7 @@ pub(super) fn services(all: &Entries, page: &mut Page) {
             busiest_instance(row.1),
             memory(row),
             batches(row.1),
+            core_wait(row.1),
         ]
         .into_iter()
         .flatten();
@@ -74,6 +79,39 @@ fn busiest_instance(service: &Entry) -> Option<String> {
         .filter(|busy| *busy > 0.0)?;
     let name = service.word("busiest_instance.name");
     Some(format!("busiest: {name} at {}", percent(busy)))
+}
+
+/// `waits for a core: 40 % of its computing, next to batch`.
+fn core_wait(service: &Entry) -> Option<String> {
+    let wait = percent(service.mean("cpu.wait").filter(|wait| *wait >= MIN_WAIT)?);
+    Some(match service.word("cpu.neighbour") {
+        "" => format!("waits for a core: {wait} of its computing"),
+        other => format!("waits for a core: {wait} of its computing, next to {other}"),
+    })
+}
+
+pub(super) fn nodes(all: &Entries, page: &mut Page) {
+    let columns = [
+        ("cores", "cores"),
+        ("busy", "utilization"),
+        ("full", "full"),
+        ("CPU requested", "requested.cpu"),
+        ("memory", "requested.memory"),
+    ];
+    let (rows, all) = worst(all, |node| {
+        [node.mean("utilization").map_or(0, f64::to_bits), 0]
+    });
+    let largest = |(_, node): Named<'_>| {
+        let share = percent(node.mean("largest.share")?);
+        Some(format!(
+            "{} does {share} of the work",
+            node.word("largest.name")
+        ))
+    };
+    table(("nodes", "node"), rows, &columns)
+        .notes(largest)
+        .section("Nodes", page);
+    page.more(all, MAX_CALLS, "in summary.csv");
 }
 
 /// `batches of 5.2 on average, 40 % of them full`.

@@ -40,6 +40,7 @@ pub fn page_in(record: &RunRecord, folder: Option<&str>, style: &Style) -> Strin
         timeline::write(record, page);
         components::services(&record.services, page);
         exhausted::write(record, page);
+        components::nodes(&record.nodes, page);
         components::stores(&record.stores, page);
         orders::write(record.orders.as_ref(), page);
         components::queues(&record.queues, page);

@@ -101,6 +101,7 @@ impl RunRecord {
         let by_name = match kind.key {
             "workloads" => &self.workloads,
             "services" => &self.services,
+            "nodes" => &self.nodes,
             "pools" => &self.pools,
             "calls" => &self.calls,
             "transactions" => &self.transactions,

@@ -26,6 +26,7 @@ pub(crate) enum Owner {
     /// The bulkheads of an edge.
     Bulkhead(usize),
     Pool(usize),
+    Node(usize),
 }
 
 /// The resources that were exhausted after the warm-up. Where both workers and cores are, only the cores count, as they
@@ -50,6 +51,7 @@ impl Exhaustion {
         }
         finder.bulkheads();
         finder.pools();
+        finder.nodes();
         Self(finder.found)
     }
 
@@ -58,9 +60,13 @@ impl Exhaustion {
         self.0.get(&(owner, resource)).map_or(0.0, |e| e.time)
     }
 
-    /// The longest exhausted first.
+    /// Those of services, the longest exhausted first.
     pub(crate) fn list(&self) -> Vec<Exhausted> {
-        let mut all = Vec::from_iter(self.0.values().cloned());
+        let of_services = self
+            .0
+            .iter()
+            .filter(|((owner, _), _)| !matches!(owner, Owner::Node(_)));
+        let mut all = Vec::from_iter(of_services.map(|(_, it)| it.clone()));
         all.sort_by_key(|e| {
             (
                 e.service.clone(),
@@ -89,6 +95,7 @@ struct Finder<'a> {
 impl Finder<'_> {
     fn service(&mut self, s: usize) {
         let (service, rows) = (&self.parts.model.services[s], &self.windows.services[s]);
+        let cpu_share = self.parts.model.cpu_share(s);
         let usage = |most: f64, used: fn(&ServiceTotals) -> u128| -> Vec<Usage> {
             let usage = |row: &ServiceTotals| (used(row) as f64 / 1e9, most * row.up as f64 / 1e9);
             rows.iter().map(usage).collect()
@@ -100,7 +107,11 @@ impl Finder<'_> {
         match service.scheduling {
             Scheduling::Fcfs => judge(Resource::Workers, &usage(workers, |row| row.serving)),
             Scheduling::ProcessorSharing { .. } => {
-                let cores = usage(service.cores(), |row| row.serving);
+                let mut cores = usage(service.cores(), |row| row.serving);
+                // A core that the node does not give is not in use.
+                for (cores, row) in cores.iter_mut().zip(rows) {
+                    cores.0 -= row.core_wait as f64 / 1e9 / cpu_share;
+                }
                 // An instance that starts holds up to one worker, and is not among those that are up.
                 let mut workers = usage(workers, |row| row.held.saturating_sub(row.starting));
                 // If the cores are the cause, the workers are not.
@@ -165,6 +176,17 @@ impl Finder<'_> {
             if let Some(found) = self.judge(owner, Resource::Connections, service, &usage) {
                 found.pool = Some(pool.name.clone());
             }
+        }
+    }
+
+    fn nodes(&mut self) {
+        for (at, (&(zone, _), rows)) in self.parts.nodes.iter().zip(&self.windows.nodes).enumerate()
+        {
+            let cores = self.parts.model.node_size(zone).cores.unwrap_or(0.0);
+            let rows = rows.iter().zip(&self.windows.covered);
+            let usage =
+                rows.map(|(row, ns)| (row.totals.core_seconds().0, cores * *ns as f64 / 1e9));
+            self.judge(Owner::Node(at), Resource::Cores, "", &Vec::from_iter(usage));
         }
     }
 

@@ -12,6 +12,7 @@ use crate::measure::figures::deployment::Deployment;
 use crate::measure::figures::discovery::Discovery;
 use crate::measure::figures::group::{Group, GroupTimes};
 use crate::measure::figures::limit::Limit;
+use crate::measure::figures::node::Node;
 use crate::measure::figures::order::Orders;
 use crate::measure::figures::queue::Queue;
 use crate::measure::figures::service::{Service, ServiceSize};
@@ -72,6 +73,7 @@ pub(crate) struct Observed {
     pub(crate) seconds: f64,
     pub(crate) workloads: Vec<Workload>,
     pub(crate) services: Vec<Service>,
+    pub(crate) nodes: Vec<Node>,
     pub(crate) busiest: Busiest,
     pub(crate) limits: BTreeMap<LimitOwner, Limit>,
     /// By edge.
@@ -119,6 +121,7 @@ impl Observed {
         // Plain loops, for the same reason as in the recorder.
         let mut it = Self {
             seconds,
+            nodes: Node::all(parts.model, measured.nodes, seconds),
             busiest: measured.busiest,
             transactions: measured.transactions,
             discovery: measured.discovery,

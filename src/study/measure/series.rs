@@ -3,16 +3,18 @@
 use crate::measure::combine::Combined;
 use crate::measure::counters::{Ended, succeeded};
 use crate::measure::figures::deployment;
+use crate::measure::figures::node::NodeUse;
 use crate::measure::figures::queue::QueueTotals;
 use crate::measure::figures::service::{ServiceSize, ServiceTotals, WorkerCount};
 use crate::measure::figures::times::millis;
 use crate::measure::windows::{EdgeWindow, P99, WorkloadWindow};
 use crate::record::{
-    EdgeSeries, FaultSpan, Keyword, LimitSeries, QueueSeries, Series, ServiceSeries, UNANSWERED,
-    WorkloadSeries,
+    EdgeSeries, FaultSpan, Keyword, LimitSeries, NodeSeries, QueueSeries, Series, ServiceSeries,
+    UNANSWERED, WorkloadSeries,
 };
 use clock::Instant;
 use cluster::LimitOwner;
+use model::Model;
 use policy::Outcome;
 use stats::Histogram;
 use std::collections::BTreeMap;
@@ -41,6 +43,18 @@ impl Combined<'_> {
             }
             (service.name.clone(), series)
         });
+        let nodes = self
+            .parts
+            .nodes
+            .iter()
+            .zip(&windows.nodes)
+            .filter_map(|(&node, rows)| {
+                let cores = model.node_size(node.0).cores?;
+                Some((
+                    model.node_name(node),
+                    node_series(model, cores, rows, &seconds),
+                ))
+            });
         let queues = model.queues.iter().zip(&windows.queues);
         let queues = queues.map(|(queue, rows)| (queue.name.clone(), queue_series(rows, &seconds)));
         let edges = self.parts.edges.iter().zip(&windows.edges);
@@ -75,6 +89,7 @@ impl Combined<'_> {
             warmup_s: self.warmup.as_secs_f64(),
             workloads: workloads.collect(),
             services: services.collect(),
+            nodes: nodes.collect(),
             queues: queues.collect(),
             edges: edges.collect(),
             breakers: breakers.collect(),
@@ -195,6 +210,29 @@ fn add_instances(
     if rows.iter().any(|row| row.starting > 0) {
         series.starting = per_second(rows, seconds, |row| row.starting as f64 / 1e9);
         series.failed_starts = per_second(rows, seconds, |row| row.failed_starts as f64);
+    }
+}
+
+fn node_series(model: &Model, cores: f64, rows: &[NodeUse], seconds: &[f64]) -> NodeSeries {
+    let utilization = per_second(rows, seconds, |row| row.totals.core_seconds().0 / cores);
+    let (mut services, mut last) = (BTreeMap::new(), None);
+    for (window, row) in rows.iter().enumerate() {
+        // The use by services is read at events, so a window without any has the shares of the one before.
+        let all: u128 = row.by_service.values().sum();
+        last = Some((row, all)).filter(|_| all > 0).or(last);
+        let Some((row, all)) = last else { continue };
+        for (&service, &used) in row.by_service.iter().filter(|it| *it.1 > 0) {
+            let shares = services
+                .entry(service)
+                .or_insert_with(|| vec![0.0; rows.len()]);
+            shares[window] = utilization[window] * used as f64 / all as f64;
+        }
+    }
+    let named = |(service, shares): (usize, _)| (model.services[service].name.clone(), shares);
+    NodeSeries {
+        services: services.into_iter().map(named).collect(),
+        waiting: per_second(rows, seconds, |row| row.totals.core_seconds().1),
+        utilization,
     }
 }
 

@@ -25,7 +25,7 @@ pub(super) enum Scope {
 const OF_USERS: [&str; 2] = ["workloads", "queues"];
 
 /// By kind: the keys that searches read to find a bottleneck. None of them may need windows.
-const OF_RESOURCES: [(&str, &[&str]); 4] = [
+const OF_RESOURCES: [(&str, &[&str]); 5] = [
     (
         "services",
         &[
@@ -39,8 +39,11 @@ const OF_RESOURCES: [(&str, &[&str]); 4] = [
             "instances.mean",
             "queue_length.mean",
             "busiest_instance.utilization",
+            "cpu.used",
+            "cpu.wait",
         ],
     ),
+    ("nodes", &["utilization"]),
     ("pools", &["utilization", "waited", "refused"]),
     (
         "calls",
@@ -58,7 +61,7 @@ const OF_RESOURCES: [(&str, &[&str]); 4] = [
 impl Wanted {
     /// Those of workloads and message queues, and all harms: what the judge reads.
     pub(crate) const USERS: Self = Self::of(Scope::Users);
-    /// Also how busy services, pools and locks are.
+    /// Also how busy services, nodes, pools and locks are.
     pub(crate) const RESOURCES: Self = Self::of(Scope::Resources);
     pub(crate) const ALL: Self = Self::of(Scope::All);
 

@@ -5,6 +5,7 @@
 
 use crate::measure::counters::{Counter, Ended, counters};
 use crate::measure::figures::limit::LimitWindow;
+use crate::measure::figures::node::NodeUse;
 use crate::measure::figures::queue::QueueTotals;
 use crate::measure::figures::service::ServiceTotals;
 use clock::{Duration, Instant};
@@ -16,7 +17,7 @@ use std::collections::BTreeMap;
 pub(crate) struct Windowed {
     /// Workloads, edges, breakers and queues.
     pub(crate) requests: bool,
-    /// Services, instances, pools, bulkheads and limits. The waits at services are summed up only with these.
+    /// Services, instances, nodes, pools, bulkheads and limits. The waits at services are summed up only with these.
     pub(crate) resources: bool,
 }
 
@@ -36,6 +37,8 @@ pub(crate) struct Windows {
     pub(crate) workloads: Vec<Vec<WorkloadWindow>>,
     /// By service, then window.
     pub(crate) services: Vec<Vec<ServiceTotals>>,
+    /// By node, then window.
+    pub(crate) nodes: Vec<Vec<NodeUse>>,
     /// By pool of connections, then window: those held × nanoseconds.
     pub(crate) pools: Vec<Vec<u128>>,
     /// By queue, then window.
@@ -111,6 +114,7 @@ impl Windows {
             covered: Vec::with_capacity(of_requests.max(of_resources)),
             workloads: table(workloads, of_requests),
             services: table(services, of_resources),
+            nodes: Vec::new(),
             pools: Vec::new(),
             queues: Vec::new(),
             edges: table(edges.len(), of_requests),
@@ -129,6 +133,7 @@ impl Windows {
         add_rows(&mut self.covered, &other.covered, |a, b| *a += b);
         add_tables(&mut self.workloads, &other.workloads, WorkloadWindow::add);
         add_tables(&mut self.services, &other.services, ServiceTotals::add);
+        add_tables(&mut self.nodes, &other.nodes, NodeUse::add);
         add_tables(&mut self.pools, &other.pools, |a, b| *a += b);
         add_tables(&mut self.queues, &other.queues, QueueTotals::add);
         add_tables(&mut self.edges, &other.edges, EdgeWindow::add);
@@ -149,14 +154,18 @@ pub(crate) fn window_at(at: Instant, length: Duration, windows: usize) -> usize 
 }
 
 /// Adds the windows of each component to those of the same one.
-fn add_tables<T: Copy + Default>(mine: &mut [Vec<T>], theirs: &[Vec<T>], add: impl Fn(&mut T, &T)) {
+fn add_tables<T: Clone + Default>(
+    mine: &mut [Vec<T>],
+    theirs: &[Vec<T>],
+    add: impl Fn(&mut T, &T),
+) {
     for (mine, theirs) in mine.iter_mut().zip(theirs) {
         add_rows(mine, theirs, &add);
     }
 }
 
 /// Adds window by window; the runs may have different lengths.
-fn add_rows<T: Copy + Default>(mine: &mut Vec<T>, theirs: &[T], add: impl Fn(&mut T, &T)) {
+fn add_rows<T: Clone + Default>(mine: &mut Vec<T>, theirs: &[T], add: impl Fn(&mut T, &T)) {
     if mine.len() < theirs.len() {
         mine.resize(theirs.len(), T::default());
     }

@@ -35,6 +35,9 @@ pub struct Bottleneck {
     /// For locks: the transaction, by the endpoint that runs it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transaction: Option<String>,
+    /// For the cores of a node: its name. `busy` is then the share of these, and `service` uses the most of them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 impl Bottleneck {
@@ -52,6 +55,7 @@ impl Bottleneck {
             queue: None,
             share: None,
             transaction: None,
+            node: None,
         }
     }
 }
@@ -62,7 +66,7 @@ impl Bottleneck {
 pub enum Resource {
     /// Each request needs one.
     Workers,
-    /// The workers share them.
+    /// The workers share them; with a `node`, all instances there do.
     Cores,
     /// Those of one of its `pools`, or the slots of a `bulkhead` around its calls. With a `queue`: the slots of its
     /// concurrency limit, and `busy` is the share of deliveries that it refused.

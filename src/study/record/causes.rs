@@ -113,6 +113,10 @@ pub enum DueKind {
     Liveness,
     /// A memory limit for which an instance was killed.
     Memory,
+    /// A node whose cores were all taken.
+    Neighbour,
+    /// Nodes without room for an instance.
+    NoRoom,
 }
 
 /// The kind of a link.

@@ -24,8 +24,8 @@ pub use causes::{Cause, CauseCount, CauseKind, Causes, DueKind, DueTo};
 pub use entry::{Entry, Value};
 pub use objectives::{Budget, Harm, ObjectiveRecord, Verdict};
 pub use series::{
-    EdgeSeries, FaultSpan, LimitSeries, MAX_FAULT_SPANS, QueueSeries, Series, ServiceSeries,
-    UNANSWERED, WorkloadSeries,
+    EdgeSeries, FaultSpan, LimitSeries, MAX_FAULT_SPANS, NodeSeries, QueueSeries, Series,
+    ServiceSeries, UNANSWERED, WorkloadSeries,
 };
 pub use settings::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
 pub use topology::{Link, LinkKind, Node, NodeKind, Topology};
@@ -160,6 +160,9 @@ pub struct RunRecord {
     pub workloads: BTreeMap<String, Entry>,
     /// The figures of services, by name.
     pub services: BTreeMap<String, Entry>,
+    /// Nodes with `cores` or `memory`, by name; absent without one.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub nodes: BTreeMap<String, Entry>,
     /// Pools of connections, by `service.pool`; absent without one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub pools: BTreeMap<String, Entry>,

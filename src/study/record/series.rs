@@ -15,6 +15,9 @@ pub struct Series {
     pub workloads: BTreeMap<String, WorkloadSeries>,
     /// By service.
     pub services: BTreeMap<String, ServiceSeries>,
+    /// By node that has `cores`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub nodes: BTreeMap<String, NodeSeries>,
     /// By message queue.
     pub queues: BTreeMap<String, QueueSeries>,
     /// Open breakers by edge (`caller->service.endpoint`), mean number over each window; only
@@ -112,6 +115,18 @@ impl ServiceSeries {
             &self.utilization_up
         }
     }
+}
+
+/// A node over time; one value per window, means over replications.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct NodeSeries {
+    /// Time average of busy cores ÷ cores.
+    pub utilization: Vec<f64>,
+    /// The part of it that each service took.
+    pub services: BTreeMap<String, Vec<f64>>,
+    /// Time average of the number of cores that work waited for.
+    pub waiting: Vec<f64>,
 }
 
 /// A concurrency limit over time; one value per window, means over replications.

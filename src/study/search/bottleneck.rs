@@ -4,6 +4,8 @@
 //! reaches its limit next. A full connection pool holds calls back before they reach any service. But workers and
 //! connections are also taken while they wait for others: if one of those is exhausted too, it is the cause.
 //! Partitions, `prefetch` and locks hold work back in the same way. Of instances that differ, the busiest one counts.
+//! Work that waits for a core of its node keeps all of these taken, so a node comes first if it is busier than they would
+//! be without that wait.
 
 use crate::measure::drain::at_once;
 use crate::measure::figures::busiest::{is_hot_partition, stands_out};
@@ -61,7 +63,44 @@ pub(crate) fn resources(
         busy: it.taken,
         ..it.found
     });
-    taken.collect()
+    taken
+        .chain(busiest_nodes(model, &means(metrics, runs)))
+        .collect()
+}
+
+/// The mean of a metric by its name.
+fn means(metrics: &[Metric], runs: &[ReplicationResult]) -> impl Fn(&str) -> Option<f64> {
+    let positions = BTreeMap::from_iter(metrics.iter().map(|metric| &*metric.name).zip(0..));
+    move |name: &str| summary(runs, *positions.get(name)?).mean()
+}
+
+/// The busiest node of each zone that has cores.
+fn busiest_nodes(model: &Model, mean: &impl Fn(&str) -> Option<f64>) -> Vec<Bottleneck> {
+    let mut busiest = BTreeMap::new();
+    for node in model.limited_nodes() {
+        let busy = mean(&format!("nodes.{}.utilization", model.node_name(node))).unwrap_or(0.0);
+        if busy > busiest.get(&node.0).map_or(0.0, |(_, most)| *most) {
+            busiest.insert(node.0, (node, busy));
+        }
+    }
+    let places = if busiest.is_empty() {
+        Vec::new()
+    } else {
+        model.places()
+    };
+    let found = busiest.into_values().filter_map(|(node, busy)| {
+        let used = model.services.iter().zip(&places).map(|(service, places)| {
+            let here = places.iter().filter(|it| **it == Some(node)).count() as f64;
+            let cores = mean(&format!("services.{}.cpu.used", service.name)).unwrap_or(0.0);
+            (service, (cores * here / places.len() as f64, cores))
+        });
+        let (largest, _) = used.reduce(|most, it| if it.1 > most.1 { it } else { most })?;
+        Some(Bottleneck {
+            node: Some(model.node_name(node)),
+            ..Bottleneck::new(&largest.name, Resource::Cores, busy)
+        })
+    });
+    found.collect()
 }
 
 /// Those of the services, and all others.
@@ -70,8 +109,7 @@ fn candidates(
     metrics: &[Metric],
     runs: &[ReplicationResult],
 ) -> [Vec<Candidate>; 2] {
-    let positions = BTreeMap::from_iter(metrics.iter().map(|metric| &*metric.name).zip(0..));
-    let mean = |name: &str| summary(runs, *positions.get(name)?).mean();
+    let mean = &means(metrics, runs);
     let mut services = Vec::from_iter(
         model
             .services
@@ -89,6 +127,26 @@ fn candidates(
 
 /// `None` if no service did anything.
 pub(crate) fn bottleneck(
+    model: &Model,
+    metrics: &[Metric],
+    runs: &[ReplicationResult],
+) -> Option<Bottleneck> {
+    let found = of_services(model, metrics, runs);
+    if !model.has_limited_nodes() {
+        return found;
+    }
+    let mean = means(metrics, runs);
+    let own = found.as_ref().map_or(0.0, |it| {
+        it.busy * (1.0 - mean(&format!("services.{}.cpu.wait", it.service)).unwrap_or(0.0))
+    });
+    let node = busiest_nodes(model, &mean)
+        .into_iter()
+        .max_by(|a, b| a.busy.total_cmp(&b.busy));
+    node.filter(|it| it.busy >= ALL.min(own)).or(found)
+}
+
+/// The same without nodes.
+fn of_services(
     model: &Model,
     metrics: &[Metric],
     runs: &[ReplicationResult],

@@ -179,7 +179,13 @@ impl Core {
     fn network_paths(&self, caller: Caller, service: usize) -> [PathId; 2] {
         let all = |service| -> Vec<_> {
             let instances = self.instances_of(service as u32);
-            instances.map(|id| self.instances[id].location).collect()
+            let mut all = Vec::from_iter(instances.map(|id| self.instances[id].location));
+            if self.nodes.needs_room(service as u32) {
+                // Its instances may move to any of its zones.
+                let (first, zones) = (all[0], self.nodes.zones_of(service));
+                all = Vec::from_iter(zones.iter().map(|&zone| first.moved(Some((zone, 0)))));
+            }
+            all
         };
         let callers = match caller {
             Caller::Workload(w) => vec![Location::Client(w as u32)],

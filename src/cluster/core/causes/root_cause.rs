@@ -14,6 +14,9 @@ impl Core {
         match fault.unwrap_or_else(|| self.faulty_revision(instance)) {
             RootCause::Nothing if self.lacks_quota(instance) => RootCause::Quota,
             RootCause::Nothing if self.instances[instance].cold_slowdown > 1.0 => RootCause::Cold,
+            RootCause::Nothing => self
+                .taker_of_cores(instance)
+                .map_or(RootCause::Nothing, RootCause::Neighbour),
             why => why,
         }
     }

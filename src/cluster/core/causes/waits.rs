@@ -256,6 +256,7 @@ impl CauseTracker {
     pub(super) fn why_down(&self, core: &Core, instance: InstanceId) -> RootCause {
         match self.crashed_by.get(instance.index()) {
             Some(&Some(fault)) => RootCause::Fault(fault),
+            _ if core.nodes.is_waiting(instance) => RootCause::NoRoom,
             _ => {
                 let stopped = &core.instances[instance];
                 let killed = stopped.killed.map(RootCause::from);

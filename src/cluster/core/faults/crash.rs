@@ -99,21 +99,34 @@ impl Core {
 
     /// The same, after a delay.
     pub(crate) fn restart_after(&mut self, id: InstanceId, delay: Duration) {
-        let instance = &mut self.instances[id];
-        instance.crashes -= 1;
-        if instance.crashes > 0 {
+        let is_last = self.instances[id].crashes == 1;
+        // Without a node, it keeps this crash.
+        let Some(wait) = (if is_last {
+            self.await_node(id)
+        } else {
+            Some(delay)
+        }) else {
+            return;
+        };
+        self.instances[id].crashes -= 1;
+        if self.instances[id].crashes > 0 {
             return;
         }
-        let service = &self.services[instance.service as usize];
-        let time = service.startup.sample(&mut Keyed::new(Keyed::child(
-            self.startup_key,
-            self.startups,
-        )));
+        let service = &self.services[self.instances[id].service as usize];
+        let time = service
+            .startup
+            .sample(&mut Keyed::new(self.next_startup_key()));
         self.startups += 1;
+        let (instance, delay) = (&mut self.instances[id], delay.max(wait));
         instance.starting = self
             .engine
             .schedule(self.now + delay + time, Event::ProcessStarted(id));
         instance.update_flags();
+    }
+
+    /// The key from which the next start of an instance or a node draws its time.
+    pub(in crate::core) fn next_startup_key(&self) -> u64 {
+        Keyed::child(self.startup_key, self.startups)
     }
 
     /// The instance has started with empty memory: its policies are in their initial state.

@@ -1,6 +1,7 @@
 //! Faults: what they affect, when they begin, and what is restored when they end.
 //!
-//! A fault acts on places; the instances there are fixed when the world is created, unless it draws a share of them.
+//! A fault acts on places; the instances there are fixed when the world is created, unless it draws a share of them or
+//! they move to another node.
 
 mod crash;
 mod pause;
@@ -12,7 +13,7 @@ use crate::core::network::location::contains;
 use crate::core::{Address, Core, Event, InstanceId, Table, sampler};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, Stamp, Stream, stream_key};
-use model::{CrashMode, FaultKind, Model, Occurrence, Part, Place};
+use model::{CrashMode, FaultKind, Model, Occurrence, Part, Place, ZoneId};
 
 /// A fault while the world runs.
 #[derive(Debug)]
@@ -172,7 +173,42 @@ impl Core {
             self.draw_victims(number as usize, part);
         }
         let instances = self.faults[number as usize].instances.clone();
+        let crashed = kind
+            .place()
+            .filter(|_| matches!(kind, FaultKind::Crash { .. }));
+        crashed.inspect(|&place| self.set_lost(place, active));
         self.apply(number, &kind, &instances, active);
+        if crashed.is_some() && !active {
+            self.place_waiting();
+        }
+    }
+
+    /// An instance that is down gets another node, or loses its own. Faults of the old place leave it, and those of the new
+    /// one reach it.
+    pub(super) fn move_instance(&mut self, id: InstanceId, to: Option<(ZoneId, u32)>) {
+        self.instances[id].location = self.instances[id].location.moved(to);
+        for number in 0..self.faults.len() {
+            let fault = &mut self.faults[number];
+            let Some((place, part)) = fault.kind.place().and_then(|it| Some((it, it.part()?)))
+            else {
+                continue;
+            };
+            // The end of a crash may have given it a node in the meantime.
+            let is_there = contains(place, self.instances[id].location);
+            match fault.instances.binary_search(&id) {
+                Ok(at) if !is_there => drop(fault.instances.remove(at)),
+                Err(at) if is_there && part.share.is_none() => fault.instances.insert(at, id),
+                _ => continue,
+            }
+            let is_of_messages = matches!(
+                fault.kind,
+                FaultKind::Latency { .. } | FaultKind::Loss { .. }
+            );
+            if fault.active && !is_of_messages {
+                let kind = fault.kind.clone();
+                self.apply(number as u32, &kind, &[id], is_there);
+            }
+        }
     }
 
     /// Draws the share of the instances that a fault hits, among those that are not on standby.
@@ -328,6 +364,7 @@ impl Core {
     /// Work that has no event of its own, in a batch or on shared cores, follows a pause or a new slowdown.
     fn set_shared_speed(&mut self, id: InstanceId) {
         self.set_batch_speed(id);
+        self.settle_work(id);
         let instance = &mut self.instances[id];
         let Some(sharing) = &mut instance.sharing else {
             return;

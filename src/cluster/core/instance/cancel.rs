@@ -70,6 +70,7 @@ impl Core {
                 task.stamp = Stamp::NONE;
                 let root = task.root;
                 self.tasks[root].computing = false;
+                self.settle_work(instance_id);
                 let instance = &mut self.instances[instance_id];
                 instance.frozen.remove(&id);
                 if let Some(sharing) = &mut instance.sharing {

@@ -1,6 +1,7 @@
 //! The load meters of instances, for autoscalers and for the figures of the busiest instance.
 
 use super::Instance;
+use crate::core::{Core, InstanceId};
 use crate::observer::Reporter;
 use crate::readings::InstanceLoad;
 use clock::Instant;
@@ -63,6 +64,8 @@ pub(crate) struct Meter {
     waiting: Gauge,
     /// The integrals of both until `began`.
     before: [u128; 2],
+    /// The part of the integral of busy cores since then in which they waited for a core of the node.
+    waited: f64,
 }
 
 /// The mean load of an instance.
@@ -117,20 +120,28 @@ impl Instance {
         (busy.into(), (self.waiting + self.unaccepted).into())
     }
 
+    /// Its cores have lost this many nanoseconds each, as its node has too few.
+    pub(in crate::core) fn waited_for_core(&mut self, time: f64) {
+        let counts_cores = self.cores().is_some();
+        if let Some(meter) = self.meter.as_mut().filter(|_| counts_cores) {
+            meter.waited += meter.busy.level() as f64 * time;
+        }
+    }
+
     /// Whether the meter shows the current state.
     pub(crate) fn meter_is_right(&self) -> bool {
         let shows = |meter: &Meter| (meter.busy.level(), meter.waiting.level()) == self.levels();
         self.meter.as_deref().is_none_or(shows)
     }
 
-    /// The mean load since the last call; `None` if that was at this instant.
-    pub(crate) fn take_load(&mut self, now: Instant) -> Option<MeanLoad> {
+    fn take_load(&mut self, now: Instant) -> Option<MeanLoad> {
         let meter = self.meter.as_mut()?;
         let time = now.since(meter.began).as_nanos() as f64;
         meter.began = now;
         let sums = [meter.busy, meter.waiting].map(|gauge| gauge.integral(now.as_nanos()));
         let before = std::mem::replace(&mut meter.before, sums);
         let [busy, waiting] = [0, 1].map(|i| (sums[i] - before[i]) as f64);
+        let busy = busy - std::mem::take(&mut meter.waited);
         let capacity = match self.cores() {
             Some(cores) => cores.capacity(self.workers),
             None => self.workers.into(),
@@ -139,5 +150,13 @@ impl Instance {
             utilization: busy / time / capacity,
             waiting: waiting / time,
         })
+    }
+}
+
+impl Core {
+    /// The mean load of an instance since the last call; `None` if that was at this instant.
+    pub(crate) fn take_load(&mut self, id: InstanceId) -> Option<MeanLoad> {
+        self.settle_work(id);
+        self.instances[id].take_load(self.now)
     }
 }

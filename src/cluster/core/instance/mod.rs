@@ -29,7 +29,7 @@ use admission::Guard;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stamp};
 use meter::Meter;
-use model::{Abandoned, CrashMode, Discovery, Model, Threading};
+use model::{Abandoned, CrashMode, Discovery, Model, Placed, Threading};
 use policy::Queue;
 use processor_sharing::ProcessorSharing;
 use protocol::ordered_map::OrderedMap;
@@ -57,7 +57,8 @@ pub(crate) struct Instance {
     pub(crate) guard: Option<Box<Guard>>,
     /// If its load is measured apart from that of the other instances.
     pub(crate) meter: Option<Box<Meter>>,
-    /// Present where the speed of work depends on other work: it shares the cores, or there is contention.
+    /// Present where the speed of work depends on other work: it shares cores, its own or those of a node, or there is
+    /// contention.
     pub(crate) sharing: Option<Box<ProcessorSharing>>,
     /// The product of the current factors.
     pub(crate) slowdown: f64,
@@ -178,19 +179,26 @@ pub(crate) struct ServiceState {
 }
 
 /// All instances, with their locations.
-pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
+pub(super) fn instances(model: &Model, placed: &Placed) -> Table<InstanceId, Instance> {
     let mut instances = Table::new();
     let mut replicas = 0;
-    let places = model.places();
+
     for (number, service) in model.services.iter().enumerate() {
-        let is_plain_service = paths::is_plain_service(model, service);
+        let is_plain_service = paths::is_plain_service(model, number);
         let has_meters = meter::is_needed(model, number);
+        let (needs_room, shares_cores) = (model.needs_room(number), model.shares_cores(number));
         for local in 0..model.slots(number) {
             let is_standby = local >= service.initial_instances();
-            let places = &places[number];
+            let places = &placed.places[number];
             // An instance that can replace another one is at the same place.
             let place = places[local as usize % places.len()];
             let (zone, node) = place.map_or((NONE, NONE), |(zone, node)| (zone as u32, node));
+            let is_waiting = placed.waiting.binary_search(&(number, local)).is_ok();
+            let node = if needs_room && (is_standby || is_waiting) {
+                NONE
+            } else {
+                node
+            };
             let id = instances.next_id();
             let service_id = number as u32;
             let location = Location::Instance {
@@ -219,7 +227,7 @@ pub(super) fn instances(model: &Model) -> Table<InstanceId, Instance> {
                 },
                 waiting: 0,
                 unaccepted: 0,
-                sharing: ProcessorSharing::of(service),
+                sharing: ProcessorSharing::of(service, shares_cores),
                 sharing_stamp: Stamp::NONE,
                 blocking: service.threading == Threading::Blocking,
                 queue_capacity: service.queue_capacity.unwrap_or(u32::MAX),

@@ -99,7 +99,7 @@ impl Eq for VirtualEnd {}
 
 impl ProcessorSharing {
     /// `None` if the speed of work does not depend on other work.
-    pub(crate) fn of(service: &Service) -> Option<Box<Self>> {
+    pub(crate) fn of(service: &Service, shares_node: bool) -> Option<Box<Self>> {
         let mut sharing = match service.scheduling {
             Scheduling::ProcessorSharing { cores } => Self::new(cores),
             // Each job has a worker, and so a core, of its own.
@@ -108,7 +108,7 @@ impl ProcessorSharing {
                 ..Self::new(f64::INFINITY)
             },
         };
-        if !sharing.counts_cores && service.contention.is_none() {
+        if !sharing.counts_cores && service.contention.is_none() && !shares_node {
             return None;
         }
         sharing.contention = service.contention.unwrap_or_default();
@@ -196,8 +196,8 @@ impl ProcessorSharing {
         }
     }
 
-    /// The number of cores that use the quota: those of a paused instance do not.
-    fn cores_using_quota(&self) -> f64 {
+    /// The number of cores that run: those of a paused instance do not.
+    pub(crate) fn running(&self) -> f64 {
         if self.speed > 0.0 {
             self.working()
         } else {
@@ -211,14 +211,37 @@ impl ProcessorSharing {
     }
 
     fn advance(&mut self, now: Instant) {
-        let passed = now.since(self.at).as_nanos() as f64;
-        self.attained += passed * self.rate();
-        self.used += passed * self.share();
-        let using = self.cores_using_quota();
+        self.advance_by(now, now.since(self.at).as_nanos() as f64);
+    }
+
+    /// Moves to `now` with the progress of `worked` nanoseconds. If that is less than the time that has passed, as the node
+    /// has too few cores, the period of a quota must not have ended before `now`.
+    pub(crate) fn advance_by(&mut self, now: Instant, worked: f64) {
+        self.attained += worked * self.rate();
+        self.used += worked * self.share();
+        let using = self.running();
         if let Some(quota) = &mut self.quota {
+            quota.refund(using * (now.since(self.at).as_nanos() as f64 - worked));
             quota.advance(self.at, now, using);
         }
         self.at = now;
+    }
+
+    /// The nanoseconds at full speed until the next job ends or the quota is used up, while jobs are running.
+    pub(crate) fn time_to_next_event(&self) -> f64 {
+        let next = self
+            .ends
+            .first_key_value()
+            .map_or(f64::INFINITY, |it| it.0.at);
+        let quota = self.quota.as_ref().map_or(f64::INFINITY, |it| it.left());
+        ((next - self.attained) / self.rate())
+            .min(quota / self.running())
+            .max(0.0)
+    }
+
+    /// When the period of its quota ends; `None` without one.
+    pub(crate) fn end_of_period(&self) -> Option<Instant> {
+        self.quota.as_ref().map(|quota| quota.end_of_period())
     }
 
     /// A job starts; returns its number here.
@@ -246,7 +269,7 @@ impl ProcessorSharing {
         let done = (rate > 0.0).then(|| self.at + Duration::from_nanos_f64((left / rate).max(0.0)));
         match &self.quota {
             Some(quota) if self.speed > 0.0 => {
-                let changes = quota.next_change(self.at, self.cores_using_quota());
+                let changes = quota.next_change(self.at, self.running());
                 done.into_iter().chain(changes).min()
             }
             _ => done,
@@ -256,7 +279,7 @@ impl ProcessorSharing {
     /// Handles the event of [`Self::due`]: removes the job that has ended, or stops all if the quota is used up.
     pub(crate) fn finish(&mut self, now: Instant) -> Option<EndedWork> {
         self.advance(now);
-        let using = self.cores_using_quota();
+        let using = self.running();
         if let (Some(quota), Some((next, _))) = (&mut self.quota, self.ends.first_key_value()) {
             // Times are whole nanoseconds, so that this much may be left of a finished job.
             if next.at - self.attained > self.speed.max(1.0) {

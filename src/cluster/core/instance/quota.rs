@@ -60,6 +60,20 @@ impl Quota {
         self.used_up_at.is_some_and(|at| now <= at + self.period)
     }
 
+    /// The nanoseconds of a core that are left in this period.
+    pub(crate) fn left(&self) -> f64 {
+        self.left
+    }
+
+    pub(crate) fn end_of_period(&self) -> Instant {
+        self.began + self.period
+    }
+
+    /// Gives back core time that [`Self::advance`] is about to charge, but the instance did not get.
+    pub(crate) fn refund(&mut self, time: f64) {
+        self.left += time;
+    }
+
     /// Work begins after a time without any.
     pub(crate) fn begin(&mut self, now: Instant) {
         if self.began == Instant::NEVER {
@@ -99,7 +113,7 @@ impl Quota {
 
     /// The time at which it will be used up, or available again, if this many cores work from now on.
     pub(crate) fn next_change(&self, now: Instant, cores: f64) -> Option<Instant> {
-        let end = self.began + self.period;
+        let end = self.end_of_period();
         if self.is_used_up {
             return Some(end);
         }

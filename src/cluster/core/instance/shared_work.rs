@@ -4,7 +4,7 @@ use super::processor_sharing::EndedWork;
 use crate::core::handler::task::TaskState;
 use crate::core::{Core, Event, InstanceId, TaskId};
 use crate::facts::QuotaFact;
-use clock::Duration;
+use clock::{Duration, Instant};
 use engine::Stamp;
 
 impl Core {
@@ -15,6 +15,7 @@ impl Core {
         task: TaskId,
         demand: Duration,
     ) {
+        self.settle_work(id);
         let sharing = self.instances[id]
             .sharing
             .as_mut()
@@ -25,11 +26,15 @@ impl Core {
 
     /// The next job on shared cores is complete, or the quota stops work or allows it again.
     pub(crate) fn shared_work_done(&mut self, id: InstanceId, stamp: Stamp) {
-        let instance = &mut self.instances[id];
-        if instance.sharing_stamp != stamp {
-            return;
+        if self.instances[id].sharing_stamp == stamp {
+            self.settle_work(id);
+            self.finish_shared_work(id);
         }
-        let sharing = instance
+    }
+
+    /// The same for work that is up to date.
+    pub(in crate::core) fn finish_shared_work(&mut self, id: InstanceId) {
+        let sharing = self.instances[id]
             .sharing
             .as_mut()
             .expect("only shared cores set this event");
@@ -56,18 +61,26 @@ impl Core {
         if !fact.is_empty() {
             self.reporter.quota(number, fact);
         }
-        instance.sharing_stamp = match sharing.due() {
-            Some(at) => self
-                .engine
-                .schedule(at.max(self.now), Event::SharedWork(id)),
-            None => Stamp::NONE,
-        };
+        if !self.divide_cores(id) {
+            let due = self.instances[id].sharing.as_ref().and_then(|it| it.due());
+            self.schedule_shared_work(id, due);
+        }
+        let instance = &mut self.instances[id];
         if instance.cores().is_none() {
             return;
         }
         instance.load_changed(self.now);
         self.reporter
             .add_busy(instance.service, now.busy.wrapping_sub(before.busy) as i32);
+    }
+
+    /// Replaces the event of an instance's work.
+    pub(in crate::core) fn schedule_shared_work(&mut self, id: InstanceId, at: Option<Instant>) {
+        let schedule = |at: Instant| {
+            self.engine
+                .schedule(at.max(self.now), Event::SharedWork(id))
+        };
+        self.instances[id].sharing_stamp = at.map_or(Stamp::NONE, schedule);
     }
 
     /// Work on shared cores has ended.

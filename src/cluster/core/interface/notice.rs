@@ -29,6 +29,8 @@ pub(crate) enum Notice {
     Unhealthy(InstanceId),
     /// An instance holds more requests than fit into its memory.
     OutOfMemory(InstanceId),
+    /// An instance that is down has lost its node, or finds none.
+    Unplaced(InstanceId),
     /// A standby of a service has become its primary.
     Promoted { service: u32 },
     /// A request waits for an instance of a service that scales to zero.

@@ -1,7 +1,7 @@
 //! Locations: the ends of a message, as network rules and faults name them.
 
-use crate::core::{Core, InstanceId};
-use model::Place;
+use crate::core::{Core, InstanceId, NONE};
+use model::{Place, ZoneId};
 
 /// One end of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -9,7 +9,7 @@ pub(crate) enum Location {
     /// The clients of a workload, outside every zone.
     Client(u32),
     /// An instance, with what it belongs to. An instance of an external service has [`crate::core::slab::NONE`]
-    /// as its zone and its node, which no model can name.
+    /// as its zone and its node, which no model can name; one without room has it as its node.
     Instance {
         id: InstanceId,
         service: u32,
@@ -19,11 +19,31 @@ pub(crate) enum Location {
     },
 }
 
+impl Location {
+    /// The zone and the node of an instance that is on one.
+    pub(crate) fn node(self) -> Option<(ZoneId, u32)> {
+        match self {
+            Self::Instance { zone, node, .. } if node != NONE => Some((zone as usize, node)),
+            _ => None,
+        }
+    }
+
+    /// The same instance on another node, or on none.
+    pub(crate) fn moved(mut self, to: Option<(ZoneId, u32)>) -> Self {
+        if let Self::Instance { zone, node, .. } = &mut self {
+            (*zone, *node) = to.map_or((*zone, NONE), |to| (to.0 as u32, to.1));
+        }
+        self
+    }
+}
+
 /// Whether `location` lies in `place`; for a share of some instances, among those from which it is drawn.
 pub(crate) fn contains(place: Place, location: Location) -> bool {
     match (place, location) {
         (Place::Workload(w), Location::Client(client)) => w == client as usize,
-        (Place::Zone(z), Location::Instance { zone, .. }) => z == zone as usize,
+        (Place::Zone(z), Location::Instance { zone, node, .. }) => {
+            z == zone as usize && node != NONE
+        }
         (Place::Service(s), Location::Instance { service, .. }) => s == service as usize,
         (Place::Node(z, n), Location::Instance { zone, node, .. }) => {
             z == zone as usize && n == node
@@ -31,15 +51,9 @@ pub(crate) fn contains(place: Place, location: Location) -> bool {
         (Place::Instance(s, i), Location::Instance { service, local, .. }) => {
             s == service as usize && i == local
         }
-        (
-            Place::Part(part),
-            Location::Instance {
-                service,
-                zone,
-                node,
-                ..
-            },
-        ) => part.contains(service as usize, Some((zone as usize, node))),
+        (Place::Part(part), Location::Instance { service, .. }) => {
+            part.contains(service as usize, location.node())
+        }
         _ => false,
     }
 }

@@ -23,7 +23,7 @@ record! {
         default min: Count<0, 10_000> = "1",
         /// The maximum number of instances.
         required max: Count<1, 10_000>,
-        /// The target share of busy workers, over all ready instances.
+        /// The target share of busy workers, over all ready instances; with `requests.cpu`, the share of that.
         optional utilization: PositiveRatio,
         /// The target number of cores that an instance uses, such as 0.35 for 70 % of a request of 500m.
         optional cpu: CoreCount,
@@ -43,9 +43,10 @@ record! {
         default cooldown: Duration = "5m",
         /// With `min: 0`: the time without requests and messages after which all instances stop; `cooldown` when absent.
         optional idle: Duration,
-        /// How many more than `instances` fit on the nodes that are there; 0 when absent.
+        /// How many more than `instances` fit on the nodes that are there; 0 when absent. Not read if nodes have `cores` or
+        /// `memory`, where `requests` decide.
         optional spare: Count<0, 10_000>,
-        /// How long an instance beyond `spare` waits for a new node, before its own `startup`; no wait when absent.
+        /// How long an instance without room waits for a new node, before its own `startup`.
         optional node_startup: Distribution,
     }
     one_of { "utilization", "cpu", "queue_length", "concurrency", "metrics" }
@@ -55,7 +56,7 @@ record! {
 record! {
     /// A metric with its target.
     MetricShape {
-        /// The target share of busy workers, over all ready instances.
+        /// The target share of busy workers, over all ready instances; with `requests.cpu`, the share of that.
         optional utilization: PositiveRatio,
         /// The target number of cores that an instance uses, such as 0.35 for 70 % of a request of 500m.
         optional cpu: CoreCount,
@@ -123,18 +124,21 @@ words! {
 }
 
 impl AutoscaleShape {
-    /// Whether a target is a number of cores.
-    pub(super) fn follows_cpu(&self) -> bool {
+    /// Whether a target is a number of cores, or a share of the request.
+    pub(super) fn follows_cpu(&self, has_request: bool) -> bool {
         let mut metrics = self.metrics.iter().flat_map(|metrics| &metrics.value.0);
-        self.cpu.is_some() || metrics.any(|metric| metric.cpu.is_some())
+        self.cpu.is_some()
+            || has_request && self.utilization.is_some()
+            || metrics.any(|it| it.cpu.is_some() || has_request && it.utilization.is_some())
     }
 }
 
-/// Checks the bounds, and looks up the queues. An instance uses `most_cpu` cores when it is fully utilized.
+/// Checks the bounds, and looks up the queues. `cpu` has the cores that an instance uses when it is fully utilized, and
+/// those that it requests.
 pub(super) fn resolve_autoscale(
     shape: AutoscaleShape,
     instances: u32,
-    most_cpu: f64,
+    cpu: (f64, Option<f64>),
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Autoscale {
@@ -152,7 +156,7 @@ pub(super) fn resolve_autoscale(
     };
     let metrics = metrics
         .iter()
-        .filter_map(|metric| target(metric, most_cpu, names, cx));
+        .filter_map(|metric| target(metric, cpu, names, cx));
     let metrics = metrics.collect();
     let (tolerance, cooldown) = (shape.tolerance.0, shape.cooldown.value);
     let behavior = shape.behavior.map(|behavior| behavior.value);
@@ -202,12 +206,15 @@ fn check_bounds(shape: &AutoscaleShape, instances: u32, cx: &mut Reader<'_>) {
 
 fn target(
     shape: &MetricShape,
-    most_cpu: f64,
+    (most_cpu, requested): (f64, Option<f64>),
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Option<ScaleTarget> {
     let (metric, target) = if let Some(ratio) = shape.utilization {
-        (ScaleMetric::Utilization, ratio.0)
+        (
+            ScaleMetric::Utilization,
+            requested.map_or(ratio.0, |cores| ratio.0 * cores / most_cpu),
+        )
     } else if let Some(cores) = shape.cpu {
         (ScaleMetric::Utilization, cores.0 / most_cpu)
     } else if let Some(length) = shape.queue_length {

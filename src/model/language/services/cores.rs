@@ -58,7 +58,7 @@ pub(super) fn resolve_scheduling(
     let scaler = shape
         .autoscale
         .as_ref()
-        .filter(|scaler| scaler.follows_cpu());
+        .filter(|scaler| scaler.follows_cpu(requested_cpu(shape).is_some()));
     let keys = [
         ("cores", shape.cores.span()),
         ("quota", shape.quota.span()),
@@ -107,4 +107,9 @@ pub(super) fn most_cpu(shape: &ServiceShape, scheduling: Scheduling) -> f64 {
         Scheduling::ProcessorSharing { cores } => cores.min(workers),
     };
     at_once * shape.cpu_share.as_ref().map_or(1.0, |share| share.0)
+}
+
+/// The cores that an instance requests.
+pub(super) fn requested_cpu(shape: &ServiceShape) -> Option<f64> {
+    Some(shape.requests.as_ref()?.cpu.as_ref()?.0)
 }

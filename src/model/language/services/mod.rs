@@ -15,6 +15,7 @@ mod pools;
 mod replication;
 mod standby;
 
+use crate::language::machines::RequestsShape;
 use crate::language::names::Names;
 use crate::language::quantity::{
     CoreCount, Count, PositiveDuration, PositiveNumber, PositiveRatio,
@@ -26,7 +27,7 @@ use crate::language::services::balancer::{BalancerKey, BalancerShape, resolve_ba
 use crate::language::services::balancing::resolve_slow_start;
 use crate::language::services::batching::{BatchingShape, resolve_batching};
 use crate::language::services::cores::{
-    ContentionShape, QuotaShape, SchedulingMode, most_cpu, resolve_scheduling,
+    ContentionShape, QuotaShape, SchedulingMode, most_cpu, requested_cpu, resolve_scheduling,
 };
 use crate::language::services::discovery::{
     DiscoveryShape, check_shared_registries, resolve_discovery,
@@ -69,6 +70,8 @@ record! {
         optional scheduling: SchedulingMode,
         /// The number of cores that `processor_sharing` divides, such as 0.5; 1 when absent.
         optional cores: CoreCount,
+        /// The room that an instance takes on a node with `cores` or `memory`; none when absent.
+        optional requests: RequestsShape,
         /// The share of `compute` time in which a request needs one of the `cores`; all of it when absent.
         optional cpu_share: PositiveRatio,
         /// Limits the core time of each period, as for a container with a CPU limit; no limit when absent.
@@ -202,7 +205,7 @@ fn resolve_service(
     // A price changes no run; searches read it from the model's sources.
     let _ = shape.price;
     let (scheduling, quota) = resolve_scheduling(&shape, cx);
-    let most_cpu = most_cpu(&shape, scheduling);
+    let cpu = (most_cpu(&shape, scheduling), requested_cpu(&shape));
     let (initial, instances) = (shape.instances.0, shape.instances.0.max(1));
     let batching = resolve_batching(&shape, scheduling, cx);
     let usual = batching.map_or(Threading::Blocking, |_| Threading::Async);
@@ -247,7 +250,7 @@ fn resolve_service(
     Service {
         autoscale: shape
             .autoscale
-            .map(|autoscale| resolve_autoscale(autoscale.value, initial, most_cpu, names, cx)),
+            .map(|autoscale| resolve_autoscale(autoscale.value, initial, cpu, names, cx)),
         placement: resolve_placement(
             shape.zone.as_ref(),
             shape.zones.as_ref(),

@@ -10,8 +10,9 @@ use study::figures::{ComponentKind, Row, kind};
 use study::record::{Entry, RunRecord, Value};
 
 /// The kinds of components that have tables, and the titles.
-const TABLES: [(&str, &str); 11] = [
+const TABLES: [(&str, &str); 12] = [
     ("services", "Services"),
+    ("nodes", "Nodes"),
     ("pools", "Connection pools"),
     ("calls", "Calls"),
     ("transactions", "Transactions"),

@@ -102,6 +102,17 @@ impl ModelParts<'_> {
             RootCause::Cold => (DueKind::ColdCode, format!("cold code of {name}")),
             RootCause::Unhealthy => (DueKind::Liveness, format!("liveness probe of {name}")),
             RootCause::Memory => (DueKind::Memory, format!("memory limit of {name}")),
+            RootCause::Neighbour(other) if other == service => {
+                (DueKind::Neighbour, "its node has too few cores".to_owned())
+            }
+            RootCause::Neighbour(other) => {
+                let other = &model.services[other as usize].name;
+                (
+                    DueKind::Neighbour,
+                    format!("{other} takes the cores of its node"),
+                )
+            }
+            RootCause::NoRoom => (DueKind::NoRoom, format!("no room for {name} on any node")),
             RootCause::Version(n) => (DueKind::Deployment, format!("{name} version {n}")),
             RootCause::Deployment(n) => (DueKind::Deployment, changes(model)[n as usize].label()),
             RootCause::Config(config) => {

@@ -4,7 +4,7 @@
 use super::record::{Finding, FindingKind};
 use super::view::View;
 use super::wording::{count, ended, share};
-use super::{advice, backlog};
+use super::{advice, backlog, nodes};
 use crate::measure::figures::busiest::stands_out;
 use crate::record::{Cause, Entry, Feature, RunRecord, edge};
 
@@ -13,13 +13,14 @@ const MIN_TIME: f64 = 0.01;
 /// An instance stands out, too, if it has this share of all waiting requests.
 const OF_QUEUE: f64 = 0.8;
 
-/// Those of queues, of services, and of transactions.
+/// Those of nodes, of queues, of services, and of transactions.
 pub(super) fn all(record: &RunRecord) -> Vec<Finding> {
     let queues = record.queues.keys();
     let mut found: Vec<Finding> = queues
         .filter_map(|name| backlog::finding(record, name))
         .collect();
     let has_hot_partition = found.iter().any(|it| it.kind == FindingKind::HotPartition);
+    found.splice(0..0, nodes::findings(record));
     let view = View::at_end(record);
     for (name, service) in &record.services {
         found.extend(stuck(&view, name));

@@ -9,6 +9,7 @@ mod backlog;
 mod bursts;
 mod findings;
 mod impact;
+mod nodes;
 mod path;
 mod record;
 mod roots;

@@ -34,7 +34,7 @@ pub struct Explanation {
 pub struct Finding {
     /// The kind of problem.
     pub kind: FindingKind,
-    /// The service or the queue; for a doubt, the model.
+    /// The service, the queue or the node; for a doubt, the model.
     pub at: String,
     /// A description.
     pub words: String,
@@ -59,6 +59,10 @@ pub enum FindingKind {
     Stuck,
     /// One of the `doubts` of the model.
     Doubt,
+    /// A node has run out of cores.
+    FullNode,
+    /// Instances of a service have waited for room on a node.
+    NoRoom,
 }
 
 /// Something in the model that can be changed against a problem. It follows from the causes, and has not been tried.

@@ -5,10 +5,10 @@
 //! is the root. If other requests failed just before in the same burst, the load is the aftermath of their root. Events
 //! that merely happened at the same time are not considered.
 
-use super::findings;
 use super::record::{Root, RootKind};
 use super::view::View;
 use super::wording;
+use super::{findings, nodes};
 use crate::record::edge;
 use crate::record::{Cause, CauseKind, DueKind, DueTo, FaultSpan, Feature, RunRecord};
 use std::collections::BTreeMap;
@@ -55,6 +55,18 @@ pub(super) fn of_chain(record: &RunRecord, links: &[Cause], window: usize) -> Ke
     let Some(last) = links.last() else {
         return plain(RootKind::Unknown, "rarer causes".to_owned());
     };
+    if let Some(node) = nodes::starving(&view, links) {
+        let label = format!("too few cores on {}", nodes::named(record, node));
+        let overloaded = Some(last.at.clone());
+        return or_surge(
+            &view,
+            &last.at,
+            Key {
+                overloaded,
+                ..plain(RootKind::Capacity, label)
+            },
+        );
+    }
     match shortage(&view, links) {
         Some(link) if link.what.is_at_pool() => {
             let label = format!("connection pool {}", link.at);
@@ -90,10 +102,12 @@ pub(super) fn deadlock<'a>(view: &View<'_>, links: &'a [Cause]) -> Option<&'a Ca
     (view.of(service, |it| &it.completed) == Some(0.0)).then_some(last)
 }
 
-/// The last link of a chain that is due to an event.
+/// The last link of a chain that is due to an event. A neighbour is load, and no event.
 pub(super) fn deepest_due(links: &[Cause]) -> Option<(&Cause, &DueTo)> {
-    let mut links = links.iter().rev();
-    links.find_map(|link| Some((link, link.due_to.as_ref()?)))
+    let mut due = links
+        .iter()
+        .filter_map(|link| Some((link, link.due_to.as_ref()?)));
+    due.rfind(|(_, due)| due.kind != DueKind::Neighbour)
 }
 
 /// The root of a chain that names an event at this link.
@@ -104,11 +118,11 @@ fn of_event(view: &View<'_>, link: &Cause, due: &DueTo) -> Key {
         DueKind::Fault => RootKind::Fault,
         DueKind::Deployment => RootKind::Deployment,
         DueKind::Config => RootKind::Config,
-        DueKind::Quota | DueKind::Memory => {
+        DueKind::Quota | DueKind::Memory | DueKind::Neighbour => {
             return or_surge(view, service, plain(RootKind::Limit, due.label.clone()));
         }
         DueKind::ColdCode => RootKind::ColdCode,
-        DueKind::Liveness => RootKind::Down,
+        DueKind::Liveness | DueKind::NoRoom => RootKind::Down,
     };
     // The fault took the instances down, but something else keeps them there.
     if kind == RootKind::Fault && is_over(view, &due.label) && view.cannot_start(service) {

@@ -13,6 +13,7 @@ pub(crate) mod deployment;
 pub(crate) mod discovery;
 pub(crate) mod group;
 pub(crate) mod limit;
+pub(crate) mod node;
 pub(crate) mod order;
 mod parts;
 pub(crate) mod pool;
@@ -38,6 +39,7 @@ pub fn kinds() -> &'static [ComponentKind] {
         vec![
             workload::kind(),
             service::kind(),
+            node::kind(),
             pool::kind(),
             group::kind(),
             call::kind(),

@@ -2,7 +2,7 @@
 
 use crate::measure::figures::bulkhead::Slots;
 use cluster::{Edge, LimitOwner, TransactionStep, World};
-use model::Model;
+use model::{Model, ZoneId};
 use std::collections::BTreeSet;
 
 /// The parts of a model that have figures. They are the same in every world of the model.
@@ -18,6 +18,8 @@ pub(crate) struct ModelParts<'a> {
     pub(crate) has_busiest: Vec<bool>,
     /// Where concurrency limits are.
     pub(crate) limits: BTreeSet<LimitOwner>,
+    /// Those with `cores` or `memory`.
+    pub(crate) nodes: Vec<(ZoneId, u32)>,
 }
 
 impl<'a> ModelParts<'a> {
@@ -32,6 +34,7 @@ impl<'a> ModelParts<'a> {
             transactions: world.transactions().to_vec(),
             has_busiest: services.map(|s| s.by_instance.len() > 1).collect(),
             limits: world.counters.limits.keys().copied().collect(),
+            nodes: model.limited_nodes().collect(),
         }
     }
 }

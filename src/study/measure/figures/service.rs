@@ -55,6 +55,12 @@ counters! {
         /// Instances that run their start-up steps × nanoseconds, and how often these failed.
         starting: u128,
         failed_starts: u64,
+        /// Nanoseconds of the cores of nodes: used, and waited for.
+        core_time: u128,
+        core_wait: u128,
+        /// Instances that wait for room × nanoseconds, and the nodes that were added for its instances.
+        unplaced: u128,
+        nodes_added: u64,
     }
 }
 
@@ -86,6 +92,10 @@ impl ServiceTotals {
             awaited_instance: service.awaited_instance,
             starting: until_now(&service.starting),
             failed_starts: service.failed_starts,
+            core_time: service.core_time,
+            core_wait: service.core_wait,
+            unplaced: until_now(&service.unplaced),
+            nodes_added: service.nodes_added,
         }
     }
 }
@@ -174,7 +184,7 @@ impl WorkerCount {
 
 impl Service {
     /// The mean over time, from a sum × nanoseconds.
-    fn over_time(&self, sum: u128) -> Option<f64> {
+    pub(super) fn over_time(&self, sum: u128) -> Option<f64> {
         per(sum as f64 / 1e9, self.seconds)
     }
 
@@ -282,6 +292,7 @@ pub(super) fn kind() -> ComponentKind {
     })
     .help("Utilization of the instances that were up, to compare the busiest one with")
     .only(busiest::MAY_DIFFER, busiest::has_instance);
+    super::node::of_services(&mut t);
     t.extend(busiest::of_services());
     t.extend(limit::of_services());
     t.extend(super::batch::of_services());

@@ -5,6 +5,7 @@ use super::marks::begun;
 use crate::measure::figures::bulkhead::BulkheadCounts;
 use crate::measure::figures::call::CallCounts;
 use crate::measure::figures::limit::LimitWindow;
+use crate::measure::figures::node::NodeUse;
 use crate::measure::figures::service::ServiceTotals;
 use crate::measure::growth::Growth;
 use crate::measure::sections::Totals;
@@ -60,6 +61,9 @@ impl Recorder<'_> {
             marks.warmup = ServiceTotals::of(service, self.schedule.warmup_end);
             service.queue.restart_max();
             service.instances.restart_max();
+        }
+        for ([mark, _], node) in self.nodes.iter_mut().zip(&counters.nodes) {
+            *mark = NodeUse::of(node, self.schedule.warmup_end);
         }
         self.busiest.end_warmup(self.schedule.warmup_end, counters);
         for service in &mut self.discovery {
@@ -165,6 +169,11 @@ impl Recorder<'_> {
             let mark = &mut self.services[s].window;
             self.windows.services[s].push(totals.since(mark));
             *mark = totals;
+        }
+        for (number, node) in counters.nodes.iter().enumerate() {
+            let (used, [_, mark]) = (NodeUse::of(node, end), &mut self.nodes[number]);
+            self.windows.nodes[number].push(used.since(mark));
+            *mark = used;
         }
         for (pool, rows) in counters.pools.iter().zip(&mut self.windows.pools) {
             let before: u128 = rows.iter().sum();

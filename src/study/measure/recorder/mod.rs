@@ -24,6 +24,7 @@ use crate::measure::figures::call::CallCounts;
 use crate::measure::figures::deployment::{Deployment, changes};
 use crate::measure::figures::discovery::{Discovery, DiscoveryRecorder};
 use crate::measure::figures::group::{Group, GroupRecorder, GroupTimes};
+use crate::measure::figures::node::NodeUse;
 use crate::measure::figures::queue::{Queue, QueueRecorder, for_ever};
 use crate::measure::figures::service::{Extremes, ServiceTotals};
 use crate::measure::figures::store::StoreReads;
@@ -74,6 +75,8 @@ pub(crate) struct Recorder<'a> {
     /// By service: the arrival times of the requests that are still in its queues at the end.
     queued: Vec<Vec<Instant>>,
     services: Vec<ServiceMarks>,
+    /// By node: its totals at the end of the warm-up, and at the start of the window.
+    nodes: Vec<[NodeUse; 2]>,
     busiest: BusiestRecorder,
     /// By step: transactions that began after the warm-up. Indexing a slice takes no call, even without optimisation.
     transactions: Box<[TransactionRecorder]>,
@@ -115,6 +118,7 @@ pub(crate) struct Measured {
     /// By pool of connections.
     pub(crate) pools: Vec<BulkheadCounts>,
     pub(crate) services: Vec<(ServiceTotals, Extremes)>,
+    pub(crate) nodes: Vec<NodeUse>,
     pub(crate) busiest: Busiest,
     /// By step.
     pub(crate) transactions: Vec<Transaction>,
@@ -185,6 +189,10 @@ impl<'a> Recorder<'a> {
             it.pools.push(BulkheadCounts::default());
             it.windows.pools.push(Vec::new());
         }
+        for _ in &world.counters.nodes {
+            it.nodes.push(Default::default());
+            it.windows.nodes.push(Vec::new());
+        }
         for _ in &model.stores {
             it.stores.push(StoreReads::default());
         }
@@ -227,6 +235,7 @@ impl<'a> Recorder<'a> {
             next_reading: (0, schedule.warmup_end),
             queued: vec![Vec::new(); services],
             services: vec![ServiceMarks::default(); services],
+            nodes: Vec::new(),
             busiest: BusiestRecorder::default(),
             transactions: vec![TransactionRecorder::default(); transactions].into(),
             groups: Vec::new(),
@@ -335,6 +344,7 @@ impl<'a> Recorder<'a> {
             strikes: self.faults.strikes(warmup_end, end),
             faults: self.faults.finish(end),
             edges: Vec::new(),
+            nodes: Vec::new(),
             bulkheads: Vec::new(),
             pools: Vec::new(),
             transactions: Vec::new(),
@@ -362,6 +372,10 @@ impl<'a> Recorder<'a> {
         }
         for (pool, before) in self.pools.iter().enumerate() {
             measured.pools.push(taken(before, &counters.pools[pool]));
+        }
+        for (node, [before, _]) in counters.nodes.iter().zip(&self.nodes) {
+            let used = warm.then(|| NodeUse::of(node, end).since(before));
+            measured.nodes.push(used.unwrap_or_default());
         }
         for step in &self.transactions {
             measured.transactions.push(step.finish());

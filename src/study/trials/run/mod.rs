@@ -236,6 +236,7 @@ fn record(
         slo,
         workloads: by_name("workloads"),
         services: by_name("services"),
+        nodes: by_name("nodes"),
         pools: by_name("pools"),
         calls: by_name("calls"),
         transactions: by_name("transactions"),

@@ -7,6 +7,7 @@ mod calls;
 mod lifecycle;
 mod services;
 
+use super::nodes;
 use super::record::{Advice, Root, RootKind};
 use super::view::View;
 use super::{backlog, roots};
@@ -93,8 +94,10 @@ impl<'a> Chain<'a> {
             return self.of_deadlock(link);
         }
         let due = roots::deepest_due(self.links);
+        let starving = nodes::starving(&self.view, self.links);
         let direct = match (due, roots::shortage(&self.view, self.links)) {
             (Some((link, due)), _) => self.of_event(link, due.kind, &due.label),
+            _ if let Some(node) = starving => nodes::more_cores(node),
             (None, Some(link)) => self.of_shortage(link),
             (None, None) => self.of_link(last),
         };
@@ -192,6 +195,7 @@ impl<'a> Chain<'a> {
         let is_missing = matches!(link.what, C::Down | C::NoInstance) || link.what.is_at_queue();
         match (kind, &self.root.key) {
             (DueKind::Quota, _) => vec![at(service, "cores", "raise the CPU limit")],
+            (DueKind::NoRoom, _) => nodes::more_room(service),
             (DueKind::ColdCode, _) => services::warm_up(view, service),
             (DueKind::Memory, _) => self.of_memory(link),
             (DueKind::Liveness, _) => {

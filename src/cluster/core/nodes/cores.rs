@@ -1,0 +1,202 @@
+//! How the cores of one node are divided: by weight, and no instance gets more than it wants.
+//!
+//! An instance that wants little for its weight is *satisfied*. All others are *short*, and get the same *level* of
+//! cores for each unit of their weights. The integral of the level is a clock that all short instances share, so an
+//! event concerns only the instance that has it, and those that change sides.
+
+use crate::core::InstanceId;
+use clock::{Duration, Instant};
+use std::collections::BTreeMap;
+
+/// Cores are counted in so many parts.
+pub(crate) const PARTS: f64 = 1e6;
+
+/// What an instance asks of the cores; both in [`PARTS`], and above 0.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Claim {
+    pub(super) wanted: u64,
+    pub(super) weight: u64,
+}
+
+/// The order in which instances become satisfied as the level rises.
+type Rank = (u64, InstanceId);
+
+impl Claim {
+    /// The level from which it is satisfied.
+    pub(super) fn level(self) -> f64 {
+        self.wanted as f64 / self.weight as f64
+    }
+
+    fn rank(self, id: InstanceId) -> Rank {
+        // The bits of positive numbers have their order.
+        (self.level().to_bits(), id)
+    }
+}
+
+/// The instances of a node that compute.
+#[derive(Debug)]
+pub(super) struct Cores {
+    capacity: u64,
+    satisfied: BTreeMap<Rank, Claim>,
+    short: BTreeMap<Rank, Claim>,
+    /// What all instances want, and the satisfied ones.
+    wanted: u64,
+    granted: u64,
+    /// The sum over the short ones.
+    weight: u64,
+    /// The integral of the level until `at`, in nanoseconds.
+    clock: f64,
+    at: Instant,
+}
+
+impl Cores {
+    pub(super) fn new(cores: f64) -> Self {
+        Self {
+            capacity: (cores * PARTS).round() as u64,
+            satisfied: BTreeMap::new(),
+            short: BTreeMap::new(),
+            wanted: 0,
+            granted: 0,
+            weight: 0,
+            clock: 0.0,
+            at: Instant::ZERO,
+        }
+    }
+
+    /// What all instances want, and what they get.
+    pub(super) fn wanted_and_busy(&self) -> (u64, u64) {
+        (self.wanted, self.wanted.min(self.capacity))
+    }
+
+    /// The cores that a short instance gets for each unit of its weight; 0 if none is short.
+    pub(super) fn level(&self) -> f64 {
+        match self.weight {
+            0 => 0.0,
+            weight => (self.capacity - self.granted) as f64 / weight as f64,
+        }
+    }
+
+    /// The clock at a time from the last change on.
+    pub(super) fn clock_at(&self, now: Instant) -> f64 {
+        match now.since(self.at).as_nanos() {
+            0 => self.clock,
+            passed => self.clock + passed as f64 * self.level(),
+        }
+    }
+
+    /// When the clock shows `clock`, if nothing changes and an instance is short.
+    pub(super) fn time_of(&self, clock: f64) -> Instant {
+        self.at + Duration::from_nanos_f64(((clock - self.clock) / self.level()).max(0.0))
+    }
+
+    /// Moves to the time of a change. The clock starts over while nobody reads it, to keep its precision.
+    pub(super) fn advance(&mut self, now: Instant) {
+        self.clock = if self.weight == 0 {
+            0.0
+        } else {
+            self.clock_at(now)
+        };
+        self.at = now;
+    }
+
+    /// Adds a claim, and returns whether it is short. It may still have to [change sides](Self::rebalance).
+    pub(super) fn insert(&mut self, id: InstanceId, claim: Claim) -> bool {
+        let rank = claim.rank(id);
+        let is_short = (self.short.first_key_value()).is_some_and(|(first, _)| rank.0 >= first.0);
+        self.wanted += claim.wanted;
+        self.put(rank, claim, is_short);
+        is_short
+    }
+
+    pub(super) fn remove(&mut self, id: InstanceId, claim: Claim, is_short: bool) {
+        self.wanted -= claim.wanted;
+        self.take(claim.rank(id), claim, is_short);
+    }
+
+    /// Moves an instance that is on the wrong side; returns it, and whether it is short now. `None`: all are right.
+    pub(super) fn rebalance(&mut self) -> Option<(InstanceId, bool)> {
+        let left = i128::from(self.capacity) - i128::from(self.granted);
+        let lacks = |claim: &Claim| {
+            i128::from(claim.wanted) * i128::from(self.weight) > left * i128::from(claim.weight)
+        };
+        let greediest = self.satisfied.last_key_value().filter(|it| lacks(it.1));
+        let modest = || self.short.first_key_value().filter(|it| !lacks(it.1));
+        let is_short = greediest.is_some();
+        let (&rank, &claim) = greediest.or_else(modest)?;
+        self.take(rank, claim, !is_short);
+        self.put(rank, claim, is_short);
+        Some((rank.1, is_short))
+    }
+
+    fn put(&mut self, rank: Rank, claim: Claim, is_short: bool) {
+        if is_short {
+            self.weight += claim.weight;
+            self.short.insert(rank, claim);
+        } else {
+            self.granted += claim.wanted;
+            self.satisfied.insert(rank, claim);
+        }
+    }
+
+    fn take(&mut self, rank: Rank, claim: Claim, is_short: bool) {
+        if is_short {
+            self.weight -= claim.weight;
+            self.short.remove(&rank);
+        } else {
+            self.granted -= claim.wanted;
+            self.satisfied.remove(&rank);
+        }
+    }
+
+    /// What each instance gets now.
+    pub(super) fn shares(&self) -> impl Iterator<Item = (InstanceId, f64)> {
+        let satisfied = self.satisfied.iter();
+        let satisfied = satisfied.map(|(rank, claim)| (rank.1, claim.wanted as f64));
+        let short = self.short.iter();
+        satisfied.chain(short.map(|(rank, claim)| (rank.1, claim.weight as f64 * self.level())))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use engine::{Bits, Keyed};
+
+    /// The shares by their definition: the highest level at which all fit, found by bisection.
+    fn by_definition(capacity: f64, claims: &BTreeMap<InstanceId, Claim>) -> Vec<f64> {
+        let share =
+            |claim: &Claim, level: f64| (claim.wanted as f64).min(level * claim.weight as f64);
+        let (mut low, mut high) = (0.0, 1e3);
+        for _ in 0..80 {
+            let level = (low + high) / 2.0;
+            let sum: f64 = claims.values().map(|claim| share(claim, level)).sum();
+            *(if sum > capacity { &mut high } else { &mut low }) = level;
+        }
+        claims.values().map(|claim| share(claim, low)).collect()
+    }
+
+    #[test]
+    fn shares_follow_the_weights_after_any_change() {
+        let (mut cores, mut claims, mut bits) = (Cores::new(4.0), BTreeMap::new(), Keyed::new(7));
+        let mut short = BTreeMap::new();
+        for _ in 0..3_000 {
+            let id = InstanceId::new(bits.below(9));
+            if let Some(old) = claims.remove(&id) {
+                cores.remove(id, old, short[&id]);
+            }
+            if bits.below(2) == 0 {
+                let [wanted, weight] = [8, 4].map(|most| u64::from(1 + bits.below(most)) * 250_000);
+                claims.insert(id, Claim { wanted, weight });
+                short.insert(id, cores.insert(id, claims[&id]));
+            }
+            while let Some((moved, is_short)) = cores.rebalance() {
+                short.insert(moved, is_short);
+            }
+            let shares = BTreeMap::from_iter(cores.shares());
+            assert_eq!(shares.len(), claims.len());
+            for (share, right) in shares.values().zip(by_definition(4.0 * PARTS, &claims)) {
+                assert!((share - right).abs() < 1e-3, "{shares:?} of {claims:?}");
+            }
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! Room on nodes: an instance that is to start finds a node or waits, and a lost node sends its instances elsewhere.
+
+use super::{Node, NodePlace, Nodes, UNNEEDED_TIME};
+use crate::core::{Core, Event, InstanceId, NONE, Notice};
+use clock::{Duration, Instant};
+use engine::{Keyed, Stamp};
+use model::{CrashMode, Place, ZoneId};
+
+impl Nodes {
+    fn is_lost(&self, zone: ZoneId, node: Option<u32>) -> bool {
+        let is_lost = |key| self.lost.get(&key).is_some_and(|faults| *faults > 0);
+        is_lost((zone, None)) || is_lost((zone, node))
+    }
+
+    fn is_usable(&self, place: NodePlace, now: Instant) -> bool {
+        let node = self.by_place.get(&place).map(|&it| &self.list[it as usize]);
+        !self.is_lost(place.0, Some(place.1)) && node.is_none_or(|node| now < node.removed_at)
+    }
+
+    /// Adds a node to a zone, in the place of one that is gone if there is one.
+    fn add(&mut self, zone: ZoneId, now: Instant, ready_at: Instant) -> NodePlace {
+        let is_gone = |node: &Node| node.place.0 == zone && now >= node.removed_at;
+        let number = self.list.iter().position(is_gone).unwrap_or_else(|| {
+            let place = (zone, self.scheduler.add_node(zone));
+            self.by_place.insert(place, self.list.len() as u32);
+            self.list.push(Node::new(place, self.sizes[zone]));
+            self.list.len() - 1
+        });
+        self.list[number].ready_at = ready_at;
+        self.list[number].place
+    }
+}
+
+impl Core {
+    /// The run begins: instances that fit nowhere go down, and wait.
+    pub(in crate::core) fn start_nodes(&mut self) {
+        for node in 0..self.nodes.list.len() {
+            self.count_requests(node);
+        }
+        for id in (0..self.nodes.guests.len() as u32).map(InstanceId::new) {
+            if self.lacks_node(id) && !self.instances[id].is_standby {
+                self.crash(id, CrashMode::Refuse);
+                self.restart_after(id, Duration::ZERO);
+            }
+        }
+    }
+
+    fn lacks_node(&self, id: InstanceId) -> bool {
+        let instance = &self.instances[id];
+        self.nodes.needs_room(instance.service) && instance.location.node().is_none()
+    }
+
+    /// An instance is to start. Returns the time until its node is ready; `None` if it has to wait for room, and
+    /// [restarts](Self::restart_after) once there is some.
+    pub(in crate::core) fn await_node(&mut self, id: InstanceId) -> Option<Duration> {
+        if self.lacks_node(id) && !self.find_node(id) {
+            self.nodes.waiting.push(id);
+            self.count_waiting(id, true);
+            self.notify(Notice::Unplaced(id));
+            return None;
+        }
+        let node = self.nodes.guests.get(id.index()).map_or(NONE, |it| it.node);
+        let ready_at = self.nodes.list.get(node as usize).map(|node| node.ready_at);
+        Some(ready_at.map_or(Duration::ZERO, |at| at.max(self.now).since(self.now)))
+    }
+
+    /// Gives an instance a node, if there is room or the cluster adds one; returns whether it has.
+    fn find_node(&mut self, id: InstanceId) -> bool {
+        let (nodes, now) = (&self.nodes, self.now);
+        let (service, usual) = (self.instances[id].service as usize, nodes.guests[id].usual);
+        let found = (nodes.scheduler).find(service, usual, |it| nodes.is_usable(it, now));
+        let Some(place) = found.or_else(|| self.add_node(service, usual.0)) else {
+            return false;
+        };
+        self.nodes.scheduler.take(service, place);
+        if let Some(&node) = self.nodes.by_place.get(&place) {
+            self.nodes.list[node as usize].removed_at = Instant::NEVER;
+            self.nodes.guests[id].node = node;
+            self.count_requests(node as usize);
+        }
+        self.move_instance(id, Some(place));
+        true
+    }
+
+    fn add_node(&mut self, service: usize, usual: ZoneId) -> Option<NodePlace> {
+        let nodes = &self.nodes;
+        let startup = nodes.services[service].as_ref()?.node_startup.as_ref()?;
+        let is_open =
+            |zone: &ZoneId| nodes.sizes[*zone].is_limited() && !nodes.is_lost(*zone, None);
+        let zone = nodes.scheduler.zones_for(service, usual).find(is_open)?;
+        let time = startup.sample(&mut Keyed::new(self.next_startup_key()));
+        self.startups += 1;
+        self.reporter.counters.services[service].nodes_added += 1;
+        Some(self.nodes.add(zone, self.now, self.now + time))
+    }
+
+    /// An instance that is down for good gives its room back, or stops waiting for some.
+    pub(crate) fn give_up_node(&mut self, id: InstanceId) {
+        if let Some(at) = self.nodes.waiting.iter().position(|&it| it == id) {
+            self.nodes.waiting.remove(at);
+            self.count_waiting(id, false);
+            self.instances[id].crashes -= 1;
+        } else if self.nodes.needs_room(self.instances[id].service) {
+            self.leave_node(id);
+            self.place_waiting();
+        }
+    }
+
+    /// An instance that is down leaves its node.
+    fn leave_node(&mut self, id: InstanceId) {
+        let (service, location) = (self.instances[id].service, self.instances[id].location);
+        let Some(place) = location.node() else {
+            return;
+        };
+        let nodes = &mut self.nodes;
+        nodes.scheduler.release(service as usize, place);
+        let guest = &mut nodes.guests[id];
+        let number = std::mem::replace(&mut guest.node, NONE) as usize;
+        if let Some(node) = nodes.list.get_mut(number) {
+            *node.used_before.entry(service).or_default() += guest.used;
+            guest.used_before += std::mem::take(&mut guest.used);
+            let is_added = number >= self.reporter.counters.nodes.len();
+            if is_added && nodes.scheduler.instances(place) == 0 {
+                node.removed_at = self.now.max(node.ready_at) + UNNEEDED_TIME;
+            }
+            self.count_requests(number);
+        }
+        self.move_instance(id, None);
+    }
+
+    /// Starts the waiting instances for which there is room now.
+    pub(in crate::core) fn place_waiting(&mut self) {
+        for id in std::mem::take(&mut self.nodes.waiting) {
+            if self.find_node(id) {
+                self.count_waiting(id, false);
+                self.restart_after(id, Duration::ZERO);
+            } else {
+                self.nodes.waiting.push(id);
+            }
+        }
+    }
+
+    /// A crash at a place begins or ends. If that is a whole zone or node, no instance starts there meanwhile.
+    pub(in crate::core) fn set_lost(&mut self, place: Place, is_lost: bool) {
+        let (zone, only) = match place {
+            _ if self.nodes.list.is_empty() => return,
+            Place::Zone(zone) => (zone, None),
+            Place::Node(zone, node) => (zone, Some(node)),
+            _ => return,
+        };
+        let faults = self.nodes.lost.entry((zone, only)).or_default();
+        *faults = if is_lost { *faults + 1 } else { *faults - 1 };
+        let at = self.now + self.nodes.sizes[zone].reschedule_after;
+        let hit = (zone, only.unwrap_or(0))..=(zone, only.unwrap_or(u32::MAX));
+        for (&(_, local), &number) in self.nodes.by_place.range(hit) {
+            let is_lost = self.nodes.is_lost(zone, Some(local));
+            let eviction = &mut self.nodes.list[number as usize].eviction;
+            if !is_lost {
+                *eviction = Stamp::NONE;
+            } else if *eviction == Stamp::NONE {
+                *eviction = self.engine.schedule(at, Event::Eviction(number));
+            }
+        }
+    }
+
+    /// A node has been lost for so long that its instances start elsewhere.
+    pub(crate) fn evict(&mut self, node: u32, stamp: Stamp) {
+        if self.nodes.list[node as usize].eviction != stamp {
+            return;
+        }
+        let guests = self.nodes.guests.entries().filter(|it| it.1.node == node);
+        for id in Vec::from_iter(guests.map(|(id, _)| id)) {
+            self.notify(Notice::Unplaced(id));
+            self.leave_node(id);
+        }
+    }
+
+    fn count_waiting(&mut self, id: InstanceId, begins: bool) {
+        let service = self.instances[id].service as usize;
+        let gauge = &mut self.reporter.counters.services[service].unplaced;
+        if begins {
+            gauge.rise(self.now.as_nanos());
+        } else {
+            gauge.fall(self.now.as_nanos());
+        }
+    }
+
+    fn count_requests(&mut self, node: usize) {
+        let requested = self.nodes.scheduler.requested(self.nodes.list[node].place);
+        if let Some(counters) = self.reporter.counters.nodes.get_mut(node) {
+            counters
+                .requested_cpu
+                .set(self.now.as_nanos(), requested[0]);
+            counters
+                .requested_memory
+                .set(self.now.as_nanos(), requested[1]);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! `zones` with the size of their nodes, and the `requests` of services.
+
+use crate::language::quantity::{Bytes, CoreCount, Count, PositiveNumber};
+use crate::language::reader::{NamedMap, OptionalKey, Reader};
+use crate::language::services::ServiceShape;
+use crate::language::shape::record;
+use crate::types::{Machines, NodeSize, Requests};
+use clock::Duration;
+
+record! {
+    /// A zone; its nodes are named ZONE-1, ZONE-2, …
+    ZoneShape {
+        /// The number of nodes.
+        default nodes: Count<1, 10_000> = "1",
+        /// The cores of each node, which its instances share; each instance has its own when absent.
+        optional cores: CoreCount,
+        /// The memory of each node, into which the `requests` of its instances must fit; no limit when absent.
+        optional memory: Bytes,
+        /// What one node costs, in any unit; `stormglass size` then finds the cheapest nodes.
+        optional price: PositiveNumber,
+        /// With `cores` or `memory`: the time from the loss of a node until its instances start on other nodes; at once
+        /// when absent.
+        optional reschedule_after: Duration,
+    }
+}
+
+record! {
+    /// The room that an instance takes on its node.
+    RequestsShape {
+        /// A number of cores, such as 0.5 for Kubernetes' `500m`; also the instance's weight when the node has too few.
+        optional cpu: CoreCount,
+        /// An amount of memory.
+        optional memory: Bytes,
+    }
+}
+
+/// Reports keys that do not go together.
+pub(crate) fn resolve(
+    zones: Option<&NamedMap<ZoneShape, 1>>,
+    services: Option<&NamedMap<ServiceShape, 1>>,
+    cx: &mut Reader<'_>,
+) -> Machines {
+    let mut machines = Machines::default();
+    for (_, zone) in zones.iter().flat_map(|zones| &zones.0) {
+        let size = zone.as_ref().map(|zone| node_size(zone, cx));
+        machines.sizes.push(size.unwrap_or_default());
+    }
+    let services = services.iter().flat_map(|services| &services.0);
+    for service in services.filter_map(|(_, service)| service.as_ref()) {
+        machines.requests.push(requests(service, cx));
+        let share = service.cpu_share.as_ref();
+        machines.cpu_shares.push(share.map_or(1.0, |share| share.0));
+    }
+    machines
+}
+
+fn node_size(zone: &ZoneShape, cx: &mut Reader<'_>) -> NodeSize {
+    let size = NodeSize {
+        cores: zone.cores.as_ref().map(|cores| cores.0),
+        memory: zone.memory.as_ref().map(|memory| memory.0),
+        price: zone.price.as_ref().map(|price| price.0),
+        reschedule_after: (zone.reschedule_after.as_ref()).map_or(Duration::ZERO, |it| it.value),
+    };
+    if let Some(memory) = zone.memory.as_ref().filter(|memory| memory.0 == 0) {
+        cx.problem(memory.span, "a node needs some `memory`")
+            .help("write the memory of one node, such as `16GiB`, or remove the key");
+    }
+    if let Some(span) = zone.reschedule_after.span().filter(|_| !size.is_limited()) {
+        cx.problem(span, "`reschedule_after` needs `cores` or `memory`")
+            .help("instances only move between nodes that have a size: add `cores` to the zone");
+    }
+    size
+}
+
+fn requests(service: &ServiceShape, cx: &mut Reader<'_>) -> Requests {
+    let Some(shape) = &service.requests else {
+        return Requests::default();
+    };
+    if service.external.value {
+        cx.problem(shape.span, "an `external` service runs on no node")
+            .help("remove `external` or `requests`");
+    }
+    if let (Some(cpu), Some(cores)) = (&shape.cpu, &service.cores)
+        && cpu.0 > cores.0
+    {
+        let message = format!("the request is above `cores`, which is {}", cores.0);
+        cx.problem(cpu.span, message)
+            .help("`cores` is the limit of an instance: raise it, or request less")
+            .note(cores.span, "`cores` is here");
+    }
+    if let (Some(memory), Some(limits)) = (&shape.memory, &service.memory)
+        && memory.0 > limits.limit.0
+    {
+        cx.problem(memory.span, "the request is above `memory.limit`")
+            .help("raise the limit, or request less")
+            .note(limits.limit.span, "the limit is here");
+    }
+    Requests {
+        cpu: shape.cpu.as_ref().map(|cpu| cpu.0),
+        memory: shape.memory.as_ref().map(|memory| memory.0),
+    }
+}

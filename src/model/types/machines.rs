@@ -1,0 +1,109 @@
+//! The size of nodes, and what instances ask of them.
+
+use super::{Model, Placement, ServiceId, ZoneId};
+use clock::Duration;
+
+/// What a model says about its nodes; read it with [`Model::node_size`] and [`Model::requests`].
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Machines {
+    /// By zone.
+    pub(crate) sizes: Vec<NodeSize>,
+    /// By service.
+    pub(crate) requests: Vec<Requests>,
+    /// By service: the share of `compute` that needs a core.
+    pub(crate) cpu_shares: Vec<f64>,
+}
+
+/// Each node of a zone.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+#[non_exhaustive]
+pub struct NodeSize {
+    /// The cores that its instances share; `None`: each has its own.
+    pub cores: Option<f64>,
+    /// In bytes; `None`: any request fits.
+    pub memory: Option<u64>,
+    /// What it costs, in any unit.
+    pub price: Option<f64>,
+    /// The time from its loss until its instances look for another node.
+    pub reschedule_after: Duration,
+}
+
+impl NodeSize {
+    /// Whether it has `cores` or `memory`, and so limited room.
+    pub fn is_limited(self) -> bool {
+        self.cores.is_some() || self.memory.is_some()
+    }
+}
+
+/// The room that an instance takes on its node.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+#[non_exhaustive]
+pub struct Requests {
+    /// In cores; also its weight when the node has too few.
+    pub cpu: Option<f64>,
+    /// In bytes.
+    pub memory: Option<u64>,
+}
+
+impl Model {
+    /// The nodes of a zone.
+    pub fn node_size(&self, zone: ZoneId) -> NodeSize {
+        self.machines.sizes.get(zone).copied().unwrap_or_default()
+    }
+
+    /// What each instance of a service requests.
+    pub fn requests(&self, service: ServiceId) -> Requests {
+        let requests = self.machines.requests.get(service);
+        requests.copied().unwrap_or_default()
+    }
+
+    /// The share of a service's `compute` time that needs a core.
+    pub fn cpu_share(&self, service: ServiceId) -> f64 {
+        let share = self.machines.cpu_shares.get(service);
+        share.copied().unwrap_or(1.0)
+    }
+
+    /// Whether any node has `cores` or `memory`.
+    pub fn has_limited_nodes(&self) -> bool {
+        self.machines.sizes.iter().any(|size| size.is_limited())
+    }
+
+    /// The nodes with `cores` or `memory`, in order: their zones, and their numbers there from 0.
+    pub fn limited_nodes(&self) -> impl Iterator<Item = (ZoneId, u32)> {
+        let zones = (0..self.zones.len()).filter(|&zone| self.node_size(zone).is_limited());
+        zones.flat_map(|zone| (0..self.zones[zone].nodes.unwrap_or(0)).map(move |it| (zone, it)))
+    }
+
+    /// The name of a node: `a-1`.
+    pub fn node_name(&self, (zone, node): (ZoneId, u32)) -> String {
+        format!("{}-{}", self.zones[zone].name, node + 1)
+    }
+
+    /// The zones in which the instances of a service may run.
+    pub fn zones_of(&self, service: ServiceId) -> Vec<ZoneId> {
+        match &self.services[service].placement {
+            Placement::Anywhere => (0..self.zones.len()).collect(),
+            Placement::Zones(zones) => zones.clone(),
+            Placement::External => Vec::new(),
+        }
+    }
+
+    /// Whether the instances of a service have to find room on a node.
+    pub fn needs_room(&self, service: ServiceId) -> bool {
+        self.may_run_on(service, NodeSize::is_limited)
+    }
+
+    /// Whether the work of a service may have to share the cores of a node. Batches run on hardware of their own.
+    pub fn shares_cores(&self, service: ServiceId) -> bool {
+        self.services[service].batching.is_none()
+            && self.may_run_on(service, |size| size.cores.is_some())
+    }
+
+    fn may_run_on(&self, service: ServiceId, is: fn(NodeSize) -> bool) -> bool {
+        match &self.services[service].placement {
+            Placement::Anywhere => self.machines.sizes.iter().copied().any(is),
+            Placement::Zones(zones) => zones.iter().any(|&zone| is(self.node_size(zone))),
+            Placement::External => false,
+        }
+    }
+}
