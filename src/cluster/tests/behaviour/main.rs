@@ -32,6 +32,7 @@ mod liveness;
 mod log;
 mod memory;
 mod network;
+mod nodes;
 mod orders;
 mod pacing;
 mod paths;

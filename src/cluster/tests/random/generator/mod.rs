@@ -5,6 +5,7 @@
 //! and rare orders of events are frequent.
 
 mod events;
+mod nodes;
 mod policies;
 mod queues;
 mod scaling;
@@ -124,6 +125,7 @@ impl Generator<'_> {
         self.scaling_to_zero();
         self.standby();
         self.tenants();
+self.node_sizes();
     }
 
     fn add_to_service(&mut self, service: usize, key: &str) {
