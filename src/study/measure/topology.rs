@@ -149,6 +149,20 @@ fn zones(model: &Model) -> Vec<Vec<String>> {
     zones.collect()
 }
 
+/// All steps of all endpoints of a service, also those within others.
+pub(crate) fn steps(service: &model::Service) -> impl Iterator<Item = &Step> {
+    let mut all = Vec::new();
+    for endpoint in &service.endpoints {
+        Step::walk(&endpoint.steps, &mut |step| all.push(step));
+    }
+    all.into_iter()
+}
+
+pub(crate) fn has_cache(model: &Model) -> bool {
+    let mut all = model.services.iter().flat_map(steps);
+    all.any(|step| matches!(step, Step::Cache(_)))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

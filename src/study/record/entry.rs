@@ -197,20 +197,17 @@ fn flatten(path: String, node: Node, into: &mut Vec<(Keyword, Value)>) {
             into.push((Cow::Owned(path), Value::Estimate(estimate)));
         }
         Node::Map(entries) if !path.is_empty() && entries.iter().all(is_count) => {
-            let counts = entries.into_iter().filter_map(|(kind, node)| match node {
+            let count = |(kind, node)| match node {
                 Node::Leaf(Value::Count(n)) => Some((kind, n)),
                 _ => None,
-            });
+            };
+            let counts = entries.into_iter().filter_map(count);
             into.push((Cow::Owned(path), Value::Kinds(counts.collect())));
         }
         Node::Map(entries) => {
             for (key, node) in entries {
-                let path = if path.is_empty() {
-                    key
-                } else {
-                    format!("{path}.{key}")
-                };
-                flatten(path, node, into);
+                let dot = if path.is_empty() { "" } else { "." };
+                flatten(format!("{path}{dot}{key}"), node, into);
             }
         }
     }

@@ -1,5 +1,6 @@
 //! Why a study has no result.
 
+use itertools::Itertools;
 use std::io;
 use std::path::PathBuf;
 
@@ -175,16 +176,11 @@ const MAX_LISTED: usize = 20;
 /// The metrics of what a wrong name begins with, such as a service, or all of them if there is no such thing.
 fn related(name: &str, known: &[String]) -> String {
     let scopes = name.rmatch_indices('.').map(|(at, _)| &name[..=at]);
-    let of = |scope: &str| {
-        known
-            .iter()
-            .filter(|one| one.starts_with(scope))
-            .collect::<Vec<_>>()
-    };
-    let near = scopes.map(of).find(|near| !near.is_empty());
-    let near = near.unwrap_or_else(|| known.iter().collect());
-    let names = near.iter().take(MAX_LISTED).map(|name| format!("`{name}`"));
-    let names = names.collect::<Vec<_>>().join(", ");
+    let of = |scope| Vec::from_iter(known.iter().filter(|one| one.starts_with(scope)));
+    let near = scopes.chain([""]).map(of).find(|near| !near.is_empty());
+    let near = near.unwrap_or_default();
+    let mut names = near.iter().take(MAX_LISTED).map(|name| format!("`{name}`"));
+    let names = names.join(", ");
     match known.len() - near.len().min(MAX_LISTED) {
         0 => names,
         more => format!(
@@ -199,14 +195,9 @@ fn nearest(word: &str, known: &[String]) -> String {
     let nearest = known.iter().min_by_key(|name| distance(name));
     let nearest = nearest.filter(|name| distance(name) <= name.chars().count().div_ceil(3));
     // `db.utilization` is `services.db.utilization`.
-    let longer = || {
-        known
-            .iter()
-            .find(|name| name.ends_with(&format!(".{word}")))
-    };
-    nearest
-        .or_else(longer)
-        .map_or_else(String::new, |name| format!(" (did you mean `{name}`?)"))
+    let end = format!(".{word}");
+    let found = nearest.or_else(|| known.iter().find(|name| name.ends_with(&end)));
+    found.map_or_else(String::new, |name| format!(" (did you mean `{name}`?)"))
 }
 
 fn way_out(error: &io::Error) -> &'static str {

@@ -1,23 +1,37 @@
 //! Enums whose variants are words in results: the same in JSON, its schema and tables.
 
-/// Declares an enum, and the word for each of its variants.
+/// Declares an enum, and the word for each of its variants. It is public unless it begins with `pub(crate) enum`.
 macro_rules! keywords {
-    ($(#[$about:meta])* $name:ident { $($(#[$doc:meta])* $variant:ident = $word:literal,)* }) => {
+    ($(#[$about:meta])* $vis:vis enum $name:ident { $($(#[$doc:meta])* $variant:ident = $word:literal,)* }) => {
         $(#[$about])*
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         #[derive(serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
-        pub enum $name {
+        $vis enum $name {
             $($(#[$doc])* #[serde(rename = $word)] $variant,)*
         }
 
         impl $name {
             /// The word in results.
-            pub const fn name(self) -> &'static str {
+            $vis const fn name(self) -> &'static str {
                 match self {
                     $(Self::$variant => $word,)*
                 }
             }
         }
+
+        impl std::str::FromStr for $name {
+            type Err = String;
+
+            fn from_str(text: &str) -> Result<Self, String> {
+                match text {
+                    $($word => Ok(Self::$variant),)*
+                    _ => Err(format!("expected one of `{}`", [$($word),*].join("`, `"))),
+                }
+            }
+        }
+    };
+    ($(#[$about:meta])* $name:ident $variants:tt) => {
+        keywords! { $(#[$about])* pub enum $name $variants }
     };
 }
 

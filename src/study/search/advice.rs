@@ -1,6 +1,7 @@
 //! What a search advises, in the forms in which people apply it.
 
 use super::shell::run_command;
+use itertools::Itertools;
 use model::Set;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -25,6 +26,24 @@ pub struct Advice {
     pub patch: Option<String>,
 }
 
+/// An assumed value with which the answer would be another.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct OtherAnswer<Outcome> {
+    /// The assumption.
+    pub path: String,
+    /// The answer changes below this value.
+    pub below: Option<String>,
+    /// The answer changes above this value.
+    pub above: Option<String>,
+    /// The end of its range, or the alternative, that was tried.
+    pub at: String,
+    /// The outcome there; `unfinished` if the search was not repeated.
+    pub outcome: Outcome,
+    /// The values that are different there.
+    pub settings: Settings,
+}
+
 /// The file that advice is about.
 #[derive(Clone, Copy, Debug)]
 pub struct ModelFile<'a> {
@@ -41,18 +60,14 @@ impl Advice {
     pub(crate) fn new(file: ModelFile<'_>, all: &[Set], is_new: impl Fn(&Set) -> bool) -> Self {
         // The file itself does not have what was only set for the question.
         let was_set = |set: &Set| file.sets.iter().any(|own| own.path == set.path);
-        let mut changes: Vec<Set> = Vec::new();
-        for set in all.iter().filter(|set| is_new(set) || was_set(set)) {
-            changes.retain(|earlier| earlier.path != set.path);
-            changes.push(set.clone());
-        }
+        let changes = latest(all.iter().filter(|set| is_new(set) || was_set(set)));
         let kept = file.sets.iter();
         let kept = kept.filter(|own| changes.iter().all(|set| set.path != own.path));
         let sets = Vec::from_iter(kept.chain(&changes).cloned());
         // A set that replaces a whole map would take its comments with it.
         let is_within = |set: &Set| {
-            all.iter()
-                .any(|map| set.path.starts_with(&format!("{}.", map.path)))
+            let mut maps = all.iter().map(|map| format!("{}.", map.path));
+            maps.any(|map| set.path.starts_with(&map))
         };
         let edited = model::edited(file.text, &changes)
             .filter(|text| text != file.text && !all.iter().any(is_within));
@@ -62,6 +77,13 @@ impl Advice {
             patch: edited.map(|text| diff(file, &text)),
         }
     }
+}
+
+/// Of several sets of one path, only the last, in its place.
+pub(crate) fn latest<'s>(sets: impl DoubleEndedIterator<Item = &'s Set>) -> Vec<Set> {
+    let mut kept = Vec::from_iter(sets.rev().unique_by(|set| &set.path).cloned());
+    kept.reverse();
+    kept
 }
 
 /// The patch that gives a file this text.

@@ -7,6 +7,7 @@ use crate::record::edge;
 use crate::record::replication::ReplicationResult;
 use crate::trials::loss::Loss;
 use cluster::World;
+use itertools::Itertools;
 use model::Model;
 
 /// Callers that send less than this share of their attempts to lost instances have detected the loss.
@@ -25,30 +26,18 @@ pub(crate) fn gone(model: &Model, loss: &Loss) -> Result<Vec<String>, StudyError
         let mut brokers = model.queues.iter().filter_map(|queue| queue.broker);
         brokers.any(|broker| model.services[broker].name == name)
     };
-    let gone = model
-        .services
-        .iter()
-        .zip(left)
-        .filter(|(_, left)| *left == 0);
-    let names = gone.map(|(service, _)| service.name.clone());
-    Ok(names
-        .filter(|name| is_called(name) || holds_queue(name))
-        .collect())
+    let services = model.services.iter().zip(left);
+    let gone =
+        services.filter(|(it, left)| *left == 0 && (is_called(&it.name) || holds_queue(&it.name)));
+    Ok(gone.map(|(service, _)| service.name.clone()).collect())
 }
 
 /// Services whose callers sent a considerable share of their attempts to instances that were down.
 pub(crate) fn unaware(runs: &[ReplicationResult], metrics: &[Metric]) -> Vec<String> {
-    let mut services: Vec<String> = Vec::new();
-    for (at, metric) in metrics.iter().enumerate() {
-        let Some(call) = metric.name.strip_suffix(".sent_to_dead") else {
-            continue;
-        };
-        let shares = runs.iter().filter_map(|run| run.values[at]);
-        let is_much = shares.fold(0.0, f64::max) > FOUND_OUT;
-        let service = edge::callee(call);
-        if is_much && !services.iter().any(|known| known == service) {
-            services.push(service.to_owned());
-        }
-    }
-    services
+    let unaware = metrics.iter().enumerate().filter_map(|(at, metric)| {
+        let call = metric.name.strip_suffix(".sent_to_dead")?;
+        let is_much = runs.iter().any(|run| run.values[at] > Some(FOUND_OUT));
+        is_much.then(|| edge::callee(call).to_owned())
+    });
+    unaware.unique().collect()
 }

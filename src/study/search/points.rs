@@ -3,11 +3,12 @@
 //! The points of a design depend only on the number of axes and points, and on a seed.
 
 use crate::trials::quantity::number;
+use itertools::Itertools;
 use model::{Axis, Comparison, Constraint, Experiment, Sampling};
 use rand_distr::{Distribution, StandardUniform, Uniform};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::SeedableRng;
-use std::cmp::Ordering;
+use std::iter::zip;
 
 /// The maximum number of cells in a sweep.
 pub(crate) const MAX_CELLS: usize = 1_000_000;
@@ -41,11 +42,10 @@ pub(crate) fn points(experiment: &Experiment, seed: u64) -> Result<Vec<Vec<Strin
     };
     let mut kept = Vec::with_capacity(all.len());
     for point in all {
-        let mut good = true;
-        for constraint in &experiment.constraints {
-            good &= holds(constraint, axes, &point)?;
-        }
-        if good {
+        let mut each = experiment.constraints.iter();
+        if each.try_fold(true, |good, it| {
+            holds(it, axes, &point).map(|it| good && it)
+        })? {
             kept.push(point);
         }
     }
@@ -53,37 +53,17 @@ pub(crate) fn points(experiment: &Experiment, seed: u64) -> Result<Vec<Vec<Strin
 }
 
 fn grid(axes: &[Axis]) -> Result<Vec<Vec<String>>, String> {
-    let count = axes
-        .iter()
-        .try_fold(1usize, |product, axis| product.checked_mul(axis.len()))
-        .filter(|count| *count <= MAX_CELLS)
-        .ok_or_else(|| format!("the grid has more than {MAX_CELLS} cells"))?;
-    let cell = |mut index: usize| {
-        let mut point: Vec<String> = axes
-            .iter()
-            .rev()
-            .map(|axis| {
-                let value = axis.value(index % axis.len());
-                index /= axis.len();
-                value
-            })
-            .collect();
-        point.reverse();
-        point
-    };
-    Ok((0..count).map(cell).collect())
+    let count = axes.iter().map(Axis::len).try_fold(1, usize::checked_mul);
+    if count.is_none_or(|count| count > MAX_CELLS) {
+        return Err(format!("the grid has more than {MAX_CELLS} cells"));
+    }
+    let values = |axis: &Axis| Vec::from_iter((0..axis.len()).map(|at| axis.value(at)));
+    Ok(axes.iter().map(values).multi_cartesian_product().collect())
 }
 
 fn placed(axes: &[Axis], places: &[Vec<f64>]) -> Vec<Vec<String>> {
-    places
-        .iter()
-        .map(|place| {
-            axes.iter()
-                .zip(place)
-                .map(|(axis, p)| axis.at(*p))
-                .collect()
-        })
-        .collect()
+    let values = |place: &Vec<f64>| zip(axes, place).map(|(axis, at)| axis.at(*at)).collect();
+    places.iter().map(values).collect()
 }
 
 /// McKay, Beckman and Conover (1979): each axis is divided into as many parts as there are points, and each
@@ -117,11 +97,8 @@ fn sobol(axes: usize, samples: u32, seed: u64) -> Result<Vec<Vec<f64>>, String> 
         return Err(format!("`sobol` takes at most {SOBOL_SAMPLES} samples"));
     }
     let seed = (seed ^ seed >> 32) as u32;
-    let point = |i| {
-        (0..axes)
-            .map(|axis| f64::from(sobol_burley::sample(i, axis as u32, seed)))
-            .collect()
-    };
+    let place = |i, axis: usize| f64::from(sobol_burley::sample(i, axis as u32, seed));
+    let point = |i| (0..axes).map(|axis| place(i, axis)).collect();
     Ok((0..samples).map(point).collect())
 }
 
@@ -148,12 +125,12 @@ pub(crate) fn holds(
         ));
     };
     Ok(match constraint.order {
-        Comparison::Less => order == Ordering::Less,
-        Comparison::AtMost => order != Ordering::Greater,
-        Comparison::More => order == Ordering::Greater,
-        Comparison::AtLeast => order != Ordering::Less,
-        Comparison::Same => order == Ordering::Equal,
-        Comparison::Other => order != Ordering::Equal,
+        Comparison::Less => order.is_lt(),
+        Comparison::AtMost => order.is_le(),
+        Comparison::More => order.is_gt(),
+        Comparison::AtLeast => order.is_ge(),
+        Comparison::Same => order.is_eq(),
+        Comparison::Other => order.is_ne(),
     })
 }
 

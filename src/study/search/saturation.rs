@@ -4,17 +4,15 @@
 //! at a utilization of 95 %, and more servers come closer still. A system with timeouts fails instead of getting so slow.
 
 use crate::StudyError;
-use crate::measure::metrics::find_metric;
 use crate::measure::objectives::objectives_of;
-use crate::measure::wanted::Wanted;
 use crate::trials::bench::Bench;
 use crate::trials::progress::Progress;
-use crate::trials::quantity::{significant, written};
+use crate::trials::quantity::significant;
 use crate::trials::run::Options;
 use crate::trials::variant::Variant;
 use clock::Duration;
-use model::{Dimension, LatencyQuantile, Model, Set, Slo, WorkloadSlo};
-use std::borrow::Cow;
+use itertools::Itertools;
+use model::{LatencyQuantile, Model, Set, Slo, WorkloadSlo};
 
 /// The low load is the model's own, divided by this; the run is as many times longer.
 const CALM: u64 = 8;
@@ -52,13 +50,9 @@ pub(crate) fn derived(
     for workload in &mut calm.workloads {
         workload.source.scale(1.0 / CALM as f64);
     }
-    let mut variant = Variant::of(Cow::Owned(calm), Wanted::USERS, options, progress)?;
-    variant.run_up_to(1)?;
-    let run = &variant.runs[0];
+    let variant = Variant::run_once(&calm, options, progress)?;
     let figures = (model.workloads.iter().enumerate()).filter_map(|(at, workload)| {
-        let of = |what| {
-            run.values[find_metric(variant.metrics(), &format!("{}.{what}", workload.name))?]
-        };
+        let of = |what| variant.mean(&format!("{}.{what}", workload.name));
         Some((at, of("issued")?, of("availability")?, of("latency.p95")?))
     });
     let mut figures: Vec<(usize, f64, f64, f64)> = figures.collect();
@@ -94,22 +88,13 @@ pub(crate) fn derived_set(model: &Model, bench: &Bench<'_>) -> Result<Option<Set
 }
 
 fn objectives(model: &Model, slo: &Slo) -> Set {
-    let each = slo.workloads.iter().map(|(at, own)| {
-        let percent = written(
-            Dimension::Number,
-            100.0 * own.availability.unwrap_or(1.0),
-            4,
-        );
-        let limits = own.latency.iter();
-        let limits = limits.map(|(quantile, limit)| format!("{}: {limit}", quantile.name()));
-        format!(
-            "{}: {{availability: {percent}%, latency: {{{}}}}}",
-            model.workloads[*at].name,
-            Vec::from_iter(limits).join(", ")
-        )
+    let mut each = slo.workloads.iter().map(|(at, own)| {
+        let percent = significant(100.0 * own.availability.unwrap_or(1.0), 4);
+        let limit =
+            |(quantile, limit): &(LatencyQuantile, _)| format!("{}: {limit}", quantile.name());
+        let limits = own.latency.iter().map(limit).join(", ");
+        let name = &model.workloads[*at].name;
+        format!("{name}: {{availability: {percent}%, latency: {{{limits}}}}}")
     });
-    Set::new(
-        "slo",
-        format!("{{workloads: {{{}}}}}", Vec::from_iter(each).join(", ")),
-    )
+    Set::new("slo", format!("{{workloads: {{{}}}}}", each.join(", ")))
 }

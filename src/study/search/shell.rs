@@ -1,5 +1,6 @@
 //! Quotes commands for a shell.
 
+use itertools::Itertools;
 use model::Set;
 
 /// The command that runs a model file with these changes, followed by options with numbers.
@@ -16,8 +17,7 @@ pub fn run_command(file: &str, sets: &[Set], options: &[(&str, u64)]) -> String 
 
 /// A command for a POSIX shell, whatever characters its words have.
 pub fn shell_line<'w>(words: impl IntoIterator<Item = &'w str>) -> String {
-    let words: Vec<String> = words.into_iter().map(quoted).collect();
-    words.join(" ")
+    words.into_iter().map(quoted).join(" ")
 }
 
 fn quoted(word: &str) -> String {
@@ -34,10 +34,8 @@ fn quoted(word: &str) -> String {
         match letter {
             '\'' | '\\' => quoted.extend(['\\', letter]),
             letter if letter.is_control() => {
-                let mut bytes = [0; 4];
-                for byte in letter.encode_utf8(&mut bytes).bytes() {
-                    quoted.push_str(&format!("\\{byte:03o}"));
-                }
+                let bytes = letter.to_string().into_bytes();
+                quoted.extend(bytes.iter().map(|byte| format!("\\{byte:03o}")));
             }
             letter => quoted.push(letter),
         }

@@ -4,10 +4,10 @@ use crate::StudyError;
 use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Judgement, NOT_STEADY, Objective, Verdict};
 use crate::measure::wanted::Wanted;
-use crate::record::replication::violations;
+use crate::record::RunRecord;
 use crate::trials::memory_limit::check_memory;
 use crate::trials::progress::Progress;
-use crate::trials::run::Options;
+use crate::trials::run::{Options, run};
 use crate::trials::variant::{Adjust, Variant, run_variants};
 use clock::Instant;
 use model::{Loaded, Model, Occurrence, Set, Source, Template, Warmup};
@@ -135,17 +135,25 @@ impl<'a> Bench<'a> {
     ) -> Result<(), StudyError> {
         let open = variants.into_iter().map(|it| (it.runs.len(), it));
         let mut open = Vec::from_iter(open.filter(|(done, _)| *done < count as usize));
-        let result = run_variants(
-            open.iter_mut().map(|(_, it)| (&mut **it, count)).collect(),
-            adjust,
-        );
-        for run in open
-            .iter()
-            .flat_map(|(done, it)| it.runs[*done..].chunks(1))
-        {
-            self.count(run[0].events, violations(run));
+        let wanted = open.iter_mut().map(|(_, it)| (&mut **it, count));
+        let result = run_variants(wanted.collect(), adjust);
+        for run in open.iter().flat_map(|(done, it)| &it.runs[*done..]) {
+            self.count(run.events, run.violations.len() as u64);
         }
         result
+    }
+
+    /// Runs a model as `run` does, with the causes of failures; by default with its own number of replications.
+    pub(crate) fn record(
+        &self,
+        model: &Model,
+        replications: Option<u32>,
+    ) -> Result<RunRecord, StudyError> {
+        let mut options = self.options;
+        options.replications = replications;
+        let record = run(model, &options, self.progress)?;
+        self.count(record.events, record.violations.len() as u64);
+        self.progress.go_on().map(|()| record)
     }
 
     pub(crate) fn judge(&self, variant: &Variant<'_>) -> Judgement {
@@ -192,15 +200,11 @@ impl<'a> Bench<'a> {
         let events = if is_clear { EVENTS.0 } else { EVENTS.1 };
         let most = if is_steady { TIMES.1 } else { TIMES.2 };
         let once = (short.events() + 1) as f64 / short.runs.len() as f64;
-        let times = (events / once / LONGER.len() as f64)
-            .clamp(TIMES.0, most)
-            .floor();
+        let times = events / once / LONGER.len() as f64;
+        let times = times.clamp(TIMES.0, most).floor();
         let mut model = short.model.clone().into_owned();
-        let measured = model
-            .run
-            .duration
-            .saturating_sub(short.warmup())
-            .mul_f64(times);
+        let measured = model.run.duration.saturating_sub(short.warmup());
+        let measured = measured.mul_f64(times);
         model.run.warmup = Warmup::Fixed(short.warmup());
         model.run.duration = short.warmup().saturating_add(measured);
         let mut long = self.variant(model, LONGER.start)?.lasting();
@@ -227,11 +231,8 @@ impl<'a> Bench<'a> {
 
     /// The warning if the guards accept many degraded answers.
     pub(crate) fn lax_guard(&self) -> Option<String> {
-        let name = &self
-            .guards
-            .iter()
-            .find(|it| it.target > MUCH_DEGRADED)?
-            .workload;
+        let lax = self.guards.iter().find(|it| it.target > MUCH_DEGRADED)?;
+        let name = &lax.workload;
         Some(format!(
             "many answers of `{name}` are degraded today, and may stay so; limit them with `slo.degraded`"
         ))
@@ -275,14 +276,10 @@ fn last_change(model: &Model) -> Option<(Instant, Instant)> {
             _ => {}
         }
     }
-    let pushes = model
-        .config
-        .iter()
-        .flat_map(|centre| &centre.pushes)
-        .map(|push| push.at);
-    let rollouts = model.deployments.iter().map(|it| it.at).chain(pushes);
+    let pushes = model.config.iter().flat_map(|centre| &centre.pushes);
+    let deployments = model.deployments.iter().map(|it| it.at);
+    let rollouts = deployments.chain(pushes.map(|push| push.at));
     changes.extend(rollouts.map(|at| (at, Instant::NEVER)));
-    changes
-        .into_iter()
-        .reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))
+    let (begins, ends): (Vec<_>, Vec<_>) = changes.into_iter().unzip();
+    begins.into_iter().max().zip(ends.into_iter().max())
 }

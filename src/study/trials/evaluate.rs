@@ -57,9 +57,7 @@ pub(crate) fn fill<K: Ord + Clone + Sync, V: Send>(
 ) -> Result<(), StudyError> {
     let points = missing(cache, points);
     let results = each(&points, |point| {
-        if progress.is_stopped() {
-            return Err(StudyError::Stopped);
-        }
+        progress.go_on()?;
         measure(point)
     });
     let mut outcome = Ok(());
@@ -89,10 +87,8 @@ pub(crate) fn each<'i, I: Sync, T: Send>(
     // Each thread takes the next item as long as there is one, so that all finish together.
     let threads = rayon::current_num_threads().min(items.len());
     let threads = (0..threads).into_par_iter().with_max_len(1);
-    let parts: Vec<Vec<_>> = threads
-        .map(|_| std::iter::from_fn(take).collect())
-        .collect();
-    let mut all: Vec<_> = parts.into_iter().flatten().collect();
+    let parts = threads.flat_map_iter(|_| std::iter::from_fn(take));
+    let mut all: Vec<_> = parts.collect();
     all.sort_by_key(|(at, _)| *at);
     all.into_iter().map(|(_, result)| result).collect()
 }

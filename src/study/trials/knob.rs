@@ -92,10 +92,8 @@ impl Knob {
         if !self.choices.is_empty() {
             return self.positions().collect();
         }
-        [-step, step]
-            .into_iter()
-            .filter_map(|step| self.next(at, step))
-            .collect()
+        let next = |step| self.next(at, step);
+        [-step, step].into_iter().filter_map(next).collect()
     }
 
     /// The value at a position in the range: 0 is the lowest, 1 the highest. The steps are equal factors, unless the
@@ -183,10 +181,10 @@ pub(crate) fn middle(a: &str, b: &str) -> Option<String> {
         f64::midpoint(low, high)
     };
     let text = match dimension {
-        Dimension::Number if is_whole && high - low >= 2.0 => significant(mean, 2)
-            .round()
-            .clamp(low + 1.0, high - 1.0)
-            .to_string(),
+        Dimension::Number if is_whole && high - low >= 2.0 => {
+            let whole = significant(mean, 2).round();
+            whole.clamp(low + 1.0, high - 1.0).to_string()
+        }
         Dimension::Number if a.ends_with('%') || b.ends_with('%') => {
             format!("{}%", significant(100.0 * mean, 2))
         }
@@ -219,16 +217,11 @@ mod tests {
     #[test]
     fn the_next_value_is_another_one() {
         let pool = knob("1..64");
+        let next = |at, step| pool.next(at, step).map(|at| pool.text(at));
         // 8 becomes 9 at 0.528.
-        assert_eq!(
-            pool.next(0.5, 0.01).map(|at| pool.text(at)),
-            Some("9".into())
-        );
-        assert_eq!(
-            pool.next(0.5, -0.01).map(|at| pool.text(at)),
-            Some("7".into())
-        );
-        assert_eq!(pool.next(1.0, 0.01), None);
+        assert_eq!(next(0.5, 0.01).unwrap(), "9");
+        assert_eq!(next(0.5, -0.01).unwrap(), "7");
+        assert_eq!(next(1.0, 0.01), None);
     }
 
     #[test]

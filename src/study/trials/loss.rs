@@ -3,7 +3,9 @@
 //! A loss is a crash that never ends, so callers detect it in the way that the model describes.
 
 use crate::StudyError;
+use crate::record::keywords::keywords;
 use clock::Instant;
+use itertools::Itertools;
 use model::{CrashMode, Fault, FaultKind, Model, Occurrence, Place, Placement};
 use std::fmt;
 use std::str::FromStr;
@@ -11,35 +13,25 @@ use std::str::FromStr;
 /// A loss: `node:a-1`, `zone:a`, or several at the same time, joined by commas.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Loss {
+    /// The kind and the name of each place.
     parts: Vec<(PlaceKind, String)>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum PlaceKind {
-    Instance,
-    Node,
-    Zone,
-    Service,
+keywords! {
+    /// The kind of a lost place.
+    pub(crate) enum PlaceKind {
+        Instance = "instance",
+        Node = "node",
+        Zone = "zone",
+        Service = "service",
+    }
 }
 
 impl PlaceKind {
-    const ALL: [Self; 4] = [Self::Instance, Self::Node, Self::Zone, Self::Service];
-
-    const fn name(self) -> &'static str {
-        match self {
-            Self::Instance => "instance",
-            Self::Node => "node",
-            Self::Zone => "zone",
-            Self::Service => "service",
-        }
-    }
-
     /// All places of this kind, by name.
     fn places(self, model: &Model) -> Vec<(String, Place)> {
         let numbered = |name: &str, count: u32, place: &dyn Fn(u32) -> Place| {
-            (0..count)
-                .map(|n| (format!("{name}-{}", n + 1), place(n)))
-                .collect::<Vec<_>>()
+            Vec::from_iter((0..count).map(|n| (format!("{name}-{}", n + 1), place(n))))
         };
         let services = model.services.iter().enumerate();
         let zones = model.zones.iter().enumerate();
@@ -72,8 +64,7 @@ impl PlaceKind {
 impl Loss {
     /// The loss of one place; `kind` is `instance`, `node`, `zone` or `service`.
     pub(crate) fn of(kind: &str, name: String) -> Self {
-        let kind = PlaceKind::ALL.into_iter().find(|it| it.name() == kind);
-        let parts = Vec::from_iter(kind.zip(Some(name)));
+        let parts = Vec::from_iter(kind.parse().ok().zip(Some(name)));
         Self { parts }
     }
 
@@ -124,8 +115,7 @@ impl FromStr for Loss {
     fn from_str(text: &str) -> Result<Self, String> {
         let part = |part: &str| {
             let (kind, name) = part.trim().split_once(':')?;
-            let kind = PlaceKind::ALL.into_iter().find(|k| k.name() == kind)?;
-            (!name.is_empty()).then(|| (kind, name.to_owned()))
+            Some((kind.parse().ok()?, name.to_owned())).filter(|_| !name.is_empty())
         };
         let parts: Option<Vec<_>> = text.split(',').map(part).collect();
         let parts = parts.ok_or_else(|| {
@@ -140,11 +130,8 @@ impl FromStr for Loss {
 
 impl fmt::Display for Loss {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (i, (kind, name)) in self.parts.iter().enumerate() {
-            let gap = if i > 0 { "," } else { "" };
-            write!(f, "{gap}{}:{name}", kind.name())?;
-        }
-        Ok(())
+        let part = |(kind, name): &(PlaceKind, String)| format!("{}:{name}", kind.name());
+        f.write_str(&self.parts.iter().map(part).join(","))
     }
 }
 

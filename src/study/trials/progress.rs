@@ -1,5 +1,6 @@
 //! What connects a study with its host: its progress, a way to stop it, and a clock.
 
+use crate::StudyError;
 use crate::measure::recorder::Watcher;
 use crate::trials::cache::ReplicationCache;
 use crate::trials::memory_limit::MemoryBudget;
@@ -109,6 +110,13 @@ impl Progress {
     /// Whether the study was asked to stop.
     pub fn is_stopped(&self) -> bool {
         self.stop.load(Relaxed)
+    }
+
+    /// [`StudyError::Stopped`] if it was.
+    pub(crate) fn go_on(&self) -> Result<(), StudyError> {
+        (!self.is_stopped())
+            .then_some(())
+            .ok_or(StudyError::Stopped)
     }
 
     /// Simulated time so far, over all replications.

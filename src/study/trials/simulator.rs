@@ -101,13 +101,9 @@ impl<'a> Simulator<'a> {
         let schedule = &self.schedule;
         let mut trial = Trial::new(self.model, &self.options, self.progress, number);
         let parts = (self.parts).get_or_init(|| ModelParts::of(self.model, &trial.world));
-        let mut recorder = Recorder::of(
-            self.model,
-            &trial.world,
-            schedule.clone(),
-            self.windowed,
-            self.progress,
-        );
+        let (world, windowed) = (&trial.world, self.windowed);
+        let mut recorder =
+            Recorder::of(self.model, world, schedule.clone(), windowed, self.progress);
         if self.single {
             recorder = recorder.in_sections();
         }
@@ -135,9 +131,8 @@ impl<'a> Simulator<'a> {
             let counts = world.key_counts(workload, &|issued| is_unanswered(workload, issued));
             if let Some(counts) = counts {
                 let objective = self.model.slo.of_workload(workload).availability;
-                observed
-                    .keys
-                    .insert(workload, HurtKeys::of(&counts, objective));
+                let hurt = HurtKeys::of(&counts, objective);
+                observed.keys.insert(workload, hurt);
             }
         }
         if let Some(mut causes) = causes {
@@ -163,10 +158,7 @@ impl<'a> Simulator<'a> {
 
 /// The violated invariants that the world has found, and edges on which calls did not end exactly once.
 fn violations(replication: u32, ended: &Ended, world: &World, edges: &[String]) -> Vec<Violation> {
-    let mut found = Vec::new();
-    if !ended.violations.is_empty() {
-        found.extend(Violation::all(ended, replication));
-    }
+    let mut found = Vec::from_iter(Violation::all(ended, replication));
     for (edge, &held) in world.in_flight().iter().enumerate() {
         let counted = world.counters.calls[edge].in_flight();
         if counted == Some(held) {

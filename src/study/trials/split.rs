@@ -4,11 +4,14 @@
 //! soon forgets how it started. What the model says about that is checked before they run, the rest afterwards.
 
 use crate::StudyError;
+use crate::measure::topology::steps;
 use crate::measure::within_run::is_steady;
 use crate::record::RunRecord;
 use clock::Duration;
+use itertools::chain;
 use model::{Distribution, Model, Occurrence, Set, Source, Step, Warmup};
 use stats::Summary;
+use std::iter::repeat;
 
 /// A part is at least this many times as long as what it starts anew, so that its start matters little.
 const CYCLES: f64 = 20.0;
@@ -29,11 +32,7 @@ const APART: f64 = 6.4;
 /// # Errors
 /// If a part would not show what the whole run shows.
 pub fn split(model: &Model, parts: u32) -> Result<[Set; 2], StudyError> {
-    let refuse = |why: &str| {
-        Err(StudyError::NoParts {
-            why: why.to_owned(),
-        })
-    };
+    let refuse = |why: &str| Err(StudyError::NoParts { why: why.into() });
     let is_replayed = |workload: &model::Workload| matches!(workload.source, Source::Times(_));
     if !is_steady(model) || model.workloads.iter().any(is_replayed) {
         return refuse(
@@ -92,15 +91,13 @@ fn clocks(model: &Model) -> impl Iterator<Item = (String, f64)> {
         clocks.push((format!("the arrivals of `{}`", workload.name), length));
     }
     for service in &model.services {
-        for endpoint in &service.endpoints {
-            Step::walk(&endpoint.steps, &mut |step| {
-                if let Step::Cache(cache) = step
-                    && cache.ttl < model.run.duration
-                {
-                    let what = format!("the expiry of the cache in `{}`", service.name);
-                    clocks.push((what, cache.ttl.as_nanos() as f64));
-                }
-            });
+        for step in steps(service) {
+            if let Step::Cache(cache) = step
+                && cache.ttl < model.run.duration
+            {
+                let what = format!("the expiry of the cache in `{}`", service.name);
+                clocks.push((what, cache.ttl.as_nanos() as f64));
+            }
         }
     }
     clocks.into_iter()
@@ -126,26 +123,27 @@ pub fn unsettled(parts: &RunRecord) -> Option<String> {
     let series = &parts.series;
     let first = (series.warmup_s / series.window_s).ceil() as usize;
     // The last window may be shorter than the others.
-    let drifts = |all: &[f64]| {
-        all.get(first..all.len().saturating_sub(1))
-            .is_some_and(drifts)
-    };
-    let calls = series
-        .edges
+    let drifts = |all: &[f64]| drifts(all.get(first..all.len().saturating_sub(1)).unwrap_or(&[]));
+    let calls = series.edges.iter().map(|(name, it)| (name, &it.in_flight));
+    let answers = series
+        .workloads
         .iter()
-        .filter(|(_, edge)| drifts(&edge.in_flight));
-    let calls = calls.map(|(name, _)| format!("the number of calls in flight on `{name}`"));
-    let answers = series.workloads.iter().filter(|(_, w)| drifts(&w.goodput));
-    let answers = answers.map(|(name, _)| format!("the throughput of `{name}`"));
-    let queues = series
-        .queues
+        .map(|(name, it)| (name, &it.goodput));
+    let queues = series.queues.iter().map(|(name, it)| (name, &it.depth));
+    let services = series
+        .services
         .iter()
-        .filter(|(_, queue)| drifts(&queue.depth));
-    let queues = queues.map(|(name, _)| format!("the depth of the queue `{name}`"));
-    let services = series.services.iter().filter(|(_, s)| drifts(&s.instances));
-    let services = services.map(|(name, _)| format!("the number of instances of `{name}`"));
-    let what = calls.chain(answers).chain(queues).chain(services).next()?;
-    Some(format!("{what} was still changing after the warm-up"))
+        .map(|(name, it)| (name, &it.instances));
+    let mut all = chain!(
+        calls.zip(repeat("the number of calls in flight on")),
+        answers.zip(repeat("the throughput of")),
+        queues.zip(repeat("the depth of the queue")),
+        services.zip(repeat("the number of instances of")),
+    );
+    let ((name, _), what) = all.find(|((_, values), _)| drifts(values))?;
+    Some(format!(
+        "{what} `{name}` was still changing after the warm-up"
+    ))
 }
 
 /// Whether a series rises or falls throughout, or begins unlike it goes on.
@@ -204,11 +202,8 @@ workloads: {users: {target: s.e, arrivals: {poisson: {rate: 10/s}}}}
                 "{{duration: 2h1m, warmup: 1m}}\nfaults: [{{mtbf: {mtbf}, mttr: 1s, crash: {{service: s}}}}]"
             )
         };
-        assert!(
-            sets(&run("1m"), 6)
-                .unwrap_err()
-                .contains("`--split 5` at most")
-        );
+        let error = sets(&run("1m"), 6).unwrap_err();
+        assert!(error.contains("`--split 5` at most"));
         assert!(sets(&run("1m"), 5).is_ok());
         assert!(sets(&run("{exponential: {mean: 1h}}"), 8).is_ok());
     }

@@ -92,6 +92,16 @@ impl<'a> Variant<'a> {
         })
     }
 
+    /// A model after one replication, with the metrics of its users.
+    pub(crate) fn run_once(
+        model: &'a Model,
+        options: &Options,
+        progress: &'a Progress,
+    ) -> Result<Self, StudyError> {
+        let mut variant = Self::of(Cow::Borrowed(model), Wanted::USERS, options, progress)?;
+        variant.run_up_to(1).map(|()| variant)
+    }
+
     /// There will be only one replication, which gets intervals within it.
     pub fn single(mut self) -> Self {
         self.is_single = true;
@@ -160,9 +170,13 @@ impl<'a> Variant<'a> {
         summary(&self.runs, find_metric(self.metrics(), metric)?).mean()
     }
 
-    /// Whether no limit has ended a replication early.
+    /// The first limit that has ended a replication early.
+    pub(crate) fn cut(&self) -> Option<String> {
+        self.runs.iter().find_map(|run| run.cut.clone())
+    }
+
     pub(crate) fn is_finished(&self) -> bool {
-        self.runs.iter().all(|run| run.cut.is_none())
+        self.cut().is_none()
     }
 
     /// The number of events in the replications so far.

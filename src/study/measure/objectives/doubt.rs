@@ -21,18 +21,16 @@ pub(crate) const NOT_STEADY: &str = "a longer run would be worse";
 /// For an objective whose bounds are on both sides of its limit, or that a fault has not put to the test.
 pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds) -> String {
     let (tally, objective) = (sample.tally, &criterion.objective);
-    if let Some(fault) = tally
+    let rarest = tally
         .seldom()
-        .max_by(|a, b| a.cycle_s.total_cmp(&b.cycle_s))
-    {
+        .max_by(|a, b| a.cycle_s.total_cmp(&b.cycle_s));
+    if let Some(fault) = rarest {
         return seldom(fault, tally);
     }
     let measured = tally.seconds() * f64::from(tally.replications);
     if let Some((needed, _)) = tally.seldom_bursts().next() {
-        return format!(
-            "bursts of arrivals came too seldom; {}",
-            remedy(tally, needed / measured)
-        );
+        let remedy = remedy(tally, needed / measured);
+        return format!("bursts of arrivals came too seldom; {remedy}");
     }
     let spell = match sample.metrics[criterion.at].basis() {
         Basis::Share(of) => tally.spell(of),

@@ -64,10 +64,8 @@ impl Objectives {
                 && all[..stated].iter().all(|it| it.at != at)
             {
                 let limit = if harm == Harm::Growth { BY_CHANCE } else { 0.0 };
-                all.push(Criterion::implied(
-                    Objective::share(of, harm.name(), limit),
-                    at,
-                ));
+                let objective = Objective::share(of, harm.name(), limit);
+                all.push(Criterion::implied(objective, at));
             }
         }
         Self(all)
@@ -120,29 +118,21 @@ impl Objectives {
     /// that of a wrong miss (Bonferroni).
     pub(crate) fn judge(&self, sample: &Sample<'_>, is_finished: bool, error: f64) -> Judgement {
         let stated = self.0.iter().filter(|it| !it.is_implied).count();
-        Judgement::of(
-            self.each(sample, error, error / stated.max(1) as f64),
-            is_finished,
-        )
+        let each = self.each(sample, error, error / stated.max(1) as f64);
+        Judgement::of(each, is_finished)
     }
 
     /// However good the figures of a workload or a queue are so far, they are not met while it falls behind.
     fn each(&self, sample: &Sample<'_>, if_met: f64, if_missed: f64) -> Vec<Judged> {
         let mut each = Vec::from_iter(self.0.iter().map(|it| it.judge(sample, if_met, if_missed)));
-        let behind = each
-            .iter()
-            .filter(|it| it.margin < 0.0)
-            .map(|it| &it.one.objective);
-        let behind = behind.filter(|it| matches!(it.harm(), Some(Harm::Growth | Harm::Hanging)));
-        let behind = Vec::from_iter(behind.map(|it| it.workload.clone()));
-        for Judged {
-            one, is_implied, ..
-        } in &mut each
-        {
-            if !*is_implied
-                && one.verdict == Verdict::Met
-                && behind.contains(&one.objective.workload)
-            {
+        let is_behind = |it: &&Judged| {
+            let harm = it.one.objective.harm();
+            it.margin < 0.0 && matches!(harm, Some(Harm::Growth | Harm::Hanging))
+        };
+        let behind = each.iter().filter(is_behind);
+        let behind = Vec::from_iter(behind.map(|it| it.one.objective.workload.clone()));
+        for Judged { one, .. } in each.iter_mut().filter(|it| !it.is_implied) {
+            if one.verdict == Verdict::Met && behind.contains(&one.objective.workload) {
                 (one.verdict, one.doubt) = (Verdict::Unclear, Some(NOT_STEADY.to_owned()));
             }
         }
@@ -234,10 +224,8 @@ impl Criterion {
         let (is_starved, why) = match of.split_once('.') {
             _ if self.is_implied => return (Verdict::Met, None),
             Some(("queues", _)) => {
-                let mut shares = sample
-                    .metrics
-                    .iter()
-                    .filter_map(|it| it.name.strip_suffix(".availability"));
+                let names = sample.metrics.iter().map(|it| &it.name);
+                let mut shares = names.filter_map(|it| it.strip_suffix(".availability"));
                 let is_down = |of: &str| match sample.mean(of, "availability") {
                     Some(share) => share < MOST,
                     None => is_kept_waiting(sample, of),
@@ -272,9 +260,8 @@ impl Criterion {
 
 /// Whether a workload that got no answer has asked for one, after the warm-up or in it.
 fn is_kept_waiting(sample: &Sample<'_>, workload: &str) -> bool {
-    ["issued", "hanging"]
-        .iter()
-        .any(|figure| sample.mean(workload, figure) > Some(0.0))
+    let is_there = |figure| sample.mean(workload, figure) > Some(0.0);
+    is_there("issued") || is_there("hanging")
 }
 
 #[cfg(test)]
@@ -283,17 +270,11 @@ mod tests {
     use crate::measure::metrics::Unit;
 
     fn criterion(objective: &str, target: f64, unit: Unit) -> Criterion {
+        let mut objective = Objective::share("users", objective, target);
+        objective.unit = unit;
         Criterion {
-            objective: Objective {
-                objective: objective.into(),
-                workload: "users".into(),
-                target,
-                unit,
-                period_s: None,
-            },
-            at: 0,
             is_implied: false,
-            limit: target,
+            ..Criterion::implied(objective, 0)
         }
     }
 

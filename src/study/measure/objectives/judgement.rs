@@ -56,10 +56,8 @@ impl Judgement {
 
     /// The same of only some objectives.
     pub(crate) fn only(&self, counts: impl Fn(&Judged) -> bool) -> Self {
-        Self::of(
-            self.each.iter().filter(|it| counts(it)).cloned().collect(),
-            self.is_finished,
-        )
+        let each = self.each.iter().filter(|it| counts(it)).cloned();
+        Self::of(each.collect(), self.is_finished)
     }
 
     fn margins(&self) -> impl Iterator<Item = f64> {
@@ -83,10 +81,8 @@ impl Judgement {
 
     /// How far all objectives together are from being met.
     pub(crate) fn shortfall(&self) -> f64 {
-        self.margins()
-            .map(|it| libm::log1p(-it.min(0.0)))
-            .sum::<f64>()
-            .abs()
+        let each = self.margins().map(|it| libm::log1p(-it.min(0.0)));
+        each.sum::<f64>().abs()
     }
 
     /// The objectives that readers see, the worst first. A backlog that grows comes after what it does to users.

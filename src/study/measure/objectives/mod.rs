@@ -93,11 +93,8 @@ impl Objective {
     /// Where a model states it.
     pub(crate) fn path(&self) -> String {
         let is_named = self.workload == "orders" || self.workload.starts_with("queues.");
-        format!(
-            "slo.{}{}",
-            if is_named { "" } else { "workloads." },
-            self.metric()
-        )
+        let section = if is_named { "slo" } else { "slo.workloads" };
+        format!("{section}.{}", self.metric())
     }
 
     /// The share of bad requests at this value.
@@ -164,12 +161,12 @@ pub(crate) fn records(
         let requests = sample.tally.trials(criterion.at) as f64;
         let requests = requests / f64::from(sample.tally.replications);
         let is_good = |value| criterion.is_met(value);
-        let implied = criterion.is_implied.then(|| {
-            let key = objective
-                .can_be_stated()
-                .then(|| format!("; `{}` can allow a share", objective.path()));
-            format!("{}{}", ObjectiveRecord::IMPLIED, key.unwrap_or_default())
-        });
+        let mut implied = criterion
+            .is_implied
+            .then(|| ObjectiveRecord::IMPLIED.to_owned());
+        if let Some(text) = implied.as_mut().filter(|_| objective.can_be_stated()) {
+            *text += &format!("; `{}` can allow a share", objective.path());
+        }
         ObjectiveRecord {
             target: objective.target,
             value,
@@ -189,11 +186,8 @@ pub(crate) fn records(
             workload: objective.workload,
         }
     };
-    objectives
-        .shown(sample, is_finished)
-        .into_iter()
-        .map(record)
-        .collect()
+    let shown = objectives.shown(sample, is_finished);
+    shown.into_iter().map(record).collect()
 }
 
 /// What a replication of this many seconds and requests has used; `None` without a period.
@@ -220,12 +214,8 @@ mod tests {
 
     fn availability(period_s: Option<f64>) -> Objective {
         Objective {
-            objective: "availability".into(),
-            workload: "w".into(),
-            target: 0.99,
-            unit: Unit::Ratio,
-
             period_s,
+            ..Objective::share("w", "availability", 0.99)
         }
     }
 

@@ -2,6 +2,7 @@
 //! the ends of their ranges.
 
 use crate::StudyError;
+use crate::search::advice::{OtherAnswer, settings};
 use crate::trials::bench::Bench;
 use crate::trials::knob::bisect;
 use crate::trials::quantity::number;
@@ -36,7 +37,7 @@ pub(crate) fn try_ends(
                 assumption,
                 value,
             };
-            if end.allows(value) {
+            if end.allowed(value).is_some() {
                 try_end(&end)?;
             }
         }
@@ -64,24 +65,41 @@ impl End<'_> {
         let mut outcome = Ok(());
         let ends = [self.assumption.assumed.clone(), self.value.to_owned()];
         let [same, _] = bisect(ends, |value| {
-            let turns = self
-                .allows(value)
-                .then(|| turns(self.assumption.sets(value).collect()))?;
-            turns.map_err(|error| outcome = Err(error)).ok()
+            let sets = self.allowed(value)?;
+            turns(sets).map_err(|error| outcome = Err(error)).ok()
         });
-        let is_below = number(self.value) < number(&same);
-        outcome.map(|()| {
-            if is_below {
-                (Some(same), None)
-            } else {
-                (None, Some(same))
-            }
+        outcome.map(|()| sides(same, self.value))
+    }
+
+    /// What an answer that `turns` here becomes: an outcome, with these values.
+    pub(crate) fn other_answer<O>(
+        &self,
+        turns: impl Fn(Vec<Set>) -> Result<bool, StudyError>,
+        (outcome, sets): (O, Vec<Set>),
+    ) -> Result<OtherAnswer<O>, StudyError> {
+        let (below, above) = self.threshold(turns)?;
+        Ok(OtherAnswer {
+            path: self.path(),
+            below,
+            above,
+            at: self.value.to_owned(),
+            outcome,
+            settings: settings(&sets),
         })
     }
 
-    fn allows(&self, value: &str) -> bool {
-        self.bench
-            .model(&Vec::from_iter(self.assumption.sets(value)))
-            .is_some()
+    /// The changes for a value; `None` if the model is not valid with it.
+    fn allowed(&self, value: &str) -> Option<Vec<Set>> {
+        let sets = Vec::from_iter(self.assumption.sets(value));
+        self.bench.model(&sets).map(|_| sets)
+    }
+}
+
+/// The value at which an answer still `holds`, as the one below which it turns, or as that above which.
+pub(super) fn sides(holds: String, turns: &str) -> (Option<String>, Option<String>) {
+    if number(turns) < number(&holds) {
+        (Some(holds), None)
+    } else {
+        (None, Some(holds))
     }
 }

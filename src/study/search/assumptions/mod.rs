@@ -107,12 +107,11 @@ impl Question<'_> {
         let has_it = |point: &&Point| point.iter().any(|(other, _)| *other == at);
         let effects = screened.effects.iter().filter(has_it);
         // An effect that needs several values is shared by them.
-        let largest = effects
-            .filter_map(|point| {
-                let (figure, size) = tried.largest_change(point)?;
-                Some((point, figure, size / point.len() as f64))
-            })
-            .reduce(|best, next| if next.2 > best.2 { next } else { best });
+        let largest = effects.filter_map(|point| {
+            let (figure, size) = tried.largest_change(point)?;
+            Some((point, figure, size / point.len() as f64))
+        });
+        let largest = largest.min_by(|a, b| b.2.total_cmp(&a.2));
         let effect = largest.map(|(point, figure, _)| {
             let (own, others): (Point, Point) = point.iter().cloned().partition(|one| one.0 == at);
             let changed = tried.value(point, figure);

@@ -6,6 +6,7 @@
 
 use super::Question;
 use super::tried::{Point, Tried, joined, least};
+use itertools::Itertools;
 use model::{Alternatives, Assumption};
 use std::collections::BTreeSet;
 
@@ -59,11 +60,8 @@ fn all_together(families: &[Point]) -> Vec<Point> {
 fn mixed(families: &[Point], assumptions: usize) -> Vec<Point> {
     let corner = |bit: u32, flip: usize| {
         let of = |side: usize| {
-            let ends = families[side].iter();
-            Point::from_iter(
-                ends.filter(|(at, _)| ((at >> bit) ^ flip) & 1 == side)
-                    .cloned(),
-            )
+            let is_picked = |(at, _): &&(usize, String)| ((at >> bit) ^ flip) & 1 == side;
+            Point::from_iter(families[side].iter().filter(is_picked).cloned())
         };
         joined(&of(0), &of(1))
     };
@@ -96,12 +94,8 @@ pub(super) fn screen(question: &Question<'_>, tried: &mut Tried<'_>) -> Screened
         parts.extend(halves);
     }
     let is_open = |part: &&Point| !tried.has_figures(part) || part.len() > 1 && tried.matters(part);
-    let open: BTreeSet<usize> = parts
-        .iter()
-        .filter(is_open)
-        .flatten()
-        .map(|one| one.0)
-        .collect();
+    let open = parts.iter().filter(is_open).flatten();
+    let open = BTreeSet::from_iter(open.map(|one| one.0));
     let (matter, harmless): (Vec<Point>, Vec<Point>) =
         parts.iter().cloned().partition(|part| tried.matters(part));
     let mut effects: Vec<Point> = matter.into_iter().filter(|part| part.len() == 1).collect();
@@ -130,12 +124,11 @@ pub(super) fn screen(question: &Question<'_>, tried: &mut Tried<'_>) -> Screened
             parts.push(set);
         }
     }
+    let settled = (0..question.assumptions.len()).filter(|at| !open.contains(at));
     Screened {
         parts,
         effects,
-        settled: (0..question.assumptions.len())
-            .filter(|at| !open.contains(at))
-            .collect(),
+        settled: settled.collect(),
     }
 }
 
@@ -170,15 +163,11 @@ pub(super) fn corners(question: &Question<'_>, screened: &Screened, tried: &mut 
         let [down, up] = [range.low, range.high].map(|end| figure.change(range.value, end));
         (range.low != range.high).then(|| (at, down.unwrap_or(0.0) + up.unwrap_or(0.0)))
     });
-    let mut widths: Vec<(usize, f64)> = widths.collect();
-    widths.sort_by(|a, b| b.1.total_cmp(&a.1));
+    let widths = widths.sorted_by(|a, b| b.1.total_cmp(&a.1));
     // Half of what is left is kept for thresholds.
-    let kept = if question.claims.is_empty() {
-        0
-    } else {
-        tried.room() / 2
-    };
-    for (rank, (figure, _)) in widths.into_iter().take(MAX_FIGURES).enumerate() {
+    let has_claims = !question.claims.is_empty();
+    let kept = if has_claims { tried.room() / 2 } else { 0 };
+    for (rank, (figure, _)) in widths.take(MAX_FIGURES).enumerate() {
         if tried.room() <= kept {
             return tried.leave_out();
         }

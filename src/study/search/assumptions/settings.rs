@@ -72,19 +72,11 @@ pub fn of_run(assumed: &Assumed<'_>, record: &RunRecord, progress: &Progress) ->
 pub fn ranked(assumed: &Assumed<'_>, load: f64, progress: &Progress) -> Option<Ranges> {
     let mut assumed = [assumed.clone()];
     if load != 1.0 {
-        assumed[0]
-            .sets
-            .push(Set::new("run.load", format!("{load}x")));
+        let scaled = Set::new("run.load", format!("{load}x"));
+        assumed[0].sets.push(scaled);
     }
     let model = assumed[0].at(&[], &Point::new())?;
-    let mut variant = Variant::of(
-        Cow::Borrowed(&model),
-        Wanted::USERS,
-        &Options::default(),
-        progress,
-    )
-    .ok()?;
-    variant.run_up_to(1).ok()?;
+    let variant = Variant::run_once(&model, &Options::default(), progress).ok()?;
     let mut asked = Asked::new(&assumed, None, vec![variant.warmup().as_secs_f64()]);
     asked.workloads(&model, |_| None);
     asked.answer(variant.events(), 1, progress)
@@ -196,11 +188,10 @@ impl<'a> Asked<'a> {
             match *probe {
                 Probe::Metric => value(0),
                 Probe::Difference(at) => Some(value(at)? - value(0)?),
-                Probe::Margin(at) => margin(
-                    settings[at].objectives.get(metric)?,
-                    value(at),
-                    settings[at].seconds,
-                ),
+                Probe::Margin(at) => {
+                    let objective = settings[at].objectives.get(metric)?;
+                    margin(objective, value(at), settings[at].seconds)
+                }
             }
         };
         let reading = |(probe, figure)| Reading {

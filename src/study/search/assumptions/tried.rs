@@ -195,19 +195,15 @@ impl<'a> Tried<'a> {
 
     pub(super) fn range(&self, at: usize) -> FigureRange {
         let (figure, value) = (&self.question.figures[at], self.base[at]);
-        let all = || self.done.values().flatten().map(|values| values[at]);
-        let (low, high) = (
-            all().flatten().reduce(f64::min),
-            all().flatten().reduce(f64::max),
-        );
+        let all = || self.done.values().flatten().filter_map(|values| values[at]);
+        let (low, high) = (all().reduce(f64::min), all().reduce(f64::max));
+        let matters = |end| figure.change(value, end).is_some();
         FigureRange {
             subject: figure.subject.clone(),
             value,
             low,
             high,
-            matters: [low, high]
-                .iter()
-                .any(|end| figure.change(value, *end).is_some()),
+            matters: matters(low) || matters(high),
         }
     }
 

@@ -1,9 +1,10 @@
 //! The values that turn a verdict, and their thresholds.
 
+use super::ends::sides;
 use super::tried::{Point, Tried, joined, least};
 use super::{Claim, Dependence, Question, Threshold};
 use crate::trials::knob::bisect;
-use crate::trials::quantity::number;
+use itertools::Itertools;
 use model::Alternatives;
 
 /// So many values are named for a verdict.
@@ -38,18 +39,11 @@ fn deciding(claim: &Claim, tried: &mut Tried<'_>) -> Vec<Point> {
         value.map_or(f64::INFINITY, |value| (value - base).abs())
     };
     turning.sort_by(|a, b| (a.len().cmp(&b.len())).then(strength(b).total_cmp(&strength(a))));
-    let mut alone: Vec<Point> = Vec::new();
-    for point in turning.iter().filter(|point| point.len() == 1) {
-        if alone.iter().all(|known| known[0].0 != point[0].0) {
-            alone.push(point.clone());
-        }
-    }
+    let alone = turning.iter().filter(|point| point.len() == 1);
+    let alone = Vec::from_iter(alone.unique_by(|point| point[0].0).cloned());
+    let turns = |tried: &Tried<'_>, part: &Point| tried.turns(part, claim);
     match turning.first() {
-        Some(fewest) if alone.is_empty() => {
-            vec![least(fewest, tried, &|tried, part| {
-                tried.turns(part, claim)
-            })]
-        }
+        Some(fewest) if alone.is_empty() => vec![least(fewest, tried, &turns)],
         _ => alone,
     }
 }
@@ -76,12 +70,13 @@ fn threshold(
         is_known &= tried.is_invalid(&point);
         None
     });
-    let is_below = number(&turns_at) < number(&holds_at);
+    let sides = is_known.then(|| sides(holds_at, &turns_at));
+    let (below, above) = sides.unwrap_or_default();
     Threshold {
         path: assumption.path().to_owned(),
         turns_at,
-        below: (is_known && is_below).then(|| holds_at.clone()),
-        above: (is_known && !is_below).then_some(holds_at),
+        below,
+        above,
         with: question.written(&others),
         see: assumption.see.clone(),
     }

@@ -3,14 +3,15 @@
 use super::{Dependence, Ranges};
 use crate::measure::objectives::Verdict;
 use crate::record::{ObjectiveRecord, RunRecord};
+use itertools::Itertools;
 
 /// How the doubt of such an objective begins.
 const DEPENDS_ON: &str = "depends on ";
 
 impl Dependence {
     pub(crate) fn doubt(&self) -> String {
-        let paths = self.depends_on.iter().map(|on| &*on.path);
-        format!("{DEPENDS_ON}{}", Vec::from_iter(paths).join(", "))
+        let mut paths = self.depends_on.iter().map(|on| &on.path);
+        format!("{DEPENDS_ON}{}", paths.join(", "))
     }
 }
 
@@ -28,10 +29,8 @@ impl RunRecord {
     pub fn set_assumptions(&mut self, ranges: Option<Ranges>) {
         for one in &mut self.slo {
             let metric = format!("{}.{}", one.workload, one.objective);
-            if let Some(found) = ranges
-                .as_ref()
-                .and_then(|all| all.of_objective(None, &metric))
-            {
+            let found = (ranges.iter()).find_map(|all| all.of_objective(None, &metric));
+            if let Some(found) = found {
                 (one.verdict, one.doubt) = (Some(Verdict::Unclear), Some(found.doubt()));
                 one.confidence = "unclear".into();
             }

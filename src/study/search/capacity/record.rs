@@ -5,6 +5,7 @@
 use crate::measure::objectives::{Objective, Verdict};
 use crate::record::Estimate;
 use crate::record::bottleneck::Bottleneck;
+use crate::record::keywords::keywords;
 use crate::search::assumptions::Ranges;
 use crate::trials::load::{Share, grown};
 use schemars::JsonSchema;
@@ -92,18 +93,18 @@ pub struct Case {
     pub loads: Vec<LoadRecord>,
 }
 
-/// Whether there is a highest load that meets the objectives.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-pub enum Outcome {
-    /// It lies between `low` and `high`.
-    Found,
-    /// The objectives were met at every tested load.
-    Above,
-    /// The objectives were missed, or not certainly met, at every tested load.
-    Below,
-    /// The search was stopped before the result was known.
-    Unfinished,
+keywords! {
+    /// Whether there is a highest load that meets the objectives.
+    Outcome {
+        /// It lies between `low` and `high`.
+        Found = "found",
+        /// The objectives were met at every tested load.
+        Above = "above",
+        /// The objectives were missed, or not certainly met, at every tested load.
+        Below = "below",
+        /// The search was stopped before the result was known.
+        Unfinished = "unfinished",
+    }
 }
 
 /// A value with its interval.

@@ -169,7 +169,5 @@ pub(super) fn guards(
     options: &Options,
     progress: &Progress,
 ) -> Result<Vec<Objective>, StudyError> {
-    let mut variant = Variant::of(Cow::Borrowed(model), Wanted::USERS, options, progress)?;
-    variant.run_up_to(1)?;
-    Ok(variant.guards())
+    Ok(Variant::run_once(model, options, progress)?.guards())
 }

@@ -3,6 +3,7 @@
 use super::ROLLOUT;
 use super::places::{instances, place_keys};
 use super::rates::Rate;
+use crate::measure::topology::steps;
 use crate::record::keywords::keywords;
 use crate::trials::quantity::significant;
 use clock::Duration;
@@ -50,51 +51,6 @@ keywords! {
         /// A part of a service, such as its instances in one zone.
         Part = "part",
     }
-}
-
-impl Kind {
-    const ALL: [Self; 10] = [
-        Self::Refusing,
-        Self::Silent,
-        Self::Paused,
-        Self::Slow,
-        Self::Failing,
-        Self::Surge,
-        Self::Failover,
-        Self::Restart,
-        Self::BadPush,
-        Self::Own,
-    ];
-}
-
-impl std::str::FromStr for Kind {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        one_of(&Self::ALL, Self::name, text)
-    }
-}
-
-impl std::str::FromStr for Scope {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let all = [
-            Self::Instance,
-            Self::Node,
-            Self::Zone,
-            Self::Dependency,
-            Self::Part,
-        ];
-        one_of(&all, Self::name, text)
-    }
-}
-
-fn one_of<T: Copy>(all: &[T], name: fn(T) -> &'static str, text: &str) -> Result<T, String> {
-    let names = Vec::from_iter(all.iter().map(|it| name(*it)));
-    let at = names.iter().position(|name| *name == text);
-    at.map(|at| all[at])
-        .ok_or_else(|| format!("expected one of `{}`", names.join("`, `")))
 }
 
 /// How a place fails.
@@ -357,12 +313,12 @@ impl Entry {
 /// The mean `wait` of a service without `compute`, on which `slow` would have no effect.
 fn only_waits(model: &Model, service: ServiceId) -> Option<Duration> {
     let (mut waits, mut computes) = (Vec::new(), false);
-    for endpoint in &model.services[service].endpoints {
-        Step::walk(&endpoint.steps, &mut |step| match step {
+    for step in steps(&model.services[service]) {
+        match step {
             Step::Wait(time) => waits.push(time.mean_ns()),
             Step::Compute(_) => computes = true,
             _ => {}
-        });
+        }
     }
     let mean = waits.iter().sum::<f64>() / waits.len() as f64;
     (!computes && mean.is_finite()).then(|| Duration::from_nanos_f64(significant(mean, 3)))

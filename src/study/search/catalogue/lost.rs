@@ -30,16 +30,6 @@ keywords! {
     }
 }
 
-impl std::str::FromStr for Survive {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let mut all = [Self::Instance, Self::Node, Self::Zone].into_iter();
-        all.find(|kind| kind.name() == text)
-            .ok_or_else(|| "expected `instance`, `node` or `zone`".to_owned())
-    }
-}
-
 /// The model, whole or with a loss.
 pub(crate) struct LossCase {
     pub(crate) without: Option<Loss>,

@@ -1,6 +1,7 @@
 //! The places of a model that can fail: how a fault names one, and what it hits there.
 
 use super::entry::{Hit, Scope};
+use crate::measure::topology::steps;
 use model::{Model, Part, Place, ServiceId, Step};
 use serde_json::{Map, Value};
 
@@ -58,13 +59,10 @@ pub(crate) fn dependencies(model: &Model) -> Vec<ServiceId> {
         is_used[workload.target.service] = false;
     }
     for (caller, service) in model.services.iter().enumerate() {
-        for endpoint in &service.endpoints {
-            Step::walk(&endpoint.steps, &mut |step| match step {
-                Step::Call { target, .. } if target.service != caller => {
-                    is_used[target.service] = true;
-                }
-                _ => {}
-            });
+        for step in steps(service) {
+            if let Step::Call { target, .. } = step {
+                is_used[target.service] |= target.service != caller;
+            }
         }
     }
     (0..is_used.len()).filter(|at| is_used[*at]).collect()

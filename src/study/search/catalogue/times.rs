@@ -1,7 +1,8 @@
 //! How long the parts of a stage must be for a model to warm up, to react to a fault, and to be judged.
 
+use crate::measure::topology::has_cache;
 use clock::{Duration, Instant};
-use model::{Discovery, Model, Occurrence, Service, Sharing, Step, Warmup};
+use model::{Discovery, Model, Occurrence, Service, Sharing, Warmup};
 use policy::config::{LayerConfig, Span};
 
 /// The measured part has enough requests for this many to fail within the objective, within these bounds.
@@ -73,13 +74,7 @@ fn requests(model: &Model) -> f64 {
 
 /// Seconds in which caches fill and groups elect a leader: as many as the model gives them.
 fn lead_in(model: &Model) -> f64 {
-    let mut has_state = model.replicated().next().is_some();
-    for endpoint in model.services.iter().flat_map(|service| &service.endpoints) {
-        Step::walk(&endpoint.steps, &mut |step| {
-            has_state |= matches!(step, Step::Cache(_));
-        });
-    }
-    if !has_state {
+    if model.replicated().next().is_none() && !has_cache(model) {
         return 0.0;
     }
     let faults = model.faults.iter().filter_map(|fault| match fault.when {

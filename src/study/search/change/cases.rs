@@ -1,6 +1,7 @@
 //! The loads and faults under which a change is judged, those that matter most first.
 
 use super::Version;
+use crate::measure::topology::steps;
 use crate::search::catalogue::{
     DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way,
 };
@@ -307,18 +308,17 @@ fn calls_to(model: &Model, service: ServiceId) -> Vec<impl PartialEq + use<'_>> 
     let workloads = workloads.filter(|it| it.target.service == service);
     let mut calls = Vec::from_iter(workloads.map(|it| (&it.name, layers(it.policy), false)));
     for caller in &model.services {
-        for endpoint in &caller.endpoints {
-            Step::walk(&endpoint.steps, &mut |step| {
-                if let Step::Call {
+        for step in steps(caller) {
+            match step {
+                Step::Call {
                     target,
                     policy,
                     optional,
-                } = step
-                    && target.service == service
-                {
-                    calls.push((&caller.name, layers(*policy), *optional));
+                } if target.service == service => {
+                    calls.push((&caller.name, layers(*policy), *optional))
                 }
-            });
+                _ => {}
+            }
         }
     }
     calls

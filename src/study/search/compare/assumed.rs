@@ -18,11 +18,10 @@ pub fn of_comparison(
     let warmups = record.settings.iter().map(|setting| setting.warmup_s);
     let mut asked = Asked::new(settings, Some(record.seed), warmups.collect());
     for (at, setting) in record.settings.iter().enumerate() {
-        let own = record
-            .differences
-            .iter()
-            .filter(|one| one.setting == setting.name);
-        own.for_each(|difference| asked.difference(at, difference));
+        let all = record.differences.iter();
+        for difference in all.filter(|one| one.setting == setting.name) {
+            asked.difference(at, difference);
+        }
     }
     for (at, setting) in record.settings.iter().enumerate() {
         let all = setting.objectives.iter().flat_map(|all| &all.objectives);
@@ -69,9 +68,8 @@ impl Comparison {
                 continue;
             };
             for one in &mut compliance.objectives {
-                if let Some(found) =
-                    ranges.of_objective(Some(&setting.name), &one.objective.metric())
-                {
+                let metric = one.objective.metric();
+                if let Some(found) = ranges.of_objective(Some(&setting.name), &metric) {
                     (one.verdict, one.doubt) = (Unclear, Some(found.doubt()));
                 }
             }

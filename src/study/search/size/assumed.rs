@@ -5,7 +5,6 @@ use super::search::Search;
 use super::tester::{Effort, Tester};
 use super::{SizeOutcome, Turn};
 use crate::StudyError;
-use crate::search::advice::settings;
 use crate::search::assumptions::try_ends;
 use model::{Assumption, Set};
 
@@ -27,35 +26,22 @@ pub(super) fn turns(
         let tested = tester.test(&[assumed, numbers.clone()].concat(), effort, &[])?;
         Ok(tested.is_some_and(|tested| tested.trial.holds != held))
     };
-    try_ends(
-        &tester.bench,
-        assumptions,
-        (!as_assumed).then_some(BUDGET),
-        |end| {
-            if !(differs(end.sets(), Effort::Quick)? && differs(end.sets(), Effort::Long)?) {
-                return Ok(());
+    let budget = (!as_assumed).then_some(BUDGET);
+    try_ends(&tester.bench, assumptions, budget, |end| {
+        if !(differs(end.sets(), Effort::Quick)? && differs(end.sets(), Effort::Long)?) {
+            return Ok(());
+        }
+        let (mut outcome, mut other) = (SizeOutcome::Unfinished, Vec::new());
+        if turns.len() < MAX_SIZED {
+            let mut search = Search::new(tester, dials, end.sets());
+            let point = search.solve()?;
+            outcome = SizeOutcome::NoNumberIsEnough;
+            if search.result(&point).is_some_and(|it| it.trial.holds) {
+                (outcome, other) = (SizeOutcome::Found, sets(dials, &point));
+                other.retain(|set| !held || !numbers.contains(set));
             }
-            let (below, above) = end.threshold(|assumed| differs(assumed, Effort::Quick))?;
-            let (mut outcome, mut other) = (SizeOutcome::Unfinished, Vec::new());
-            if turns.len() < MAX_SIZED {
-                let mut search = Search::new(tester, dials, end.sets());
-                let point = search.solve()?;
-                outcome = SizeOutcome::NoNumberIsEnough;
-                if search.result(&point).is_some_and(|it| it.trial.holds) {
-                    (outcome, other) = (SizeOutcome::Found, sets(dials, &point));
-                    other.retain(|set| !held || !numbers.contains(set));
-                }
-            }
-            let (path, at, settings) = (end.path(), end.value.to_owned(), settings(&other));
-            turns.push(Turn {
-                path,
-                below,
-                above,
-                at,
-                outcome,
-                settings,
-            });
-            Ok(())
-        },
-    )
+        }
+        turns.push(end.other_answer(|sets| differs(sets, Effort::Quick), (outcome, other))?);
+        Ok(())
+    })
 }

@@ -1,11 +1,12 @@
 //! What is the same for all numbers that are tried: the load, and the length of a run.
 
 use crate::StudyError;
+use crate::measure::topology::has_cache;
 use crate::trials::bench::Bench;
 use crate::trials::load::Load;
 use crate::trials::pilot::fixed_warmup;
 use clock::{Duration, Instant};
-use model::{Model, RateProfile, RateSegment, Source, Step, Warmup, Workload};
+use model::{Model, RateProfile, RateSegment, Source, Warmup, Workload};
 
 /// A run with more events is long. It is held at its peak for the second number of events, and at least for a minute.
 const LONG: f64 = 4e6;
@@ -91,13 +92,8 @@ fn only_load_varies(model: &Model) -> bool {
 
 /// Whether more than its queues have to fill before a run is steady.
 fn warms_slowly(model: &Model) -> bool {
-    let mut has_cache = false;
-    for endpoint in model.services.iter().flat_map(|it| &it.endpoints) {
-        let mut visit = |step: &Step| has_cache |= matches!(step, Step::Cache(_));
-        Step::walk(&endpoint.steps, &mut visit);
-    }
     let mut services = model.services.iter();
-    has_cache || services.any(|it| it.warm_up.is_some() || it.slow_start.is_some())
+    has_cache(model) || services.any(|it| it.warm_up.is_some() || it.slow_start.is_some())
 }
 
 fn hold_at_peak(workload: &mut Workload) {

@@ -3,7 +3,7 @@
 use crate::measure::objectives::{ObjectiveVerdict, Verdict};
 use crate::record::bottleneck::Bottleneck;
 use crate::record::keywords::keywords;
-use crate::search::advice::{Advice, Settings};
+use crate::search::advice::{Advice, OtherAnswer};
 use crate::search::catalogue::Survive;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -143,19 +143,4 @@ pub struct Remedy {
 }
 
 /// An assumed value with which the answer would be another.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
-pub struct Turn {
-    /// The assumption.
-    pub path: String,
-    /// The answer changes below this value.
-    pub below: Option<String>,
-    /// The answer changes above this value.
-    pub above: Option<String>,
-    /// The end of its range, or the alternative, that was tried.
-    pub at: String,
-    /// The outcome there; `unfinished` if it was not sized.
-    pub outcome: SizeOutcome,
-    /// The numbers that are different there.
-    pub settings: Settings,
-}
+pub type Turn = OtherAnswer<SizeOutcome>;

@@ -3,6 +3,7 @@
 use crate::measure::metrics::{Metric, Unit};
 use crate::measure::objectives::Compliance;
 use crate::record::Estimate;
+use crate::record::keywords::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::Summary;
@@ -40,22 +41,13 @@ pub struct CellResult {
     pub compliance: Option<Compliance>,
 }
 
-/// The method of an interval.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Method {
-    /// Over replications, by Student's t.
-    Replications,
-    /// Within the only replication, by batch means.
-    BatchMeans,
-}
-
-impl Method {
-    /// The name in tables.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Replications => "replications",
-            Self::BatchMeans => "batch_means",
-        }
+keywords! {
+    /// The method of an interval.
+    Method {
+        /// Over replications, by Student's t.
+        Replications = "replications",
+        /// Within the only replication, by batch means.
+        BatchMeans = "batch_means",
     }
 }
 

@@ -7,7 +7,6 @@ use super::problem::Problem;
 use super::space::Point;
 use super::{Dependence, TuneOutcome};
 use crate::StudyError;
-use crate::search::advice::settings;
 use crate::search::assumptions::try_ends;
 use model::{Assumption, Set};
 
@@ -33,38 +32,24 @@ pub(super) fn depends(
     }
     let turns =
         |assumed| Ok(challenge(confirmed, assumed, &rivals)?.is_none_or(|it| !it.is_empty()));
-    try_ends(
-        &problem.bench.with(problem.file.sets),
-        assumptions,
-        budget,
-        |end| {
-            if !turns(end.sets())? {
+    let bench = problem.bench.with(problem.file.sets);
+    try_ends(&bench, assumptions, budget, |end| {
+        if !turns(end.sets())? {
+            return Ok(());
+        }
+        let (mut outcome, mut other) = (TuneOutcome::Unfinished, Vec::new());
+        if found.len() < MAX_TUNED {
+            (outcome, other) = tuned(problem, end.sets())?;
+            let own = problem.stated(&confirmed.answer);
+            let (held, holds) = (confirmed.holds(), outcome != TuneOutcome::NothingMeets);
+            other.retain(|set| holds && !(held && own.contains(set)));
+            if held == holds && other.is_empty() {
                 return Ok(());
             }
-            let (mut outcome, mut other) = (TuneOutcome::Unfinished, Vec::new());
-            if found.len() < MAX_TUNED {
-                (outcome, other) = tuned(problem, end.sets())?;
-                let own = problem.stated(&confirmed.answer);
-                let [held, holds] =
-                    [confirmed.outcome, outcome].map(|it| it != TuneOutcome::NothingMeets);
-                other.retain(|set| holds && !(held && own.contains(set)));
-                if held == holds && other.is_empty() {
-                    return Ok(());
-                }
-            }
-            let (below, above) = end.threshold(turns)?;
-            let (path, at, settings) = (end.path(), end.value.to_owned(), settings(&other));
-            found.push(Dependence {
-                path,
-                below,
-                above,
-                at,
-                outcome,
-                settings,
-            });
-            Ok(())
-        },
-    )
+        }
+        found.push(end.other_answer(turns, (outcome, other))?);
+        Ok(())
+    })
 }
 
 /// The rivals that surely meet the objectives and beat the answer, with other assumed values. `None` if the answer itself
@@ -74,10 +59,7 @@ fn challenge(
     assumed: Vec<Set>,
     rivals: &[Point],
 ) -> Result<Option<Vec<Point>>, StudyError> {
-    let (answer, held) = (
-        &confirmed.answer,
-        confirmed.outcome != TuneOutcome::NothingMeets,
-    );
+    let (answer, held) = (&confirmed.answer, confirmed.holds());
     let Some(mut field) = Field::new(confirmed.field.problem, assumed)? else {
         return Ok(Some(Vec::new()));
     };

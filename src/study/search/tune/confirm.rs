@@ -32,6 +32,12 @@ pub(super) struct Confirmed<'a> {
     pub(super) outcome: TuneOutcome,
 }
 
+impl Confirmed<'_> {
+    pub(super) fn holds(&self) -> bool {
+        self.outcome != TuneOutcome::NothingMeets
+    }
+}
+
 pub(super) fn confirm<'a>(search: &mut Field<'a>) -> Result<Confirmed<'a>, StudyError> {
     let (finalists, today) = (race(search)?, &search.problem.today);
     let (mut field, mut open) = (search.fresh(), finalists.clone());

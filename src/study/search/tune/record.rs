@@ -4,7 +4,7 @@ use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Objective, ObjectiveVerdict, Verdict};
 use crate::record::Estimate;
 use crate::record::keywords::keywords;
-use crate::search::advice::{Advice, Settings};
+use crate::search::advice::{Advice, OtherAnswer, Settings};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -153,19 +153,4 @@ pub struct GoalDifference {
 }
 
 /// An assumed value with which the answer would be another.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
-pub struct Dependence {
-    /// The assumption.
-    pub path: String,
-    /// The answer changes below this value.
-    pub below: Option<String>,
-    /// The answer changes above this value.
-    pub above: Option<String>,
-    /// The end of its range, or the alternative, that was tried.
-    pub at: String,
-    /// The outcome there; `unfinished` if it was not tuned.
-    pub outcome: TuneOutcome,
-    /// The values that are different there.
-    pub settings: Settings,
-}
+pub type Dependence = OtherAnswer<TuneOutcome>;

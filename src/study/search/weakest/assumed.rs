@@ -10,6 +10,7 @@ use crate::search::assumptions::{End, try_ends};
 use crate::search::catalogue::{Entry, SECTION};
 use crate::trials::evaluate::each;
 use model::{Loaded, Set};
+use std::iter::zip;
 
 /// The events for all assumptions.
 const BUDGET: f64 = 60e6;
@@ -23,26 +24,17 @@ pub(super) fn turns(
     plan: &WeakestPlan,
     record: &mut Weakest,
 ) -> Result<(), StudyError> {
-    let (assumptions, staged) = (
-        Vec::from_iter(loaded.sources.assumptions()),
-        &search.examiner.staged,
-    );
+    let assumptions = Vec::from_iter(loaded.sources.assumptions());
+    let staged = &search.examiner.staged;
     let ends: usize = assumptions.iter().map(|one| one.ends().len()).sum();
-    let mut sets = Vec::from_iter(search.distinct_tolerated().into_iter().map(|at| vec![at]));
-    sets.extend(
-        search
-            .minimal(Effect::Hurts)
-            .iter()
-            .map(|group| group[0].clone()),
-    );
-    let judged = |set: &Faults| search.finding(set).and_then(|it| it.judged.as_ref());
+    let tolerated = search.distinct_tolerated().map(|at| vec![at]);
+    let hurting = search.minimal(Effect::Hurts);
+    let mut sets = Vec::from_iter(tolerated.chain(hurting.iter().map(|group| group[0].clone())));
     // As a ratio to what the objective allows.
-    let distance = |set| {
-        judged(set).map_or(f64::MAX, |it| {
-            libm::log((1.0 - it.margin()).max(0.01)).abs()
-        })
+    let distance = |set: &Faults| {
+        let used = search.tested(set).map(|it| (1.0 - it.margin()).max(0.01));
+        used.map_or(f64::MAX, |used| libm::log(used).abs())
     };
-    let mut sets = Vec::from_iter(&sets);
     sets.sort_by(|a, b| distance(a).total_cmp(&distance(b)));
     let runs = staged.budget(BUDGET) / staged.usual_events.max(1);
     let count = (runs as usize / ends.max(1)).max(MIN_SETS).min(sets.len());
@@ -70,28 +62,23 @@ pub(super) fn turns(
 struct Retry<'a> {
     search: &'a Search<'a>,
     plan: &'a WeakestPlan,
-    sets: &'a [&'a Faults],
+    sets: &'a [Faults],
     /// Whose total is given.
     workload: String,
 }
 
 impl<'a> Retry<'a> {
     /// The tests with another value; if that is about faults, also the model and its catalogue.
-    fn with(&self, assumed: &[Set]) -> (Staged<'a>, Option<(Loaded, Vec<Entry>)>) {
+    fn with(&self, assumed: &[Set]) -> (Staged<'a>, Option<(Vec<Entry>, Loaded)>) {
         let examiner = &self.search.examiner;
         let mut staged = examiner.staged.clone();
         staged.bench = staged.bench.with(assumed);
         let sections = [SECTION, "faults", "deployments", "config"];
         let is_about_faults = sections.iter().any(|it| assumed[0].path.starts_with(it));
         let loaded = is_about_faults.then(|| staged.bench.loaded(&[])).flatten();
-        let other = loaded.map(|loaded| {
-            let entries = self.plan.catalogue(&loaded);
-            (loaded, entries)
-        });
-        (
-            staged,
-            other.filter(|(_, entries)| entries.len() == examiner.entries.len()),
-        )
+        let other = loaded.map(|loaded| (self.plan.catalogue(&loaded), loaded));
+        let other = other.filter(|(entries, _)| entries.len() == examiner.entries.len());
+        (staged, other)
     }
 
     /// Whether a set is a weakness with one value and not with the other. The empty set stands for no faults.
@@ -102,25 +89,18 @@ impl<'a> Retry<'a> {
         must_confirm: bool,
     ) -> Result<bool, StudyError> {
         let (staged, other) = self.with(assumed);
-        let all = other
-            .as_ref()
-            .map_or(&self.search.examiner.entries, |(_, entries)| entries);
+        let own = &self.search.examiner.entries;
+        let all = other.as_ref().map_or(own, |(entries, _)| entries);
         let entries = Vec::from_iter(set.iter().map(|at| &all[*at]));
-        let judged = self.search.finding(set).and_then(|it| it.judged.as_ref());
-        let missed = judged.is_some_and(|it| it.margin() < 0.0);
-        if staged
-            .screen(&entries, 1)?
-            .is_none_or(|it| (it.margin() < 0.0) == missed)
-        {
-            return Ok(false);
-        }
-        if !must_confirm {
-            return Ok(true);
+        let missed = self.search.tested(set).is_some_and(|it| it.margin() < 0.0);
+        let screened = staged.screen(&entries, 1)?;
+        let flips = screened.is_some_and(|it| (it.margin() < 0.0) != missed);
+        if !(flips && must_confirm) {
+            return Ok(flips);
         }
         let other_harm = if missed { Effect::None } else { Effect::Hurts };
-        Ok(staged
-            .confirm(&entries, 2)?
-            .is_some_and(|it| effect_of(&it) == other_harm))
+        let confirmed = staged.confirm(&entries, 2)?;
+        Ok(confirmed.is_some_and(|it| effect_of(&it) == other_harm))
     }
 
     fn turn(&self, end: &End<'_>) -> Result<Option<Turn>, StudyError> {
@@ -130,37 +110,24 @@ impl<'a> Retry<'a> {
             at,
             ..Turn::default()
         };
-        let is_rate = turn
-            .path
-            .split('.')
-            .any(|key| ["mtbf", "mttr", "manual_recovery"].contains(&key));
-        if is_rate && let (_, Some((loaded, entries))) = self.with(&assumed) {
+        let is_rate = |key| ["mtbf", "mttr", "manual_recovery"].contains(&key);
+        if turn.path.split('.').any(is_rate)
+            && let (_, Some((entries, loaded))) = self.with(&assumed)
+        {
             let ledgers = Ledger::all(self.search, &entries, &loaded.sources, 1.0);
             turn.bad_minutes_per_year = Some(total_of(&ledgers, &self.workload));
             return Ok(Some(turn));
         }
         turn.missed_without_faults = self.flips(&assumed, &[], true)?;
         let mut first = turn.missed_without_faults.then_some(&[][..]);
-        let sets = if turn.missed_without_faults {
-            &[]
-        } else {
-            self.sets
-        };
-        for (set, flips) in sets
-            .iter()
-            .zip(each(sets, |set| self.flips(&assumed, set, true)))
-        {
+        let sets = if first.is_some() { &[] } else { self.sets };
+        for (set, flips) in zip(sets, each(sets, |set| self.flips(&assumed, set, true))) {
             if flips? {
-                let hurts = self
-                    .search
-                    .finding(set)
-                    .is_some_and(|it| it.effect == Effect::Hurts);
-                let names = if hurts {
-                    &mut turn.removes
-                } else {
-                    &mut turn.adds
-                };
-                names.push(name(self.search.examiner.entries(set)));
+                let name = name(self.search.examiner.entries(set));
+                match self.search.effect(set) {
+                    Some(Effect::Hurts) => turn.removes.push(name),
+                    _ => turn.adds.push(name),
+                }
                 first.get_or_insert(set);
             }
         }

@@ -52,13 +52,10 @@ pub(super) fn settle(
     }
     staged.usual_events = calm.events() / calm.runs.len() as u64;
     staged.guards = calm.guards();
-    let idle = judgement.each.iter().filter(|it| it.is_idle());
-    warnings.extend(idle.map(|it| {
-        format!(
-            "`{}` is not judged: it has no traffic",
-            it.one.objective.metric()
-        )
-    }));
+    for idle in judgement.each.iter().filter(|it| it.is_idle()) {
+        let metric = idle.one.objective.metric();
+        warnings.push(format!("`{metric}` is not judged: it has no traffic"));
+    }
     let mut lower = Vec::new();
     for missed in judgement.each.iter().filter(|it| it.margin < 0.0) {
         let (Some((target, text)), of) = (lowered(missed), &missed.one.objective) else {
@@ -94,10 +91,8 @@ fn lowered(Judged { one, .. }: &Judged) -> Option<(f64, String)> {
         "availability" if value <= MIN_AVAILABILITY => None,
         "availability" => {
             let failed = 100.0 * (1.0 - value);
-            percent(significant(
-                100.0 - significant(failed + failed.min(MAX_POINTS), 2),
-                8,
-            ))
+            let allowed = significant(failed + failed.min(MAX_POINTS), 2);
+            percent(significant(100.0 - allowed, 8))
         }
         "growth" if one.verdict == Verdict::Missed => None,
         share if !share.contains('.') => percent(significant(200.0 * value, 2).min(100.0)),

@@ -4,7 +4,7 @@ use super::course::Scale;
 use super::minutes::Odds;
 use super::staged::Staged;
 use crate::StudyError;
-use crate::search::catalogue::{Entry, Level, Mirrors, Stage, manual_recovery};
+use crate::search::catalogue::{Entry, Mirrors, manual_recovery};
 use crate::trials::bench::Bench;
 use crate::trials::evaluate::fill;
 use model::Loaded;
@@ -19,20 +19,11 @@ pub(crate) fn costs(
     entries: &[Entry],
     replications: Range<u32>,
 ) -> Result<Vec<Vec<f64>>, StudyError> {
-    let (stage, progress) = (Stage::of(loaded, Level::Peak), bench.progress);
-    let staged = Staged {
-        bench,
-        stage,
-        guards: Vec::new(),
-        effort: 1.0,
-        usual_events: 0,
-    };
+    let progress = bench.progress;
+    let staged = Staged::at_peak(bench, loaded, 1.0);
     let scale = Scale::of(&loaded.model, &staged, 0..2)?;
-    let subject = scale
-        .0
-        .iter()
-        .position(|it| it.name == workload)
-        .unwrap_or(0);
+    let subject = scale.0.iter().position(|it| it.name == workload);
+    let subject = subject.unwrap_or(0);
     // Of mirror images, the first is run.
     let (mirrors, mut firsts) = (Mirrors::of(&loaded.model, entries), BTreeMap::new());
     let like = (0..entries.len()).map(|at| *firsts.entry(mirrors.shape(&[at])).or_insert(at));

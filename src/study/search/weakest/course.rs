@@ -11,6 +11,7 @@ use crate::trials::trial::Trial;
 use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
 use cluster::EndReason;
+use itertools::Itertools;
 use model::{Model, QuantileLimits, Source};
 use std::ops::Range;
 
@@ -56,11 +57,8 @@ impl Courses {
 
     /// Whether most replications do not recover.
     pub(super) fn is_stuck(&self) -> bool {
-        let stuck = self
-            .0
-            .iter()
-            .filter(|all| all.iter().any(|it| it.left > 0.0));
-        2 * stuck.count() > self.0.len()
+        let is_stuck = |all: &&Vec<Course>| all.iter().any(|it| it.left > 0.0);
+        2 * self.0.iter().filter(is_stuck).count() > self.0.len()
     }
 }
 
@@ -76,8 +74,8 @@ pub(super) struct Subject {
     pub(super) kind: SubjectKind,
     /// Its position among the workloads, or among the queues.
     pub(super) at: usize,
-    /// Its highest limit of a latency or a delay, and the share that may exceed it.
-    pub(super) limit: Option<(Duration, f64)>,
+    /// Its highest limit of a latency or a delay.
+    pub(super) limit_ns: u64,
     /// The share of bad requests that its objectives allow.
     pub(super) allowed: Option<f64>,
     /// The share that may be slow beside that.
@@ -103,53 +101,33 @@ impl Scale {
         staged: &Staged<'_>,
         replications: Range<u32>,
     ) -> Result<Self, StudyError> {
-        let subject = |name, kind, at, limits: &QuantileLimits, availability: Option<f64>| {
-            let limit = limits
-                .last()
-                .map(|(quantile, limit)| (*limit, 1.0 - quantile.probability()));
-            let allowed = availability
-                .map(|target| 1.0 - target)
-                .or(limit.map(|it| it.1));
-            Subject {
+        let mut all = Vec::new();
+        let mut add = |name, kind, at, limits: &QuantileLimits, availability: Option<f64>| {
+            let highest = limits.last();
+            let may_be_late = highest.map(|(quantile, _)| 1.0 - quantile.probability());
+            all.push(Subject {
                 name,
                 kind,
                 at,
-                limit,
-                allowed,
-                may_be_slow: availability.and(limit).map_or(0.0, |it| it.1),
+                limit_ns: highest.map_or(u64::MAX, |(_, limit)| limit.as_nanos()),
+                allowed: availability.map(|target| 1.0 - target).or(may_be_late),
+                may_be_slow: availability.and(may_be_late).unwrap_or(0.0),
                 usual: 0.0,
                 calm: 0.0,
-            }
+            });
         };
-        let mut all = Vec::new();
         for (at, workload) in model.workloads.iter().enumerate() {
-            let (slo, is_closed) = (
-                model.slo.of_workload(at),
-                matches!(workload.source, Source::Closed { .. }),
-            );
-            let kind = if is_closed {
-                SubjectKind::Closed
-            } else {
-                SubjectKind::Open
+            let (name, slo) = (workload.name.clone(), model.slo.of_workload(at));
+            let kind = match workload.source {
+                Source::Closed { .. } => SubjectKind::Closed,
+                _ => SubjectKind::Open,
             };
-            all.push(subject(
-                workload.name.clone(),
-                kind,
-                at,
-                &slo.latency,
-                slo.availability,
-            ));
+            add(name, kind, at, &slo.latency, slo.availability);
         }
         for (at, limits) in &model.slo.queues {
             let queue = &model.queues[*at];
             let kind = SubjectKind::Queue(queue.consumers.len() as u64);
-            all.push(subject(
-                format!("queues.{}", queue.name),
-                kind,
-                *at,
-                limits,
-                None,
-            ));
+            add(format!("queues.{}", queue.name), kind, *at, limits, None);
         }
         if all.iter().any(|it| it.allowed.is_some()) {
             all.retain(|it| it.allowed.is_some());
@@ -196,17 +174,12 @@ impl Scale {
             let mut trial = Trial::new(&model, &bench.options, progress, replication);
             let ended = trial.run(&mut watch);
             trial.discard();
-            if progress.is_stopped() {
-                return Err(StudyError::Stopped);
-            }
+            progress.go_on()?;
             progress.advance((Instant::ZERO + duration).since(ended.at));
             progress.finish_one();
             bench.count(ended.events, ended.violations.len() as u64);
             Ok(watch.courses(matches!(ended.reason, EndReason::Limit(_))))
         };
-        replications
-            .map(courses)
-            .collect::<Result<_, _>>()
-            .map(Courses)
+        replications.map(courses).try_collect().map(Courses)
     }
 }

@@ -3,6 +3,7 @@
 use super::course::{Course, Subject};
 use super::search::{Effect, Faults, Search};
 use crate::search::catalogue::{Entry, Rate, YEAR, manual_recovery};
+use itertools::Itertools;
 use model::Sources;
 use stats::Summary;
 use std::collections::BTreeSet;
@@ -39,11 +40,8 @@ impl Odds {
 
     /// The bad minutes a year of incidents with this course. The loss of one that `lasts` goes on for its whole duration.
     pub(super) fn minutes(self, course: &Course, lasts: bool, manual_recovery_s: f64) -> f64 {
-        let loss = if lasts {
-            course.loss + course.aftermath
-        } else {
-            0.0
-        };
+        let loss = course.loss + course.aftermath;
+        let loss = if lasts { loss } else { 0.0 };
         let once = course.bad_s - loss * course.length_s + course.left * manual_recovery_s;
         (self.per_year * once + self.share * YEAR * loss).clamp(0.0, YEAR) / 60.0
     }
@@ -79,29 +77,21 @@ impl<'a> Ledger<'a> {
         scale: f64,
     ) -> Vec<Self> {
         let shares = entries.iter().map(|entry| Odds::of(&[entry], scale).share);
+        let frequent = shares.enumerate().filter(|(_, share)| *share >= FREQUENT);
         let first = Self {
             search,
             subject: 0,
             entries,
-            weaknesses: search
-                .minimal(Effect::Hurts)
-                .into_iter()
-                .flatten()
-                .collect(),
-            frequent: shares
-                .enumerate()
-                .filter(|(_, share)| *share >= FREQUENT)
-                .collect(),
+            weaknesses: BTreeSet::from_iter(search.minimal(Effect::Hurts).concat()),
+            frequent: frequent.collect(),
             manual_recovery_s: manual_recovery(sources).0,
             scale,
         };
-        let subjects = 0..search.examiner.scale.0.len();
-        subjects
-            .map(|subject| Self {
-                subject,
-                ..first.clone()
-            })
-            .collect()
+        let of = |subject| Self {
+            subject,
+            ..first.clone()
+        };
+        (0..search.examiner.scale.0.len()).map(of).collect()
     }
 
     pub(super) fn subject(&self) -> &'a Subject {
@@ -124,10 +114,8 @@ impl<'a> Ledger<'a> {
     }
 
     pub(super) fn odds(&self, set: &[usize]) -> Odds {
-        Odds::of(
-            &Vec::from_iter(set.iter().map(|at| &self.entries[*at])),
-            self.scale,
-        )
+        let entries = set.iter().map(|at| &self.entries[*at]);
+        Odds::of(&Vec::from_iter(entries), self.scale)
     }
 
     pub(super) fn courses(&self, set: &[usize]) -> Vec<Course> {
@@ -143,11 +131,8 @@ impl<'a> Ledger<'a> {
             let mut added = *course;
             for at in set.iter().filter(|_| set.len() > 1) {
                 let alone = Course::mean(&self.courses(&[*at]));
-                let longer = if lasts(at) {
-                    course.length_s - alone.length_s
-                } else {
-                    0.0
-                };
+                let longer = course.length_s - alone.length_s;
+                let longer = if lasts(at) { longer } else { 0.0 };
                 added.bad_s -= alone.bad_s + alone.loss * longer;
                 added.loss -= alone.loss;
                 added.aftermath -= alone.aftermath;
@@ -156,10 +141,8 @@ impl<'a> Ledger<'a> {
             unshared * odds.minutes(&added, set.iter().all(lasts), self.manual_recovery_s)
         };
         let all: Summary = self.courses(set).iter().map(minutes).collect();
-        let (mean, half) = (
-            all.mean().unwrap_or(0.0),
-            all.half_width(0.95).unwrap_or(0.0),
-        );
+        let mean = all.mean().unwrap_or(0.0);
+        let half = all.half_width(0.95).unwrap_or(0.0);
         Minutes {
             mean,
             noise: [(mean - half).max(0.0), mean + half],
@@ -170,25 +153,12 @@ impl<'a> Ledger<'a> {
     /// share the loss.
     fn unshared(&self, set: &[usize]) -> f64 {
         let mut share = 1.0;
-        for (other, odds) in self
-            .frequent
-            .iter()
-            .filter(|(other, _)| !set.contains(other))
-        {
-            let parts = 0..1u32 << set.len();
-            let completed = parts.filter_map(|mask| {
-                let part = set.iter().enumerate().filter(|(at, _)| mask >> at & 1 == 1);
-                let mut with = Vec::from_iter(part.map(|(_, at)| *at).chain([*other]));
-                with.sort_unstable();
-                self.weaknesses
-                    .contains(&with)
-                    .then(|| Course::mean(&self.courses(&with)).loss)
-            });
-            let losses = Vec::from_iter(completed);
-            let (count, loss) = (
-                losses.len() as f64,
-                losses.iter().copied().fold(0.0, f64::max),
-            );
+        for (other, odds) in self.frequent.iter().filter(|it| !set.contains(&it.0)) {
+            let with_other = |part: Faults| part.into_iter().merge([*other]).collect_vec();
+            let mut completed = Vec::from_iter(set.iter().copied().powerset().map(with_other));
+            completed.retain(|with| self.weaknesses.contains(with));
+            let losses = (completed.iter()).map(|with| Course::mean(&self.courses(with)).loss);
+            let (count, loss) = (completed.len() as f64, losses.fold(0.0, f64::max));
             share *= 1.0 - odds * loss * count / (count + 1.0);
         }
         share

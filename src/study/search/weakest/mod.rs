@@ -26,18 +26,16 @@ pub use record::{
 
 use crate::StudyError;
 use crate::search::advice::ModelFile;
-use crate::search::catalogue::{Entry, Level, Stage, catalogue, manual_recovery};
+use crate::search::catalogue::{Entry, Mirrors, catalogue, manual_recovery};
 use crate::search::saturation;
 use crate::trials::bench::Bench;
 use crate::trials::progress::Progress;
-
 use clock::Duration;
-use staged::Staged;
-
-use crate::search::catalogue::Mirrors;
+use itertools::Itertools;
 use model::{Loaded, Template};
 use ranking::Ranking;
 use search::{Examiner, Search};
+use staged::Staged;
 
 /// The settings of a search for the weakest points.
 #[derive(Clone, Debug)]
@@ -102,23 +100,13 @@ pub fn weakest(
     plan: &WeakestPlan,
     progress: &Progress,
 ) -> Result<Weakest, StudyError> {
-    let (model, bench) = (
-        &loaded.model,
-        Bench::new(template, file.sets, plan.seed, progress),
-    );
+    let model = &loaded.model;
+    let bench = Bench::new(template, file.sets, plan.seed, progress);
     if let Some(objectives) = saturation::derived_set(model, &bench)? {
-        let sets = [file.sets, &[objectives]].concat();
-        let loaded = template.loaded(&sets).map_err(StudyError::InvalidModel)?;
-        let mut record = weakest(
-            template,
-            &loaded,
-            ModelFile {
-                sets: &sets,
-                ..file
-            },
-            plan,
-            progress,
-        )?;
+        let sets = &[file.sets, &[objectives]].concat();
+        let loaded = template.loaded(sets).map_err(StudyError::InvalidModel)?;
+        let file = ModelFile { sets, ..file };
+        let mut record = weakest(template, &loaded, file, plan, progress)?;
         record.drop_budgets();
         record.warnings.insert(0, saturation::JUDGED.to_owned());
         return Ok(record);
@@ -126,17 +114,9 @@ pub fn weakest(
     let entries = plan.catalogue(loaded);
     if entries.is_empty() {
         let why = "the model has none of the chosen kinds at the chosen places, or `failure_rates` has turned them off";
-        return Err(StudyError::NoFaults {
-            why: why.to_owned(),
-        });
+        return Err(StudyError::NoFaults { why: why.into() });
     }
-    let mut staged = Staged {
-        bench: bench.clone(),
-        stage: Stage::of(loaded, Level::Peak),
-        guards: Vec::new(),
-        effort: plan.effort,
-        usual_events: 0,
-    };
+    let mut staged = Staged::at_peak(bench.clone(), loaded, plan.effort);
     progress.reserve(staged.stage.end.saturating_mul(entries.len() as u64));
     let mut warnings = Vec::new();
     let calm = calm::settle(&mut staged, loaded, &mut warnings)?;
@@ -149,13 +129,8 @@ pub fn weakest(
             scale,
             calm,
         };
-        match fill(
-            &mut record,
-            Search::new(examiner, mirrors),
-            loaded,
-            file,
-            plan,
-        ) {
+        let search = Search::new(examiner, mirrors);
+        match fill(&mut record, search, loaded, file, plan) {
             Err(StudyError::Stopped) => {
                 record.outcome = WeakestOutcome::Unfinished;
                 record.warnings.push("stopped by the user".to_owned());
@@ -206,50 +181,26 @@ fn blank(
     entries: &[Entry],
     warnings: Vec<String>,
 ) -> Weakest {
-    let mut rates: Vec<Rate> = Vec::new();
-    for rate in entries.iter().flat_map(|entry| &entry.rates) {
-        if !rates.contains(rate) {
-            rates.push(rate.clone());
-        }
-    }
+    let rates = entries.iter().flat_map(|entry| &entry.rates);
     let (manual_recovery_s, manual_recovery_assumed) = manual_recovery(&loaded.sources);
     let stage = staged.stage.fitted(&[]);
+    let since_onset = |time: Duration| time.saturating_sub(stage.onset).as_secs_f64();
     Weakest {
-        outcome: WeakestOutcome::MissedWithoutFaults,
         model: loaded.model.name.clone(),
-        weaknesses: Vec::new(),
-        workload: String::new(),
-        bad_minutes_per_year: 0.0,
-        budgets: Vec::new(),
-        budget_minutes_per_year: None,
-        uncertainty: Uncertainty::default(),
-        tolerated: Vec::new(),
-        degrading: Vec::new(),
-        unclear: Vec::new(),
-        thresholds: Vec::new(),
-        coverage: Vec::new(),
-        rates,
+        rates: rates.unique_by(|rate| &rate.key).cloned().collect(),
         manual_recovery_s,
         manual_recovery_assumed,
-        depends: Vec::new(),
-        scenarios: None,
-        patch: None,
-        reaction_s: stage.settled.saturating_sub(stage.onset).as_secs_f64(),
-        reaction_to_silence_s: staged
-            .stage
-            .settled
-            .saturating_sub(stage.onset)
-            .as_secs_f64(),
+        reaction_s: since_onset(stage.settled),
+        reaction_to_silence_s: since_onset(staged.stage.settled),
         measured_s: stage.measured().as_secs_f64(),
         awaited_s: stage.awaited.as_secs_f64(),
         seed: staged.bench.options.seed_for(&loaded.model),
-        runs: 0,
         warnings,
-        violations: 0,
+        ..Weakest::default()
     }
 }
 
 /// `db slow x2 + users surge x2`.
 fn name<'e>(entries: impl IntoIterator<Item = &'e Entry>) -> String {
-    Vec::from_iter(entries.into_iter().map(Entry::label)).join(" + ")
+    entries.into_iter().map(Entry::label).join(" + ")
 }

@@ -2,7 +2,7 @@
 
 use super::course::Course;
 use super::minutes::{Ledger, Odds, total_of};
-use super::scenarios::{self, scenario, shown};
+use super::scenarios::{self, implied, scenario, shown};
 use super::search::{Effect, Faults, Search};
 use super::{Budget, Part, Tolerated, Uncertainty, Weakest, Weakness, name};
 use crate::StudyError;
@@ -10,9 +10,7 @@ use crate::measure::explain::explain;
 use crate::measure::objectives::Verdict;
 use crate::search::advice::ModelFile;
 use crate::search::catalogue::{DEPLOYMENTS, FAULTS, Kind, PUSHES, Size, YEAR};
-use crate::trials::quantity::significant;
-use crate::trials::run::{Options, run};
-use model::{Loaded, Set};
+use model::Loaded;
 use std::collections::BTreeMap;
 
 /// The events for explanations, for shrinking, and for thresholds.
@@ -46,13 +44,11 @@ impl<'a> Ranking<'a> {
         let mut ranked = Vec::new();
         for (number, group) in search.minimal(Effect::Hurts).into_iter().enumerate() {
             for set in group {
-                let each = ledgers
-                    .iter()
-                    .map(|it| (it.weight(it.minutes(set).mean), it));
+                let weigh = |it: &Ledger<'_>| it.weight(it.minutes(set).mean);
+                let each = ledgers.iter().map(|it| (weigh(it), it));
                 let worst = each.reduce(|worst, next| if next.0 > worst.0 { next } else { worst });
-                ranked.extend(
-                    worst.map(|(weight, it)| (weight, it.odds(set).share, it, number, set)),
-                );
+                let (weight, ledger) = worst.expect("a model has a workload");
+                ranked.push((weight, ledger.odds(set).share, ledger, number, set));
             }
         }
         ranked.sort_by(|a, b| b.0.total_cmp(&a.0).then(b.1.total_cmp(&a.1)));
@@ -67,12 +63,10 @@ impl<'a> Ranking<'a> {
         for (rank, (.., ledger, group, set)) in ranked.iter().enumerate() {
             let first = *firsts.entry(group).or_insert(set);
             let like = (first != set).then(|| name(first));
-            let minutes_in_total = Some(ledgers[0].minutes(set).mean);
-            let weakness = self.weakness(ledger, (set, rank + 1), like);
-            (record.weaknesses).extend(weakness.map(|it| Weakness {
-                minutes_in_total,
-                ..it
-            }));
+            if let Some(mut weakness) = self.weakness(ledger, (set, rank + 1), like) {
+                weakness.minutes_in_total = Some(ledgers[0].minutes(set).mean);
+                record.weaknesses.push(weakness);
+            }
         }
         let budget = |ledger: &Ledger<'_>| {
             let singles = (0..search.examiner.entries.len())
@@ -96,41 +90,23 @@ impl<'a> Ranking<'a> {
             rates: [1.0 / RATES_OFF, RATES_OFF]
                 .map(|scale| total_of(&self.ledgers(scale), &record.workload)),
         };
-        let tolerated = search.tolerated().map(|at| Tolerated {
-            name: name(&[at]),
-            bad_minutes_per_year: ledgers
-                .iter()
-                .map(|it| it.minutes(&[at]).mean)
-                .fold(0.0, f64::max),
-        });
-        record.tolerated = tolerated
-            .filter(|it| it.bad_minutes_per_year > 0.0)
-            .collect();
+        for at in search.tolerated() {
+            let each = ledgers.iter().map(|it| it.minutes(&[at]).mean);
+            let minutes = each.fold(0.0, f64::max);
+            record.tolerated.extend((minutes > 0.0).then(|| Tolerated {
+                name: name(&[at]),
+                bad_minutes_per_year: minutes,
+            }));
+            if search.tested(&[at]).is_some_and(|it| it.degrades) {
+                record.degrading.push(name(&[at]));
+            }
+        }
         (record.tolerated)
             .sort_by(|a, b| b.bad_minutes_per_year.total_cmp(&a.bad_minutes_per_year));
-        let degrades = |at: &usize| {
-            search
-                .finding(&[*at])
-                .and_then(|it| it.judged.as_ref())
-                .is_some_and(|it| it.degrades)
-        };
-        record.degrading = search
-            .tolerated()
-            .filter(degrades)
-            .map(|at| name(&[at]))
-            .collect();
-        record.unclear = search
-            .minimal(Effect::Unclear)
-            .iter()
-            .map(|group| name(group[0]))
-            .collect();
+        let unclear = search.minimal(Effect::Unclear);
+        record.unclear = unclear.iter().map(|group| name(group[0])).collect();
         record.coverage.clone_from(&search.coverage);
-        let all = Vec::from_iter(
-            record
-                .weaknesses
-                .iter()
-                .filter_map(|it| it.scenario.as_ref()),
-        );
+        let all = Vec::from_iter(record.weaknesses.iter().flat_map(|it| &it.scenario));
         let known = self.loaded.sources.json("scenarios").unwrap_or_default();
         record.patch = scenarios::patch(self.file, &|name| known.get(name).is_some(), &all);
         record.scenarios = (!all.is_empty()).then(|| scenarios::section(&all));
@@ -144,62 +120,37 @@ impl<'a> Ranking<'a> {
         like: Option<String>,
     ) -> Option<Weakness> {
         let (examiner, finding) = (&self.search.examiner, self.search.finding(set)?);
-        let (staged, entries, judged) = (
-            &examiner.staged,
-            examiner.entries(set),
-            finding.judged.as_ref()?,
-        );
+        let (staged, entries) = (&examiner.staged, examiner.entries(set));
+        let (judged, is_stuck) = (finding.judged.as_ref()?, finding.courses.is_stuck());
         let (minutes, Odds { per_year, share }) = (ledger.minutes(set), ledger.odds(set));
-        let (course, is_stuck) = (
-            Course::mean(&ledger.courses(set)),
-            finding.courses.is_stuck(),
-        );
-        let mut missed = judged
-            .judgement
-            .only(|it| it.one.verdict == Verdict::Missed)
-            .shown();
+        let (course, judgement) = (Course::mean(&ledger.courses(set)), &judged.judgement);
+        let missed = judgement.only(|it| it.one.verdict == Verdict::Missed);
+        let mut missed = missed.shown();
         // Where requests fail, the latency of the others is beside the point.
         missed.sort_by_key(|one| !one.objective.is_least());
+        let services = &self.loaded.model.services;
         let parts = entries.iter().map(|entry| Part {
             name: entry.label(),
             kind: entry.kind,
             place: entry.scope,
-            service: entry
-                .service
-                .map(|at| self.loaded.model.services[at].name.clone()),
+            service: entry.service.map(|at| services[at].name.clone()),
         });
         let name = name(entries.iter().copied());
-        let scenario =
-            like.is_none().then(|| {
-                let mut shown = shown(staged, &entries, is_stuck);
-                // So that the scenario fails a build, it states the objectives that were only implied.
-                let implied = judged
-                    .judgement
-                    .each
-                    .iter()
-                    .filter(|it| it.is_implied && it.margin < 0.0);
-                let implied = implied
-                    .map(|it| &it.one.objective)
-                    .filter(|it| it.can_be_stated());
-                shown.extend(implied.map(|it| {
-                    Set::new(it.path(), format!("{}%", significant(100.0 * it.target, 6)))
-                }));
-                scenario(staged, self.file, (&name, rank), shown, judged.replications)
-            });
+        let scenario = like.is_none().then(|| {
+            let sets = [shown(staged, &entries, is_stuck), implied(judgement)].concat();
+            scenario(staged, self.file, (&name, rank), sets, judged.replications)
+        });
         let stage = staged.stage.fitted(&entries);
         let length = missed.is_empty().then(|| stage.length());
         let elements = |list| stage.elements(&entries, list, length);
-        let budget_share = ledger
-            .budget()
-            .filter(|it| *it > 0.0)
-            .map(|budget| minutes.mean / budget);
+        let budget = ledger.budget().filter(|it| *it > 0.0);
+        let budget_share = budget.map(|budget| minutes.mean / budget);
+        let used = budget_share.filter(|share| *share > 0.0);
         let duration_s = share * YEAR / per_year.max(f64::MIN_POSITIVE);
         let lasts = entries.iter().all(|entry| entry.passes.is_none());
-        let longer_s = if lasts {
-            course.aftermath * (duration_s - course.length_s)
-        } else {
-            0.0
-        };
+        let longer_s = course.aftermath * (duration_s - course.length_s);
+        let longer_s = if lasts { longer_s } else { 0.0 };
+        let mut rates = entries.iter().flat_map(|entry| &entry.rates);
         Some(Weakness {
             name,
             parts: parts.collect(),
@@ -213,13 +164,8 @@ impl<'a> Ranking<'a> {
             budget_share,
             times_per_year: per_year,
             duration_s,
-            times_per_year_for_budget: budget_share
-                .filter(|share| *share > 0.0)
-                .map(|share| per_year / share),
-            assumed: entries
-                .iter()
-                .flat_map(|entry| &entry.rates)
-                .any(|rate| rate.assumed),
+            times_per_year_for_budget: used.map(|share| per_year / share),
+            assumed: rates.any(|rate| rate.assumed),
             loss: course.loss,
             recovery_s: (!is_stuck).then_some((course.recovery_s + longer_s).max(0.0)),
             objectives: missed,
@@ -238,25 +184,15 @@ impl<'a> Ranking<'a> {
     pub(super) fn deepen(&self, record: &mut Weakest, sets: &[&Faults]) -> Result<(), StudyError> {
         let (examiner, all) = (&self.search.examiner, &record.weaknesses);
         let position = |first: &Weakness| all.iter().position(|it| it.name == first.name);
-        let order = Vec::from_iter(
-            record
-                .groups()
-                .iter()
-                .filter_map(|group| position(group[0])),
-        );
+        let order = Vec::from_iter(record.groups().iter().filter_map(|it| position(it[0])));
         let (staged, mut whys, mut shrunk) = (&examiner.staged, BTreeMap::new(), BTreeMap::new());
         let why = |at: &usize| self.why(sets[*at], all[*at].objectives.is_empty());
         let shrink = |at: &usize| {
             let (weakness, entries) = (&all[*at], examiner.entries(sets[*at]));
             let smallest = (!weakness.objectives.is_empty()).then(|| examiner.smallest(&entries));
-            let shortest = weakness
-                .recovery_s
-                .is_none()
-                .then(|| examiner.shortest(&entries));
-            Ok((
-                smallest.transpose()?.flatten(),
-                shortest.transpose()?.flatten(),
-            ))
+            let shortest = (weakness.recovery_s.is_none()).then(|| examiner.shortest(&entries));
+            let smallest = smallest.transpose()?.flatten();
+            Ok((smallest, shortest.transpose()?.flatten()))
         };
         let outcome = (staged.within((EXPLAINING, 1), &mut whys, &order, why))
             .and_then(|()| staged.within((SHRINKING, 8), &mut shrunk, &order, shrink));
@@ -283,30 +219,13 @@ impl<'a> Ranking<'a> {
 
     fn why(&self, set: &[usize], only_afterwards: bool) -> Result<Vec<String>, StudyError> {
         let examiner = &self.search.examiner;
-        let staged = &examiner.staged;
-        let Some(model) =
-            staged
-                .bench
-                .model(&shown(staged, &examiner.entries(set), only_afterwards))
-        else {
+        let (staged, entries) = (&examiner.staged, examiner.entries(set));
+        let sets = shown(staged, &entries, only_afterwards);
+        let Some(model) = staged.bench.model(&sets) else {
             return Ok(Vec::new());
         };
-        let options = Options {
-            replications: Some(1),
-            ..staged.bench.options
-        };
-        let record = run(&model, &options, staged.bench.progress)?;
-        if staged.bench.progress.is_stopped() {
-            return Err(StudyError::Stopped);
-        }
-        staged
-            .bench
-            .count(record.events, record.violations.len() as u64);
-        let found = explain(&record);
-        let bursts = found
-            .bursts
-            .iter()
-            .filter(|burst| burst.to_s > found.warmup_s);
+        let found = explain(&staged.bench.record(&model, Some(1))?);
+        let bursts = found.bursts.iter().filter(|it| it.to_s > found.warmup_s);
         if let Some(burst) = bursts.max_by_key(|burst| burst.failed) {
             return Ok(burst.path.iter().map(|step| step.words.clone()).collect());
         }
@@ -329,25 +248,23 @@ impl<'a> Ranking<'a> {
         // The surge of all workloads comes first, those of single ones last.
         wanted.sort_by_key(|at| {
             let entry = &examiner.entries[*at];
-            (entry.kind == Kind::Surge)
-                .then_some(entry.hits.len())
-                .map_or(1, |hit| if hit > 1 { 0 } else { 2 })
+            match entry.kind {
+                Kind::Surge if entry.hits.len() > 1 => 0,
+                Kind::Surge => 2,
+                _ => 1,
+            }
         });
-        let (mut found, work) = (BTreeMap::new(), |at: &usize| {
-            examiner.threshold(&examiner.entries[*at])
-        });
+        let mut found = BTreeMap::new();
+        let work = |at: &usize| examiner.threshold(&examiner.entries[*at]);
         let outcome = (examiner.staged).within((THRESHOLDS, 12), &mut found, &wanted, work);
         if found.len() < wanted.len() {
             let (untried, all) = (wanted.len() - found.len(), wanted.len());
-            record
-                .warnings
-                .push(format!("{untried} of {all} thresholds were not searched"));
+            let warning = format!("{untried} of {all} thresholds were not searched");
+            record.warnings.push(warning);
         }
-        record.thresholds = found.into_values().collect();
         let factor = |it: &super::Threshold| it.factor.unwrap_or(f64::MAX);
-        record
-            .thresholds
-            .sort_by(|a, b| factor(a).total_cmp(&factor(b)));
+        record.thresholds = found.into_values().collect();
+        (record.thresholds).sort_by(|a, b| factor(a).total_cmp(&factor(b)));
         outcome
     }
 }

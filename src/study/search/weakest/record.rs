@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 
 keywords! {
     /// Whether faults were found that hurt.
+    #[derive(Default)]
     #[non_exhaustive]
     WeakestOutcome {
         /// At least one set does.
@@ -18,6 +19,7 @@ keywords! {
         /// None of the sets that were tried does.
         NoneFound = "none_found",
         /// Most requests fail, or a backlog grows, even without faults, so none was tried.
+        #[default]
         MissedWithoutFaults = "missed_without_faults",
         /// The search was stopped; the result has what was found so far.
         Unfinished = "unfinished",
@@ -26,7 +28,7 @@ keywords! {
 
 /// The smallest sets of faults that hurt. A bad minute is a minute in which all requests fail or are too slow, or two
 /// in which half of them do.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Weakest {
     /// Whether there are any.
@@ -94,9 +96,9 @@ impl Weakest {
     /// For a model that has promised nothing.
     pub(crate) fn drop_budgets(&mut self) {
         self.budget_minutes_per_year = None;
-        self.budgets
-            .iter_mut()
-            .for_each(|it| it.budget_minutes_per_year = None);
+        for budget in &mut self.budgets {
+            budget.budget_minutes_per_year = None;
+        }
         for weakness in &mut self.weaknesses {
             (weakness.budget_share, weakness.times_per_year_for_budget) = (None, None);
         }
@@ -105,14 +107,11 @@ impl Weakest {
     /// The first weakness that leaves orders wrong or undos stuck, or loses messages. Bad minutes do not count these.
     pub fn worst_loss(&self) -> Option<(&Weakness, &ObjectiveVerdict)> {
         let is_loss = |one: &&ObjectiveVerdict| {
-            matches!(
-                one.objective.harm(),
-                Some(Harm::Wrong | Harm::Lost | Harm::Stuck)
-            )
+            let harm = one.objective.harm();
+            matches!(harm, Some(Harm::Wrong | Harm::Lost | Harm::Stuck))
         };
-        self.weaknesses
-            .iter()
-            .find_map(|it| Some((it, it.objectives.iter().find(is_loss)?)))
+        let mut all = self.weaknesses.iter();
+        all.find_map(|it| Some((it, it.objectives.iter().find(is_loss)?)))
     }
 
     /// Each weakness with its mirror images, the group that uses most of a budget first.
@@ -126,12 +125,8 @@ impl Weakest {
                 None => groups.push(vec![weakness]),
             }
         }
-        let minutes = |group: &[&Weakness]| {
-            group
-                .iter()
-                .map(|it| it.budget_share.unwrap_or(it.bad_minutes_per_year))
-                .sum::<f64>()
-        };
+        let weight = |it: &&Weakness| it.budget_share.unwrap_or(it.bad_minutes_per_year);
+        let minutes = |group: &[&Weakness]| group.iter().map(weight).sum::<f64>();
         groups.sort_by(|a, b| minutes(b).total_cmp(&minutes(a)));
         groups
     }

@@ -2,13 +2,14 @@
 
 use super::Scenario;
 use super::staged::Staged;
-use crate::search::advice::ModelFile;
+use crate::measure::objectives::{Judgement, Objective};
+use crate::search::advice::{ModelFile, diff, latest};
 use crate::search::catalogue::{Entry, FAULTS, yaml};
 use crate::search::shell::run_command;
+use crate::trials::quantity::significant;
 use model::{Set, Template};
 use policy::custom::Registry;
 use serde_json::Value;
-use similar::TextDiff;
 use std::path::Path;
 
 /// The letters of a name; a model allows 100.
@@ -26,6 +27,18 @@ pub(super) fn shown(staged: &Staged<'_>, entries: &[&Entry], is_stuck: bool) -> 
     }
 }
 
+/// States the implied objectives that are missed, so that a scenario fails a build.
+pub(super) fn implied(judgement: &Judgement) -> Vec<Set> {
+    let missed = judgement.only(|it| it.is_implied && it.margin < 0.0);
+    let objectives = missed.each.iter().map(|it| &it.one.objective);
+    let set =
+        |it: &Objective| Set::new(it.path(), format!("{}%", significant(100.0 * it.target, 6)));
+    objectives
+        .filter(|it| it.can_be_stated())
+        .map(set)
+        .collect()
+}
+
 /// `number` tells it from others whose names are cut to the same.
 pub(super) fn scenario(
     staged: &Staged<'_>,
@@ -34,21 +47,12 @@ pub(super) fn scenario(
     shown: Vec<Set>,
     replications: u32,
 ) -> Scenario {
-    let seed = staged
-        .bench
-        .options
-        .seed
-        .map(|seed| Set::new("run.seed", seed.to_string()));
+    let seed = staged.bench.options.seed;
+    let seed = seed.map(|seed| Set::new("run.seed", seed.to_string()));
     let count = Set::new("run.replications", replications.to_string());
-    let asked = file
-        .sets
-        .iter()
-        .filter(|set| !set.path.starts_with("scenarios") && set.path != "name");
-    let mut sets: Vec<Set> = Vec::new();
-    for set in asked.cloned().chain(shown).chain(seed).chain([count]) {
-        sets.retain(|earlier| earlier.path != set.path);
-        sets.push(set);
-    }
+    let is_kept = |set: &&Set| !set.path.starts_with("scenarios") && set.path != "name";
+    let asked = file.sets.iter().filter(is_kept);
+    let sets = latest(asked.chain(&shown).chain(&seed).chain([&count]));
     let (mut values, mut faults) = (String::new(), String::new());
     for Set { path, value } in &sets {
         let is_added = path == FAULTS && value != "[]";
@@ -57,11 +61,8 @@ pub(super) fn scenario(
         }
         // The faults of a scenario add to those of the model.
         let value = if is_added { "[]" } else { value };
-        values += &format!(
-            "  {}: {}\n",
-            yaml(&path.as_str().into()),
-            value.replace('\n', "\n    ")
-        );
+        let (path, value) = (yaml(&path.as_str().into()), value.replace('\n', "\n    "));
+        values += &format!("  {path}: {value}\n");
     }
     let mut short: String = name.chars().take(MAX_NAME).collect();
     if short != name {
@@ -117,6 +118,5 @@ pub(super) fn patch(
     lines.insert(at, &added);
     let text = lines.concat();
     Template::of_text(text.clone(), Path::new(file.name), &Registry::new()).ok()?;
-    let diff = TextDiff::from_lines(file.text, &text);
-    (!new.is_empty()).then(|| diff.unified_diff().header(file.name, file.name).to_string())
+    (!new.is_empty()).then(|| diff(file, &text))
 }

@@ -8,8 +8,8 @@ use super::minutes::Odds;
 use super::staged::{Staged, Tested};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
-use crate::search::catalogue::Entry;
-use crate::search::catalogue::{Mirrors, Shape};
+use crate::search::catalogue::{Entry, Mirrors, Shape};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// The events for single faults, for pairs, and for each larger size.
@@ -63,9 +63,8 @@ impl Examiner<'_> {
     fn examine(&self, set: &[usize], must_confirm: bool) -> Result<Finding, StudyError> {
         let (staged, entries) = (&self.staged, self.entries(set));
         let mut judged = staged.screen(&entries, 1)?;
-        let mut margins = judged
-            .iter()
-            .flat_map(|it| it.judgement.each.iter().zip(&self.calm.judgement.each));
+        let own = judged.iter().flat_map(|it| &it.judgement.each);
+        let mut margins = own.zip(&self.calm.judgement.each);
         let is_suspect =
             margins.any(|(own, calm)| own.margin < SUSPECT.0.min(calm.margin - SUSPECT.1));
         let is_far = judged.as_ref().is_some_and(|it| it.margin() <= FAR_MISSED);
@@ -79,12 +78,8 @@ impl Examiner<'_> {
         let mut courses = Courses::default();
         if set.len() == 1 || effect == Effect::Hurts {
             courses = watch(0..1)?;
-            if courses
-                .0
-                .iter()
-                .flatten()
-                .any(|it| it.bad_s > 0.0 || it.left > 0.0)
-            {
+            let mut all = courses.0.iter().flatten();
+            if all.any(|it| it.bad_s > 0.0 || it.left > 0.0) {
                 let is_enough = is_far && staged.usual_events > LONG_RUN;
                 courses.0.extend(watch(1..if is_enough { 2 } else { 3 })?.0);
             }
@@ -142,12 +137,10 @@ impl<'a> Search<'a> {
         let (mut outcome, mut is_complete) = (Ok(()), true);
         for size in 1..=max_faults + 1 {
             let is_wanted = size <= max_faults && outcome.is_ok() && is_complete;
-            let pool = if !is_wanted {
-                0
-            } else if size == 1 {
-                parts.len()
-            } else {
-                pool(parts.len(), size)
+            let pool = match size {
+                _ if !is_wanted => 0,
+                1 => parts.len(),
+                _ => pool(parts.len(), size),
             };
             let mut sets = subsets(&parts[..pool], size);
             sets.retain(|set| self.may_be_minimal(set));
@@ -170,10 +163,7 @@ impl<'a> Search<'a> {
                     tried: (sets.len() - untried.len()) as u64,
                 });
             }
-            parts.retain(|at| {
-                self.finding(&[*at])
-                    .is_none_or(|it| it.effect == Effect::None)
-            });
+            parts.retain(|at| self.effect(&[*at]).is_none_or(|it| it == Effect::None));
         }
         outcome
     }
@@ -188,10 +178,7 @@ impl<'a> Search<'a> {
                 return false;
             }
         }
-        let is_harmless = |part: &Faults| {
-            self.finding(part)
-                .is_some_and(|it| it.effect == Effect::None)
-        };
+        let is_harmless = |part: &Faults| self.effect(part) == Some(Effect::None);
         set.len() == 1 || subsets(set, set.len() - 1).iter().all(is_harmless)
     }
 
@@ -210,27 +197,19 @@ impl<'a> Search<'a> {
         let mut order = Vec::from_iter(shapes.keys().copied());
         order.sort_by(|a, b| shapes[b].1.total_cmp(&shapes[a].1));
         let (examiner, size) = (&self.examiner, sets[0].len());
-        let work = (
-            BUDGETS[size.min(BUDGETS.len()) - 1],
-            if size == 1 { 6 } else { 1 },
-        );
+        let budget = BUDGETS[size.min(BUDGETS.len()) - 1];
+        let work = (budget, if size == 1 { 6 } else { 1 });
         let examine = |shape: &Shape| examiner.examine(shapes[shape].0, false);
         (examiner.staged).within(work, &mut self.findings, &order, examine)?;
 
         // A part that only looked harmless by chance would make many false weaknesses.
         let mut close = BTreeMap::new();
-        for set in sets
-            .iter()
-            .filter(|set| size > 1 && self.effect(set) == Some(Effect::Hurts))
-        {
-            for part in subsets(set, size - 1) {
-                let judged = self.finding(&part).filter(|it| !it.is_confirmed);
-                if judged
-                    .and_then(|it| it.judged.as_ref())
-                    .is_some_and(|it| it.margin() < CLOSE)
-                {
-                    close.entry(self.sets[&part]).or_insert(part);
-                }
+        let hurts = |set: &&Faults| size > 1 && self.effect(set) == Some(Effect::Hurts);
+        let hurting = sets.iter().filter(hurts);
+        for part in hurting.flat_map(|set| subsets(set, size - 1)) {
+            let is_open = self.finding(&part).is_some_and(|it| !it.is_confirmed);
+            if is_open && self.tested(&part).is_some_and(|it| it.margin() < CLOSE) {
+                close.entry(self.sets[&part]).or_insert(part);
             }
         }
         let (shapes, mut again) = (Vec::from_iter(close.keys().copied()), BTreeMap::new());
@@ -244,52 +223,44 @@ impl<'a> Search<'a> {
         self.findings.get(self.sets.get(set)?)
     }
 
-    fn effect(&self, set: &[usize]) -> Option<Effect> {
+    pub(super) fn tested(&self, set: &[usize]) -> Option<&Tested> {
+        self.finding(set)?.judged.as_ref()
+    }
+
+    pub(super) fn effect(&self, set: &[usize]) -> Option<Effect> {
         self.finding(set).map(|finding| finding.effect)
     }
 
     /// The sets with this effect of which no part has any, in groups of mirror images. The first of each was run.
     pub(super) fn minimal(&self, effect: Effect) -> Vec<Vec<&Faults>> {
         let mut groups: BTreeMap<(usize, Shape), Vec<&Faults>> = BTreeMap::new();
-        for (set, shape) in self
-            .sets
-            .iter()
-            .filter(|(set, _)| self.effect(set) == Some(effect))
-        {
+        for (set, shape) in &self.sets {
             let mut parts = (1..set.len()).flat_map(|size| subsets(set, size));
-            if parts.all(|part| self.effect(&part) == Some(Effect::None)) {
+            let is_harmless = |part: Faults| self.effect(&part) == Some(Effect::None);
+            if self.effect(set) == Some(effect) && parts.all(is_harmless) {
                 groups.entry((set.len(), *shape)).or_default().push(set);
             }
         }
-        let mut groups = Vec::from_iter(groups.into_values());
-        groups.sort();
-        groups
+        groups.into_values().sorted().collect()
     }
 
     /// The single faults that were tried, and are no weakness.
     pub(super) fn tolerated(&self) -> impl Iterator<Item = usize> {
         let all = 0..self.examiner.entries.len();
-        all.filter(|at| {
-            self.effect(&[*at])
-                .is_some_and(|effect| effect != Effect::Hurts)
-        })
+        all.filter(|at| self.effect(&[*at]).is_some_and(|it| it != Effect::Hurts))
     }
 
     /// One of each group of mirror images among them.
-    pub(super) fn distinct_tolerated(&self) -> Vec<usize> {
-        let mut shapes = std::collections::BTreeSet::new();
-        let is_first = |at: &usize| shapes.insert(self.sets[&[*at][..]]);
-        self.tolerated().filter(is_first).collect()
+    pub(super) fn distinct_tolerated(&self) -> impl Iterator<Item = usize> {
+        self.tolerated().unique_by(|at| self.sets[&[*at][..]])
     }
 }
 
 /// How many of so many parts can be combined into all sets of a size.
 fn pool(parts: usize, size: usize) -> usize {
     let sets = |parts: usize| sum_of_products(std::iter::repeat_n(1.0, parts), size);
-    (0..=parts)
-        .take_while(|parts| sets(*parts) <= MAX_SETS)
-        .last()
-        .unwrap_or(0)
+    let fitting = (0..=parts).take_while(|parts| sets(*parts) <= MAX_SETS);
+    fitting.last().unwrap_or(0)
 }
 
 /// All subsets of a size, each rising.

@@ -48,10 +48,8 @@ impl Examiner<'_> {
         let seconds = |level: f64| significant(longest * libm::pow(SHORTEST, 1.0 - level), 2);
         let is_stuck = |level| {
             let length = Duration::from_secs_f64(seconds(level));
-            let courses = self
-                .scale
-                .watch(&self.staged, entries, Some(length), 0..1)?;
-            Ok(courses.is_stuck())
+            let courses = self.scale.watch(&self.staged, entries, Some(length), 0..1);
+            Ok(courses?.is_stuck())
         };
         Ok(Some(seconds(self.bisect(LONG, &is_stuck)?.1)))
     }
@@ -101,11 +99,8 @@ impl Examiner<'_> {
         weight: f64,
         hurts: &dyn Fn(f64) -> Result<bool, StudyError>,
     ) -> Result<(f64, f64), StudyError> {
-        let steps = if self.affordable(weight) > 0 {
-            STEPS
-        } else {
-            MIN_STEPS
-        };
+        let is_long = self.affordable(weight) == 0;
+        let steps = if is_long { MIN_STEPS } else { STEPS };
         let (mut low, mut high) = (0.0, 1.0);
         for _ in 0..steps {
             let middle = f64::midpoint(low, high);

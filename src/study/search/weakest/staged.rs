@@ -4,10 +4,11 @@ use crate::StudyError;
 use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
 use crate::record::bottleneck::Bottleneck;
 use crate::search::bottleneck::bottleneck;
-use crate::search::catalogue::{Entry, Stage};
+use crate::search::catalogue::{Entry, Level, Stage};
 use crate::trials::bench::{Bench, OVERHEAD, SEARCHING};
 use crate::trials::evaluate::fill;
 use crate::trials::variant::Variant;
+use model::Loaded;
 use std::collections::BTreeMap;
 
 /// Confirming ends after about so many events, within these numbers of replications.
@@ -47,20 +48,27 @@ impl Tested {
 }
 
 impl<'a> Staged<'a> {
+    /// For the model that a bench has `loaded`, at the peak of its load.
+    pub(super) fn at_peak(bench: Bench<'a>, loaded: &Loaded, effort: f64) -> Self {
+        Self {
+            bench,
+            stage: Stage::of(loaded, Level::Peak),
+            guards: Vec::new(),
+            effort,
+            usual_events: 0,
+        }
+    }
+
     fn tested(&self, (variant, judgement): (Variant<'_>, Judgement)) -> Tested {
-        let (model, runs) = (&variant.model, &variant.runs);
         let is_missed = judgement.verdict == Verdict::Missed;
         let is_guard = |it: &Judged| self.guards.contains(&it.one.objective);
+        let guarded = variant.judge(&self.guards, self.bench.error);
+        let bottleneck = || bottleneck(&variant.model, variant.metrics(), &variant.runs);
         Tested {
-            degrades: !variant
-                .judge(&self.guards, self.bench.error)
-                .only(is_guard)
-                .holds(),
+            degrades: !guarded.only(is_guard).holds(),
             judgement,
-            replications: runs.len() as u32,
-            bottleneck: is_missed
-                .then(|| bottleneck(model, variant.metrics(), runs))
-                .flatten(),
+            replications: variant.runs.len() as u32,
+            bottleneck: is_missed.then(bottleneck).flatten(),
         }
     }
 
@@ -71,9 +79,8 @@ impl<'a> Staged<'a> {
         entries: &[&Entry],
         count: u32,
     ) -> Result<Option<Tested>, StudyError> {
-        Ok(self
-            .test(entries, SEARCHING, (count, count))?
-            .map(|it| self.tested(it)))
+        let tested = self.test(entries, SEARCHING, (count, count))?;
+        Ok(tested.map(|it| self.tested(it)))
     }
 
     /// A test by fresh replications, which are doubled from `first` on until the verdict is clear.
@@ -82,13 +89,10 @@ impl<'a> Staged<'a> {
         entries: &[&Entry],
         first: u32,
     ) -> Result<Option<Tested>, StudyError> {
-        let affordable = (CONFIRMING / self.usual_events.max(1))
-            .max(1)
-            .next_power_of_two();
+        let affordable = (CONFIRMING / self.usual_events.max(1)).next_power_of_two();
         let most = affordable.clamp(REPLICATIONS.0, REPLICATIONS.1) as u32;
-        Ok(self
-            .test(entries, 0, (first, most))?
-            .map(|it| self.tested(it)))
+        let tested = self.test(entries, 0, (first, most))?;
+        Ok(tested.map(|it| self.tested(it)))
     }
 
     pub(super) fn test(
@@ -130,9 +134,8 @@ impl<'a> Staged<'a> {
                 break;
             }
             let ahead = ((keys.len() - done * size) as u64).min(left / each + 1);
-            self.bench
-                .progress
-                .reserve_at_least(self.stage.end.saturating_mul(ahead * runs));
+            let time = self.stage.end.saturating_mul(ahead * runs);
+            self.bench.progress.reserve_at_least(time);
             fill(cache, batch, self.bench.progress, &work)?;
         }
         Ok(())

@@ -90,7 +90,7 @@ impl<'a> Watch<'a> {
     fn seconds(&self, part: usize) -> f64 {
         let start = part
             .checked_sub(1)
-            .map_or(Instant::ZERO, |part| self.end_of(part));
+            .map_or(Instant::ZERO, |it| self.end_of(it));
         self.end_of(part).since(start).as_secs_f64()
     }
 
@@ -107,16 +107,11 @@ impl<'a> Watch<'a> {
             shares.resize(shares.len().max(PARTS) + cut * GOOD_SLICES, cut as f64);
             let (slices, tolerance) = (&shares[PARTS..], track.tolerance());
             let left = slices.iter().rev().take(GOOD_SLICES).sum::<f64>() / GOOD_SLICES as f64;
-            let times = if !track.has_recovered && left > tolerance {
-                longer
-            } else {
-                Some(1.0)
-            };
+            let is_bad = !track.has_recovered && left > tolerance;
+            let times = if is_bad { longer } else { Some(1.0) };
             let slice_s = times.unwrap_or(0.0) * self.slice.as_secs_f64();
-            let (after_s, length_s) = (
-                slices.iter().sum::<f64>() * slice_s,
-                self.seconds(1) + self.seconds(2),
-            );
+            let after_s = slices.iter().sum::<f64>() * slice_s;
+            let length_s = self.seconds(1) + self.seconds(2);
             let bad_slices = slices.iter().rposition(|share| *share > tolerance);
             Course {
                 bad_s: shares[1] * self.seconds(1) + shares[2] * self.seconds(2) + after_s,
@@ -133,26 +128,13 @@ impl<'a> Watch<'a> {
 
 impl Track<'_> {
     fn tolerance(&self) -> f64 {
-        self.subject
-            .allowed
-            .unwrap_or(0.0)
-            .clamp(TOLERANCE.0, TOLERANCE.1)
-    }
-
-    fn limit(&self) -> u64 {
-        self.subject
-            .limit
-            .map_or(u64::MAX, |(limit, _)| limit.as_nanos())
+        let allowed = self.subject.allowed.unwrap_or(0.0);
+        allowed.clamp(TOLERANCE.0, TOLERANCE.1)
     }
 
     /// `weight`: the length of the part, against that of all before it.
     fn close_part(&mut self, end: Instant, weight: f64, counters: &mut Counters) {
-        let (
-            &Subject {
-                kind, at, usual, ..
-            },
-            before,
-        ) = (self.subject, self.before);
+        let (kind, at, usual) = (self.subject.kind, self.subject.at, self.subject.usual);
         if !matches!(kind, SubjectKind::Queue(_)) {
             let ended = counters.calls[at].ended_in_all();
             self.now = Totals {
@@ -161,19 +143,14 @@ impl Track<'_> {
                 waiting: counters.calls[at].in_flight().unwrap_or(0) as f64,
             };
         }
-        let (now, limit) = (self.now, self.limit());
-        let (issued, piled, mut bad) = (
-            now.issued - before.issued,
-            now.waiting - before.waiting,
-            now.bad - before.bad,
-        );
+        let (before, now, limit) = (self.before, self.now, self.subject.limit_ns);
+        let (issued, piled) = (now.issued - before.issued, now.waiting - before.waiting);
+        let mut bad = now.bad - before.bad;
         let is_down = if let SubjectKind::Queue(_) = kind {
             // Once the oldest is late, those that pile up behind it will be.
-            bad += if self.backlog.age(end.as_nanos()) > limit {
-                piled.max(0.0)
-            } else {
-                0.0
-            };
+            if self.backlog.age(end.as_nanos()) > limit {
+                bad += piled.max(0.0);
+            }
             issued == 0.0
                 && (before.issued * weight > NOISE * NOISE || self.shares.last() == Some(&1.0))
         } else {
@@ -188,23 +165,15 @@ impl Track<'_> {
             kind == SubjectKind::Closed && issued == 0.0 && piled == 0.0 && now.waiting > 0.0
         };
         let count = issued.max(1.0);
-        let beyond = if is_down {
-            1.0
-        } else {
-            (bad / count).clamp(0.0, 1.0)
-        } - usual;
+        let share = if is_down { 1.0 } else { bad / count };
+        let beyond = share.clamp(0.0, 1.0) - usual;
+        let mut noise = NOISE * (usual * (1.0 - usual) / count).sqrt();
         // Among few requests, a single one that is as bad as some usually are says nothing.
-        let noise =
-            (NOISE * (usual * (1.0 - usual) / count).sqrt()).max(if usual > 0.0 && !is_down {
-                1.0 / count
-            } else {
-                0.0
-            });
-        self.shares.push(if beyond > noise {
-            beyond / (1.0 - usual)
-        } else {
-            0.0
-        });
+        if usual > 0.0 && !is_down {
+            noise = noise.max(1.0 / count);
+        }
+        let share = beyond / (1.0 - usual);
+        self.shares.push(if beyond > noise { share } else { 0.0 });
         self.before = now;
     }
 }
@@ -217,15 +186,13 @@ impl Observer for Watch<'_> {
         while self.end_of(self.parts) <= now {
             let (end, seconds) = (self.end_of(self.parts), self.seconds(self.parts));
             let weight = seconds / (end.as_secs_f64() - seconds).max(1e-9);
-            self.tracks
-                .iter_mut()
-                .for_each(|track| track.close_part(end, weight, counters));
+            for track in &mut self.tracks {
+                track.close_part(end, weight, counters);
+            }
             self.parts += 1;
         }
-        let queues = self
-            .tracks
-            .iter()
-            .filter(|it| matches!(it.subject.kind, SubjectKind::Queue(_)));
+        let is_queue = |it: &&Track<'_>| matches!(it.subject.kind, SubjectKind::Queue(_));
+        let queues = self.tracks.iter().filter(is_queue);
         let services = counters.services.iter().map(|it| it.queue.level() as f64);
         let queued = services.chain(queues.map(|it| it.now.waiting)).sum();
         let middle = self.edges[1] + self.slice.mul_f64(SLICES / 2.0);
@@ -250,16 +217,13 @@ impl Observer for Watch<'_> {
 
     fn message(&mut self, now: Instant, queue: usize, published: Instant, fact: MessageFact) {
         for track in self.tracks.iter_mut().filter(|it| it.subject.at == queue) {
-            let (SubjectKind::Queue(groups), limit) = (track.subject.kind, track.limit()) else {
+            let SubjectKind::Queue(groups) = track.subject.kind else {
                 continue;
             };
             match fact {
                 MessageFact::Published | MessageFact::Replayed => {
-                    let count = if fact == MessageFact::Published {
-                        groups
-                    } else {
-                        1
-                    };
+                    let is_new = fact == MessageFact::Published;
+                    let count = if is_new { groups } else { 1 };
                     track.backlog.add(published.as_nanos(), count);
                     track.now.issued += count as f64;
                     track.now.waiting += count as f64;
@@ -269,14 +233,14 @@ impl Observer for Watch<'_> {
                 | MessageFact::Dropped
                 | MessageFact::Expired => {
                     let is_good = fact == MessageFact::Acknowledged
-                        && now.since(published).as_nanos() <= limit;
+                        && now.since(published).as_nanos() <= track.subject.limit_ns;
                     track.backlog.remove(published.as_nanos());
                     track.now.bad += f64::from(!is_good);
                     track.now.waiting -= 1.0;
                 }
                 MessageFact::Refused => {
-                    (track.now.issued, track.now.bad) =
-                        (track.now.issued + 1.0, track.now.bad + 1.0)
+                    track.now.issued += 1.0;
+                    track.now.bad += 1.0;
                 }
                 _ => {}
             }

@@ -65,10 +65,8 @@ impl Options {
 /// [`StudyError::Stopped`] if it was stopped before the first replication began.
 pub fn run(model: &Model, options: &Options, progress: &Progress) -> Result<RunRecord, StudyError> {
     let started = progress.seconds();
-    let asked = options
-        .replications
-        .unwrap_or(model.run.replications)
-        .max(1);
+    let asked = options.replications.unwrap_or(model.run.replications);
+    let asked = asked.max(1);
     progress.reserve_at_least(model.run.duration.saturating_mul(asked.into()));
     let warmup = warmup(model, options, progress)?;
     let schedule = Schedule::of(model, warmup.length);
@@ -121,22 +119,16 @@ fn shown_time(s: f64) -> String {
         s if s >= 600.0 => (s / 60.0, "min"),
         s => (s, "s"),
     };
-    let time = if time < 100.0 {
-        format!("{time:.1}")
-    } else {
-        format!("{time:.0}")
-    };
+    let time = format!("{time:.0$}", usize::from(time < 100.0));
     format!("{} {unit}", time.trim_end_matches(".0"))
 }
 
 /// Why the run was stopped early: a limit, or the user.
 fn stopped(kept: &[Simulated], asked: u32) -> Option<String> {
-    let limit = kept
-        .iter()
-        .find_map(|simulated| match &simulated.ended.reason {
-            EndReason::Limit(what) => Some((simulated.number, what)),
-            _ => None,
-        });
+    let limit = kept.iter().find_map(|one| match &one.ended.reason {
+        EndReason::Limit(what) => Some((one.number, what)),
+        _ => None,
+    });
     let interrupted = match kept {
         [simulated] if simulated.ended.reason == EndReason::Stopped => Some(format!(
             "stopped by the user after {} of its first replication",
@@ -210,9 +202,7 @@ fn record(
     if stopped.is_none() {
         if let Some(fault) = tally.seldom().next() {
             // An unclear objective says the same.
-            let is_said = slo
-                .iter()
-                .any(|it| it.doubt.is_some() && it.implied().is_none());
+            let is_said = (slo.iter()).any(|it| it.doubt.is_some() && it.implied().is_none());
             warnings.extend((!is_said).then(|| objectives::seldom(fault, &tally)));
         } else if simulator.single {
             warnings.extend(too_short(simulator.model, within_run.as_ref(), &metrics));
